@@ -10,6 +10,7 @@ import { Symlink, type Inode } from '../system/fs/inodes.js';
 import { RegularFile } from '../system/fs/regular-file.js';
 import type { Host } from '../system/host.js';
 import { isText, type Store, type StoreTable, type UnreadData } from '../system/store.js';
+import { boltTables, isBolt } from './bolt-tables.js';
 
 const TEXT_BYTES_MAX = 64 * 1024;
 /** The match is the name under which the files are reported. */
@@ -20,7 +21,7 @@ const SKIPPED = [
 
 const contents = new WeakMap<FileCopy, string>();
 
-/** The files that a node's programs have changed, and their SQLite databases. */
+/** The files that a node's programs have changed, and their SQLite and Bolt databases. */
 export class DiskStore implements Store {
   private readonly sqlite: SqliteStore;
 
@@ -40,19 +41,21 @@ export class DiskStore implements Store {
     const shown = (path: string): string =>
       path.slice((roots.find((root) => path.startsWith(`${root}/`))?.length ?? -1) + 1);
     const rows: StoredRow[] = [];
+    const buckets: (StoreTable | UnreadData)[] = [];
     const skipped = new Map<string, UnreadData>();
     for (const [fullPath, inode] of changedFiles(tree)) {
       if (belongsToSqlite(tree, fullPath)) continue;
       const path = shown(fullPath);
       const [pattern, reason] = SKIPPED.find(([one]) => one.test(path)) ?? [];
       const name = pattern?.exec(path)![0];
-      if (name !== undefined) skipped.set(name, { name, reason: reason! });
+      if (inode instanceof RegularFile && isBolt(inode.content())) buckets.push(...boltTables(inode.content(), path));
+      else if (name !== undefined) skipped.set(name, { name, reason: reason! });
       else if (inode instanceof Symlink) rows.push({ path, content: `link to ${shown(inode.target)}` });
       else rows.push({ path, content: inode && contentOf(copyOf(inode)) });
     }
     const tables = this.sqlite.read(tree, shown);
     const name = tables.some((table) => table.name === 'files') ? 'files on disk' : 'files';
-    return [...tables, { kind: 'files', name, rows }, ...skipped.values()];
+    return [...tables, ...buckets, { kind: 'files', name, rows }, ...skipped.values()];
   }
 
   save(): () => boolean {
@@ -64,6 +67,10 @@ export class DiskStore implements Store {
       const { tree } = this;
       // A wiped disk has lost the saved inodes.
       if (before !== undefined && tree !== before) return false;
+      // Bolt keeps its pages and its free list in the process.
+      const isChangedBolt = (file: RegularFile): boolean =>
+        isBolt(file.content()) && copies.get(file)?.bytes.equals(file.content()) !== true;
+      if ([...(tree?.writtenFiles().keys() ?? [])].some(isChangedBolt)) return false;
       return tree === undefined || restoreSqlite(tree, (isOpen) => restoreFiles(tree, entries, copies, isOpen));
     };
   }

@@ -41,6 +41,7 @@ const NOT_STANDARD = /^main\.|^[\w-]+\.[\w.-]+\//;
 const WRAPPER = /\.gowrap\d+$/;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
+const BOLT_COPY = 'using a value after its transaction, or writing to it, can crash on Linux but not here';
 const ONE_THREAD = 'goroutines run on one thread, and switch only where they synchronize';
 const PREBUILT = { reason: 'it is a prebuilt module', advice: 'give the folder of its Go package instead' };
 const MAELSTROM_NODE = {
@@ -65,6 +66,7 @@ interface GoExports extends GuestExports {
 interface GoCode {
   readonly build: Build;
   readonly hasSockets: boolean;
+  readonly hasBolt: boolean;
   readonly choices: Map<CallSite, string | null>;
   readonly ownFrames: Map<CallSite, StackFrame | undefined>;
   readonly forEachG: Buffer | undefined;
@@ -99,6 +101,7 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
   const hasSockets = binary.imports.includes('net_socket');
   const code: GoCode = {
     hasSockets,
+    hasBolt: [...bodies.keys()].some((name) => name.endsWith('bolt.mmap')),
     build,
     choices: new Map(),
     ownFrames: new Map(),
@@ -148,6 +151,7 @@ class GoGuest implements Guest {
     const { machine } = host.process.host;
     if (code.build.isStandard === undefined) machine.reportNotChecked('goroutine schedules', NOT_VARIED);
     machine.reportNotChecked('data races', ONE_THREAD);
+    if (code.hasBolt) machine.reportNotChecked("misuse of Bolt's memory", BOLT_COPY);
   }
 
   private get exports(): GoExports {

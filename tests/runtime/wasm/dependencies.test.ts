@@ -1,10 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { runScenario, withSettings } from '../../../harness/index.js';
+import { loadScenario } from '../../../node/index.js';
+import { inMacrotask } from '../../../runtime/index.js';
+import { boltTables } from '../../../runtime/state/bolt-tables.js';
+import { FileSystem } from '../../../runtime/system/fs/file-system.js';
 import { buildGo } from '../../../runtime/wasm/go/go-project.js';
 import { folderWith, printed } from '../programs.js';
 import { lacksGoPackage, GOPATH } from './gopath.js';
-import { BUILD_MS, lacksGo, probe } from './probes.js';
+import { BUILD_MS, lacksGo, notChecked, probe } from './probes.js';
 
 beforeEach(() => void vi.stubEnv('GOPROXY', 'off'));
 afterEach(() => vi.unstubAllEnvs());
@@ -32,6 +39,20 @@ function hintOf(path: string): unknown {
   }
 }
 
+/** The reader for `model: self` finds what go-bolt has written, and survives damage to the start of any page. */
+function expectKeys(file: Buffer): void {
+  const rows = Array.from({ length: 150 }, (_, i) => `${i}`)
+    .sort()
+    .map((key) => ({ key, value: 'big'.repeat(4000) }));
+  expect(boltTables(file, 'db')).toEqual([{ kind: 'table', name: 'db/b', rows }]);
+  const survives = (pages: number, offset: number, byte: number): void => {
+    const damaged = Buffer.from(file);
+    for (let at = pages * 4096 + offset; at < file.length; at += 4096) damaged[at] = byte;
+    boltTables(damaged, 'db');
+  };
+  fc.assert(fc.property(fc.nat(4), fc.nat(63), fc.nat(255), survives), { seed: 1, numRuns: 50 });
+}
+
 describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, () => {
   it.skipIf(lacksGoPackage('go.etcd.io/bbolt'))('runs bbolt from the module cache, and builds only once', async () => {
     const main = readFileSync(new URL('go-bolt/main.go', import.meta.url), 'utf8');
@@ -39,7 +60,12 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
     cpSync(`${GOPATH}/src/go.etcd.io/bbolt`, dependency, { recursive: true });
     vi.stubEnv('GOCACHE', execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim());
     vi.stubEnv('XDG_CACHE_HOME', `${app}/..`);
-    expect(printed((await probe(app, [])).run())).toEqual([
+    const mount = vi.spyOn(FileSystem.prototype, 'mount');
+    onTestFinished(() => mount.mockRestore());
+    const run = (await probe(app, [])).run();
+    expect(notChecked(run)).toContain("misuse of Bolt's memory");
+    expectKeys([...mount.mock.results[0]!.value.writtenFiles().keys()][0].content());
+    expect(printed(run)).toEqual([
       '2 keys, old, <nil>',
       '100 keys, new, <nil>',
       '4096 timeout',
@@ -49,6 +75,36 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
     buildGo(app);
     expect(readdirSync(`${app}/../splitbrain/builds`)).toHaveLength(1);
   });
+
+  it.skipIf(lacksGoPackage('github.com/hashicorp/raft-boltdb'))(
+    'passes hashicorp/raft, but not its two bugs',
+    async () => {
+      vi.stubEnv('GO111MODULE', 'off');
+      vi.stubEnv('GOPATH', GOPATH);
+      const example = await loadScenario(
+        fileURLToPath(new URL('../../../examples/hashicorp-raft/scenario.yaml', import.meta.url)),
+      );
+      // After a power failure, a slow disk delays the commit with which the new leader restores its state.
+      const settings = {
+        faults: JSON.stringify([{ do: 'crash', target: 'all', scope: 'machine', at: '4s', for: '100ms' }]),
+        'disk.syncLatency': '40ms',
+        'clients.think': '100ms',
+        'clients.keys': '1',
+        'clients.count': '6',
+        until: '8s',
+      };
+      const violated = async (bug: string) => {
+        const scenario = withSettings(example, { ...settings, 'options.BUG': bug });
+        const { violations, verdict } = await inMacrotask(() => runScenario(scenario, { seed: '1' }));
+        return violations[0]?.property ?? verdict;
+      };
+      expect([await violated('none'), await violated('local-read'), await violated('volatile-term')]).toEqual([
+        'ok',
+        'linearizable',
+        'no-exceptions',
+      ]);
+    },
+  );
 
   it('names a dependency that does not compile, and the way to replace it', () => {
     const { app } = projectUsing('example.com/lock', 'package main\nimport _ "example.com/lock"\nfunc main() {}', {

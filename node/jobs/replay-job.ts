@@ -38,6 +38,7 @@ import { scenarioOfScript } from '../files/script-file.js';
 import { linesOf, TextPieces } from '../files/text-pieces.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 import { isScript } from '../files/files.js';
+import { finalReadsOf } from '../../harness/run/final-reads.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -101,6 +102,7 @@ async function replayTrace(
     runtimeVersion: header.runtimeVersion ?? 1,
     host,
     ...(header.bug === undefined ? {} : { bug: header.bug }),
+    ...recordedLength(trace, scenario),
     ...addedBy((header.added ?? {}) as Added),
     ...(footer.ending === 'stopped' ? { online: true } : {}),
   };
@@ -143,6 +145,12 @@ async function replayTrace(
       reportOf(run, header.settings, options.trace, { ...outputs, ...page, ...chosen, notes }, fileLines(job.file)),
     ),
   };
+}
+
+/** A later release may shorten a scenario of the catalogue. Its stored traces still last as long as they did. */
+function recordedLength({ header, footer }: TraceFrame, scenario: Scenario): Added {
+  const isWhole = header.file === undefined && footer.ending === 'finished' && finalReadsOf(scenario) === undefined;
+  return isWhole && footer.virtualTimeUs > scenario.until ? { until: footer.virtualTimeUs } : {};
 }
 
 /**

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Workplace } from './workplace.js';
 
@@ -66,4 +67,9 @@ describe('the HTML page of a replayed file', () => {
     await place.run(['replay', 'run.jsonl', '--html', 'trace.html']);
     expect(offered('trace.html')).toBe('"reproduce":"npx splitbrain replay run.jsonl"');
   });
+});
+
+it('replays a trace from before its scenario was shortened', async () => {
+  const stored = gunzipSync(readFileSync(new URL('../golden/longer-intro.jsonl.gz', import.meta.url)));
+  expect(await place.run(['replay', place.write('intro.jsonl', stored.toString())])).toMatchObject({ status: 0 });
 });

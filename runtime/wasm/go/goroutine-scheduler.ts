@@ -16,7 +16,7 @@ const YIELD: Micros = 1;
 /** After this many points in one step, time passes, so that a goroutine that polls cannot starve the others. */
 const SLICE = { points: 10_000, duration: 10 * US_PER_MS };
 /** A program that uses up this many slices in a row is waiting in a loop, so shorter slices save real time. */
-const BUSY = { slices: 20, points: 100 };
+const BUSY = { slices: 20, points: 100, memory: 500 * US_PER_MS };
 /** The result of `next` if no goroutine is ready. With 0, the runtime asks again. */
 const NONE = 1;
 
@@ -38,6 +38,7 @@ export class GoroutineScheduler {
   /** The points that this step has passed. */
   private points = 0;
   private slices = 0;
+  private busyUntil: Micros = 0;
 
   constructor(
     private readonly host: GuestHost,
@@ -55,7 +56,9 @@ export class GoroutineScheduler {
   beginStep(): void {
     this.points = 0;
     if (this.ready.length === 0) this.visits.clear();
-    if (this.isBusyUntilIdle ? this.isSettled : this.outOfTime.size === 0) this.slices = 0;
+    if (this.isBusyUntilIdle ? !this.isSettled : this.outOfTime.size > 0) return;
+    // A loop that has only waited for a lock needs one full slice to count as busy again.
+    this.slices = this.host.process.host.cluster.now() < this.busyUntil ? BUSY.slices - 1 : 0;
   }
 
   onInput(): void {
@@ -80,6 +83,8 @@ export class GoroutineScheduler {
   private endOfSlice(goroutine: number): Micros | null {
     if (++this.points <= (this.slices < BUSY.slices ? SLICE.points : BUSY.points)) return null;
     if (this.outOfTime.size === 0) this.slices++;
+    if (this.isBusyUntilIdle && this.slices >= BUSY.slices)
+      this.busyUntil = this.host.process.host.cluster.now() + BUSY.memory;
     this.outOfTime.add(goroutine);
     return SLICE.duration;
   }

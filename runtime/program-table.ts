@@ -173,9 +173,10 @@ export class ProgramTable {
 
   private workloadOf(programs: readonly (Program | undefined)[]): MaelstromWorkload | undefined {
     const written = programs.filter(isString);
-    const sources = written.flatMap((program) => compiledSourceAt(this.resolve(program)) ?? []);
+    const paths = written.filter((program) => !isCommandLine(program, this.resolve(program)));
+    const sources = paths.flatMap((program) => compiledSourceAt(this.resolve(program)) ?? []);
     const other = (['client', 'requests'] as const).find((field) => this.definition[field] !== undefined);
-    const isOrdinary = other !== undefined || written.some((program) => isCommandLine(program, this.resolve(program)));
+    const isOrdinary = other !== undefined || paths.length < written.length;
     const speaksMaelstrom = (source: CompiledSource): boolean =>
       source.language !== 'go' || !(isOrdinary || usesOnlySockets(this.moduleOf(source)));
     const workload = this.definition.maelstrom ?? (sources.some(speaksMaelstrom) ? 'lin-kv' : undefined);

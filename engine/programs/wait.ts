@@ -31,8 +31,8 @@ export interface FailedAssertion {
   readonly time: Micros;
 }
 
-/** The failure of a child process, whose parent may replace it without a word. */
-export type ChildCrash = Omit<FailedAssertion, 'calledAt'>;
+/** The failure of a child process or of a Go handler, which the program may survive without a word. */
+export type ChildCrash = Omit<FailedAssertion, 'calledAt'> & { readonly subject: string };
 
 /** A commit that a database server has acknowledged, and that its successor `primary` does not have. */
 export interface LostCommit {

@@ -82,9 +82,9 @@ function assertions(findings: Findings): Warning[] {
 }
 
 function childCrashes(findings: Findings): Warning[] {
-  return (findings.trouble.childCrashes ?? []).map(({ node, message, time, stack: frames }) => {
+  return (findings.trouble.childCrashes ?? []).map(({ node, subject, message, time, stack: frames }) => {
     const { at, ...stack } = located(frames, findings);
-    const text = `a child process crashed on ${node}${at}: ${oneLine(message)}`;
+    const text = `${subject} crashed on ${node}${at}: ${oneLine(message)}`;
     return { kind: 'error', message: text, cause: atLine(frames) || errorKey(message), node, time, ...stack };
   });
 }

@@ -20,8 +20,8 @@ export class TroubleLog {
       this.assertions.push({ ...assertion, node: name, time: cluster.now() });
   }
 
-  noteChildCrash(message: string, stack: ChildCrash['stack'] = []): void {
-    this.childCrash ??= { node: this.host.name, message, stack, time: this.host.cluster.now() };
+  noteChildCrash(message: string, stack: ChildCrash['stack'] = [], subject = 'a child process'): void {
+    this.childCrash ??= { node: this.host.name, subject, message, stack, time: this.host.cluster.now() };
   }
 
   noteFaultEffect(): void {

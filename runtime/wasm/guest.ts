@@ -14,6 +14,9 @@ export const BLOCKING_CALLS: readonly string[] = ['fd_read', 'poll_oneoff', 'fd_
 
 export type GuestWait = Omit<Wait, 'node'>;
 
+/** A read has found data, nothing or the end of the stream; or the program has written, or has closed the socket. */
+export type ServerEvent = 'request' | 'poll' | 'end' | 'answer' | 'close';
+
 /** A request that the program has to answer, in any protocol. */
 export interface GuestRequest {
   /** Unique among the open requests of a process. */
@@ -98,8 +101,8 @@ export interface Guest {
   onInput?(request: GuestRequest | undefined): void;
   /** Called during the import with which the program answers a request. */
   onAnswer?(id: string): void;
-  /** Called when the program reads data from a client's connection, finds none there, or writes to it or closes it. */
-  onServed?(fd: number, event: 'request' | 'poll' | 'answer'): void;
+  /** Called when the program uses a client's connection. */
+  onServed?(fd: number, event: ServerEvent): void;
   /** Lists the unfinished work of a suspended program. */
   waits(): GuestWait[];
   /** True if the program must leave `poll_oneoff` although it has no event. */

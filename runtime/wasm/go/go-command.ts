@@ -2,6 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { CommandError, type Variables } from '../../javascript/commands/command.js';
 import { expand, parseLine } from '../../javascript/commands/shell-syntax.js';
 import { WORKING_DIRECTORY } from '../../javascript/fs/project-image.js';
+import { kindOf } from '../../javascript/loader/source-files.js';
 import { compiledSourceAt, type CompiledSource } from '../compiled-source.js';
 
 /** A Go package with its arguments. */
@@ -20,7 +21,8 @@ export interface GoCommand {
  */
 export function goCommand(line: string, base: string): GoCommand | undefined {
   const sourceAt = (word = ''): CompiledSource | undefined => {
-    const source = /[./]/.test(word) ? compiledSourceAt(resolve(base, word)) : undefined;
+    const path = resolve(base, word);
+    const source = /[./]/.test(word) && kindOf(path) ? compiledSourceAt(path) : undefined;
     return source?.language === 'go' ? source : undefined;
   };
   const commands = parseLine(line).map(({ syntax }) => syntax);

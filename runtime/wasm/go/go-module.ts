@@ -12,9 +12,10 @@ import {
   type GuestWait,
   type Imports,
   type Panic,
+  type ServerEvent,
 } from '../guest.js';
 import { REAL_TIME_ADVICE } from '../toolchain.js';
-import { STDIN } from '../wasi/stream-calls.js';
+import { STDERR, STDIN } from '../wasi/stream-calls.js';
 import { goPanicIn } from './go-panic.js';
 import { GoroutineRoles } from './goroutine-roles.js';
 import { GoroutineScheduler } from './goroutine-scheduler.js';
@@ -39,6 +40,8 @@ const FRAMES_MAX = 64;
 const NOT_STANDARD = /^main\.|^[\w-]+\.[\w.-]+\//;
 /** The compiler generates these functions to pass the arguments of a `go` statement. */
 const WRAPPER = /\.gowrap\d+$/;
+/** The log entry of net/http or of a middleware. The runtime prints a fatal panic in several writes. */
+const RECOVERED = /panic[^]{0,2000}?(runtime error: [^\n"]*)/i;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const BOLT_COPY = 'using a value after its transaction, or writing to it, can crash on Linux but not here';
@@ -176,6 +179,10 @@ class GoGuest implements Guest {
         this.roles ??= this.findGoroutines();
         return wasi['fd_prestat_get']!(fd, result);
       },
+      fd_write: (fd, vectors, count, result) => {
+        if (fd === STDERR) this.noteRecovery(this.host.memory.gather(vectors, count).toString());
+        return wasi['fd_write']!(fd, vectors, count, result);
+      },
       fd_read: (fd, vectors, count, result) => {
         if (fd === STDIN) this.roles?.onRead(this.running);
         return wasi['fd_read']!(fd, vectors, count, result);
@@ -206,7 +213,7 @@ class GoGuest implements Guest {
     this.roles?.onAnswer(id, this.running);
   }
 
-  onServed(fd: number, event: 'request' | 'poll' | 'answer'): void {
+  onServed(fd: number, event: ServerEvent): void {
     this.roles?.onServed(fd, event, this.running);
   }
 
@@ -246,6 +253,15 @@ class GoGuest implements Guest {
     if (choice === null && caller.function.endsWith('splitbrain.reportStates')) this.observer = goroutine;
     this.roles?.onPoint(goroutine);
     return choice === null ? callee!.frameBytes : Number(this.scheduler.preempt(goroutine, choice));
+  }
+
+  /** A server survives a handler's panic, but a runtime error such as a nil dereference is never intended. */
+  private noteRecovery(logged: string): void {
+    const [, message] = RECOVERED.exec(logged) ?? [];
+    if (message === undefined) return;
+    const calls = this.callers(FRAMES_MAX);
+    const start = calls.findIndex((call) => call.function === 'runtime.gopanic');
+    if (start >= 0) this.host.process.host.trouble.noteChildCrash(message, this.own(calls.slice(start)), 'a handler');
   }
 
   private findGoroutines(): GoroutineRoles | undefined {

@@ -1,6 +1,6 @@
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { countBefore } from '../../system/count-before.js';
-import type { GuestHost, GuestRequest } from '../guest.js';
+import type { GuestHost, GuestRequest, ServerEvent } from '../guest.js';
 import type { Goroutine, GoroutineTable } from './goroutine-table.js';
 import type { CallSite } from './line-table.js';
 
@@ -27,8 +27,11 @@ export class GoroutineRoles {
   readonly finishingOrigins = new Set<number>();
   /** The goroutine that last tried to read stdin, and the time of that attempt. */
   readonly reader = { id: 0, since: 0 };
-  /** By descriptor, the goroutine that has read from a client's connection, if nothing has been written since. */
-  readonly unanswered = new Map<number, { readonly id: number; readonly since: Micros }>();
+  /** By descriptor, the goroutine that has read from a client's connection, and has not come back for more. */
+  readonly servers = new Map<
+    number,
+    { readonly id: number; readonly since: Micros; hasAnswered?: true; isAbandoned?: true }
+  >();
   /** The first id after the node's setup, and the time at which the setup ended. */
   readonly serving = { firstId: Infinity, since: 0 };
   private readonly dispatching: OpenRequest[] = [];
@@ -67,11 +70,15 @@ export class GoroutineRoles {
     this.reader.since = this.now;
   }
 
-  onServed(fd: number, event: 'request' | 'poll' | 'answer', address: number): void {
+  onServed(fd: number, event: ServerEvent, address: number): void {
     const id = this.table.idAt(address);
-    if (event === 'request') this.unanswered.set(fd, { id, since: this.now });
+    const server = this.servers.get(fd);
+    if (event === 'request') return void this.servers.set(fd, { id, since: this.now });
+    if (server === undefined) return;
+    if (event === 'answer') server.hasAnswered = true;
+    else if (event === 'close' || server.id === id) this.servers.delete(fd);
     // While an HTTP handler runs, another goroutine polls its connection.
-    else if (event === 'answer' || this.unanswered.get(fd)?.id === id) this.unanswered.delete(fd);
+    else if (event === 'end') server.isAbandoned = true;
   }
 
   onPoint(address: number): void {
@@ -88,7 +95,8 @@ export class GoroutineRoles {
       this.dispatching.shift()!.endId = endId;
     if (host.isStarting()) return;
     if (serving.firstId === Infinity) Object.assign(serving, { firstId: endId, since: now });
-    if (isSettled && this.requests.size + this.unanswered.size === 0 && isSampled(++this.idleSteps)) this.noteIdle();
+    const isIdle = isSettled && this.requests.size === 0 && [...this.servers.values()].every((one) => one.hasAnswered);
+    if (isIdle && isSampled(++this.idleSteps)) this.noteIdle();
   }
 
   noteFinished(): void {

@@ -98,9 +98,12 @@ export class GoroutineWaits {
   private socketHandler(goroutine: Located): GuestWait | undefined {
     const { roles } = this;
     const { id, kind, calls } = goroutine;
+    // A response may be a stream, but only while its client is there.
+    const isHttp = calls.some((call) => call.function === 'net/http.serverHandler.ServeHTTP');
     const since = calls.some((call) => DISPATCHER.test(call.function))
       ? roles.startOf(goroutine)
-      : [...roles.unanswered.values()].find((reader) => reader.id === id)?.since;
+      : [...roles.servers.values()].find((one) => one.id === id && (!one.hasAnswered || (isHttp && one.isAbandoned)))
+          ?.since;
     if (since === undefined || kind === 'input' || (kind === 'delay' && roles.now - since < DELAY_MIN))
       return undefined;
     return {

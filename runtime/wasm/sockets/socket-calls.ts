@@ -117,7 +117,7 @@ export class SocketCalls {
       fd_close: (fd: number) => {
         const pollable = open.get(fd)!;
         open.delete(fd);
-        this.guest.onServed?.(fd, 'answer');
+        this.guest.onServed?.(fd, 'close');
         if (![...open.values()].includes(pollable)) pollable.close();
         return 0;
       },
@@ -187,7 +187,10 @@ export class SocketCalls {
     const connection = pollable instanceof StreamSocket ? pollable.connection : undefined;
     if (connection?.peer?.imitatesTls?.() === true) throw this.refuseTls(connection);
     if (connection?.direction === 'response')
-      this.guest.onServed?.(fd, typeof result === 'number' && result > 0 ? 'request' : 'poll');
+      this.guest.onServed?.(
+        fd,
+        typeof result === 'number' && result > 0 ? 'request' : result === 'EAGAIN' ? 'poll' : 'end',
+      );
     return result;
   }
 

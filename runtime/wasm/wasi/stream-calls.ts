@@ -4,7 +4,7 @@ import type { GuestHost, Imports } from '../guest.js';
 import { ERRNO } from './errno.js';
 
 export const STDIN = 0;
-const [STDOUT, STDERR] = [1, 2] as const;
+export const [STDOUT, STDERR] = [1, 2] as const;
 export const NONBLOCK = 4;
 export const FDSTAT_BYTES = 24;
 /** The report of a panic is looked for in this much of stderr. Go prints every goroutine after a fatal error. */

@@ -5,10 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
 import { whyNoCommand } from '../../../runtime/command-program.js';
-import { definePrograms, inMacrotask, redis } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask, postgres, redis } from '../../../runtime/index.js';
 import { ProgramTable } from '../../../runtime/program-table.js';
 import { overlayOf } from '../../../runtime/wasm/go/overlay.js';
 import { folderWith, printed } from '../programs.js';
+import { lacksPostgres } from '../services/postgres/script.js';
 import { BUILD_MS, GO_NODE, lacksGo, lineThat } from './probes.js';
 
 const FOLDER = fileURLToPath(new URL('go-sockets/', import.meta.url));
@@ -20,6 +21,10 @@ it.each([
   ['echo 1 && go run .', 'the only command'],
 ])('rejects the command line %s', (line, message) => {
   expect(whyNoCommand(line, join(FOLDER, 'scenario.yaml'))).toContain(message);
+});
+
+it('does not take a long command line for a path', () => {
+  expect(new ProgramTable({ base: FOLDER, programs: `./peer.mjs ${'x'.repeat(300)}` }).workload).toBeUndefined();
 });
 
 describe.skipIf(lacksGo)('an ordinary Go program', () => {
@@ -35,7 +40,7 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
 
   const run = (input: Partial<ScenarioInput>, how: Partial<RunOptions> = {}) => {
     const defaults = { name: 'test', summary: 'A test.', nodes: 1, until: '3s', clocks: true };
-    const scenario = defineScenario({ ...defaults, ...input, protocol });
+    const scenario = defineScenario({ ...defaults, protocol, ...input });
     return inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events', ...how }));
   };
   const output = async (ARGS: string, input: Partial<ScenarioInput> = {}) =>
@@ -121,6 +126,36 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
     expect([label, '"added"', '"total"'].filter((text) => !trace.includes(text))).toEqual([]);
     expect((await run(counter({ VIA }), { trace: undefined })).result.digest).toBe(result.digest);
   });
+
+  it.each([
+    ['stream', 'is still waiting', 'ignores its client'],
+    ['nil', 'a handler crashed', 'dereferences nil'],
+  ])('warns of an HTTP handler with the bug %s', async (BUG, text, comment) => {
+    const { warnings } = await run({ ...counter({ BUG }, '400ms'), until: '2s' });
+    expect(warnings.find(({ message }) => message.includes(text))?.stack?.[0]).toMatchObject(
+      lineThat(comment, join(FOLDER, 'main.go')),
+    );
+  });
+
+  it.skipIf(lacksPostgres)(
+    'is told by PostgreSQL that it has no TLS',
+    async () => {
+      const own = definePrograms({ base: FOLDER, programs: { n1: 'go run . ssl-request', db: postgres() } });
+      expect(printed(await run({ protocol: own, nodes: ['n1', 'db'] }), 'n1')).toEqual(['N']);
+    },
+    BUILD_MS,
+  );
+
+  it(
+    'serves requests as a node',
+    async () => {
+      const own = definePrograms({ base: FOLDER, programs: 'VIA=rpc go run . client', requests: ['add', 'read'] });
+      expect(JSON.stringify((await run({ ...counter({}), protocol: own })).result.history)).toContain(
+        'connection refused',
+      );
+    },
+    BUILD_MS,
+  );
 
   it('reports a definite failure', async () => {
     const faults = [{ do: 'crash', target: 'n1', scope: 'process', at: '100ms' }] as const;

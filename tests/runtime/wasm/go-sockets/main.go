@@ -57,6 +57,13 @@ func serve() {
 	http.HandleFunc("/add", func(w http.ResponseWriter, r *http.Request) {
 		var value, total int
 		fmt.Sscan(r.URL.RawQuery, &value)
+		switch os.Getenv("BUG") {
+		case "stream":
+			w.(http.Flusher).Flush()
+			<-make(chan int) // ignores its client
+		case "nil":
+			total = int(r.TLS.Version) // dereferences nil
+		}
 		counter.Add(Change{Value: value}, &total)
 		fmt.Fprint(w, total)
 	})

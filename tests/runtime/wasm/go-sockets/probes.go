@@ -106,5 +106,11 @@ var probes = map[string]func(){
 		start := time.Now()
 		say(cause(must(net.Dial("tcp", "n2:3000")).Read([]byte{0})), time.Since(start).Round(time.Second))
 	},
+	"ssl-request": func() {
+		c, reply := must(net.Dial("tcp", "db:5432")), []byte{0}
+		c.Write([]byte{0, 0, 0, 8, 4, 210, 22, 47})
+		c.Read(reply)
+		say(string(reply))
+	},
 	"get": func() { say(get(http.DefaultClient, os.Args[2])) },
 }

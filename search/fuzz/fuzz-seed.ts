@@ -21,6 +21,7 @@ import type { Attempt, AttemptOptions, Conclusion, SearchContext, Strategy } fro
 import { simulationConfig } from '../../harness/run/run.js';
 import { planOf } from '../strategies/plan-of.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
+import { KILLED_MARK } from '../../engine/nodes/signals.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -86,6 +87,12 @@ export interface FuzzOptions {
 export type PlannedRun = Added & { readonly seed: string };
 
 const PROBE_SEED = 'probe';
+/** A single run has a note about this, which a campaign does not show. */
+const KILLED = {
+  check: 'graceful shutdown',
+  reason: 'a process outlasted its grace period and got SIGKILL, which is no violation',
+  isRequired: false,
+};
 
 type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions;
 
@@ -262,7 +269,7 @@ function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: Hand
     faults: faultOutcome(run.scenario, swarm, run.result),
     marks: Object.fromEntries(run.result.marks),
     missed: notes.missed(run.scenario, run.result.marks),
-    checks: totalsOfRun(run.coverage),
+    checks: totalsOfRun([...run.coverage, ...(run.result.marks.has(KILLED_MARK) ? [KILLED] : [])]),
     repro: run.verdict === 'violation' ? makeRepro(run, settings) : null,
   };
 }

@@ -135,6 +135,17 @@ describe('aimed faults', () => {
     expect(checks).toContainEqual(expect.objectContaining({ check, runs: 0 }));
   });
 
+  it('lists a shutdown that ended in SIGKILL', async () => {
+    const setup = {
+      nodes: ['db'],
+      define: { programs: 'db.cjs' },
+      faults: [{ do: 'shutdown', target: 'db', at: '1s', grace: '1s' }],
+    };
+    const scenario = scenarioOf({ 'db.cjs': `${SERVER} process.on('SIGTERM', () => {});` }, setup);
+    const { checks } = await inMacrotask(() => fuzzSeed(scenario, '1', { settings }));
+    expect(checks).toContainEqual(expect.objectContaining({ check: 'graceful shutdown', runs: 0 }));
+  });
+
   it('barrier finds a race between replicas that start at different times', async () => {
     const db = `let rows = 0;
       require('http').createServer(({ method }, response) => {

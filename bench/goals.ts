@@ -59,6 +59,8 @@ export const EXPLORE_GOALS = {
 export const WASM_GOALS = {
   /** Virtual time relative to CPU time, for five Go nodes once their module is compiled. */
   realTimeRatio: 40,
+  /** The same ratio for three nodes of hashicorp/raft at 10 requests per second. */
+  socketsRealTimeRatio: 30,
   explanationCpuMsMax: 20_000,
   restartMsMax: 20,
   /** The number of runs over which memory must not grow, and which the etcd example must pass. */

@@ -1,11 +1,11 @@
-// Measures Go nodes: `npm run bench:wasm -- [speed|restart|explain|memory|etcd…]`. It needs Go. The part `etcd` runs only
-// if it is named, takes several minutes, and needs the settings in examples/etcd-raft/README.md.
+// Measures Go nodes: `npm run bench:wasm -- [speed|restart|explain|memory|etcd|hashicorp…]`. It needs Go. The last two
+// parts run only if they are named, take minutes, and need the settings in the READMEs of their examples.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { US_PER_MS } from '../engine/time.js';
 import { runScenario, withSettings, type Scenario } from '../harness/index.js';
-import { maelstromScenario, type MaelstromOptions } from '../node/index.js';
+import { loadScenario, maelstromScenario, type MaelstromOptions } from '../node/index.js';
 import { inMacrotask } from '../runtime/index.js';
 import { ROOT } from './contestants.js';
 import { WASM_GOALS } from './goals.js';
@@ -16,6 +16,7 @@ type Row = [subject: string, measured: string, goal: string];
 
 const NODE = join(ROOT, 'bench/go-broadcast');
 const [WARM_UP_RUNS, TIMED_RUNS] = [10, 20];
+const REPEATS = 100;
 const RESTARTS = 200;
 
 function broadcast(options: Partial<MaelstromOptions> = {}): Scenario {
@@ -30,12 +31,17 @@ function broadcast(options: Partial<MaelstromOptions> = {}): Scenario {
 }
 
 /** The CPU time includes V8's compiler and collector threads. */
-async function timed(scenario: Scenario, seed: number): Promise<{ cpuMs: number; digest: string }> {
+async function timed(scenario: Scenario, seed: number): Promise<{ cpuMs: number; digest: string; requests: number }> {
   const before = process.cpuUsage();
   const run = await inMacrotask(() => runScenario(scenario, { seed: String(seed) }));
   const { user, system } = process.cpuUsage(before);
   if (run.verdict === 'violation') throw new Error(`seed ${seed}: ${run.violations[0]!.message}`);
-  return { cpuMs: (user + system) / US_PER_MS, digest: run.result.digest };
+  const { digest, history } = run.result;
+  return {
+    cpuMs: (user + system) / US_PER_MS,
+    digest,
+    requests: history.filter(({ type }) => type === 'invoke').length,
+  };
 }
 
 async function speed(): Promise<Row[]> {
@@ -111,7 +117,25 @@ function etcd(): Row[] {
   });
 }
 
-const PARTS = new Map(Object.entries({ speed, restart, explain, memory, etcd }));
+async function hashicorp(): Promise<Row[]> {
+  const example = (await loadScenario(join(ROOT, 'examples/hashicorp-raft/scenario.yaml'))) as Scenario;
+  // With a latency of about 50 ms, three clients send 10 requests per second.
+  const lasting = (until: string): Scenario => withSettings(example, { 'clients.think': '250ms', until });
+  const [short, long, digests] = [lasting('3s'), lasting('60s'), new Set<string>()];
+  for (let run = 0; run < REPEATS; run++) digests.add((await timed(short, 1)).digest);
+  const { cpuMs, requests } = await timed(long, 1);
+  const [ratio, goal] = [long.until / US_PER_MS / cpuMs, WASM_GOALS.socketsRealTimeRatio];
+  return [
+    [`hashicorp/raft: digests in ${REPEATS} runs of one seed`, String(digests.size), verdict(digests.size === 1, '1')],
+    [
+      `then ${requests} requests in 60 s`,
+      `${whole(cpuMs)} ms of CPU, ${whole(ratio)} × real time`,
+      verdict(ratio >= goal, `≥ ${goal}`),
+    ],
+  ];
+}
+
+const PARTS = new Map(Object.entries({ speed, restart, explain, memory, etcd, hashicorp }));
 const named = process.argv.slice(2);
 if (named.some((name) => !PARTS.has(name)))
   throw new Error(`expected ${[...PARTS.keys()].join(', ')}, got ${named.join(' ')}`);
@@ -119,7 +143,8 @@ const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
 try {
   const rows: Row[] = [];
   for (const [name, measure] of PARTS)
-    if (named.length === 0 ? name !== 'etcd' : named.includes(name)) rows.push(...(await measure()));
+    if (named.length === 0 ? !['etcd', 'hashicorp'].includes(name) : named.includes(name))
+      rows.push(...(await measure()));
   process.stdout.write(`${table(rows)}\n`);
 } finally {
   rmSync(folder, { recursive: true });

@@ -8,7 +8,7 @@ const SIZES_FILE = 'bolt_amd64.go';
 const PAGE_SIZE = ['os.Getpagesize()', '(4096 + 0*os.Getpagesize())'] as const;
 
 /** @param flock the signature of that function, which differs between versions */
-const platformCode = (flock: string): string => `
+const lockCode = (flock: string): string => `
 import (
 	"io"
 	"os"
@@ -51,7 +51,9 @@ ${flock}
 }
 
 func funlock(*DB) error { return nil }
+`;
 
+const MAPPING_CODE = `
 // The mapping is a buffer that follows the writes. InitialMmapSize is often many gigabytes, so the buffer may start
 // smaller and move. Open transactions can keep reading the old one, because Bolt never overwrites their pages.
 func mmap(db *DB, size int) error {
@@ -118,7 +120,7 @@ export function boltPort(packages: readonly GoPackage[]): Map<string, string> {
       for (const name of GoFiles.filter((one) => read(one).includes(PAGE_SIZE[0])))
         files.set(join(Dir, name), read(name).replaceAll(...PAGE_SIZE));
     }
-    files.set(join(root, PLATFORM_FILE), `package ${Name}\n${platformCode(flock[0])}`);
+    files.set(join(root, PLATFORM_FILE), `package ${Name}\n${lockCode(flock[0])}${MAPPING_CODE}`);
     files.set(join(root, 'mlock_unix.go'), `package ${Name}\n${NO_MEMORY_LOCKS}`);
   }
   return files;

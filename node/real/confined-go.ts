@@ -164,7 +164,8 @@ const EDITS: readonly OverlayEdit[] = [
   }),
 ];
 
-const OWN_SOCKET = /\b(syscall|unix)\.(Socket\(|SYS_SOCKET\b)/;
+/** Comments do not count, because those of golang.org/x/sys have examples. */
+const OWN_SOCKET = /^(?![ \t]*\/\/).*\b(syscall|unix)\.(Socket\(|SYS_SOCKET\b)/m;
 
 /**
  * Builds a Go program for this machine, with a standard library whose sockets lead only to a `GoProcess`.

@@ -9,6 +9,7 @@ import (
 	"time"
 )
 
+// A comment that mentions unix.Socket() is no reason to refuse the program.
 func main() {
 	if len(os.Args) > 1 {
 		time.Sleep(50 * time.Millisecond)

@@ -18,7 +18,7 @@ import { entryProtocol } from '../harness/schema/parts.js';
 import { planSchema } from '../harness/schema/schema.js';
 import { allowedFaults } from '../harness/swarm/allowed-faults.js';
 import { runtimeVersionOf } from '../harness/run/runtime-version.js';
-import { withoutWorkload } from '../search/shrink/explicit-plan.js';
+import { withoutWorkload } from '../diagnosis/shrink/explicit-plan.js';
 import type { OneRun } from './test-support/one-run.js';
 import { settleTime } from '../harness/self/check-run.js';
 import { firstRequestTime, hasExperiments } from '../harness/self/experiment.js';

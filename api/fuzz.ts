@@ -6,8 +6,9 @@
 
 import { inMacrotask } from '../runtime/javascript/process/macrotask.js';
 import type { RunOptions, Scenario } from '../harness/index.js';
-import { chainOf as chainInThisTask, type CausalChain, type Repro } from '../search/index.js';
+import { chainOf as chainInThisTask, type CausalChain, type Repro } from '../diagnosis/index.js';
 
+export * from '../diagnosis/index.js';
 export * from '../search/index.js';
 
 /**
@@ -19,6 +20,6 @@ export async function chainOf(
   repro: Repro,
   options: Pick<RunOptions, 'host'> = {},
 ): Promise<CausalChain> {
-  // Programs need a macrotask, which search/ cannot start, because it also runs in browsers.
+  // Programs need a macrotask, which diagnosis/ cannot start, because it also runs in browsers.
   return inMacrotask(() => chainInThisTask(scenario, repro, options));
 }

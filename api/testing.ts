@@ -4,7 +4,7 @@
  * @module splitbrain/testing
  */
 import { UsageError } from '../engine/errors.js';
-import { runRepro } from '../search/index.js';
+import { runRepro } from '../diagnosis/index.js';
 import type { Scenario } from '../harness/index.js';
 import { expectCoverage } from './test-support/expect-coverage.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';

@@ -6,7 +6,7 @@ import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { FuzzReport } from '../report/json/campaign-reports.js';
 import type { ShrinkReport } from '../report/json/reports.js';
-import type { Repro } from '../search/index.js';
+import type { Repro } from '../diagnosis/index.js';
 import { ROOT } from './contestants.js';
 import { table, verdict } from './report.js';
 import { timedCommand, type TimedCommand } from './timed-command.js';

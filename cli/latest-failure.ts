@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { UsageError } from '../engine/errors.js';
 import { readText, shown, writeAtomically } from '../node/files/files.js';
 import type { Terminal } from '../report/text/terminal.js';
-import type { Repro } from '../search/index.js';
+import type { Repro } from '../diagnosis/index.js';
 
 /**
  * The file that stores the path of the latest repro. It is always in `.splitbrain`, regardless of `--out`, so that

@@ -11,11 +11,3 @@ export {
   /** @deprecated Use `fuzzSeed`. */
   runSwarm,
 } from './fuzz/fuzz-seed.js';
-export {
-  /** @deprecated Use `makeRepro`. */
-  reproOf,
-} from './repro/repro.js';
-export {
-  /** @deprecated Use `ShrinkOutcome`. */
-  type ShrinkOutcome as Outcome,
-} from './shrink/outcome.js';

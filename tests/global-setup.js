@@ -18,6 +18,8 @@ function onlySimulationTests() {
   const filters = process.argv.slice(2).filter((word) => /^[^-].*\/|\.test/.test(word));
   return (
     filters.length > 0 &&
-    filters.every((filter) => /tests\/(engine|protocols|checkers|harness|scenarios|failure-logs|search)/.test(filter))
+    filters.every((filter) =>
+      /tests\/(engine|protocols|checkers|harness|scenarios|failure-logs|diagnosis|search)/.test(filter),
+    )
   );
 }

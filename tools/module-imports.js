@@ -3,9 +3,9 @@
 import path from 'node:path';
 
 /** The modules that run inside a simulation and must be deterministic. */
-export const sandbox = ['engine', 'protocols', 'checkers', 'harness', 'scenarios', 'search'];
+export const sandbox = ['engine', 'protocols', 'checkers', 'harness', 'scenarios', 'diagnosis', 'search'];
 const portable = [...sandbox, 'report', 'teaching'];
-const withLogs = portable.toSpliced(portable.indexOf('search'), 0, 'failure-logs');
+const withLogs = portable.toSpliced(portable.indexOf('diagnosis'), 0, 'failure-logs');
 const inNode = withLogs.toSpliced(withLogs.indexOf('harness'), 0, 'runtime');
 
 /**
@@ -37,7 +37,8 @@ export const mayImport = {
   harness: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
   scenarios: { modules: ['engine', 'protocols', 'checkers', 'harness'], packages: [] },
   'failure-logs': { modules: ['engine', 'checkers', 'harness'], packages: [] },
-  search: { modules: ['engine', 'protocols', 'checkers', 'harness', 'scenarios'], packages: ['immer'] },
+  diagnosis: { modules: sandbox.slice(0, sandbox.indexOf('diagnosis')), packages: ['immer'] },
+  search: { modules: sandbox.slice(0, sandbox.indexOf('search')), packages: [] },
   report: {
     modules: withLogs.slice(0, withLogs.indexOf('report')),
     packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'],

@@ -8,10 +8,10 @@ import { widthOf } from '../../report/text/layout.js';
 import { runScreen, withoutCauses } from '../../report/text/run-screen.js';
 import { silentTerminal, type Terminal } from '../../report/text/terminal.js';
 import type { Scenario } from '../../harness/index.js';
-import { keyStepsOf } from '../../search/explain/chain.js';
+import { keyStepsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { recordNarration } from '../../report/model/record-narration.js';
-import { runRepro, type Repro } from '../../search/index.js';
+import { runRepro, type Repro } from '../../diagnosis/index.js';
 
 /** The hints printed below a failure. */
 export interface Advice {

@@ -1,15 +1,7 @@
-import {
-  fuzzSeed,
-  shrink,
-  tryRepro,
-  writtenOut,
-  type Repro,
-  type SeedOutcome,
-  type ShrinkHost,
-  type ShrinkState,
-} from '../../search/index.js';
+import { shrink, tryRepro, writtenOut, type Repro, type ShrinkHost, type ShrinkState } from '../../diagnosis/index.js';
+import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
-import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
+import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
 import { rethrowWithSeed } from '../../node/jobs/rethrow-with-seed.js';
 import type { Added, Scenario, Settings } from '../../harness/index.js';
 import { simulate } from './simulate.js';

@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/index.js';
-import type { Repro } from '../../search/index.js';
-import { outcomeOf } from '../../search/shrink/outcome.js';
+import type { Repro } from '../../diagnosis/index.js';
+import { outcomeOf } from '../../diagnosis/shrink/outcome.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { parseWith } from '../../harness/schema/problems.js';

@@ -1,11 +1,11 @@
-import { quoted } from '../../search/repro/typescript-text.js';
+import { quoted } from '../../diagnosis/repro/typescript-text.js';
 import { flowed, wrapped } from '../../report/text/layout.js';
 import { shrunkLine } from '../../report/text/fuzz-screen.js';
 import { shown } from '../../node/files/files.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { UsageError } from '../../engine/index.js';
-import { reproOf } from '../../search/repro/repro.js';
+import { reproOf } from '../../diagnosis/repro/repro.js';
 import { withSettings, type Scenario } from '../../harness/index.js';
 import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../harness/swarm/earlier-rules.js';
 import { plannerOf } from '../../harness/swarm/planner-version.js';

@@ -3,8 +3,8 @@ import { legible } from '../../checkers/report/legible.js';
 import { jsonOr } from '../../checkers/values.js';
 import { UsageError } from '../../engine/index.js';
 import { readText, shown, writeAtomically } from '../../node/files/files.js';
-import { readRepro, type Repro } from '../../search/repro/repro.js';
-import { readable } from '../../search/repro/repro-text.js';
+import { readRepro, type Repro } from '../../diagnosis/repro/repro.js';
+import { readable } from '../../diagnosis/repro/repro-text.js';
 
 const HEAD = `# Seeds that have failed. The test file next to this one runs them first.
 # Delete a line when it is no longer useful. In a merge conflict, keep both sides.

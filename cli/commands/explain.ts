@@ -3,7 +3,7 @@ import { dirname, relative, sep } from 'node:path';
 import { Option, type Command } from 'commander';
 import { checkOutputs, writeAtomically } from '../../node/files/files.js';
 import { label } from '../../report/text/layout.js';
-import { mermaidOf } from '../../search/explain/mermaid.js';
+import { mermaidOf } from '../../diagnosis/explain/mermaid.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';

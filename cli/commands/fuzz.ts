@@ -28,7 +28,7 @@ import {
 import { briefExplanation, printRepro } from '../print-failure.js';
 import { printInputError } from '../print-input-error.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 
 interface FuzzFlags extends TaskFlags<Omit<FuzzOptions, 'timeMs' | 'onFailure'>> {
   readonly time?: number;

@@ -183,7 +183,7 @@ async function replayRunaway(
 async function propertyOf(file: string): Promise<string | undefined> {
   if (file === '-') return undefined;
   const { looksLikeRepro } = await import('../../node/jobs/replay-job.js');
-  const { readRepro } = await import('../../search/index.js');
+  const { readRepro } = await import('../../diagnosis/index.js');
   const text = new TextPieces(file);
   const [beginning = ''] = text;
   return looksLikeRepro(beginning) ? readRepro([...text].join(''), file).property : undefined;

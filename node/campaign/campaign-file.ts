@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import { PLANNER_SETTING } from '../../harness/swarm/earlier-rules.js';
-import type { CampaignState, Repro, SeedOutcome } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
+import type { CampaignState, SeedOutcome } from '../../search/index.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import {
   campaignName,

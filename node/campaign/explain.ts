@@ -1,9 +1,9 @@
-import type { Explanation } from '../../search/explain/explanation.js';
-import { neededParts } from '../../search/explain/needed.js';
-import { sufficientSets } from '../../search/explain/sufficient.js';
-import { turningPoint } from '../../search/explain/turning-point.js';
-import { DETERMINISM } from '../../search/fuzz/determinism.js';
-import type { Repro } from '../../search/index.js';
+import type { Explanation } from '../../diagnosis/explain/explanation.js';
+import { neededParts } from '../../diagnosis/explain/needed.js';
+import { sufficientSets } from '../../diagnosis/explain/sufficient.js';
+import { turningPoint } from '../../diagnosis/explain/turning-point.js';
+import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { checkArgument, rules } from '../check-options.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import { programFiles } from '../loading/program-files.js';

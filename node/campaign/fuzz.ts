@@ -18,7 +18,7 @@ import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
 import { seedSeries } from './seeds.js';
 import { shrinkFailures } from './shrink-failures.js';
-import type { Repro } from '../../search/repro/repro.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 import { withTimeLimit } from '../deadline.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Repro, SeedOutcome } from '../../search/index.js';
-import { reproText } from '../../search/repro/repro-text.js';
-import { reproYaml } from '../../search/repro/repro-yaml.js';
+import type { Repro } from '../../diagnosis/index.js';
+import type { SeedOutcome } from '../../search/index.js';
+import { reproText } from '../../diagnosis/repro/repro-text.js';
+import { reproYaml } from '../../diagnosis/repro/repro-yaml.js';
 import { isScript, isYaml, readText, textIfReadable, writeAtomically, writeNew } from '../files/files.js';
 import { urlMask } from '../passwords.js';
 import type { CampaignFolder } from './campaign-folder.js';
@@ -62,7 +63,7 @@ export function writeUnderFreeName(file: string, repro: Repro): string {
 /** @throws UsageError if the file is not a valid repro */
 export async function readReproFile(file: string): Promise<Repro> {
   // The schema is slow to load, and a campaign without failures never needs it.
-  const { readRepro } = await import('../../search/index.js');
+  const { readRepro } = await import('../../diagnosis/index.js');
   const text = readText(file);
   if (/^.{0,40}"splitbrain-trace"/.test(text))
     throw new UsageError(

@@ -1,5 +1,6 @@
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
-import type { Repro, SeedOutcome } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
+import type { SeedOutcome } from '../../search/index.js';
 import type { FileReads, ReadLog } from '../loading/file-reads.js';
 import { withSourceLocations } from '../loading/source-locations.js';
 import { FatalJob, isWorkerLost, RunawayHandler, WorkerFailure, type OutOfMemory } from '../pool/executor.js';

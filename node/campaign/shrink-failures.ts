@@ -1,5 +1,5 @@
 import { byRankedCause } from '../../search/fuzz/causes.js';
-import type { ShrinkState } from '../../search/index.js';
+import type { ShrinkState } from '../../diagnosis/index.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import type { Task } from '../task.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';

@@ -9,8 +9,8 @@ import type { GrowingField } from '../../search/explore/model/growing-fields.js'
 import { setUp, type ScenarioSize } from '../../search/explore/model/setup.js';
 import { clockOrigin } from '../../search/explore/model/paused-run.js';
 import { ModelRequests } from '../../search/explore/model/workload.js';
-import type { Repro } from '../../search/repro/repro.js';
-import { optionsOf, scenarioOf } from '../../search/repro/run-repro.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { optionsOf, scenarioOf } from '../../diagnosis/repro/run-repro.js';
 import { loadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
 

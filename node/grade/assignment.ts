@@ -1,5 +1,5 @@
-import type { Explanation } from '../../search/explain/explanation.js';
-import type { Repro } from '../../search/index.js';
+import type { Explanation } from '../../diagnosis/explain/explanation.js';
+import type { Repro } from '../../diagnosis/index.js';
 
 /** The input for grading one submission. */
 export interface Assignment {

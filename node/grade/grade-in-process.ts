@@ -1,5 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 import type { Assignment, Finding, Findings, GoalResult } from './assignment.js';
 import { HANG_MS, HEAP_MAX_MB, SILENCE_MS } from './limits.js';
 

@@ -1,7 +1,8 @@
 import { UsageError } from '../../engine/errors.js';
 import { decisiveGoal } from '../../report/decisive-goal.js';
-import { DETERMINISM } from '../../search/fuzz/determinism.js';
-import type { Repro, SeedOutcome } from '../../search/index.js';
+import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
+import type { Repro } from '../../diagnosis/index.js';
+import type { SeedOutcome } from '../../search/index.js';
 import { isWorkerLost, RunawayHandler, WorkerFailure, type Executor } from '../pool/executor.js';
 import type { Task } from '../task.js';
 import type { Assignment, Finding, GoalFile, GoalResult, Miss } from './assignment.js';

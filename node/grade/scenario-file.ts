@@ -1,7 +1,7 @@
 import { dirname, relative, resolve } from 'node:path';
 import { inputOfGoal, type Exercise, type Goal } from '../../teaching/exercises/index.js';
-import { oneLine } from '../../search/repro/repro-text.js';
-import { quoted, typescriptOf } from '../../search/repro/typescript-text.js';
+import { oneLine } from '../../diagnosis/repro/repro-text.js';
+import { quoted, typescriptOf } from '../../diagnosis/repro/typescript-text.js';
 import { writeAtomically } from '../files/files.js';
 
 /** Writes a scenario file that combines a goal with a student's protocol, for use with any command. */

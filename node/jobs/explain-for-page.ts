@@ -1,11 +1,11 @@
 import type { HostServices } from '../../engine/index.js';
 import type { ScenarioRun } from '../../harness/index.js';
 import { comparisonOf, type PageExplanation } from '../../report/embed/page-explanation.js';
-import { keyStepsOf } from '../../search/explain/chain.js';
-import { EXPLAINED_EVENTS_MAX } from '../../search/explain/data-flow/key-steps.js';
-import type { Repro } from '../../search/index.js';
-import { makeRepro } from '../../search/repro/repro.js';
-import { runRepro } from '../../search/repro/run-repro.js';
+import { keyStepsOf } from '../../diagnosis/explain/chain.js';
+import { EXPLAINED_EVENTS_MAX } from '../../diagnosis/explain/data-flow/key-steps.js';
+import type { Repro } from '../../diagnosis/index.js';
+import { makeRepro } from '../../diagnosis/repro/repro.js';
+import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { silently } from './execution-mode-note.js';
 import { linesAround, withSourceFiles } from './step-sources.js';
 

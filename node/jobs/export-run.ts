@@ -8,9 +8,9 @@ import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/export
 import type { MeasuredPart } from '../../report/model/parts.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import { nearest } from '../../harness/nearest.js';
-import { choicesByKey, reproOfTrace } from '../../search/repro/repro-of-trace.js';
-import { reproText } from '../../search/repro/repro-text.js';
-import { readRepro, type Repro } from '../../search/repro/repro.js';
+import { choicesByKey, reproOfTrace } from '../../diagnosis/repro/repro-of-trace.js';
+import { reproText } from '../../diagnosis/repro/repro-text.js';
+import { readRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { checkOutputs, readText, shown, writeAtomically } from '../files/files.js';
 import { pngOf } from '../files/png.js';
 import { checkTestName, testFileOf, writeTest } from '../files/test-file.js';

@@ -10,9 +10,9 @@ import {
   formatDuration,
 } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
-import { readRepro, type Repro } from '../../search/index.js';
-import { choicesByKey } from '../../search/repro/repro-of-trace.js';
-import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
+import { readRepro, type Repro } from '../../diagnosis/index.js';
+import { choicesByKey } from '../../diagnosis/repro/repro-of-trace.js';
+import { optionsOf, runRepro, scenarioOf } from '../../diagnosis/repro/run-repro.js';
 import {
   runScenario,
   simulationConfig,

@@ -1,8 +1,8 @@
 import type { HostServices } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
-import { eventInWords, tryRepro, writtenOut, type ShrinkOutcome, type Repro } from '../../search/index.js';
-import { traceFailure } from '../../search/explain/chain.js';
-import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
+import { eventInWords, tryRepro, writtenOut, type ShrinkOutcome, type Repro } from '../../diagnosis/index.js';
+import { traceFailure } from '../../diagnosis/explain/chain.js';
+import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
 import type { Scenario } from '../../harness/index.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';

@@ -32,9 +32,9 @@ import { partOfNode } from '../../engine/parts/parts-of.js';
 import { timeSpent } from '../../harness/run/time-spent.js';
 import { traceLayout } from '../../harness/run/trace-layout.js';
 import { modelOf } from '../../harness/schema/scenario.js';
-import { lastCauses } from '../../search/explain/last-causes.js';
+import { lastCauses } from '../../diagnosis/explain/last-causes.js';
 import type { PageParts } from '../../search/fuzz/page-parts.js';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { checkOutputs, withLineEnds, writeAtomically } from '../files/files.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import { pageHtml, verdictProgram } from '../files/page-html.js';
@@ -104,7 +104,7 @@ export async function executeRun(
     return { ...report, repro: reproOfWarning(run, warning, job.settings) };
   }
   if (job.withRepro !== true || run.expected || run.verdict !== 'violation') return report;
-  const { makeRepro } = await import('../../search/index.js');
+  const { makeRepro } = await import('../../diagnosis/index.js');
   return { ...report, repro: makeRepro(run, job.settings) };
 }
 

@@ -5,7 +5,7 @@ import { bugOf } from '../../harness/run/apply-checks.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { prefixOf } from '../../harness/script/script-prefix.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
-import { makeRepro, reproOf } from '../../search/repro/repro.js';
+import { makeRepro, reproOf } from '../../diagnosis/repro/repro.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
 import type { Job, JobResults } from '../pool/jobs.js';

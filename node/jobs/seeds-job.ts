@@ -2,7 +2,7 @@ import type { HostServices } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
-import { makeRepro } from '../../search/repro/repro.js';
+import { makeRepro } from '../../diagnosis/repro/repro.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import { SHARED, type Job, type WorkerMessage } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';

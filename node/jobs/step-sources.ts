@@ -1,6 +1,6 @@
 import { shorten } from '../../engine/content/format-plain.js';
 import type { SourceLines } from '../../report/embed/page-explanation.js';
-import type { ChainLink, SourcePosition } from '../../search/index.js';
+import type { ChainLink, SourcePosition } from '../../diagnosis/index.js';
 import { locateFrame, sourceLinesOf } from '../loading/user-sources.js';
 
 const CODE_MAX = 160;

@@ -3,7 +3,7 @@ import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import { commandLine } from '../../report/reproduce.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { runScenario } from '../../harness/index.js';
-import { makeRepro, type Repro } from '../../search/repro/repro.js';
+import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { drawableOutputs, forPage, reportOf } from '../jobs/run-job.js';
 import type { MaelstromTest } from '../pool/jobs.js';
 import { settingsOf } from './options.js';

@@ -3,7 +3,7 @@ import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import type { SeedOutcome } from '../../search/index.js';
-import { reproOf } from '../../search/repro/repro.js';
+import { reproOf } from '../../diagnosis/repro/repro.js';
 import { loadScenario } from '../loading/load.js';
 import type { RunawayHandler } from './executor.js';
 import { addedBy } from '../../harness/run/added.js';

@@ -5,7 +5,7 @@ import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '.
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { outsideProcess, type SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../runtime/startable-program.js';
-import { causeIn } from '../../search/shrink/cause.js';
+import { causeIn } from '../../diagnosis/shrink/cause.js';
 import { LaunchingSystem, withNodeKind } from './launching-system.js';
 import { environmentOfCall } from '../../runtime/javascript/commands/run-node.js';
 import { WORKING_DIRECTORY } from '../../runtime/javascript/fs/project-image.js';

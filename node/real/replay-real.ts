@@ -8,7 +8,7 @@ import type { RunOptions, Scenario, Settings } from '../../harness/index.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import type { RealAttempt, RealReport } from '../../report/json/real-report.js';
 import { fileLines } from '../../report/reproduce.js';
-import { optionsOf } from '../../search/repro/run-repro.js';
+import { optionsOf } from '../../diagnosis/repro/run-repro.js';
 import { loadRepro } from '../jobs/replay-job.js';
 import { reportOf } from '../jobs/run-job.js';
 import { loadScenario } from '../loading/load.js';

@@ -1,5 +1,5 @@
 import type { RunRecord, TraceEvent } from '../../engine/index.js';
-import type { UnrecoveredPart } from '../../search/explain/unrecovered.js';
+import type { UnrecoveredPart } from '../../diagnosis/explain/unrecovered.js';
 import { packedEvents, type Pack } from './packed-events.js';
 import type { PageExplanation } from './page-explanation.js';
 import type { RecordedNarration } from './recorded-narration.js';

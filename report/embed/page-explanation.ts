@@ -1,8 +1,8 @@
 import { traceFooter, traceHeader, type RunOptions, type Scenario } from '../../harness/index.js';
 import type { RunRecord } from '../../engine/index.js';
-import type { ChainLink } from '../../search/explain/narrator.js';
-import { nearestPassing } from '../../search/explain/nearest-passing.js';
-import type { Repro } from '../../search/repro/repro.js';
+import type { ChainLink } from '../../diagnosis/explain/narrator.js';
+import { nearestPassing } from '../../diagnosis/explain/nearest-passing.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 
 /** Excerpts of source files: the text of lines, by file and by line number. */
 export type SourceLines = Readonly<Record<string, Readonly<Record<number, string>>>>;

@@ -1,6 +1,6 @@
-import { mermaidOf, type DiagramLink } from '../../search/explain/mermaid.js';
-import { isSocketPacket, packetInWords } from '../../search/explain/programs/packet-in-words.js';
-import { inWords } from '../../search/explain/words.js';
+import { mermaidOf, type DiagramLink } from '../../diagnosis/explain/mermaid.js';
+import { isSocketPacket, packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
+import { inWords } from '../../diagnosis/explain/words.js';
 import type { RunModel } from '../model/run-model.js';
 import type { Stretch } from './stretch.js';
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { formatDuration } from '../../engine/time.js';
-import { participantsOf } from '../../search/explain/mermaid.js';
-import type { ChainLink, SourcePosition, StepSource } from '../../search/index.js';
+import { participantsOf } from '../../diagnosis/explain/mermaid.js';
+import type { ChainLink, SourcePosition, StepSource } from '../../diagnosis/index.js';
 
 interface ChainProps {
   readonly chain: readonly ChainLink[];

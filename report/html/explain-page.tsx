@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { formatDuration } from '../../engine/time.js';
-import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../search/explain/explanation.js';
-import { intervalOf, type FailingShare, type TurningPoint } from '../../search/explain/turning-point.js';
-import type { Repro } from '../../search/index.js';
-import { reproText } from '../../search/repro/repro-text.js';
+import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../diagnosis/explain/explanation.js';
+import { intervalOf, type FailingShare, type TurningPoint } from '../../diagnosis/explain/turning-point.js';
+import type { Repro } from '../../diagnosis/index.js';
+import { reproText } from '../../diagnosis/repro/repro-text.js';
 import { ChainDiagram } from './chain-diagram.js';
 import style from './explain-page.css?raw';
 import { pageText } from './page.js';

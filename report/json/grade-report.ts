@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Explanation } from '../../search/explain/explanation.js';
+import type { Explanation } from '../../diagnosis/explain/explanation.js';
 import { explainShape } from './explain-report.js';
 import { count, listOf, objects, strings } from './fields.js';
 

@@ -2,7 +2,7 @@ import { append } from '../../checkers/maps.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import type { Plain, TraceEvent } from '../../engine/index.js';
 import type { DecodedMessage } from '../../engine/trace/decoded-message.js';
-import { connectionOf, packetContent, segmentKey } from '../../search/explain/programs/packet-in-words.js';
+import { connectionOf, packetContent, segmentKey } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { isObject } from './json-object.js';
 import { perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';

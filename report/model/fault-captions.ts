@@ -1,7 +1,7 @@
 import { kindOf } from '../../engine/faults/fault.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { listed, subject } from '../../protocols/parts/narration.js';
-import { blockedLinksInWords, sidesInWords } from '../../search/explain/partition-in-words.js';
+import { blockedLinksInWords, sidesInWords } from '../../diagnosis/explain/partition-in-words.js';
 import type { Draft } from './caption.js';
 import { activeAt, type FaultBand } from './faults.js';
 import type { RunModel } from './run-model.js';

@@ -1,8 +1,8 @@
 import { getOrInsert } from '../../checkers/maps.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import type { Plain } from '../../engine/index.js';
-import { isSocketPacket, packetContent } from '../../search/explain/programs/packet-in-words.js';
-import { isEmpty, isRecord, NOISE_FIELD, swapInWords, wholeValue } from '../../search/explain/words.js';
+import { isSocketPacket, packetContent } from '../../diagnosis/explain/programs/packet-in-words.js';
+import { isEmpty, isRecord, NOISE_FIELD, swapInWords, wholeValue } from '../../diagnosis/explain/words.js';
 import { isRequestOrReply, type MessageLeg } from './messages.js';
 import { attempt, contentOf, narrationOf, perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';

@@ -12,7 +12,7 @@ import type {
   TraceEvent,
 } from '../../engine/index.js';
 import type { Conclusion } from '../../protocols/parts/narration.js';
-import { isRecord } from '../../search/explain/words.js';
+import { isRecord } from '../../diagnosis/explain/words.js';
 import { activeAt, blockedBy } from './faults.js';
 import { firstAbove } from './interval-index.js';
 import { isRequestOrReply } from './messages.js';

@@ -3,7 +3,7 @@
  */
 import type { Micros, NodeFacts, Role, RunningNode, TraceEvent } from '../../engine/index.js';
 import type { FactTable, Tally } from '../../protocols/parts/narration.js';
-import { wholeValue } from '../../search/explain/words.js';
+import { wholeValue } from '../../diagnosis/explain/words.js';
 import { firstAbove } from './interval-index.js';
 import { isObject } from './json-object.js';
 import { narratedFacts } from './narration-input.js';

@@ -3,7 +3,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 import { plainEquals, type Plain, type TraceEvent } from '../../engine/index.js';
 import { changesBetween, formatPath, valueAt } from '../../engine/trace/changes.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
-import { isRoutine, isSocketPacket, packetInWords } from '../../search/explain/programs/packet-in-words.js';
+import { isRoutine, isSocketPacket, packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
 import type { LogLine } from './program-logs.js';
 import type { RunModel } from './run-model.js';
 import { describeEvent } from './sentences.js';

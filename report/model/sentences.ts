@@ -1,5 +1,5 @@
 import type { TraceEvent, Violation } from '../../engine/index.js';
-import { faultEventInWords } from '../../search/explain/partition-in-words.js';
+import { faultEventInWords } from '../../diagnosis/explain/partition-in-words.js';
 import { TERMINATION_SIGNAL } from '../../engine/nodes/signals.js';
 import { TIMEOUT_PREFIX } from '../../engine/protocol/runtime.js';
 import { isObject } from './json-object.js';

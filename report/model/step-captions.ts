@@ -1,6 +1,6 @@
 import type { StepCaption, TraceEvent } from '../../engine/index.js';
 import { listed } from '../../protocols/parts/narration.js';
-import { isRecord } from '../../search/explain/words.js';
+import { isRecord } from '../../diagnosis/explain/words.js';
 import type { Draft } from './caption.js';
 import { messageLabel, messageText, valuesOf } from './message-label.js';
 import type { MessageLeg } from './messages.js';

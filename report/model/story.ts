@@ -4,8 +4,8 @@
  */
 import { legible } from '../../checkers/report/legible.js';
 import type { Role, RunResult, TraceEvent, TraceKind, TraceLayout, Violation } from '../../engine/index.js';
-import { actionInWords } from '../../search/explain/plan-in-words.js';
-import { inWords } from '../../search/explain/words.js';
+import { actionInWords } from '../../diagnosis/explain/plan-in-words.js';
+import { inWords } from '../../diagnosis/explain/words.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import type { StoryLine } from '../json/reports.js';
 import { outputLines } from '../../engine/trace/console-output.js';

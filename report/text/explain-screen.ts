@@ -1,9 +1,9 @@
 import { formatSeconds } from '../../engine/time.js';
 import { legible } from '../../checkers/report/legible.js';
-import type { ChainLink, Mistake, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../search/index.js';
-import { sourceText } from '../../search/explain/data-flow/source-position.js';
-import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../search/explain/explanation.js';
-import { intervalOf, type FailingShare } from '../../search/explain/turning-point.js';
+import type { ChainLink, Mistake, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../diagnosis/index.js';
+import { sourceText } from '../../diagnosis/explain/data-flow/source-position.js';
+import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../diagnosis/explain/explanation.js';
+import { intervalOf, type FailingShare } from '../../diagnosis/explain/turning-point.js';
 import { shellWord } from '../reproduce.js';
 import type { Terminal } from './terminal.js';
 import { linesOf, paragraph, proseWidth, widthOf } from './layout.js';

@@ -1,6 +1,6 @@
 import { legible } from '../../checkers/report/legible.js';
 import { shorten } from '../../engine/content/format-plain.js';
-import { partsText } from '../../search/explain/explanation.js';
+import { partsText } from '../../diagnosis/explain/explanation.js';
 import type { WarnedRuns } from '../../search/index.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import { shellWord } from '../reproduce.js';

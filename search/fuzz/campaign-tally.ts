@@ -3,7 +3,7 @@ import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { missedByBoth, type Missed } from './missed.js';
 import { addedMatrices, type RequestMatrix } from '../self/request-matrix.js';
-import { campaignCause, causeIn } from '../shrink/cause.js';
+import { campaignCause, causeIn } from '../../diagnosis/shrink/cause.js';
 import { addWarnedRuns, type WarnedRuns } from './warned-runs.js';
 
 /**

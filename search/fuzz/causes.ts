@@ -1,7 +1,7 @@
 import { groupBy } from '../../checkers/maps.js';
 import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
-import { campaignCause, type GroupedFailure } from '../shrink/cause.js';
+import { campaignCause, type GroupedFailure } from '../../diagnosis/shrink/cause.js';
 import { FINDING_KINDS } from '../../harness/self/finding-kinds.js';
 
 /** Groups failures by cause, in the order in which the causes were first found. */

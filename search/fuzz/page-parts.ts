@@ -1,8 +1,8 @@
 import type { ScenarioRun, Settings } from '../../harness/index.js';
 import type { Published } from '../../harness/schema/published-schema.js';
-import { unrecoveredParts } from '../explain/unrecovered.js';
-import { makeRepro, type Repro } from '../repro/repro.js';
-import { reproText } from '../repro/repro-text.js';
+import { unrecoveredParts } from '../../diagnosis/explain/unrecovered.js';
+import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
+import { reproText } from '../../diagnosis/repro/repro-text.js';
 
 /**
  * The data that the visualizer needs besides a run's events: a description of the run, and a repro for re-running it.

@@ -1,6 +1,6 @@
 import type { ScenarioRun, Settings, Warning } from '../../harness/index.js';
 import { strictProperty } from '../../harness/warnings/warning.js';
-import { reproOf, type Repro } from '../repro/repro.js';
+import { reproOf, type Repro } from '../../diagnosis/repro/repro.js';
 
 /** The runs of a campaign that had a warning with one cause. The message and the repro are those of the first. */
 export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause'> {

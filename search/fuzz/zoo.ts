@@ -3,10 +3,10 @@ import { partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../../harness/index.js';
 import { catalogueWhere, scenarioNamed } from '../../scenarios/catalogue.js';
 import { fuzzSeed, type SeedOutcome } from './fuzz-seed.js';
-import { runRepro } from '../repro/run-repro.js';
-import { shrink } from '../shrink/shrink.js';
-import { tryRepro } from '../shrink/try-repro.js';
-import { writtenOut } from '../shrink/explicit-plan.js';
+import { runRepro } from '../../diagnosis/repro/run-repro.js';
+import { shrink } from '../../diagnosis/shrink/shrink.js';
+import { tryRepro } from '../../diagnosis/shrink/try-repro.js';
+import { writtenOut } from '../../diagnosis/shrink/explicit-plan.js';
 
 /** A protocol with one of its planted bugs enabled, or with none. */
 export interface Specimen {

@@ -1,7 +1,7 @@
 import { groupBy } from '../../checkers/maps.js';
 import { compareText } from '../../checkers/values.js';
 import { CELL_STATUSES, FINDING_KINDS } from '../../harness/self/finding-kinds.js';
-import type { Repro } from '../repro/repro.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 
 /** The pairs of requests and the faults that a campaign with `model: self` has tried. */
 export interface RequestMatrix {

@@ -6,7 +6,7 @@ import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { LINEARIZABLE, outcomeCoverage, settleTime } from '../../harness/self/check-run.js';
 import { asRun, type Experiment } from '../../harness/self/experiment.js';
 import { errorOf, isSuccess } from '../../harness/self/requests.js';
-import { reproOf } from '../repro/repro.js';
+import { reproOf } from '../../diagnosis/repro/repro.js';
 import type { RequestMatrix } from './request-matrix.js';
 import { recoveryTime, subjectOf, type PlannedRound } from './rounds.js';
 import { screen, type Screening } from './screen.js';

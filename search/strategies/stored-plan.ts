@@ -3,8 +3,8 @@ import { UsageError, type HostServices } from '../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
 import { familiesOfParts } from '../../harness/swarm/system-faults.js';
-import type { Repro } from '../repro/repro.js';
-import { runRepro } from '../repro/run-repro.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { STRATEGIES } from './portfolio.js';
 
 /** The name that reports give in place of a strategy's. */

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { fuzzSeed, shrink, tryRepro, writtenOut } from '../../search/index.js';
+import { shrink, tryRepro, writtenOut } from '../../diagnosis/index.js';
+import { fuzzSeed } from '../../search/index.js';
 import { runs, workloads } from '../../api/fast-check.js';
 import { expectHolds, type OneRun } from '../../api/testing.js';
 import type { Scenario } from '../../harness/index.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { gradeShape, type GradedStudent, type GradeReport } from '../../report/json/grade-report.js';
 import { decisiveGoal } from '../../report/decisive-goal.js';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { exactlyOnce } from '../../teaching/exercises/labs/exactly-once.js';
 import { sharedPool } from './shared-pool.js';
 import { Workplace, type Done } from './workplace.js';

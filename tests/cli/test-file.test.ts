@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { checkTestName, testFileOf } from '../../node/files/test-file.js';
-import { readRepro, type Repro } from '../../search/index.js';
+import { readRepro, type Repro } from '../../diagnosis/index.js';
 import { Workplace } from './workplace.js';
 
 const repro: Repro = {

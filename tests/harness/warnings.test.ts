@@ -3,8 +3,9 @@ import { defineProtocol, seconds } from '../../engine/index.js';
 import { defineScenario, openRun, runScenario } from '../../harness/index.js';
 import { mergedTally, TallySum } from '../../search/fuzz/campaign-tally.js';
 import { byCause } from '../../search/fuzz/causes.js';
-import { fuzzSeed, runRepro, shrink, tryRepro, writtenOut } from '../../search/index.js';
-import { chainOf } from '../../search/explain/chain.js';
+import { runRepro, shrink, tryRepro, writtenOut } from '../../diagnosis/index.js';
+import { fuzzSeed } from '../../search/index.js';
+import { chainOf } from '../../diagnosis/explain/chain.js';
 
 /** Ignores its request number `skips`, and all requests for `sleepS` seconds after a restart. */
 const sleepy = defineProtocol({

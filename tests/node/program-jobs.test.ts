@@ -7,7 +7,7 @@ import type { RunningJob } from '../../node/pool/job-runner.js';
 import type { Job } from '../../node/pool/jobs.js';
 import { definePrograms, inMacrotask, type BuiltInProgram } from '../../runtime/index.js';
 import { defineScenario, readYamlScenario, runScenario, type Scenario } from '../../harness/index.js';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { folderWith } from '../runtime/programs.js';
 
 const YAML = 'name: test\nsummary: A test.\nprograms: main.js\nnodes: 1\nuntil: 1s\n';

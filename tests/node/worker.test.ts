@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { expect, it, vi } from 'vitest';
 import { SHARED, type Job, type WorkerMessage } from '../../node/pool/jobs.js';
 import type * as Main from '../../cli/main.js';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 
 // The pool reads this variable once, so set it before the pool is loaded.

@@ -7,7 +7,7 @@ import { loadScenario } from '../../node/loading/load.js';
 import { messageLabel } from '../../report/model/message-label.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { inMacrotask, type Decoder } from '../../runtime/index.js';
-import { packetInWords } from '../../search/explain/programs/packet-in-words.js';
+import { packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { folderWith, runPrograms, scenarioOf, type Setup } from './programs.js';
 
 /** A message is a byte for its kind and a byte for its value. The client writes the two separately. */

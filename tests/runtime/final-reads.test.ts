@@ -4,9 +4,9 @@ import { ms, seconds } from '../../engine/index.js';
 import { runScenario, type RunOptions, type ScenarioRun } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
-import { makeRepro } from '../../search/repro/repro.js';
-import { runRepro } from '../../search/repro/run-repro.js';
-import { writtenOut } from '../../search/shrink/explicit-plan.js';
+import { makeRepro } from '../../diagnosis/repro/repro.js';
+import { runRepro } from '../../diagnosis/repro/run-repro.js';
+import { writtenOut } from '../../diagnosis/shrink/explicit-plan.js';
 import { runPrograms, scenarioOf, type Setup } from './programs.js';
 
 /** A store that saves its data after each request. With `LOSE`, it saves nothing. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
-import { chainOf } from '../../search/explain/chain.js';
-import { makeRepro } from '../../search/repro/repro.js';
+import { chainOf } from '../../diagnosis/explain/chain.js';
+import { makeRepro } from '../../diagnosis/repro/repro.js';
 import { runPrograms, scenarioOf } from './programs.js';
 
 const CLIENT = `export async function get(_, { host }) {

@@ -6,8 +6,8 @@ import { scenarioNamed } from '../../scenarios/index.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { fuzzSeed, runSwarm, type SeedOutcome } from '../../search/fuzz/fuzz-seed.js';
-import { readRepro, runRepro } from '../../search/index.js';
-import { reproOf } from '../../search/repro/repro.js';
+import { readRepro, runRepro } from '../../diagnosis/index.js';
+import { reproOf } from '../../diagnosis/repro/repro.js';
 
 const raft = protocolNamed('raft');
 const clients = { count: 3, keys: 2, operations: [{ request: 'read' }, { request: 'write' }] };

@@ -11,8 +11,9 @@ import {
 } from '../../harness/index.js';
 import { makeSystemScenario } from '../../harness/schema/scenario.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
-import { fuzzSeed, readRepro, runRepro, type SeedOutcome } from '../../search/index.js';
-import { writtenOut } from '../../search/shrink/explicit-plan.js';
+import { readRepro, runRepro } from '../../diagnosis/index.js';
+import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
+import { writtenOut } from '../../diagnosis/shrink/explicit-plan.js';
 import { caspaxosScenario } from './caspaxos.js';
 
 const seeds = (count: number): string[] => Array.from({ length: count }, (_, i) => `${i + 1}`);

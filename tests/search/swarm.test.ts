@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultFamily } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
-import { makeRepro, readRepro, runRepro } from '../../search/index.js';
+import { makeRepro, readRepro, runRepro } from '../../diagnosis/index.js';
 import { defineScenario, protocolNamed, runScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
 import { addedBy } from '../../harness/run/added.js';

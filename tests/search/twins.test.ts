@@ -4,9 +4,10 @@ import { runScenario, withSettings, type Scenario } from '../../harness/index.js
 import { pbft } from '../../protocols/pbft/protocol.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { genericScenario } from '../../scenarios/shared/generic-scenarios.js';
-import { keyStepsOf } from '../../search/explain/chain.js';
+import { keyStepsOf } from '../../diagnosis/explain/chain.js';
 import { buildModel } from '../../search/explore/model/build-model.js';
-import { fuzzSeed, makeRepro, writtenOut, type SeedOutcome } from '../../search/index.js';
+import { makeRepro, writtenOut } from '../../diagnosis/index.js';
+import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { twins } from '../../search/strategies/twins/twins.js';
 import { SOAK } from '../checkers/soak.js';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
-import { readRepro, runRepro } from '../../search/index.js';
+import { readRepro, runRepro } from '../../diagnosis/index.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { openRun, runScenario, traceFooter, traceHeader, type Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';

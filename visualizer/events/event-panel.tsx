@@ -4,7 +4,7 @@ import { formatSeconds } from '../../engine/time.js';
 import { outputLines } from '../../engine/trace/console-output.js';
 import { refusalBehind } from '../../report/model/refusals.js';
 import { describeEvent } from '../../report/model/sentences.js';
-import { packetInWords } from '../../search/explain/programs/packet-in-words.js';
+import { packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { clockText } from '../canvas/clock-text.js';
 import { goTo } from '../playback/go-to.js';
 import { PlainTree } from '../state/plain-tree.js';

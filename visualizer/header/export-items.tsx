@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import type { Repro } from '../../search/index.js';
-import { testCode } from '../../search/repro/test-code.js';
+import type { Repro } from '../../diagnosis/index.js';
+import { testCode } from '../../diagnosis/repro/test-code.js';
 import { embedRun } from '../../report/embed/embed-run.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { shownVerdict, VERDICT_SIGNS } from '../../report/model/shown-verdict.js';
 import { formatSeconds } from '../../engine/time.js';
-import type { Repro } from '../../search/index.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from '../playback/go-to.js';
 import type { Fork, LiveRun, Branch } from './live-run.js';

@@ -7,15 +7,15 @@ import {
   type TraceFile,
 } from '../../engine/index.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
-import { readRepro, type Repro } from '../../search/index.js';
+import { readRepro, type Repro } from '../../diagnosis/index.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { goalName } from '../../teaching/exercises/index.js';
-import { keyStepsOf } from '../../search/explain/chain.js';
+import { keyStepsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
-import { reproOfTrace } from '../../search/repro/repro-of-trace.js';
-import { reproText } from '../../search/repro/repro-text.js';
-import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
+import { reproOfTrace } from '../../diagnosis/repro/repro-of-trace.js';
+import { reproText } from '../../diagnosis/repro/repro-text.js';
+import { optionsOf, runRepro, scenarioOf } from '../../diagnosis/repro/run-repro.js';
 import {
   openRun,
   readYamlScenario,

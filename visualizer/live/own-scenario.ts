@@ -1,7 +1,8 @@
 import * as checkers from '../../checkers/index.js';
 import * as engine from '../../engine/index.js';
 import { UsageError } from '../../engine/index.js';
-import * as fuzz from '../../search/index.js';
+import * as diagnosis from '../../diagnosis/index.js';
+import * as search from '../../search/index.js';
 import { protocolModules } from '../../protocols/built-in.js';
 import * as harness from '../../harness/index.js';
 import * as scenarios from '../../scenarios/index.js';
@@ -14,7 +15,7 @@ const OURS: Readonly<Record<string, unknown>> = {
   'splitbrain/engine': engine,
   'splitbrain/checkers': checkers,
   'splitbrain/scenarios': { ...harness, ...scenarios },
-  'splitbrain/fuzz': fuzz,
+  'splitbrain/fuzz': { ...diagnosis, ...search },
   'splitbrain/exercises': exercises,
   ...protocolModules,
 };

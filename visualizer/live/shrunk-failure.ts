@@ -1,7 +1,7 @@
 import { runScenario, type Scenario } from '../../harness/index.js';
-import { makeRepro, type Repro } from '../../search/repro/repro.js';
-import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
-import { shrink, tryRepro, writtenOut, type ShrinkHost } from '../../search/shrink/index.js';
+import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
+import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
+import { shrink, tryRepro, writtenOut, type ShrinkHost } from '../../diagnosis/shrink/index.js';
 
 /** A student is waiting, so the limits are low. */
 const RUNS_MAX = 500;

@@ -5,7 +5,7 @@ import { faultPeriods, partPlots, type PartPlots } from '../../report/html/part-
 import { Plot, PlotLegend, type PlotProps } from '../../report/html/plot.js';
 import { amountText, latencyText, plottedWindows, type MeasuredPart } from '../../report/model/parts.js';
 import type { RunModel } from '../../report/model/run-model.js';
-import type { UnrecoveredPart } from '../../search/explain/unrecovered.js';
+import type { UnrecoveredPart } from '../../diagnosis/explain/unrecovered.js';
 import { useRun, useRunComputed } from '../app/view-context.js';
 import { useSize } from '../canvas/use-canvas.js';
 import { revealLine } from '../events/story-panel.js';

@@ -1,6 +1,6 @@
 import type { PartLoad, TraceLayout, TracePart } from '../../engine/index.js';
 import { isObject, isStrings } from '../../report/model/json-object.js';
-import type { UnrecoveredPart } from '../../search/explain/unrecovered.js';
+import type { UnrecoveredPart } from '../../diagnosis/explain/unrecovered.js';
 
 const AMOUNTS = ['from', 'to', 'offered', 'throughput', 'goodput', 'queueMean', 'queueMax'];
 const PERCENTILES = ['p50', 'p99'];

@@ -8,7 +8,7 @@ import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { drawEnvironment, withEnvironment } from '../../../harness/swarm/swarm-environment.js';
-import { comparedSpeeds } from '../../fuzz/determinism.js';
+import { comparedSpeeds } from '../../../diagnosis/repro/determinism.js';
 import type { FamilyCount } from '../../fuzz/fault-tally.js';
 import { planOf } from '../plan-of.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';

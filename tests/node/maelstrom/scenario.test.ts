@@ -6,7 +6,7 @@ import { parseExactly, stringifyExactly } from '../../../runtime/services/maelst
 import { topologyOf } from '../../../runtime/services/maelstrom/topology.js';
 import { runScenario, withSettings, type RunOptions, type Settings } from '../../../harness/index.js';
 import { drawSwarm } from '../../../harness/swarm/swarm.js';
-import { choicesByKey } from '../../../search/repro/repro-of-trace.js';
+import { choicesByKey } from '../../../diagnosis/repro/repro-of-trace.js';
 import { folderWith, printed } from '../../runtime/programs.js';
 
 type Options = Partial<MaelstromOptions>;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { runScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../runtime/index.js';
-import { makeRepro } from '../../../search/repro/repro.js';
-import { runRepro } from '../../../search/repro/run-repro.js';
+import { makeRepro } from '../../../diagnosis/repro/repro.js';
+import { runRepro } from '../../../diagnosis/repro/run-repro.js';
 import { printed, scenarioOf, type Setup } from '../programs.js';
 
 const PRELUDE = `

@@ -3,8 +3,9 @@ import { invariant, ms, type Fault, type Trigger } from '../../../engine/index.j
 import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { notesOf } from '../../../harness/run/notes.js';
 import { inMacrotask } from '../../../runtime/index.js';
-import { faultInWords } from '../../../search/explain/plan-in-words.js';
-import { chainOf, fuzzSeed, shrink, tryRepro, writtenOut, type Repro } from '../../../search/index.js';
+import { faultInWords } from '../../../diagnosis/explain/plan-in-words.js';
+import { chainOf, shrink, tryRepro, writtenOut, type Repro } from '../../../diagnosis/index.js';
+import { fuzzSeed } from '../../../search/index.js';
 import { printed, runPrograms, scenarioOf, type Setup } from '../programs.js';
 
 const crashAt = (when: Trigger, more: object = {}): Fault =>

@@ -7,7 +7,7 @@ import { routeOf } from '../../../runtime/system/labels/http-labels.js';
 import { labelDatagram } from '../../../runtime/system/labels/label-datagram.js';
 import { ConnectionLabeller, LABELS_MAX } from '../../../runtime/system/labels/label-stream.js';
 import { toPayload } from '../../../runtime/system/net/payload.js';
-import { packetInWords } from '../../../search/explain/programs/packet-in-words.js';
+import { packetInWords } from '../../../diagnosis/explain/programs/packet-in-words.js';
 
 type Message = readonly [direction: 'request' | 'response', text: string, label: string];
 

@@ -6,9 +6,9 @@ import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.
 import type { Bounds } from '../../../search/explore/model/bounds.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
-import { readRepro, runRepro, shrink, tryRepro, writtenOut, type Repro } from '../../../search/index.js';
-import { reproText } from '../../../search/repro/repro-text.js';
-import { optionsOf, scenarioOf } from '../../../search/repro/run-repro.js';
+import { readRepro, runRepro, shrink, tryRepro, writtenOut, type Repro } from '../../../diagnosis/index.js';
+import { reproText } from '../../../diagnosis/repro/repro-text.js';
+import { optionsOf, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
 import { openRun } from '../../../harness/run/live-run.js';
 
 interface Race {

@@ -11,15 +11,15 @@ import {
 } from '../../../engine/index.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { defineScenario, openRun, type Scenario } from '../../../harness/index.js';
-import { chainOf } from '../../../search/explain/chain.js';
-import { neededParts } from '../../../search/explain/needed.js';
+import { chainOf } from '../../../diagnosis/explain/chain.js';
+import { neededParts } from '../../../diagnosis/explain/needed.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
 import type { Bounds } from '../../../search/explore/model/bounds.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
-import { makeRepro, readRepro, runRepro, shrink, tryRepro, writtenOut, type Repro } from '../../../search/index.js';
-import { reproText } from '../../../search/repro/repro-text.js';
-import { optionsOf, scenarioOf } from '../../../search/repro/run-repro.js';
+import { makeRepro, readRepro, runRepro, shrink, tryRepro, writtenOut, type Repro } from '../../../diagnosis/index.js';
+import { reproText } from '../../../diagnosis/repro/repro-text.js';
+import { optionsOf, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
 
 interface Copy {
   volatile: { has: boolean; attempts: number; ref: RequestRef<Copy, 'put'> | null };

@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, ms, type AnyProtocol, type Invariant } from '../../../engine/index.js';
 import { defineScenario, withSettings, type Scenario, type ScenarioDefinition } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
-import { fuzzSeed, readRepro, runRepro, type SeedOutcome } from '../../../search/index.js';
-import { reproText } from '../../../search/repro/repro-text.js';
+import { readRepro, runRepro } from '../../../diagnosis/index.js';
+import { fuzzSeed, type SeedOutcome } from '../../../search/index.js';
+import { reproText } from '../../../diagnosis/repro/repro-text.js';
 
 function firstFailure(scenario: Scenario, seeds: number, bug?: string): SeedOutcome | undefined {
   for (let seed = 1; seed <= seeds; seed++) {

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { Repro } from '../../../search/index.js';
+import type { Repro } from '../../../diagnosis/index.js';
 import { openRun } from '../../app/view-address.js';
 import { useRun, useRunComputed, type ViewContext } from '../../app/view-context.js';
 import { HEAL, intervene, isPartitioned } from '../../interactive/manual-actions.js';

@@ -7,7 +7,7 @@ import { valuesOf } from '../../../report/model/message-label.js';
 import { repliedResult } from '../../../report/model/operation-captions.js';
 import { describeOperation, knownAt, type Operation } from '../../../report/model/operations.js';
 import type { RunModel } from '../../../report/model/run-model.js';
-import { isRecord } from '../../../search/explain/words.js';
+import { isRecord } from '../../../diagnosis/explain/words.js';
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
 import { clip, textWidth, type StagePosition } from './layout/places.js';

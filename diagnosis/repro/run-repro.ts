@@ -1,0 +1,47 @@
+import type { ChoicesOptions } from '../../engine/index.js';
+import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { addedBy } from '../../harness/run/added.js';
+import { withPlan } from '../../harness/run/plan.js';
+import { comparedSpeeds, DETERMINISM } from './determinism.js';
+import type { Repro } from './repro.js';
+import { warningKindOf } from '../../harness/warnings/warning.js';
+
+/** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
+export function scenarioOf(scenario: Scenario, { plan }: Pick<Repro, 'plan'>): Scenario {
+  return plan === undefined ? scenario : withPlan(scenario, plan);
+}
+
+/** Returns the run options that a repro specifies. */
+export function optionsOf(repro: Repro): RunOptions & { readonly choices: ChoicesOptions } {
+  const { seed, bug, online, overrides = {}, others, runtimeVersion = 1 } = repro;
+  return {
+    seed,
+    runtimeVersion,
+    ...(bug === undefined ? {} : { bug }),
+    // A repro only tests whether one particular failure still occurs. It contains so few operations that a check may
+    // have no data to examine once the bug is fixed, and this must not count as a failure.
+    requireChecks: false,
+    sought: warningKindOf(repro.property),
+    ...addedBy(repro),
+    ...(online === undefined ? {} : { online }),
+    choices: { overrides: new Map(Object.entries(overrides)), ...(others === undefined ? {} : { missing: others }) },
+  };
+}
+
+/** Runs a repro and checks the result. A repro of a `determinism` violation is run in both execution modes. */
+export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
+  const own = optionsOf(repro);
+  // A caller that wants no evidence only asks whether the repro still fails.
+  const all = {
+    ...own,
+    warnings: options.evidence !== false,
+    ...options,
+    choices: { ...own.choices, ...options.choices },
+  };
+  const planned = scenarioOf(scenario, repro);
+  if (repro.property !== DETERMINISM) return runScenario(planned, all);
+  const { speed = 'direct', trace = 'events' } = options;
+  const run = runScenario(planned, { ...all, speed, trace });
+  const other = speed === 'direct' ? 'recorded' : 'direct';
+  return comparedSpeeds(run, runScenario(planned, { ...all, speed: other, trace: 'events' }));
+}

@@ -1,0 +1,25 @@
+import { ReplayMismatch, type HostServices } from '../../engine/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { DETERMINISM } from '../repro/determinism.js';
+import type { Repro } from '../repro/repro.js';
+import { runRepro } from '../repro/run-repro.js';
+
+/**
+ * Confirms that a repro is deterministic by running it, and then replaying exactly the same random choices in recorded
+ * mode.
+ * @returns the digest of the run, or null if the replay differs. For a repro of a `determinism` violation, the result
+ *   is null if that violation does not occur.
+ */
+export function confirmedDigest(scenario: Scenario, repro: Repro, host?: HostServices): string | null {
+  const options = { evidence: false, ...(host === undefined ? {} : { host }) };
+  const run = runRepro(scenario, repro, { ...options, choices: { record: true } });
+  const { digest, choices } = run.result;
+  if (repro.property === DETERMINISM) return run.violations[0]?.property === DETERMINISM ? digest : null;
+  try {
+    const again = runRepro(scenario, repro, { ...options, speed: 'recorded', choices: { replay: choices! } });
+    return again.result.digest === digest ? digest : null;
+  } catch (error) {
+    if (error instanceof ReplayMismatch) return null;
+    throw error;
+  }
+}

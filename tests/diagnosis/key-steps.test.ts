@@ -1,0 +1,185 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { defineProtocol, invariant, nodeId, type Node, type RequestRef } from '../../engine/index.js';
+import { withSourceFiles } from '../../node/jobs/step-sources.js';
+import { explanationLines } from '../../report/text/explain-screen.js';
+import type { Terminal } from '../../report/text/terminal.js';
+import { defineScenario, runScenario, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { recordSteps } from '../../diagnosis/explain/data-flow/recorded-steps.js';
+import { chainOf, makeRepro, readRepro, runRepro, type ChainLink } from '../../diagnosis/index.js';
+import { scenarioOf } from '../../diagnosis/repro/run-repro.js';
+
+interface Register {
+  durable: { version: number; value: number | null };
+  volatile: { pings: number; waiting: Map<number, RequestRef<Register, 'write'>> };
+  messages: { Copy: { version: number; value: number }; Stored: { version: number }; Ping: object };
+  timers: { ping: void };
+  requests: {
+    write: { args: { key: string; value: number }; result: null };
+    read: { args: { key: string }; result: number | null };
+  };
+}
+
+function ping(node: Node<Register>): void {
+  node.broadcast({ type: 'Ping' });
+  node.setTimer('ping', node.random.integer('pause', 4_000, 6_000));
+}
+
+/**
+ * A primary (n1) copies each write to a backup (n2), which serves the reads. The protocol has two bugs and no switch:
+ * the backup does not compare versions, and the primary never sends a copy again. The pings are only noise.
+ */
+const register = defineProtocol<Register>({
+  name: 'register',
+  durable: () => ({ version: 0, value: null }),
+  volatile: () => ({ pings: 0, waiting: new Map() }),
+  onStart: ping,
+  onTimer: { ping },
+  onRequest: {
+    write(node, { ref, args }) {
+      node.durable.version += 1;
+      node.volatile.waiting.set(node.durable.version, ref);
+      node.send(nodeId('n2'), { type: 'Copy', version: node.durable.version, value: args.value });
+    },
+    read: (node, { ref }) => node.reply(ref, node.durable.value),
+  },
+  onMessage: {
+    Ping: (node) => void (node.volatile.pings += 1),
+    Copy(node, { version, value }, from) {
+      Object.assign(node.durable, { version, value });
+      node.send(from, { type: 'Stored', version });
+    },
+    Stored(node, { version }) {
+      for (const [waited, ref] of node.volatile.waiting) if (waited <= version) node.reply(ref, null);
+    },
+  },
+});
+
+const monotonic = invariant<Register, Map<string, number>>({
+  name: 'Monotonic',
+  says: 'A version never decreases.',
+  memory: () => new Map(),
+  afterStep(versions, { id, durable }) {
+    if (durable.version < (versions.get(id) ?? 0)) return `${id} went back to version ${durable.version}`;
+    versions.set(id, durable.version);
+    return null;
+  },
+});
+
+const write = (at: string, client: string, value: number) =>
+  ({ at, client, request: 'write', args: { key: 'x', value }, target: 'n1' }) as const;
+const base = { protocol: register, name: 'register', summary: 'A register.', nodes: 2, until: '500ms' } as const;
+const copies = { do: 'link', from: 'n1', to: 'n2', types: ['Copy'], at: '90ms', for: '30ms' } as const;
+const overtaken = {
+  ...base,
+  script: [
+    write('100ms', 'c1', 1),
+    write('150ms', 'c2', 2),
+    { at: '170ms', client: 'c3', request: 'read', args: { key: 'x' }, target: 'n2' },
+    { at: '400ms', client: 'c3', request: 'read', args: { key: 'x' }, target: 'n2' },
+  ],
+  faults: [{ ...copies, rule: { latency: '200ms' } }],
+  check: { consistency: 'linearizable', model: 'kv' },
+} as const;
+const LATE_COPY = /^n1 → n2 {2}Copy \(version 1, value 1\), 200 ms in flight; n2: /;
+
+async function explained(scenario: Scenario) {
+  // Whether a crash loses an unsynced write is a random choice, so take the first seed that fails.
+  const seed = [...'123456789'].find((one) => runScenario(scenario, { seed: one }).verdict === 'violation')!;
+  const chain = await chainOf(scenario, makeRepro(runScenario(scenario, { seed }), {}));
+  const [keySteps, links] = [withSourceFiles(chain.keySteps!), withSourceFiles(chain.links)];
+  return { keySteps, links, says: keySteps.map(({ says }) => says) };
+}
+
+function stepMatching(steps: readonly ChainLink[], pattern: RegExp): ChainLink | undefined {
+  return steps.find(({ says }) => pattern.test(says));
+}
+
+describe('the key steps of a bug without a switch', () => {
+  it('lead from a stale read to the step that overwrote the value, and to its code', async () => {
+    const { keySteps, says, links } = await explained(defineScenario(overtaken));
+    const decisive = stepMatching(keySteps, LATE_COPY);
+    expect(decisive?.did).toContain('value: 2 → 1');
+    expect(decisive?.source).toMatchObject({
+      handler: 'onMessage.Copy',
+      file: 'tests/diagnosis/key-steps.test.ts',
+      code: 'Copy(node, { version, value }, from) {',
+      statement: { code: 'Object.assign(node.durable, { version, value });' },
+    });
+    expect(says.at(-1)).toBe('c3 → n2  read x; n2: replies to c3 with 1');
+    expect(says.join()).not.toMatch(/ping/i);
+    expect(stepMatching(links, /^n1 → n2 {2}Copy/)?.source?.handler).toBe('onMessage.Copy');
+  });
+
+  it('include the step whose value an invariant remembered', async () => {
+    const { says } = await explained(
+      defineScenario({ ...overtaken, protocol: { ...register, invariants: [monotonic] } }),
+    );
+    expect(says.at(-1)).toMatch(LATE_COPY);
+    expect(says).toContainEqual(expect.stringMatching(/Copy \(version 2, value 2\); n2: version: 0 → 2/));
+  });
+
+  it('follow an unanswered request to the message that was lost', async () => {
+    const { says } = await explained(
+      defineScenario({
+        ...base,
+        clients: { count: 1, operations: [{ request: 'write' }], target: 'pinned', timeout: '100ms' },
+        faults: [{ do: 'link', types: ['Copy'], rule: { loss: 1 }, at: '0ms' }],
+        progress: '200ms',
+      }),
+    );
+    expect(says).toContainEqual(expect.stringMatching(/^n1 → n2 {2}Copy \(version 1, value \d+\), lost$/));
+  });
+
+  it.each([
+    [false, /^n1: restarts after a crash at 120 ms that lost 1 unsynced write; version: 1 → 0$/],
+    [true, /^n1: a crash at 120 ms that lost 1 unsynced write$/],
+  ])('show a disk write that a crash lost, with whileDown %s', async (whileDown, lastStep) => {
+    const { says } = await explained(
+      defineScenario({
+        ...base,
+        protocol: { ...register, invariants: [{ ...monotonic, whileDown }] },
+        script: [write('100ms', 'c1', 1)],
+        disk: { syncLatency: '50ms' },
+        faults: [{ do: 'crash', whom: 'n1', at: '120ms', for: '10ms' }],
+      }),
+    );
+    expect(says.at(-1)).toMatch(lastStep);
+    expect(says).toContainEqual(expect.stringContaining('write x 1; n1: version: 0 → 1'));
+  });
+
+  it('are printed first, and the causal chain only on request', async () => {
+    const { keySteps, links } = await explained(defineScenario(overtaken));
+    const needed = { faults: [], operations: [], settings: [] };
+    const rest = {
+      file: 'my repro.json',
+      property: null,
+      message: '',
+      needed,
+      turning: null,
+      turned: null,
+      mistake: null,
+    };
+    const terminal = { columns: 140, paint: (_: unknown, text: string) => text } as Terminal;
+    const text = (isFull: boolean): string =>
+      explanationLines({ ...rest, keySteps, chain: links }, terminal, isFull).join('\n');
+    expect(text(false)).toMatch(/^ {2}key steps\n[^]*value: 2 → 1[^]*key-steps\.test\.ts:\d+ → :\d+\n/);
+    expect(text(false)).toContain("full chain: npx splitbrain explain 'my repro.json' --full");
+    expect([text(false), text(true)].map((one) => one.includes('causal chain'))).toEqual([false, true]);
+  });
+});
+
+it.each([
+  ['raft-truncates-unconditionally', /truncated log/],
+  ['two-phase-commit-forgets-decision', /restarts after a crash/],
+])('finds the decisive step of %s in at most twelve, without changing the run', async (name, decisive) => {
+  const repro = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
+  const scenario = scenarioNamed(repro.scenario) as Scenario;
+  const { keySteps = [] } = await chainOf(scenario, repro);
+  expect(keySteps.length).toBeLessThanOrEqual(12);
+  expect(stepMatching(keySteps, decisive)?.source?.file).toContain(`protocols/${scenario.protocol.name}/`);
+  const { plan: _, ...rest } = repro;
+  const { run } = recordSteps(scenarioOf(scenario, repro), rest, null, {});
+  expect(run.result.digest).toBe(runRepro(scenario, repro).result.digest);
+});

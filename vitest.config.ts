@@ -14,7 +14,7 @@ const USER_TESTS = '*/*.test.{js,ts}';
  * Tests that call `vi.mock` or `vi.hoisted`, and so need a process of their own. All other tests share processes and
  * their optimized code. This halves their time, and also checks that no state leaks from one run into another.
  */
-const ISOLATED_TESTS = ['tests/cli/bad-protocols.test.ts', 'tests/node/worker.test.ts', USER_TESTS];
+const ISOLATED_TESTS = ['tests/cli/bad-protocols.test.ts', 'tests/runner/workers/worker.test.ts', USER_TESTS];
 
 const QUICK_TESTS = readdirSync(new URL('tests', import.meta.url), { recursive: true, encoding: 'utf8' })
   .map((path) => `tests/${path.replaceAll('\\', '/')}`)

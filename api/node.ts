@@ -4,4 +4,4 @@
  * @module splitbrain/node
  */
 
-export * from '../node/index.js';
+export * from '../runner/index.js';

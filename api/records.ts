@@ -3,5 +3,5 @@
  *
  * @module splitbrain/records
  */
-export { readRecordFile } from '../node/files/record-file.js';
+export { readRecordFile } from '../runner/input/files/record-file.js';
 export * from '../failure-logs/index.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runScenario, withSettings, type Scenario } from '../harness/index.js';
 import { median } from '../harness/statistics.js';
-import { loadScenario } from '../node/loading/load.js';
+import { loadScenario } from '../runner/input/loading/load.js';
 import { inMacrotask } from '../runtime/index.js';
 import { processObject } from '../runtime/javascript/globals/process-globals.js';
 import { ModuleFiles } from '../runtime/javascript/loader/module-files.js';

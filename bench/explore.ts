@@ -1,8 +1,8 @@
 // Measures exhaustive exploration: its rate next to SPIN's, its memory, two workers against one, and each reduction.
 
 import { fileURLToPath } from 'node:url';
-import { SearchWorkers } from '../node/explore/search-on-workers.js';
-import { loadModel, type ModelSource } from '../node/explore/load-model.js';
+import { SearchWorkers } from '../runner/tasks/explore/search-on-workers.js';
+import { loadModel, type ModelSource } from '../runner/tasks/explore/load-model.js';
 import { median } from '../harness/statistics.js';
 import type { SearchOptions, SearchResult } from '../search/explore/search/search-types.js';
 import { search } from '../search/explore/search/search.js';

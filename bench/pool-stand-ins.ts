@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { constants, deflateRawSync } from 'node:zlib';
 import { Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import { toJson } from '../node/distributed/encoding.js';
-import { LEASE_MS_DEFAULT } from '../node/distributed/heartbeats.js';
-import { keysOf, OFFERS_KEY, PREFIX } from '../node/distributed/keys.js';
+import { toJson } from '../runner/workers/distributed/encoding.js';
+import { LEASE_MS_DEFAULT } from '../runner/workers/distributed/heartbeats.js';
+import { keysOf, OFFERS_KEY, PREFIX } from '../runner/workers/distributed/keys.js';
 
 /*
  * A child process of the pool benchmark that imitates many workers with one thread each. A stand-in has a worker's

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { US_PER_MS } from '../engine/time.js';
 import { runScenario, withSettings, type Scenario } from '../harness/index.js';
-import { loadScenario, maelstromScenario, type MaelstromOptions } from '../node/index.js';
+import { loadScenario, maelstromScenario, type MaelstromOptions } from '../runner/index.js';
 import { inMacrotask } from '../runtime/index.js';
 import { ROOT } from './contestants.js';
 import { WASM_GOALS } from './goals.js';

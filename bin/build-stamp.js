@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 /** The modules that cannot affect each target. */
-const unrelatedTo = { code: ['visualizer'], types: ['visualizer', 'cli'], page: ['runtime', 'node', 'cli', 'api'] };
+const unrelatedTo = { code: ['visualizer'], types: ['visualizer', 'cli'], page: ['runtime', 'runner', 'cli', 'api'] };
 const buildScripts = [
   'tsconfig.base.json',
   'tsconfig.declarations.json',

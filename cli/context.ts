@@ -1,6 +1,6 @@
-import type { Executor } from '../node/pool/executor.js';
-import type { WorkerPool } from '../node/pool/pool.js';
-import type { TaskOptions } from '../node/task.js';
+import type { Executor } from '../runner/workers/pool/executor.js';
+import type { WorkerPool } from '../runner/workers/pool/pool.js';
+import type { TaskOptions } from '../runner/tasks/task.js';
 import type { Terminal } from '../report/text/terminal.js';
 
 /** The terminal, worker pool and abort signal that are available to every command. */
@@ -43,7 +43,7 @@ export async function withPool<Result>(
   run: (context: CommandContext) => Promise<Result>,
 ): Promise<Result> {
   if (url === undefined) return run(context);
-  const { RedisPool } = await import('../node/distributed/redis-pool.js');
+  const { RedisPool } = await import('../runner/workers/distributed/redis-pool.js');
   const remote = await RedisPool.connect(url, { local: context.pool, onLog: (text) => context.terminal.err(text) });
   try {
     return await run({ ...context, remote });

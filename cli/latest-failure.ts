@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../engine/errors.js';
-import { readText, shown, writeAtomically } from '../node/files/files.js';
+import { readText, shown, writeAtomically } from '../runner/input/files/files.js';
 import type { Terminal } from '../report/text/terminal.js';
 import type { Repro } from '../diagnosis/index.js';
 
@@ -21,7 +21,7 @@ export function rememberFailure(file: string): void {
 
 /** Saves the repro of a failed `run` and makes it the latest failure. */
 export async function rememberRun(repro: Repro): Promise<void> {
-  const { writeRepro } = await import('../node/campaign/repro-files.js');
+  const { writeRepro } = await import('../runner/tasks/campaign/repro-files.js');
   ignoringWriteErrors(() => {
     writeRepro(LAST_RUN, repro);
     rememberFailure(LAST_RUN);

@@ -1,9 +1,9 @@
-import { seedsFrom } from '../node/campaign/seeds.js';
-import { checkOutputs } from '../node/files/files.js';
-import { nodeProgram } from '../node/maelstrom/node-program.js';
-import { settingsOf, type MaelstromOptions } from '../node/maelstrom/options.js';
-import type { LogFlags } from '../node/maelstrom/trace-log.js';
-import type { JobResults, MaelstromTest } from '../node/pool/jobs.js';
+import { seedsFrom } from '../runner/tasks/campaign/seeds.js';
+import { checkOutputs } from '../runner/input/files/files.js';
+import { nodeProgram } from '../runner/real/maelstrom/node-program.js';
+import { settingsOf, type MaelstromOptions } from '../runner/real/maelstrom/options.js';
+import type { LogFlags } from '../runner/real/maelstrom/trace-log.js';
+import type { JobResults, MaelstromTest } from '../runner/workers/pool/jobs.js';
 import type { RunawayReport } from '../report/json/reports.js';
 import { shellWord } from '../report/reproduce.js';
 import { widthOf } from '../report/text/layout.js';
@@ -83,7 +83,7 @@ async function runInRealTime(
   progress: RunProgress,
   { terminal, signal }: CommandContext,
 ): Promise<Report> {
-  const { testInRealTime } = await import('../node/maelstrom/real-time-test.js');
+  const { testInRealTime } = await import('../runner/real/maelstrom/real-time-test.js');
   return testInRealTime(test, {
     signal,
     print: (line) => terminal.err(line),

@@ -1,11 +1,11 @@
 import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
-import { withSourceLocations } from '../node/loading/source-locations.js';
-import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../node/passwords.js';
-import { RunawayHandler } from '../node/pool/executor.js';
-import { isDebugged } from '../node/pool/is-debugged.js';
-import { WorkerPool } from '../node/pool/pool.js';
+import { withSourceLocations } from '../runner/input/loading/source-locations.js';
+import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../runner/workers/passwords.js';
+import { RunawayHandler } from '../runner/workers/pool/executor.js';
+import { isDebugged } from '../runner/workers/pool/is-debugged.js';
+import { WorkerPool } from '../runner/workers/pool/pool.js';
 import { terminalOf } from './terminal.js';
 import type { Terminal } from '../report/text/terminal.js';
 import {

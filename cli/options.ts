@@ -2,9 +2,9 @@ import { InvalidArgumentError } from 'commander';
 import { valueFromJson } from '../checkers/formats/json-value.js';
 import type { Value } from '../engine/index.js';
 import { parseDuration, US_PER_MS } from '../engine/time.js';
-import type { Variations } from '../node/capacity/measure-capacity.js';
-import { rules, SEEDS_MAX, TIMER_MS_MAX, WORKERS_MAX } from '../node/check-options.js';
-import type { GivenValue } from '../node/pool/jobs.js';
+import type { Variations } from '../runner/tasks/capacity/measure-capacity.js';
+import { rules, SEEDS_MAX, TIMER_MS_MAX, WORKERS_MAX } from '../runner/tasks/check-options.js';
+import type { GivenValue } from '../runner/workers/pool/jobs.js';
 import { NO_BUG } from '../report/planted-bug.js';
 import type { Settings } from '../harness/index.js';
 

@@ -20,7 +20,7 @@ export async function printRepro(
  * explanation.
  */
 export async function briefExplanation(file: string, workers: number, context: CommandContext): Promise<string> {
-  const { explainBriefly } = await import('../node/campaign/explain.js');
+  const { explainBriefly } = await import('../runner/tasks/campaign/explain.js');
   const { explanationLines } = await import('../report/text/explain-screen.js');
   const explanation = await explainBriefly(file, taskOptions(context, workers));
   return explanation === null ? '' : `${explanationLines(explanation, context.terminal).join('\n')}\n`;

@@ -1,9 +1,9 @@
 import { UsageError } from '../engine/errors.js';
 import type { Settings } from '../harness/index.js';
-import { standardInput, TextPieces } from '../node/files/text-pieces.js';
-import { looksLikeRepro } from '../node/jobs/replay-job.js';
-import { RunawayHandler } from '../node/pool/executor.js';
-import { replayOnRealProcesses } from '../node/real/replay-real.js';
+import { standardInput, TextPieces } from '../runner/input/files/text-pieces.js';
+import { looksLikeRepro } from '../runner/workers/jobs/replay-job.js';
+import { RunawayHandler } from '../runner/workers/pool/executor.js';
+import { replayOnRealProcesses } from '../runner/real/replay-real.js';
 import { realScreen } from '../report/text/real-screen.js';
 import type { CommandContext } from './context.js';
 import { EXIT, type ExitCode } from './exit.js';

@@ -1,4 +1,4 @@
-import { RunawayHandler } from '../node/pool/executor.js';
+import { RunawayHandler } from '../runner/workers/pool/executor.js';
 import type { RunawayReport } from '../report/json/reports.js';
 import type { Settings } from '../harness/index.js';
 

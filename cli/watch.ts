@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
-import { codeVersion } from '../node/loading/code-version.js';
-import { programFiles } from '../node/loading/program-files.js';
-import { WorkerPool } from '../node/pool/pool.js';
+import { codeVersion } from '../runner/input/loading/code-version.js';
+import { programFiles } from '../runner/input/loading/program-files.js';
+import { WorkerPool } from '../runner/workers/pool/pool.js';
 import type { CommandContext } from './context.js';
 import { printInputError } from './print-input-error.js';
 

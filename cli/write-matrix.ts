@@ -22,7 +22,7 @@ export async function writeMatrix(
 ): Promise<boolean> {
   if (html === undefined) return true;
   const { terminal } = context;
-  const { writeMatrixPages } = await import('../node/campaign/matrix-pages.js');
+  const { writeMatrixPages } = await import('../runner/tasks/campaign/matrix-pages.js');
   try {
     await writeMatrixPages(html, report, taskOptions(context, workers));
   } catch (error) {

@@ -28,13 +28,13 @@ function packageEntries() {
     'harness/define-scenario': 'harness/schema/scenario.ts',
     'realms/program-factories': 'runtime/realms/program-factories.ts',
     'realms/realm-bridge': 'runtime/realms/realm-bridge.ts',
-    'workers/worker': 'node/pool/job-worker.ts',
-    'workers/check-worker': 'node/pool/check-worker.ts',
-    'workers/search-worker': 'node/explore/search-worker.ts',
+    'workers/worker': 'runner/workers/pool/job-worker.ts',
+    'workers/check-worker': 'runner/workers/pool/check-worker.ts',
+    'workers/search-worker': 'runner/tasks/explore/search-worker.ts',
     // Tests import this module, which can only start its workers from dist.
-    'node/search-on-workers': 'node/explore/search-on-workers.ts',
-    'workers/student-process': 'node/grade/student-process.ts',
-    'workers/real-process': 'node/real/child/main.ts',
+    'runner/search-on-workers': 'runner/tasks/explore/search-on-workers.ts',
+    'workers/student-process': 'runner/tasks/grade/student-process.ts',
+    'workers/real-process': 'runner/real/child/main.ts',
   };
 }
 

@@ -38,7 +38,7 @@ export const mayImport = {
   scenarios: { modules: ['engine', 'protocols', 'checkers', 'harness'], packages: [] },
   'failure-logs': { modules: ['engine', 'checkers', 'harness'], packages: [] },
   diagnosis: { modules: sandbox.slice(0, sandbox.indexOf('diagnosis')), packages: ['immer'] },
-  search: { modules: sandbox.slice(0, sandbox.indexOf('search')), packages: [] },
+  search: { modules: sandbox.slice(0, sandbox.indexOf('search')), packages: ['immer'] },
   report: {
     modules: withLogs.slice(0, withLogs.indexOf('report')),
     packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'],
@@ -66,7 +66,7 @@ export const mayImport = {
       'virtual:view-loaders',
     ],
   },
-  node: {
+  runner: {
     modules: inNode,
     packages: [
       'jiti',
@@ -83,8 +83,8 @@ export const mayImport = {
     ],
     node: true,
   },
-  cli: { modules: [...inNode, 'node'], packages: ['commander', 'yaml', 'zod'], node: true },
-  api: { modules: [...inNode, 'node'], packages: ['fast-check', 'vitest'], node: true },
+  cli: { modules: [...inNode, 'runner'], packages: ['commander', 'yaml', 'zod'], node: true },
+  api: { modules: [...inNode, 'runner'], packages: ['fast-check', 'vitest'], node: true },
 };
 
 const message = {
@@ -97,7 +97,7 @@ const message = {
     protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
     entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
     system: 'Every kind of process uses runtime/system/, so it may not import the rest of runtime/.',
-    node: 'Only runtime/, node/, cli/ and api/ may import node:*; the other modules also run in browsers.',
+    node: 'Only runtime/, runner/, cli/ and api/ may import node:*; the other modules also run in browsers.',
     package: '{{ from }} may not import the package {{ to }}; the list is in tools/module-imports.js.',
     dynamic: 'Dynamic imports are not allowed here: simulation code must be loaded before a run starts.',
   },

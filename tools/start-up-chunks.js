@@ -7,8 +7,8 @@ import { relative, sep } from 'node:path';
 const START_UPS = {
   run: /^cli\/(main|commands\/run)\.ts$/,
   cli: /^cli\/(main|commands\/[\w-]+)\.ts$/,
-  worker: /^node\/pool\/job-worker\.ts$/,
-  check: /^node\/pool\/check-worker\.ts$/,
+  worker: /^runner\/workers\/pool\/job-worker\.ts$/,
+  check: /^runner\/workers\/pool\/check-worker\.ts$/,
 };
 
 /**

@@ -1,8 +1,8 @@
 import type { ExplorationBounds } from '../../engine/index.js';
-import { checkOptions, rules } from '../../node/check-options.js';
-import { diagnosticsOf } from '../../node/explore/load-model.js';
-import { watchAmbientCalls } from '../../node/pool/ambient-calls.js';
-import { SHARED } from '../../node/pool/jobs.js';
+import { checkOptions, rules } from '../../runner/tasks/check-options.js';
+import { diagnosticsOf } from '../../runner/tasks/explore/load-model.js';
+import { watchAmbientCalls } from '../../runner/workers/pool/ambient-calls.js';
+import { SHARED } from '../../runner/workers/pool/jobs.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../report/explore-summary.js';
 import { exploreScreen } from '../../report/text/explore-screen.js';
 import type { Scenario } from '../../harness/index.js';

@@ -1,8 +1,8 @@
 import { legible } from '../../checkers/report/legible.js';
-import { explainForPage } from '../../node/jobs/explain-for-page.js';
-import { reportOf } from '../../node/jobs/run-job.js';
-import { withSourceFiles } from '../../node/jobs/step-sources.js';
-import { locateFrame } from '../../node/loading/user-sources.js';
+import { explainForPage } from '../../runner/workers/jobs/explain-for-page.js';
+import { reportOf } from '../../runner/workers/jobs/run-job.js';
+import { withSourceFiles } from '../../runner/workers/jobs/step-sources.js';
+import { locateFrame } from '../../runner/input/loading/user-sources.js';
 import { keyStepLines } from '../../report/text/explain-screen.js';
 import { widthOf } from '../../report/text/layout.js';
 import { runScreen, withoutCauses } from '../../report/text/run-screen.js';

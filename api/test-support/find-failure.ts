@@ -2,7 +2,7 @@ import { shrink, tryRepro, writtenOut, type Repro, type ShrinkHost, type ShrinkS
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
-import { rethrowWithSeed } from '../../node/jobs/rethrow-with-seed.js';
+import { rethrowWithSeed } from '../../runner/workers/jobs/rethrow-with-seed.js';
 import type { Added, Scenario, Settings } from '../../harness/index.js';
 import { simulate } from './simulate.js';
 

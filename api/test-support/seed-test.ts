@@ -1,8 +1,8 @@
 import { quoted } from '../../diagnosis/repro/typescript-text.js';
 import { flowed, wrapped } from '../../report/text/layout.js';
 import { shrunkLine } from '../../report/text/fuzz-screen.js';
-import { shown } from '../../node/files/files.js';
-import { seedsFrom } from '../../node/campaign/seeds.js';
+import { shown } from '../../runner/input/files/files.js';
+import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { UsageError } from '../../engine/index.js';
 import { reproOf } from '../../diagnosis/repro/repro.js';

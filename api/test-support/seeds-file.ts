@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { legible } from '../../checkers/report/legible.js';
 import { jsonOr } from '../../checkers/values.js';
 import { UsageError } from '../../engine/index.js';
-import { readText, shown, writeAtomically } from '../../node/files/files.js';
+import { readText, shown, writeAtomically } from '../../runner/input/files/files.js';
 import { readRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { readable } from '../../diagnosis/repro/repro-text.js';
 

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { seedsFrom } from '../../node/campaign/seeds.js';
-import type { CapSettings } from '../../node/catalogue/cap.js';
-import { checkOutputs, writeAtomically } from '../../node/files/files.js';
+import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
+import type { CapSettings } from '../../runner/tasks/catalogue/cap.js';
+import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import { capScreen } from '../../report/text/cap-screen.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -38,7 +38,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       '\nExamples:\n  splitbrain cap\n  splitbrain cap abd --seeds 10\n  splitbrain cap my-store.yaml raft --html cap.html',
     )
     .action(async (names: string[], flags: CapFlags) => {
-      const { measureStores } = await import('../../node/catalogue/cap.js');
+      const { measureStores } = await import('../../runner/tasks/catalogue/cap.js');
       checkOutputs([flags.html]);
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);
       const { reports, listing } = await measureStores(names, seeds, flags, taskOptions(context, flags.workers));

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, relative, sep } from 'node:path';
 import { Option, type Command } from 'commander';
-import { checkOutputs, writeAtomically } from '../../node/files/files.js';
+import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import { label } from '../../report/text/layout.js';
 import { mermaidOf } from '../../diagnosis/explain/mermaid.js';
 import { taskOptions, type CommandContext } from '../context.js';
@@ -53,7 +53,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const { terminal } = context;
   const { workers, html } = flags;
   if (html !== undefined) checkOutputs([html], [file]);
-  const { explainWithRepro } = await import('../../node/campaign/explain.js');
+  const { explainWithRepro } = await import('../../runner/tasks/campaign/explain.js');
   const { explanation, repro } = await explainWithRepro(file, taskOptions(context, workers), flags.full === true);
   if (html !== undefined) {
     const { explainPage } = await import('../../report/html/explain-page.js');

@@ -2,8 +2,8 @@ import { availableParallelism } from 'node:os';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { ExplorationBounds } from '../../engine/index.js';
-import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../../node/defaults.js';
-import type { ExploreOptions } from '../../node/explore/explore.js';
+import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../../runner/tasks/defaults.js';
+import type { ExploreOptions } from '../../runner/tasks/explore/explore.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';
@@ -18,7 +18,7 @@ import {
   workersOption,
 } from '../options.js';
 import { briefExplanation } from '../print-failure.js';
-import { isScript } from '../../node/files/files.js';
+import { isScript } from '../../runner/input/files/files.js';
 
 interface ExploreFlags extends TaskFlags<Omit<ExploreOptions, 'bounds' | 'timeMs' | 'memoryBytes'>> {
   readonly bound?: Partial<ExplorationBounds>;
@@ -104,7 +104,7 @@ function targetOf(scenario: string | undefined, { from, at }: ExploreFlags): str
 async function runExplore(target: string, flags: ExploreFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, signal } = context;
   const { bound, time, memory, workers, json, from: _, ...given } = flags;
-  const { explore } = await import('../../node/explore/explore.js');
+  const { explore } = await import('../../runner/tasks/explore/explore.js');
   const report = await explore(target, {
     ...given,
     ...(bound !== undefined && { bounds: bound }),

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { ExportFlags } from '../../node/jobs/export-run.js';
+import type { ExportFlags } from '../../runner/workers/jobs/export-run.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { instantOption } from '../options.js';
@@ -33,7 +33,7 @@ Examples:
   splitbrain export .splitbrain/raft-stormy-17-small.json --to test --out raft-stormy.test.ts`,
     )
     .action(async (file: string, flags: ExportFlags) => {
-      const { exportRun } = await import('../../node/jobs/export-run.js');
+      const { exportRun } = await import('../../runner/workers/jobs/export-run.js');
       await exportRun(file, flags, context.pool, (text) => context.terminal.out(text));
       if (flags.out !== undefined) context.terminal.err(`wrote ${flags.out}`);
       done(EXIT.ok);

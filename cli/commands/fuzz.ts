@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { FuzzFailure, FuzzOptions } from '../../node/campaign/fuzz.js';
-import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../node/defaults.js';
-import { checkOutputs, writeAtomically } from '../../node/files/files.js';
+import type { FuzzFailure, FuzzOptions } from '../../runner/tasks/campaign/fuzz.js';
+import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../runner/tasks/defaults.js';
+import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { addedLines } from '../../report/text/added-lines.js';
 import { foundLines, fuzzScreen, shrunkLine, unfinishedLine } from '../../report/text/fuzz-screen.js';
@@ -117,7 +117,7 @@ async function runFuzz(
   failedSeeds: string[] | null,
 ): Promise<ExitCode> {
   const { json, junit, watch, time, workers, pool: _, html: __, ...given } = flags;
-  const { fuzzKnownFirst } = await import('../../node/campaign/fuzz.js');
+  const { fuzzKnownFirst } = await import('../../runner/tasks/campaign/fuzz.js');
   const options = { ...given, ...(time !== undefined && { timeMs: time }), ...taskOptions(context, workers) };
   const { terminal } = context;
   const onFailure = (failure: FuzzFailure): void => {

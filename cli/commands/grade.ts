@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { GRADE_FOLDER } from '../../node/defaults.js';
-import type { GradeOptions } from '../../node/grade/grade.js';
+import { GRADE_FOLDER } from '../../runner/tasks/defaults.js';
+import type { GradeOptions } from '../../runner/tasks/grade/grade.js';
 import { GOAL_SEEDS, LAB_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -40,7 +40,7 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
 async function runGrade(folder: string, flags: TaskFlags<GradeOptions>, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
   const { json, workers, ...options } = flags;
-  const { grade } = await import('../../node/grade/grade.js');
+  const { grade } = await import('../../runner/tasks/grade/grade.js');
   const { submissions, ...report } = await grade(folder, { ...options, ...taskOptions(context, workers) });
   const { gradeScreen } = await import('../../report/text/grade-screen.js');
   terminal.out(json === true ? JSON.stringify(report, null, 2) : gradeScreen(report, submissions, terminal));

@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { US_PER_SECOND } from '../../engine/time.js';
-import { checkOutputs } from '../../node/files/files.js';
-import type { ImportOptions } from '../../node/import/imported.js';
+import { checkOutputs } from '../../runner/input/files/files.js';
+import type { ImportOptions } from '../../runner/tasks/import/imported.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -120,8 +120,8 @@ function addScenarioOptions(command: Command): void {
 }
 
 async function runImport(files: readonly string[], flags: ImportFlags, terminal: Terminal): Promise<void> {
-  const { importFiles, writeImported } = await import('../../node/import/import-files.js');
-  const { InputFiles } = await import('../../node/import/input-files.js');
+  const { importFiles, writeImported } = await import('../../runner/tasks/import/import-files.js');
+  const { InputFiles } = await import('../../runner/tasks/import/input-files.js');
   const { out, json = false } = flags;
   checkOutputs([out], files);
   const input = new InputFiles(files, out !== undefined);

@@ -23,7 +23,7 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
     )
     .action(async (folder: string, { json, openapi, har }: { json?: boolean; openapi?: string; har?: string }) => {
       terminal.progress('starting the application in the simulator');
-      const { init } = await import('../../node/init/init.js');
+      const { init } = await import('../../runner/tasks/init/init.js');
       const report = await init(folder, { openapi, har }, pool);
       terminal.settle();
       terminal.out(json === true ? JSON.stringify(report, null, 2) : initLines(report, terminal).join('\n'));

@@ -22,7 +22,7 @@ Examples:
     )
     .action(async (words: readonly string[], flags: { readonly json?: boolean }) => {
       const text = words.length === 0 ? undefined : words.join(' ');
-      const { listCatalogue, matchingChecks } = await import('../../node/catalogue/listing.js');
+      const { listCatalogue, matchingChecks } = await import('../../runner/tasks/catalogue/listing.js');
       const checks = matchingChecks(text);
       const listing = listCatalogue(text, checks.length > 0);
       if (flags.json === true) terminal.out(JSON.stringify(listing, null, 2));

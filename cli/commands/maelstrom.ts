@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { MAELSTROM_DEFAULTS } from '../../node/defaults.js';
+import { MAELSTROM_DEFAULTS } from '../../runner/tasks/defaults.js';
 import type { CommandContext } from '../context.js';
 import type { ExitCode } from '../exit.js';
 import type { MaelstromFlags } from '../maelstrom-tests.js';

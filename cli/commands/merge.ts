@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { CAMPAIGN_FOLDER } from '../../node/defaults.js';
-import { checkOutputs } from '../../node/files/files.js';
+import { CAMPAIGN_FOLDER } from '../../runner/tasks/defaults.js';
+import { checkOutputs } from '../../runner/input/files/files.js';
 import { mergeScreen } from '../../report/text/merge-screen.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -30,7 +30,7 @@ export function addMerge(program: Command, context: CommandContext, done: (code:
 async function merge(files: readonly string[], flags: MergeFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
   checkOutputs([flags.html], files);
-  const { mergeCampaigns } = await import('../../node/campaign/merge.js');
+  const { mergeCampaigns } = await import('../../runner/tasks/campaign/merge.js');
   const report = await mergeCampaigns(files, { out: flags.out, onLog: (text) => terminal.err(text) });
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : mergeScreen(report, terminal));
   const isDrawn = await writeMatrix(report, flags, context);

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { InvalidArgumentError, type Command } from 'commander';
-import { shown } from '../../node/files/files.js';
-import type { MutationPlan, MutationSite } from '../../node/mutate/mutate.js';
+import { shown } from '../../runner/input/files/files.js';
+import type { MutationPlan, MutationSite } from '../../runner/tasks/mutate/mutate.js';
 import type { MutateReport } from '../../report/json/mutate-report.js';
 import { KINDS, type Kind } from '../../search/mutate/mutant.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
@@ -44,8 +44,8 @@ Examples:
 
 async function runMutate(targets: readonly string[], flags: MutateFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
-  const { mutate } = await import('../../node/mutate/mutate.js');
-  const { BaselineFailure } = await import('../../node/mutate/test-mutants.js');
+  const { mutate } = await import('../../runner/tasks/mutate/mutate.js');
+  const { BaselineFailure } = await import('../../runner/tasks/mutate/test-mutants.js');
   let report: MutateReport;
   try {
     report = await mutate(targets, flags, taskOptions(context, flags.workers));

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import { writeAtomically } from '../../node/files/files.js';
+import { writeAtomically } from '../../runner/input/files/files.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { newGoFiles } from '../templates/new-go.js';
@@ -91,7 +91,7 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
   }
 
   async function newExercise(asked: string | undefined): Promise<void> {
-    const { findExercise } = await import('../../node/grade/find-exercise.js');
+    const { findExercise } = await import('../../runner/tasks/grade/find-exercise.js');
     const { name, task, start } = await findExercise(asked);
     const file = `${name}.ts`;
     checkFree(file);

@@ -2,9 +2,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { PageOptions } from '../../node/files/page-for.js';
-import { builtSite, HTML_TYPE, type ServedFile } from '../../node/files/site-files.js';
-import { withPlantedBug } from '../../node/loading/planted-bug.js';
+import type { PageOptions } from '../../runner/input/files/page-for.js';
+import { builtSite, HTML_TYPE, type ServedFile } from '../../runner/input/files/site-files.js';
+import { withPlantedBug } from '../../runner/input/loading/planted-bug.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { BUG_HELP, portOption, seedOption, settingOption } from '../options.js';
@@ -37,7 +37,7 @@ Examples:
     .action(async (target: string | undefined, asked: OpenFlags) => {
       const flags = target === undefined ? asked : await withPlantedBug(target, asked);
       const { terminal } = context;
-      const { pageFor } = await import('../../node/files/page-for.js');
+      const { pageFor } = await import('../../runner/input/files/page-for.js');
       if (target !== undefined) terminal.progress(`loading ${target}`);
       const onNote = (note: string): void => terminal.err(`note: ${note}`);
       const page = await pageFor(target, { ...flags, onNote }, context.pool);

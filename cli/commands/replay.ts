@@ -2,9 +2,9 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../harness/index.js';
-import { checkOutputs } from '../../node/files/files.js';
-import { standardInput, TextPieces } from '../../node/files/text-pieces.js';
-import { RunawayHandler } from '../../node/pool/executor.js';
+import { checkOutputs } from '../../runner/input/files/files.js';
+import { standardInput, TextPieces } from '../../runner/input/files/text-pieces.js';
+import { RunawayHandler } from '../../runner/workers/pool/executor.js';
 import type { ReplayReport } from '../../report/json/reports.js';
 import { fileLines } from '../../report/reproduce.js';
 import { grouped, paragraph, widthOf } from '../../report/text/layout.js';
@@ -182,7 +182,7 @@ async function replayRunaway(
  */
 async function propertyOf(file: string): Promise<string | undefined> {
   if (file === '-') return undefined;
-  const { looksLikeRepro } = await import('../../node/jobs/replay-job.js');
+  const { looksLikeRepro } = await import('../../runner/workers/jobs/replay-job.js');
   const { readRepro } = await import('../../diagnosis/index.js');
   const text = new TextPieces(file);
   const [beginning = ''] = text;

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import { seedsFrom } from '../../node/campaign/seeds.js';
-import { standardInput } from '../../node/files/text-pieces.js';
-import { withPlantedBug } from '../../node/loading/planted-bug.js';
-import type { Job, JobResults } from '../../node/pool/jobs.js';
+import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
+import { standardInput } from '../../runner/input/files/text-pieces.js';
+import { withPlantedBug } from '../../runner/input/loading/planted-bug.js';
+import type { Job, JobResults } from '../../runner/workers/pool/jobs.js';
 import type { ExperimentRunReport, RunawayReport, RunReport, SeedsReport } from '../../report/json/reports.js';
 import { commandLine } from '../../report/reproduce.js';
 import { experimentScreen } from '../../report/text/experiment-screen.js';
@@ -178,7 +178,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
       throw new UsageError('option', `--${option} applies to a single run, but --seeds asks for ${count}`);
   }
   const { bug, online } = flags;
-  const { runSeeds } = await import('../../node/campaign/run-seeds.js');
+  const { runSeeds } = await import('../../runner/tasks/campaign/run-seeds.js');
   const job = { target, settings: flags.set ?? {}, ...(bug !== undefined && { bug }), ...(online && { online }) };
   const outcomes = await runSeeds({ ...job, seeds: seedsFrom(flags.seed, count) }, taskOptions(context));
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');

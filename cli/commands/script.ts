@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
-import { readText, writeAtomically } from '../../node/files/files.js';
+import { readText, writeAtomically } from '../../runner/input/files/files.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
 import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import type { ShrinkOptions } from '../../node/campaign/shrink.js';
-import { SHRINK_RUNS } from '../../node/defaults.js';
+import type { ShrinkOptions } from '../../runner/tasks/campaign/shrink.js';
+import { SHRINK_RUNS } from '../../runner/tasks/defaults.js';
 import { shrunkLine, unfinishedLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
@@ -42,7 +42,7 @@ Examples:
 async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, signal } = context;
   const { json, workers, ...options } = flags;
-  const { shrink } = await import('../../node/campaign/shrink.js');
+  const { shrink } = await import('../../runner/tasks/campaign/shrink.js');
   const { interrupted, ...report } = await shrink(file, { ...options, ...taskOptions(context, workers) });
   rememberFailure(report.repro);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));

@@ -1,4 +1,4 @@
-import type { StudyResult } from '../../node/study/run-study.js';
+import type { StudyResult } from '../../runner/tasks/study/run-study.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import { estimateLines } from '../../report/html/estimate.js';
 import { failureGroups, outcomeLines } from '../../report/html/failure-groups.js';

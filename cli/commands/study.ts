@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import type { StudyResult } from '../../node/study/run-study.js';
+import type { StudyResult } from '../../runner/tasks/study/run-study.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { POOL_HELP, workersOption } from '../options.js';
@@ -49,7 +49,7 @@ Example, published.yaml:
   seeds: 5`,
     )
     .action(async (file: string, { json, pool, workers, ...flags }: StudyFlags) => {
-      const { runStudy } = await import('../../node/study/run-study.js');
+      const { runStudy } = await import('../../runner/tasks/study/run-study.js');
       const { studyScreen } = await import('./study-screen.js');
       const result = await withPool(pool, context, (pooled) =>
         runStudy(file, { ...flags, ...taskOptions(pooled, workers) }),

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
-import { seedsFrom } from '../../node/campaign/seeds.js';
-import { standardInput } from '../../node/files/text-pieces.js';
-import { withPlantedBug } from '../../node/loading/planted-bug.js';
-import { RunawayHandler } from '../../node/pool/executor.js';
+import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
+import { standardInput } from '../../runner/input/files/text-pieces.js';
+import { withPlantedBug } from '../../runner/input/loading/planted-bug.js';
+import { RunawayHandler } from '../../runner/workers/pool/executor.js';
 import type { VerifyReport } from '../../report/json/reports.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Settings } from '../../harness/index.js';

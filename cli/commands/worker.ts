@@ -24,7 +24,7 @@ export function addWorker(
       '\nExamples:\n  splitbrain worker redis://queue.internal\n  splitbrain worker rediss://queue.internal:6380 mine.ts --workers 4',
     )
     .action(async (url: string, paths: string[], { workers }: { readonly workers: number }) => {
-      const { RedisWorker } = await import('../../node/distributed/redis-worker.js');
+      const { RedisWorker } = await import('../../runner/workers/distributed/redis-worker.js');
       const onLog = (text: string): void => terminal.err(text);
       const worker = await RedisWorker.start(url, { workers, onLog, ...(paths.length > 0 && { paths }) });
       if (!signal.aborted) await once(signal, 'abort');

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
-import type { GenericZooPlan } from '../../node/catalogue/generic-zoo.js';
-import type { ZooPlan } from '../../node/catalogue/zoo.js';
+import type { GenericZooPlan } from '../../runner/tasks/catalogue/generic-zoo.js';
+import type { ZooPlan } from '../../runner/tasks/catalogue/zoo.js';
 import { isWrong } from '../../report/json/zoo-verdict.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
 import { FRONT_PARTS } from '../../scenarios/shared/front-parts.js';
@@ -97,7 +97,7 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
 
 async function zoo(names: readonly string[], flags: ZooFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
-  const { runZoo, zooSpecimens } = await import('../../node/catalogue/zoo.js');
+  const { runZoo, zooSpecimens } = await import('../../runner/tasks/catalogue/zoo.js');
   const specimens = await zooSpecimens(names);
   const report = await runZoo(specimens, flags, taskOptions(context, flags.workers));
   if (flags.json === true) terminal.out(JSON.stringify(report, null, 2));
@@ -109,8 +109,8 @@ async function zoo(names: readonly string[], flags: ZooFlags, context: CommandCo
 
 async function genericZoo(names: readonly string[], flags: ZooFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
-  const { zooSpecimens } = await import('../../node/catalogue/zoo.js');
-  const { runGenericZoo } = await import('../../node/catalogue/generic-zoo.js');
+  const { zooSpecimens } = await import('../../runner/tasks/catalogue/zoo.js');
+  const { runGenericZoo } = await import('../../runner/tasks/catalogue/generic-zoo.js');
   const { genericZooMarkdown, genericZooScreen } = await import('../../report/text/generic-zoo-screen.js');
   const baseline =
     flags.against !== undefined ? (Number(flags.against) as PlannerVersion) : flags.baseline === true ? 1 : null;

@@ -8,7 +8,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
 import { chromium, type Locator } from 'playwright-core';
-import { builtSite } from '../../node/files/site-files.js';
+import { builtSite } from '../../runner/input/files/site-files.js';
 import { protocols } from '../../protocols/built-in.js';
 import { CHROMIUM_FLAGS, CHROMIUM_PATH } from '../../tests/browser/chromium-flags.js';
 import { readFile, ROOT } from '../pages/documents.js';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { executeCheck } from '../../node/jobs/check-job.js';
+import { executeCheck } from '../../runner/workers/jobs/check-job.js';
 import { checkShape } from '../../report/json/reports.js';
 import { Workplace, type Done } from './workplace.js';
 

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { decodeWithStrayBytes, STRAY_BYTE, strayByte } from '../../checkers/formats/stray-bytes.js';
 import { checkShape } from '../../report/json/reports.js';
-import { settingsFrom } from '../../node/files/jepsen-store-settings.js';
+import { settingsFrom } from '../../runner/input/files/jepsen-store-settings.js';
 import { DroppedHistory } from '../../visualizer/live/dropped-history.js';
 import { fileText } from '../../visualizer/source/file-text.js';
 import { chance } from '../checkers/random-history.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { EvidenceBand, EvidenceData } from '../../checkers/index.js';
-import { nemesisOf, withNemesis } from '../../node/jobs/nemesis.js';
+import { nemesisOf, withNemesis } from '../../runner/workers/jobs/nemesis.js';
 import type { HistoryEvent, TraceEvent } from '../../engine/index.js';
 import { Workplace } from './workplace.js';
 

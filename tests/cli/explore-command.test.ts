@@ -122,7 +122,9 @@ describe('splitbrain explore', () => {
   });
 
   it.each([1, 2])('keeps a checkpoint of version %i from another build, and starts again', async (version) => {
-    const old = gunzipSync(readFileSync(new URL(`../node/explore/version-${version}.checkpoint.gz`, import.meta.url)));
+    const old = gunzipSync(
+      readFileSync(new URL(`../runner/tasks/explore/version-${version}.checkpoint.gz`, import.meta.url)),
+    );
     const file = place.write(`old-${version}/two-generals-intro-explored.checkpoint`, old);
     const line = `two-generals/intro --bound faults=0 --out old-${version} --resume`;
     const first = await explored(`${line} --states 3`, 3);

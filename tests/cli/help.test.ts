@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeProgram } from '../../cli/main.js';
 import { terminalOf } from '../../cli/terminal.js';
-import { WorkerPool } from '../../node/pool/pool.js';
+import { WorkerPool } from '../../runner/workers/pool/pool.js';
 
 /** The number of options that a reader can take in at a glance. */
 const COMMON_MAX = 8;

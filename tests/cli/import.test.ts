@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readRecordFile } from '../../node/files/record-file.js';
-import { adapted, baseScenario, scenarioText } from '../../node/import/base-scenario.js';
+import { readRecordFile } from '../../runner/input/files/record-file.js';
+import { adapted, baseScenario, scenarioText } from '../../runner/tasks/import/base-scenario.js';
 import { readYamlScenario, runScenario } from '../../harness/index.js';
 import { Workplace } from './workplace.js';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { importShape } from '../../node/import/import-report.js';
+import { importShape } from '../../runner/tasks/import/import-report.js';
 import { fuzzShape, mergeShape } from '../../report/json/campaign-reports.js';
 import { explainShape } from '../../report/json/explain-report.js';
 import { exploreShape } from '../../report/json/explore-report.js';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { chmodSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it, vi } from 'vitest';
-import { pageFor } from '../../node/files/page-for.js';
-import type { Executor } from '../../node/index.js';
+import { pageFor } from '../../runner/input/files/page-for.js';
+import type { Executor } from '../../runner/index.js';
 import { maelstromShape, type MaelstromReport } from '../../report/json/maelstrom-report.js';
 import { ended, Workplace } from './workplace.js';
 
@@ -53,7 +53,7 @@ it('leaves a failure that the printed command and the other commands reproduce',
 });
 
 it('is undecided if a kind of request never succeeds', async () => {
-  const text = readFileSync(new URL('../node/maelstrom/store-node.cjs', import.meta.url), 'utf8');
+  const text = readFileSync(new URL('../runner/real/maelstrom/store-node.cjs', import.meta.url), 'utf8');
   const bin = place.write('no-cas.cjs', text.replace('cas(state, { key, from, to }) {', '$& return error(10);'));
   const { status, stdout } = await place.run(command('--time-limit 5', bin, 'lin-kv', 'lin-kv'));
   expect([status, stdout.split('\n')[0]]).toEqual([3, '? maelstrom/lin-kv   seed 1   undecided: no cas succeeded']);

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readFileSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { loadScenario } from '../../node/loading/load.js';
-import { executeRun } from '../../node/jobs/run-job.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
+import { executeRun } from '../../runner/workers/jobs/run-job.js';
 import { Workplace } from './workplace.js';
 
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
@@ -47,7 +47,7 @@ describe('an output file', () => {
       'names.mjs',
       `import { isMainThread, parentPort, Worker } from 'node:worker_threads';
        import { createJiti } from ${JSON.stringify(import.meta.resolve('jiti'))};
-       const files = ${JSON.stringify(fileURLToPath(new URL('../../node/files/files.ts', import.meta.url)))};
+       const files = ${JSON.stringify(fileURLToPath(new URL('../../runner/input/files/files.ts', import.meta.url)))};
        const { partialName } = await createJiti(files).import(files);
        const name = partialName('a.jsonl');
        if (!isMainThread) parentPort.postMessage(name);

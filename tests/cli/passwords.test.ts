@@ -1,5 +1,5 @@
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
-import { urlMask } from '../../node/passwords.js';
+import { urlMask } from '../../runner/workers/passwords.js';
 import { commandLine } from '../../report/reproduce.js';
 import { Workplace } from './workplace.js';
 

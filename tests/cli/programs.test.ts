@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type * as Testing from '../../api/testing.js';
 import type { RunReport } from '../../report/json/reports.js';
 import type { Scenario } from '../../harness/index.js';
-import { node } from '../node/built.js';
+import { node } from '../runner/built.js';
 import { ended, Workplace } from './workplace.js';
 
 // These tests take an HTTP counter with a lost update through the commands, in a folder that lacks the package.

@@ -1,7 +1,7 @@
 import type * as Main from '../../cli/main.js';
-import { codeVersion } from '../../node/loading/code-version.js';
-import type { SubmitOptions } from '../../node/pool/executor.js';
-import type { Job, ResultOf } from '../../node/pool/jobs.js';
+import { codeVersion } from '../../runner/input/loading/code-version.js';
+import type { SubmitOptions } from '../../runner/workers/pool/executor.js';
+import type { Job, ResultOf } from '../../runner/workers/pool/jobs.js';
 
 const { WorkerPool } = (await import(new URL('../../dist/cli/main.js', import.meta.url).href)) as typeof Main;
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { sumUpFigures } from '../../node/study/figures.js';
-import { readStudy } from '../../node/study/plan.js';
+import { sumUpFigures } from '../../runner/tasks/study/figures.js';
+import { readStudy } from '../../runner/tasks/study/plan.js';
 import { studyShape } from '../../report/json/study-report.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { Workplace } from './workplace.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { checkTestName, testFileOf } from '../../node/files/test-file.js';
+import { checkTestName, testFileOf } from '../../runner/input/files/test-file.js';
 import { readRepro, type Repro } from '../../diagnosis/index.js';
 import { Workplace } from './workplace.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, nodeId, type Node, type RequestRef } from '../../engine/index.js';
-import { withSourceFiles } from '../../node/jobs/step-sources.js';
+import { withSourceFiles } from '../../runner/workers/jobs/step-sources.js';
 import { explanationLines } from '../../report/text/explain-screen.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { defineScenario, runScenario, type Scenario } from '../../harness/index.js';

@@ -1,5 +1,5 @@
 import { makeProgram } from '../../cli/main.js';
-import { WorkerPool } from '../../node/pool/pool.js';
+import { WorkerPool } from '../../runner/workers/pool/pool.js';
 import { terminalOf } from '../../cli/terminal.js';
 import { withSettings } from '../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';

@@ -10,7 +10,7 @@ import {
   type Scenario,
   type ScenarioRun,
 } from '../../harness/index.js';
-import { LoadSearch } from '../../node/capacity/load-search.js';
+import { LoadSearch } from '../../runner/tasks/capacity/load-search.js';
 import { latencyPicture } from '../../report/text/latency-lines.js';
 import { BOTTLENECKS, DISTURBANCES, loadedTo } from './queueing-systems.js';
 

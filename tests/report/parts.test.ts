@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ms, readTrace, writeTrace, type PartFigures } from '../../engine/index.js';
-import { listCatalogue } from '../../node/catalogue/listing.js';
-import { reportOf } from '../../node/jobs/run-job.js';
+import { listCatalogue } from '../../runner/tasks/catalogue/listing.js';
+import { reportOf } from '../../runner/workers/jobs/run-job.js';
 import { EXPORTS } from '../../report/exports/exports.js';
 import { latencyPage } from '../../report/html/latency-page.js';
 import { runShape, type RunReport } from '../../report/json/reports.js';

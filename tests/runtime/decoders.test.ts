@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { readTrace, writeTrace } from '../../engine/trace/file.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { traceFooter, traceHeader } from '../../harness/run/trace-frame.js';
-import { loadScenario } from '../../node/loading/load.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
 import { messageLabel } from '../../report/model/message-label.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { inMacrotask, type Decoder } from '../../runtime/index.js';

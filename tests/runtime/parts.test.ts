@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
-import { loadScenario } from '../../node/loading/load.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import { definePrograms, inMacrotask } from '../../runtime/index.js';
 import { defineScenario, runScenario, withSettings, type Scenario, type ScenarioRun } from '../../harness/index.js';

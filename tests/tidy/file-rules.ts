@@ -37,7 +37,7 @@ export function badNames(tree: Tree): string[] {
 }
 
 const handwritten = new Set([
-  'node/files/xz-decompress.d.ts',
+  'runner/input/files/xz-decompress.d.ts',
   'engine/random/seedrandom.d.ts',
   'report/html/css.d.ts',
   'visualizer/source/view-loaders.d.ts',

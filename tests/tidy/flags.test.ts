@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { makeProgram } from '../../cli/main.js';
-import { WorkerPool } from '../../node/pool/pool.js';
+import { WorkerPool } from '../../runner/workers/pool/pool.js';
 import { terminalOf } from '../../cli/terminal.js';
 import { readTree } from './repository.js';
 

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { sourceModules } from '../../bin/build-stamp.js';
-import { INEXACT_MATH } from '../../node/jobs/poison.js';
+import { INEXACT_MATH } from '../../runner/workers/jobs/poison.js';
 import { mayImport } from '../../tools/module-imports.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -218,7 +218,7 @@ const imports: Case[] = [
     'module-imports',
     'api/x.ts',
     `import { x } from '../visualizer/app/app.js';`,
-    `import { x } from '../node/terminal.js';`,
+    `import { x } from '../runner/terminal.js';`,
   ],
   ['module-imports', 'api/x.ts', `import { x } from 'zod';`, `import { test } from 'vitest';`],
   [
@@ -228,7 +228,7 @@ const imports: Case[] = [
     `import { x } from '../../search/index.js';`,
   ],
   ['module-imports', 'report/html/x.tsx', `import { signal } from '@preact/signals';`, `import { h } from 'preact';`],
-  ['module-imports', 'node/x.ts', `export * from '../cli/main.js';`, `export * from '../report/html/cap-page.js';`],
+  ['module-imports', 'runner/x.ts', `export * from '../cli/main.js';`, `export * from '../report/html/cap-page.js';`],
   [
     'module-imports',
     'visualizer/x.ts',

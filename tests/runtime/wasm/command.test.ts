@@ -3,7 +3,7 @@ import { cpSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { runScenario, withSettings } from '../../../harness/index.js';
-import { loadScenario, maelstromScenario } from '../../../node/index.js';
+import { loadScenario, maelstromScenario } from '../../../runner/index.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { loadWasmProgram } from '../../../runtime/wasm/wasm-program.js';
 import { Workplace } from '../../cli/workplace.js';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runScenario, withSettings } from '../../../harness/index.js';
-import { loadScenario } from '../../../node/index.js';
+import { loadScenario } from '../../../runner/index.js';
 import { inMacrotask } from '../../../runtime/index.js';
 import { boltTables } from '../../../runtime/state/bolt-tables.js';
 import { FileSystem } from '../../../runtime/system/fs/file-system.js';

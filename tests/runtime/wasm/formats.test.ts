@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
-import { codeVersion } from '../../../node/loading/code-version.js';
+import { codeVersion } from '../../../runner/input/loading/code-version.js';
 import { definePrograms } from '../../../runtime/index.js';
 import { ByteReader, leb128 } from '../../../runtime/wasm/binary/byte-reader.js';
 import { dwarfLines } from '../../../runtime/wasm/binary/dwarf-lines.js';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { watchAmbientCalls } from '../../../../node/pool/ambient-calls.js';
+import { watchAmbientCalls } from '../../../../runner/workers/pool/ambient-calls.js';
 import { evaluate, evaluateReally } from './results.js';
 
 const SLEEP = `const { setTimeout: sleep } = require('timers/promises');`;

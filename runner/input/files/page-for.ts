@@ -1,0 +1,76 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { UsageError } from '../../../engine/errors.js';
+import type { Settings } from '../../../harness/index.js';
+import type { Executor } from '../../workers/pool/executor.js';
+import { extensionOf, formatExtensionOf, readText } from './files.js';
+import { TextPieces } from './text-pieces.js';
+import { pageHtml } from './page-html.js';
+
+/** The options that select which run to show when the target is a scenario. */
+export interface PageOptions {
+  readonly seed: string;
+  readonly set?: Settings;
+  readonly bug?: string;
+  /** Receives the notes of the run's report, which the page does not show. */
+  readonly onNote?: (note: string) => void;
+}
+
+const TRACES = new Set(['.jsonl', '.json', '.trace']);
+
+/**
+ * Returns a function that renders the page. A lesson is re-read on each call, so that a reload shows the author's
+ * edits.
+ */
+export async function pageFor(
+  target: string | undefined,
+  options: PageOptions,
+  executor: Executor,
+): Promise<() => string> {
+  if (target === undefined) return pageHtml;
+  if (extensionOf(target) !== '.md') {
+    const { withPlayground } = await import('../../../report/embed/embed-run.js');
+    const html = withPlayground(await pageOf(target, options, executor), pageHtml());
+    return () => html;
+  }
+  const { readLesson } = await import('../../../teaching/reader/read-lesson.js');
+  const { checkRuns } = await import('../../../teaching/reader/check-runs.js');
+  const { embedLesson } = await import('../../../report/embed/embed-run.js');
+  const text = (): string => readText(target);
+  checkRuns(readLesson(text(), target), target);
+  return () => embedLesson(pageHtml(), { file: basename(target), text: text() });
+}
+
+/** True if the file is the trace of a run that cannot be repeated, so that its own events have to be shown. */
+function isRealTimeTrace(file: string): boolean {
+  const [beginning = ''] = new TextPieces(file);
+  return /^.*"realTime":true,"level"/.test(beginning);
+}
+
+async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
+  if (TRACES.has(formatExtensionOf(target)) && isRealTimeTrace(target))
+    return (await import('../../real/maelstrom/real-time-page.js')).pageOfRealTimeTrace(target);
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
+  const htmlFile = join(folder, 'run.html');
+  const shape = { htmlFile, colour: false, columns: 100 };
+  try {
+    const bug = options.bug === undefined ? {} : { bug: options.bug };
+    const report = TRACES.has(formatExtensionOf(target))
+      ? (await executor.submit({ kind: 'replay', file: target, ...shape })).run
+      : await executor.submit({
+          kind: 'run',
+          target,
+          settings: options.set ?? {},
+          seed: options.seed,
+          ...bug,
+          ...shape,
+        });
+    if (report.kind === 'scenario') for (const note of report.notes) options.onNote?.(note);
+
+    if (!existsSync(htmlFile)) throw new UsageError('too-large', `cannot show ${target} in the visualizer`);
+    return readFileSync(htmlFile, 'utf8');
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,128 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire, Module } from 'node:module';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { createJiti } from 'jiti';
+import { UsageError } from '../../../engine/errors.js';
+import type { Experiment, Scenario } from '../../../harness/index.js';
+import { bridgeToMainRealm } from '../../../runtime/realms/from-main-realm.js';
+import { codeProblem } from './code-problem.js';
+import { compileCached } from './compile-cache.js';
+import { isFolder, shown } from '../files/files.js';
+import { packageModules } from './package-modules.js';
+import { rememberSourceMap } from './user-sources.js';
+import { utf16In } from '../files/text-decoding.js';
+import { PACKAGE_URL } from '../package-root.js';
+
+type LoadExports = (path: string) => unknown;
+
+const { version: COMPILER_VERSION } = createRequire(import.meta.url)('jiti/package.json') as { version: string };
+/** Stands for the part of `splitbrain/scenarios` that defines scenarios. Its equal length keeps source maps valid. */
+const DEFINING_ALIAS = 'splitbrain~scenarios';
+const DEFINING_MODULE = new URL('dist/harness/define-scenario.js', PACKAGE_URL);
+
+/**
+ * Loads the scenario exported by a TypeScript or JavaScript file.
+ *
+ * @param load returns the exports of the file at a path
+ * @throws UsageError if the file cannot be loaded, or does not export exactly one scenario
+ */
+export async function loadCode(file: string, load?: LoadExports): Promise<Scenario | Experiment> {
+  const [, scenario] = await exportedScenario(file, load);
+  return scenario.kind === 'scenario' ? { ...scenario, file: shown(file) } : scenario;
+}
+
+/** Like `loadCode`, but returns the scenario unmodified, together with its export name. */
+export async function exportedScenario(
+  file: string,
+  load: LoadExports = (path) => importer({ isCached: true }).import(path),
+): Promise<readonly [name: string, Scenario | Experiment]> {
+  const exported = await loadExports(file, load);
+  const runnable = Object.entries(exported).filter((entry): entry is [string, Scenario | Experiment] =>
+    isRunnable(entry[1]),
+  );
+  const found = runnable.filter(([, one], i) => runnable.findIndex(([, other]) => other === one) === i);
+  if (found.length === 0) {
+    const names = Object.keys(exported).join(', ') || 'nothing';
+    const hint = `expected export const mine = defineScenario({ … }), got ${names}`;
+    throw new UsageError('scenario-code', `${shown(file)} exports no scenario`, hint);
+  }
+  if (found.length > 1) {
+    const names = found.map(([, { name }]) => name).join(', ');
+    throw new UsageError(
+      'scenario-code',
+      `${shown(file)} exports ${found.length} scenarios (${names})`,
+      'export only one scenario per file',
+    );
+  }
+  return found[0]!;
+}
+
+/**
+ * Returns the exports of a TypeScript or JavaScript file. By default its code is not cached, because students'
+ * submissions could read each other in the cache.
+ *
+ * @throws UsageError if the file cannot be loaded
+ */
+export async function loadExports(
+  file: string,
+  load: LoadExports = (path) => importer({ isCached: false }).import(path),
+): Promise<Readonly<Record<string, unknown>>> {
+  if (!existsSync(file)) throw new UsageError('file', `cannot read ${file}: no such file`);
+  if (isFolder(file)) throw new UsageError('file', `cannot read ${file}: it is a folder`);
+  try {
+    return (await load(resolve(file))) as Readonly<Record<string, unknown>>;
+  } catch (error) {
+    const isUtf16 = utf16In(readFileSync(file)) !== null;
+    throw isUtf16
+      ? new UsageError('scenario-code', `${shown(file)} is saved as UTF-16: save it as UTF-8`)
+      : codeProblem(file, error);
+  }
+}
+
+/** Creates a loader that resolves `splitbrain` imports to this copy of the package, wherever the importing file is. */
+function importer({ isCached }: { readonly isCached: boolean }): ReturnType<typeof createJiti> {
+  adaptToTestRunner();
+  const modules = { ...packageModules, [DEFINING_ALIAS]: DEFINING_MODULE };
+  const alias = Object.fromEntries(Object.entries(modules).map(([name, url]) => [name, fileURLToPath(url)]));
+  const options = { alias, moduleCache: false, fsCache: false, sourceMaps: true };
+  const compile = createJiti(import.meta.url, options).options.transform!;
+  return createJiti(import.meta.url, {
+    ...options,
+    // Debuggers read the inline source map, but Node does not apply it to the stack traces of code that jiti runs.
+    transform(input) {
+      const key = JSON.stringify([COMPILER_VERSION, input]);
+      const output = isCached ? compileCached(key, () => compile(input)) : compile(input);
+      if (input.filename !== undefined) rememberSourceMap(input.filename, output.code);
+      return { ...output, code: withoutUnusedCatalogue(output.code) };
+    },
+  });
+}
+
+/** Makes jiti usable if a test runner has loaded this module in a realm of its own. */
+function adaptToTestRunner(): void {
+  // jiti evaluates files in the main realm.
+  if (bridgeToMainRealm() === undefined) return;
+  // The `Module` of vitest's vm pools lacks two things that jiti uses: this function, and a setter for `require`.
+  const paths = '_nodeModulePaths';
+  if (paths in Module) return;
+  Reflect.set(Module, paths, Reflect.get(process.getBuiltinModule('node:module'), paths));
+  Object.defineProperty(Module.prototype, 'require', {
+    set(this: object, value: unknown) {
+      Object.defineProperty(this, 'require', { value, writable: true, configurable: true });
+    },
+  });
+}
+
+/** Most files need only `defineScenario` from `splitbrain/scenarios`, which would load every protocol and scenario. */
+function withoutUnusedCatalogue(code: string): string {
+  const [statement, name] = /\bvar (\w+) = await jitiImport\("splitbrain\/scenarios"\);/.exec(code) ?? [];
+  if (statement === undefined) return code;
+  const hasOtherUse = new RegExp(`\\b${name!}\\b(?!\\.defineScenario\\b)`).test(code.replace(statement, ''));
+  return hasOtherUse ? code : code.replace(statement, statement.replace('splitbrain/scenarios', DEFINING_ALIAS));
+}
+
+function isRunnable(value: unknown): value is Scenario | Experiment {
+  const kind = (value as { readonly kind?: unknown } | null | undefined)?.kind;
+  return kind === 'scenario' || kind === 'experiment';
+}

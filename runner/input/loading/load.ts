@@ -1,0 +1,82 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { UsageError } from '../../../engine/errors.js';
+import type { Experiment, Scenario } from '../../../harness/index.js';
+import type { ProtocolSources } from '../../../harness/schema/yaml.js';
+import { checkArgument, rules } from '../../tasks/check-options.js';
+import { extensionOf, isYaml, readText, shown } from '../files/files.js';
+import { shippedScenario } from './shipped-scenario.js';
+
+const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
+const STDIN = '-';
+
+/** True if the target is a TypeScript or JavaScript file. */
+export function isCode(target: string): boolean {
+  return CODE.has(extensionOf(target));
+}
+
+export type LoadScenario = (target: string, source?: string) => Promise<Scenario | Experiment>;
+
+/**
+ * Loads a scenario or an experiment by its catalogue name, from a YAML file, or from a TypeScript or JavaScript file
+ * that exports one. A file may import `splitbrain` even if the package is not installed next to it.
+ *
+ * @param target a catalogue name, a path, or `-` to parse `source`
+ * @param source YAML text, which replaces the content of a YAML file or of standard input
+ * @throws UsageError if the name is unknown or the file is invalid
+ * @example
+ * ```ts
+ * import { loadScenario } from 'splitbrain/node';
+ *
+ * const scenario = await loadScenario('raft/leader-crash');
+ * scenario.protocol.name; // => 'raft'
+ * ```
+ */
+export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
+  checkArgument('target', target, rules.string);
+  if (target === STDIN) return loadYaml(source ?? '', 'standard input');
+  if (isYaml(target)) return loadYaml(source ?? readText(target), shown(target));
+  if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(target));
+  try {
+    return await withReplaceableParts(await shippedScenario(target));
+  } catch (error) {
+    if (!existsSync(target)) throw error;
+    throw new UsageError(
+      'scenario-file',
+      `${target} is not a scenario file`,
+      /\.jsonl?$/.test(target)
+        ? `to run a repro or a trace, use: splitbrain replay ${target}`
+        : target.endsWith('.txt')
+          ? `to run a script, use: splitbrain script ${target}`
+          : 'expected a file ending in .yaml, .yml, .ts, .mts, .js or .mjs',
+    );
+  }
+}
+
+/** Only a scenario with parts pays for loading all built-in protocols. */
+async function withReplaceableParts(found: Scenario | Experiment): Promise<Scenario | Experiment> {
+  if (found.kind !== 'scenario' || found.parts === undefined) return found;
+  return (await import('../../../harness/built-in-protocols.js')).withBuiltInProtocols(found);
+}
+
+/** @param file the name to use in messages. The paths of programs and protocols are relative to it. */
+async function loadYaml(text: string, file: string): Promise<Scenario> {
+  const { readYamlWith } = await import('../../../harness/schema/yaml.js');
+  const protocolNamed = await (await import('./yaml-protocols.js')).yamlProtocols(text, file);
+  const sources = { protocolNamed, ...(text.includes('series') && (await seriesSource(file))) };
+  // Other scenarios do not pay for loading the runtime.
+  if (!text.includes('programs')) return readYamlWith(text, file, sources);
+  const { yamlPrograms } = await import('./yaml-programs.js');
+  const decoders = await (await import('./yaml-decoders.js')).loadDecoders(text, file);
+  return readYamlWith(text, file, { ...sources, programSource: yamlPrograms(file, decoders) });
+}
+
+async function seriesSource(base: string): Promise<ProtocolSources> {
+  const { readLoadSeries } = await import('../../../failure-logs/load-series.js');
+  return {
+    readSeries(written, column) {
+      const file = shown(resolve(base, '..', written));
+      return readLoadSeries(readText(file), file, { column });
+    },
+  };
+}

@@ -1,0 +1,32 @@
+import { UsageError } from '../../../engine/errors.js';
+import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
+import type { LoadScenario } from './load.js';
+import { isScript } from '../files/files.js';
+
+/** A cache for each worker's loader, because a campaign sends many batches for the same scenario. */
+const caches = new WeakMap<LoadScenario, Map<string, Scenario>>();
+
+/**
+ * Loads a scenario or a script and applies settings, caching the result.
+ *
+ * @throws UsageError if the target is invalid or is an experiment
+ */
+export async function loadOnce(target: string, settings: Settings, load: LoadScenario): Promise<Scenario> {
+  const loaded = caches.get(load) ?? new Map<string, Scenario>();
+  caches.set(load, loaded);
+  const key = JSON.stringify([target, settings]);
+  const known = loaded.get(key);
+  if (known !== undefined) return known;
+  const found = await (isScript(target)
+    ? (await import('../files/script-file.js')).scenarioOfScript(target, load)
+    : load(target));
+  if (found.kind === 'experiment')
+    throw new UsageError(
+      'experiment-seeds',
+      `${target} is an experiment, which already runs many seeds; use \`run\` without --seeds`,
+    );
+  const changed = withSettings(found, settings);
+  const scenario = found.prefix === undefined ? changed : { ...changed, prefix: found.prefix };
+  loaded.set(key, scenario);
+  return scenario;
+}

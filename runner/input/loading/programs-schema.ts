@@ -1,0 +1,90 @@
+import { z } from 'zod';
+import { FAULT_FAMILIES } from '../../../engine/faults/fault-model.js';
+import { SERVICES } from '../../../runtime/services/all-services.js';
+import { MAELSTROM_WORKLOADS } from '../../../runtime/services/maelstrom/workload-name.js';
+
+const file = z.string().min(1);
+const names = z.array(z.string().min(1));
+
+/** A service with its options, such as `{ redis: { port: 7000 } }`. */
+export const serviceSchema = z.union(SERVICES.map(({ name, options }) => z.strictObject({ [name]: options })));
+
+const program = z.union([file, ...serviceSchema.options], { error: ({ input }) => unknownService(input) });
+
+function unknownService(input: unknown): string | undefined {
+  const known = SERVICES.map(({ name }) => name);
+  const keys = typeof input === 'object' && !Array.isArray(input) ? Object.keys(input ?? {}) : [];
+  if (keys.length === 0 || keys.some((key) => known.includes(key))) return undefined;
+  return `unknown service ${JSON.stringify(keys[0])}; the services are ${known.join(', ')}`;
+}
+
+/** The fields with which a YAML scenario names programs in place of a protocol. They are those of `definePrograms`. */
+export const programsSchema = z.strictObject({
+  programs: z
+    .union([...program.options, z.record(z.string(), program)])
+    .describe(
+      'The command line, JavaScript or TypeScript file, Go package, Cargo project or .wasm file that every node runs, or a program for each node name. A name that ends in * matches by prefix. Paths are relative to this file',
+    ),
+  client: file.optional().describe('The file that each client runs. It exports one function for each request'),
+  maelstrom: z
+    .enum(MAELSTROM_WORKLOADS)
+    .optional()
+    .describe(
+      "Makes the programs speak Maelstrom's protocol, and the clients send this workload's requests. Default: lin-kv for WebAssembly, except for an ordinary Go program",
+    ),
+  requests: names
+    .optional()
+    .describe('The requests that the programs pass to splitbrain.serve, which clients and other parts can call'),
+  env: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .optional()
+    .describe('Environment variables of the programs. options and nodeOptions can override them'),
+  replace: z.record(z.string(), file).optional().describe('For each package, a file that is loaded in its place'),
+  envFile: file.optional().describe('A .env file with further variables. Those in env take precedence'),
+  addresses: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('The node, or node:port, that programs reach at an address such as localhost:5432 or api.example.com'),
+  onFailure: z
+    .enum(['violation', 'restart'])
+    .optional()
+    .describe('The effect of an uncaught exception, or of an exit with a status other than 0. Default: violation'),
+  restartDelayMs: z
+    .number()
+    .positive()
+    .optional()
+    .describe('The time until a failed process is restarted, if onFailure is restart. Default: 100'),
+  crashScope: z
+    .enum(['process', 'machine'])
+    .optional()
+    .describe('The scope of a crash whose fault does not specify one. Default: a random choice for each crash'),
+  fileSystem: z
+    .enum(['posix', 'ext4'])
+    .optional()
+    .describe(
+      'The guarantees of files in a power failure. With ext4, syncing a file also syncs its name. Default: posix',
+    ),
+  messages: names
+    .optional()
+    .describe('Labels of important messages, such as POST /orders, at which fuzzing aims faults'),
+  decoders: z
+    .record(z.string(), file)
+    .optional()
+    .describe(
+      "For each port, a file that exports the function decode, which labels the messages of that port's protocol",
+    ),
+  marks: names.optional().describe('The names of all marks that the programs record'),
+  faultModel: z
+    .strictObject({
+      families: z.array(z.enum(FAULT_FAMILIES)).optional().describe('The tolerated fault families'),
+      duplicates: z.boolean().optional().describe('Whether the network may duplicate messages'),
+      disk: z.boolean().optional().describe('Whether a crash may tear unsynced writes. With false, it keeps them all'),
+      permanent: z.boolean().optional().describe('Whether a minority of the nodes may stay down for good'),
+      survivable: z.boolean().optional().describe('Whether only a minority of the nodes may have failed at a time'),
+    })
+    .optional()
+    .describe('The faults that the programs are designed to tolerate. Fuzzing stays within them by default'),
+});
+
+/** The validated program fields of a YAML scenario. */
+export type ProgramFields = z.output<typeof programsSchema>;

@@ -1,0 +1,74 @@
+import { resolve } from 'node:path';
+import type { AnyProtocol } from '../../../engine/index.js';
+import type { Problem } from '../../../harness/schema/problems.js';
+import type { ProgramSource } from '../../../harness/schema/program-settings.js';
+import { ScenarioError } from '../../../harness/schema/scenario.js';
+import { definePrograms, type Program, type ProgramsDefinition } from '../../../runtime/index.js';
+import { whyNoReplacement } from '../../../runtime/javascript/loader/replacements.js';
+import { isPort } from '../../../runtime/program-table.js';
+import { SERVICES } from '../../../runtime/services/all-services.js';
+import { serviceProgram } from '../../../runtime/services/service.js';
+import { whyNoProgram } from '../../../runtime/wasm/compiled-source.js';
+import { shown } from '../files/files.js';
+import { programsSchema, serviceSchema, type ProgramFields } from './programs-schema.js';
+import type { LoadedDecoders } from './yaml-decoders.js';
+import { whyNoMapping } from '../../../runtime/system/net/address-map.js';
+import { isCommandLine, whyNoCommand } from '../../../runtime/command-program.js';
+import { forgetFiles } from '../../../runtime/javascript/loader/file-cache.js';
+
+type WrittenProgram = string | Readonly<Record<string, unknown>>;
+
+/**
+ * @param base the scenario file, to which paths are relative
+ * @param decoders the results of `loadDecoders`
+ */
+export function yamlPrograms(base: string, decoders: LoadedDecoders = new Map()): ProgramSource {
+  return { schema: programsSchema, define: (fields: ProgramFields) => define(fields, base, decoders) };
+}
+
+/** @throws ScenarioError if a program's file does not exist, or a decoder is invalid */
+function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): AnyProtocol {
+  forgetFiles();
+  const problems: Problem[] = [];
+  const programAt = (path: Problem['path'], written: WrittenProgram): Program => {
+    if (typeof written !== 'string') {
+      const service = SERVICES.find(({ name }) => name in written)!;
+      return serviceProgram(service, written[service.name]);
+    }
+    const file = resolve(base, '..', written);
+    const isCommand = isCommandLine(written, file) && (path[0] === 'programs' || /\s/.test(written));
+    const message = isCommand ? whyNoCommand(written, resolve(base)) : whyNoProgram(file, shown(file));
+    if (message !== null) problems.push({ path, message });
+    return isCommand ? written : file;
+  };
+  // `{ redis: { port: 1 } }` is one service, whereas `{ redis: { redis: {} } }` is that of a node named redis.
+  const programs =
+    typeof fields.programs === 'string' || serviceSchema.safeParse(fields.programs).success
+      ? programAt(['programs'], fields.programs)
+      : Object.fromEntries(
+          Object.entries(fields.programs).map(([node, written]) => [node, programAt(['programs', node], written)]),
+        );
+  const client = fields.client === undefined ? undefined : programAt(['client'], fields.client);
+  const decoders = Object.entries(fields.decoders ?? {}).map(([port, written]) => {
+    const decoder = loaded.get(written) ?? `a setting cannot load the file ${written}: name it in the scenario file`;
+    const problem = isPort(port) ? decoder : `expected a port number as the key, got ${port}`;
+    if (typeof problem === 'string') problems.push({ path: ['decoders', port], message: problem });
+    return [port, decoder] as const;
+  });
+  for (const [from, to] of Object.entries(fields.addresses ?? {})) {
+    const message = whyNoMapping(from, to);
+    if (message !== null) problems.push({ path: ['addresses', from], message });
+  }
+  for (const [name, file] of Object.entries(fields.replace ?? {})) {
+    const message = whyNoReplacement(name, resolve(base, '..', file));
+    if (message !== null) problems.push({ path: ['replace', name], message });
+  }
+  if (problems.length > 0) throw new ScenarioError(shown(base), problems);
+  return definePrograms({
+    ...fields,
+    base,
+    programs,
+    client,
+    decoders: Object.fromEntries(decoders),
+  } as ProgramsDefinition);
+}

@@ -1,0 +1,73 @@
+import { byRankedCause } from '../../../search/fuzz/causes.js';
+import { whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
+import type { CampaignState } from '../../../search/index.js';
+import { notCheckedIn } from '../../../harness/check/coverage.js';
+import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
+import { addedReport } from '../../../report/json/added-report.js';
+import type { CampaignKey } from './campaign-key.js';
+import type { FuzzReport } from '../../../report/json/campaign-reports.js';
+import type { SavedFailure } from './repro-files.js';
+import { commandLine, fileLines } from '../../../report/reproduce.js';
+import type { SmallFailure } from './shrink-failures.js';
+
+/** With fewer runs than this, the rule of three (3/n) is a poor approximation. */
+const RULE_OF_THREE_RUNS_MIN = 30;
+
+/** Summarizes a campaign. The report lists the failures or, if there were none, the coverage of the passing runs. */
+export function fuzzReport(
+  { scenario, bug, settings }: CampaignKey,
+  state: CampaignState,
+  failures: readonly SavedFailure[],
+  small: ReadonlyMap<SavedFailure, SmallFailure> = new Map(),
+): Omit<FuzzReport, 'interrupted' | 'campaign'> {
+  const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
+  const decided = runs - undecided;
+  const { checks = [] } = tally;
+  const isUnchecked = whyCampaignUndecided(checks) !== null;
+  return {
+    scenario,
+    ...(bug === undefined ? {} : { bug }),
+    verdict: failures.length > 0 ? 'violation' : undecided > 0 || isUnchecked ? 'undecided' : 'ok',
+    ...{ runs, undecided, undecidedFor: tally.undecided, events, failed },
+    ...(tally.stalled && { stalled: tally.stalled }),
+    ...(tally.warnings && { warnings: tally.warnings.map((some) => ({ ...some, repro: { ...some.repro } })) }),
+    ...(tally.matrix && { matrix: tally.matrix as FuzzReport['matrix'] }),
+    failures: failures.map((failure) => {
+      const { seed, strategy, property, message, stack, file, unwritten, digest, repro } = failure;
+      const added = addedReport(repro ?? {});
+      const shrunk = small.get(failure);
+      return {
+        ...{ seed, property, message, ...(stack !== undefined && { stack }), repro: file },
+        ...(unwritten === undefined ? {} : { unwritten }),
+        reproduce:
+          unwritten === undefined ? fileLines(file).reproduce : commandLine('fuzz', scenario, seed, settings, bug),
+        digest,
+        ...(strategy !== undefined && { strategy }),
+        ...(added === undefined ? {} : { added }),
+        ...(shrunk === undefined ? {} : { small: shrunk }),
+      };
+    }),
+    causes: byRankedCause(failures).map((alike) => {
+      const [{ property, message, file, finding }] = alike;
+      const seeds = alike.map(({ seed }) => seed);
+      const counted = seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);
+      return {
+        property,
+        message,
+        runs: seeds.length + counted,
+        seeds,
+        repro: file,
+        ...(finding && { rows: finding.rows }),
+      };
+    }),
+    // Rule of three: with no failure in n runs, the failure rate for this fault distribution is below 3/n at 95%
+    // confidence. The seeds of a matrix are a sweep, and no random sample.
+    failingAtMost:
+      failures.length > 0 || isUnchecked || tally.matrix || decided < RULE_OF_THREE_RUNS_MIN ? null : 3 / decided,
+    checked: checks
+      .filter((one) => one.runs > 0 && !isRequestCoverage(one))
+      .map(({ check, runs }) => ({ check, runs })),
+    notChecked: notCheckedIn(checks.filter((one) => one.runs === 0)),
+    ...{ marks, missed: tally.missed, faults, seconds },
+  };
+}

@@ -1,0 +1,134 @@
+import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
+import type { Repro } from '../../../diagnosis/index.js';
+import type { SeedOutcome } from '../../../search/index.js';
+import type { FileReads, ReadLog } from '../../input/loading/file-reads.js';
+import { withSourceLocations } from '../../input/loading/source-locations.js';
+import {
+  FatalJob,
+  isWorkerLost,
+  RunawayHandler,
+  WorkerFailure,
+  type OutOfMemory,
+} from '../../workers/pool/executor.js';
+import type { Task } from '../task.js';
+import type { CampaignKey } from './campaign-key.js';
+
+/**
+ * The campaign stops once this many seeds have crashed their worker, because the problem is then unlikely to be
+ * specific to one seed.
+ */
+const UNRUNNABLE_MAX = 5;
+
+/** The intended duration of a batch on a remote worker. The load on the queue depends on the number of batches. */
+const REMOTE_BATCH_MS = 1_000;
+const REMOTE_BATCH_SEEDS_MAX = 2_000;
+
+/**
+ * Runs a campaign's seeds on an executor. If a seed crashes its worker, the crash is recorded as that seed's outcome,
+ * and the campaign continues.
+ */
+export class SeedRunner {
+  /** The outcomes of seeds that killed their worker. */
+  private readonly lost = new Map<string, SeedOutcome>();
+  /**
+   * Seeds that were running when a worker died. An earlier seed may have been the real cause, so each of these seeds is
+   * retried in a fresh worker.
+   */
+  private readonly suspects = new Set<string>();
+  private unrunnable = 0;
+  private hasWarnedOfLeak = false;
+  /** The seeds and the duration of recent batches. Each new batch halves the weight of the earlier ones. */
+  private recent = { seeds: 0, ms: 0 };
+
+  constructor(
+    private readonly key: CampaignKey,
+    private readonly task: Task,
+    private readonly readLog?: ReadLog,
+    private readonly stored: readonly Repro[] = [],
+  ) {}
+
+  /** The number of seeds that a remote worker runs in `REMOTE_BATCH_MS`; undefined if that is not known. */
+  get batch(): number | undefined {
+    const { seeds, ms } = this.recent;
+    if (seeds === 0 || this.task.executor.cluster === undefined) return undefined;
+    return Math.min(Math.ceil((REMOTE_BATCH_MS * seeds) / ms), REMOTE_BATCH_SEEDS_MAX);
+  }
+
+  /**
+   * Runs the seeds in order and returns their outcomes. It may stop early, in which case only the first seeds have
+   * outcomes.
+   */
+  async run(seeds: readonly string[]): Promise<readonly SeedOutcome[]> {
+    const [first] = seeds as [string];
+    const known = this.lost.get(first);
+    if (known !== undefined) return [known];
+    const isAlone = this.suspects.has(first);
+    const next = seeds.findIndex((seed, i) => i > 0 && (isAlone || this.lost.has(seed) || this.suspects.has(seed)));
+    const some = next === -1 ? seeds : seeds.slice(0, next);
+    try {
+      const outcomes = await this.submit(some, isAlone);
+      if (isAlone && outcomes.length > 0) this.cleared(first);
+      return outcomes;
+    } catch (error) {
+      if (!isWorkerLost(error)) throw error;
+
+      // The results of this batch were lost with the worker, so the seeds before the failing one must be run again.
+      const seed = some[error.seedIndex]!;
+      const isProven =
+        this.suspects.has(seed) || error instanceof FatalJob || (error instanceof RunawayHandler && !error.outOfMemory);
+      if (!isProven) this.suspects.add(seed);
+      else if (error instanceof RunawayHandler) await this.recordRunaway(seed, error);
+      else this.recordCrash(seed, error);
+      return this.run(seeds);
+    }
+  }
+
+  private async submit(seeds: readonly string[], isolated: boolean): Promise<readonly SeedOutcome[]> {
+    const { scenario: target, settings, bug } = this.key;
+    const { executor, signal } = this.task;
+    const optional = {
+      ...(this.stored.length > 0 && { stored: this.stored }),
+      ...(bug !== undefined && { bug }),
+      ...(executor.cluster && { limitMs: 2 * REMOTE_BATCH_MS }),
+    };
+    let elapsedMs = 0;
+    const reads: FileReads = {};
+    const outcomes = await executor
+      .submit(
+        { kind: 'seeds', target, seeds, swarm: true, settings, ...optional },
+        { signal, isolated, onElapsed: (ms) => (elapsedMs = ms), onReads: (more) => Object.assign(reads, more) },
+      )
+      .finally(() => this.readLog?.add(reads, this.task.log));
+    if (elapsedMs > 0)
+      this.recent = { seeds: this.recent.seeds / 2 + outcomes.length, ms: this.recent.ms / 2 + elapsedMs };
+    return outcomes;
+  }
+
+  private async recordRunaway(seed: string, error: RunawayHandler): Promise<void> {
+    const { scenario, settings, bug } = this.key;
+    const { runawayOutcome } = await import('../../workers/pool/runaway-seed.js');
+    this.lost.set(seed, await runawayOutcome(scenario, settings, seed, bug, error));
+  }
+
+  private recordCrash(seed: string, error: OutOfMemory | WorkerFailure | FatalJob): void {
+    if (++this.unrunnable === UNRUNNABLE_MAX) throw error;
+    const isOurs = error instanceof WorkerFailure;
+    if (isOurs)
+      this.task.log(
+        `splitbrain: internal error in seed ${seed}, please report it:\n${withSourceLocations(error.stack ?? error.message)}`,
+      );
+    const message = isOurs ? `internal error: ${error.message}` : error.message;
+    const nothing = { property: null, digest: null, events: 0, faults: NO_FAULTS, marks: {}, repro: null };
+    this.lost.set(seed, { ...nothing, seed, verdict: 'undecided', message });
+  }
+
+  /** Records that a suspected seed ran normally in a fresh worker. This suggests that memory is leaking across runs. */
+  private cleared(seed: string): void {
+    this.suspects.delete(seed);
+    if (this.hasWarnedOfLeak) return;
+    this.hasWarnedOfLeak = true;
+    this.task.log(
+      `splitbrain: a worker died in seed ${seed}, which passes in a fresh worker; the protocol may be leaking memory through a variable outside its nodes`,
+    );
+  }
+}

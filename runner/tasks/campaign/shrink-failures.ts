@@ -1,0 +1,36 @@
+import { byRankedCause } from '../../../search/fuzz/causes.js';
+import type { ShrinkState } from '../../../diagnosis/index.js';
+import { SHRINK_RUNS } from '../defaults.js';
+import type { Task } from '../task.js';
+import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
+import { ignoreRunaway, shrinkOnWorkers } from './shrink.js';
+
+export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
+  /** The path of the minimized repro. */
+  readonly repro: string;
+}
+
+/**
+ * With `keepGoing`, a campaign can find hundreds of failures. One failure per cause is shrunk, for at most this many
+ * causes.
+ */
+const CAUSES_MAX = 5;
+
+/** Shrinks the first failure of each cause, and writes the result next to the original repro. */
+export async function shrinkFailures(
+  failures: readonly SavedFailure[],
+  repros: ReproFiles,
+  task: Task,
+): Promise<ReadonlyMap<SavedFailure, SmallFailure>> {
+  const small = new Map<SavedFailure, SmallFailure>();
+  // A failure without a digest comes from a run that never finished.
+  const ended = failures.filter(({ digest }) => digest !== null);
+  for (const [failure] of byRankedCause(ended).slice(0, CAUSES_MAX)) {
+    if (failure.repro === null || task.signal.aborted) continue;
+    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task).catch(ignoreRunaway);
+    if (shrunk === null) continue;
+    const { file, unwritten } = repros.write(shrunkName(failure.file), shrunk.repro);
+    if (unwritten === undefined) small.set(failure, { ...shrunk, repro: file });
+  }
+  return small;
+}

@@ -1,0 +1,13 @@
+import { consistencyLevels, isolationLevels, models, workloads } from '../../../checkers/index.js';
+
+/** The values accepted by `check --model`. */
+export const MODELS = [...models, ...workloads].map(({ name, summary }) => ({ name, summary }));
+
+/** The values accepted by `check --consistency`. */
+export const CONSISTENCY = [
+  ...Object.entries(consistencyLevels).map(([name, about]) => ({
+    name,
+    summary: 'names' in about ? `${about.says}. Also known as: ${about.names}` : about.says,
+  })),
+  ...Object.entries(isolationLevels).map(([name, says]) => ({ name, summary: `transactions: ${says}` })),
+];

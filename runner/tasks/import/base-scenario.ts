@@ -1,0 +1,119 @@
+import { stringify } from 'yaml';
+import { UsageError } from '../../../engine/errors.js';
+import { formatDuration, type Micros } from '../../../engine/time.js';
+import { onOneLine } from '../../../report/text/record-screen.js';
+import type { Experiment, Scenario, ScenarioInput } from '../../../harness/index.js';
+import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
+import { withTargetKey } from '../../../engine/faults/target-key.js';
+
+/** @throws UsageError if there is no such scenario in the catalogue, or it is an experiment */
+export function baseScenario(name: string): Scenario {
+  const scenario = scenarioNamed(name);
+  if (scenario.kind !== 'experiment') return scenario;
+  throw new UsageError('option', `${name} is an experiment, so its faults cannot be replaced`);
+}
+
+function generatesOperations({ clients }: Partial<ScenarioInput>): boolean {
+  return clients !== undefined && clients.count > 0 && clients.operations.length > 0 && clients.operationsMax !== 0;
+}
+
+/**
+ * Returns the nodes of a base scenario if a replay must keep them: either they have names, which stand for their roles,
+ * or the protocol runs on a single node.
+ */
+export function fixedNodes({ input: { nodes } }: Scenario): readonly string[] | undefined {
+  return nodes === 1 ? ['n1'] : typeof nodes === 'number' ? undefined : nodes;
+}
+
+/** The changes that adapt a base scenario to a replay, and notes about them. */
+interface Adaptation {
+  readonly changes: Partial<ScenarioInput>;
+  readonly notes: readonly string[];
+}
+
+/**
+ * Adapts a base scenario to a replay of `length` on `count` nodes, so that its clients work until the replay ends. A
+ * base that has only scripted requests gets the clients of another scenario of its protocol.
+ */
+export function adapted(base: Scenario, count: number, length: Micros): Adaptation {
+  const { name, input, protocol } = base;
+  const isSuitable = (other: Scenario | Experiment): other is Scenario =>
+    other.kind !== 'experiment' &&
+    other.protocol.name === protocol.name &&
+    generatesOperations(other.input) &&
+    namedTargets(other).every((node) => fixedNodes(base)?.includes(node));
+  const source = generatesOperations(input) ? base : catalogue.find(isSuitable);
+  const borrows = source !== undefined && source !== base;
+  // The properties of a scenario with its own faults or script describe what those cause.
+  const dropsProperties = input.properties !== undefined && (input.faults !== undefined || input.script !== undefined);
+  const kept = {
+    ...input,
+    ...(borrows && { script: undefined, check: source.input.check }),
+    ...(dropsProperties && { properties: undefined }),
+  };
+  const quiet =
+    source === undefined || !needsQuietEnd(base, kept) ? 0 : source.until - (source.clients?.stop ?? source.until);
+  const changes = {
+    ...{ script: kept.script, check: kept.check, properties: kept.properties },
+    nodes: typeof input.nodes === 'number' ? Math.max(count, highestNode(kept)) : input.nodes,
+    until: `${(length + quiet) / 1_000} ms`,
+    ...(source && {
+      clients: { ...unlimited(source.input.clients!), ...(quiet > 0 && { stop: `${length / 1_000} ms` }) },
+    }),
+  };
+  const notes = [
+    source === undefined && `${name} has no continuous workload, and none fits its nodes, so no requests are generated`,
+    borrows && `${name} has no continuous workload, so the clients and the check are those of ${source.name}`,
+    dropsProperties && `the properties of ${name} were removed, because they describe its own faults and requests`,
+    quiet > 0 &&
+      `the run continues for ${formatDuration(quiet)} without clients, so that the system can settle before it is checked`,
+  ];
+  return { changes, notes: notes.filter((note) => note !== false) };
+}
+
+/** Returns the named nodes to which the clients of a scenario send their requests. */
+function namedTargets(scenario: Scenario): readonly string[] {
+  const target = JSON.stringify(scenario.input.clients?.target ?? '');
+  return (fixedNodes(scenario) ?? []).filter((node) => target.includes(JSON.stringify(node)));
+}
+
+type Clients = NonNullable<ScenarioInput['clients']>;
+
+function unlimited({ stop: _, operationsMax: __, ...clients }: Clients): Clients {
+  return { ...clients, operations: clients.operations.map(({ times: ___, ...operation }) => operation) };
+}
+
+/** True if a check may fail on work that is still in progress when the run ends. */
+function needsQuietEnd({ protocol }: Scenario, { options, properties, check }: Partial<ScenarioInput>): boolean {
+  const allOptions = { ...(protocol.options as object), ...options };
+  return (
+    properties !== undefined ||
+    (check !== undefined && 'consistency' in check && check.consistency.includes('eventual')) ||
+    (protocol.invariants ?? []).some((invariant) => invariant.atEnd !== undefined && !invariant.disabled?.(allOptions))
+  );
+}
+
+/** Returns the highest k for which a setting other than the faults refers to the node nk. */
+function highestNode({ faults: _, ...settings }: Partial<ScenarioInput>): number {
+  return Math.max(0, ...Array.from(JSON.stringify(settings).matchAll(/"n(\d+)"/g), ([, number]) => Number(number)));
+}
+
+/** Returns a catalogue scenario with these changes applied, as standalone YAML. */
+export function scenarioText(base: Scenario, comment: readonly string[], changes: Partial<ScenarioInput>): string {
+  const { faults: _, expects: __, name: ___, teaches: ____, published: _____, summary: ______, ...given } = base.input;
+  const { summary, importedFrom, faults, ...rest } = changes;
+  const input = { ...given, ...rest };
+  const text = {
+    ...{ name: 'imported', protocol: base.protocol.name, summary, importedFrom },
+    ...input,
+    ...clientForEachGroup(input),
+    ...(faults && { faults: faults.map(withTargetKey) }),
+  };
+  return comment.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(text);
+}
+
+/** Raises the number of clients if necessary, so that each group of nodes has its own client. */
+function clientForEachGroup({ groupSize, clients, nodes }: Partial<ScenarioInput>): Partial<ScenarioInput> {
+  if (groupSize === undefined || clients === undefined || typeof nodes !== 'number') return {};
+  return { clients: { ...clients, count: Math.max(clients.count, Math.ceil(nodes / groupSize)) } };
+}

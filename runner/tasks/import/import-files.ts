@@ -1,0 +1,154 @@
+import { basename } from 'node:path';
+import { UsageError } from '../../../engine/errors.js';
+import { formatLongDuration, US_PER_SECOND } from '../../../engine/time.js';
+import { counted } from '../../../report/text/layout.js';
+import { latencyScreen, recordScreen } from '../../../report/text/record-screen.js';
+import { generateRecord } from '../../../failure-logs/generate.js';
+import { linksAt, summariseLatencies } from '../../../failure-logs/latency/latencies.js';
+import { isLatencyTable, LatencyReader } from '../../../failure-logs/latency/read-latencies.js';
+import type { FailureRecord } from '../../../failure-logs/record.js';
+import { summariseRecord } from '../../../failure-logs/summary.js';
+import { FILLS, MEANINGS, PARTIAL_MEANINGS, relive, type Relived } from '../../../failure-logs/trace-scenario.js';
+import { shown, withLineEnds, writeAtomically } from '../../input/files/files.js';
+import { readRecordStreams } from '../../input/files/record-file.js';
+import { adapted, baseScenario, fixedNodes, scenarioText } from './base-scenario.js';
+import { importHistory, isHistory } from './import-history.js';
+import { DEFAULT_NODES, type Imported, type ImportedScenario, type ImportOptions } from './imported.js';
+import type { InputFiles } from './input-files.js';
+import { readOptions } from './read-flags.js';
+
+/**
+ * Detects whether the input is a failure log, a Jepsen history or a latency table, and reads it.
+ *
+ * @throws UsageError if the input cannot be parsed
+ */
+export async function importFiles(files: InputFiles, flags: ImportOptions): Promise<Imported> {
+  const [file = '', ...more] = files.names;
+  const start = await files.preview();
+  const isLatencies = (): boolean =>
+    flags.as === undefined ? isLatencyTable(start, shown(file), readOptions(flags)) : flags.as === 'latencies';
+  const readOne = isHistory(start, flags) ? importHistory : isLatencies() ? latenciesOf : null;
+  if (readOne === null) return failuresOf(files, flags);
+  if (more.length === 0) return readOne(files.open(file), file, flags);
+  throw new UsageError(
+    'record',
+    'only failure logs can be split across several files; pass a single history or latency table',
+  );
+}
+
+/**
+ * Writes and returns a scenario that replays the input. If `generate` is set, writes a synthetic log instead and
+ * returns null.
+ */
+export function writeImported(
+  imported: Imported,
+  files: InputFiles,
+  out: string,
+  flags: ImportOptions,
+): ImportedScenario | null {
+  if (flags.generate !== undefined) {
+    if (imported.generate === undefined)
+      throw new UsageError('option', '--generate needs a failure log to fit distributions to');
+    writeAtomically(out, withLineEnds(imported.generate(flags.generate)));
+    return null;
+  }
+  const scenario = imported.toScenario();
+  const changes = { ...scenario.changes, importedFrom: files.sources(out) };
+  writeAtomically(out, [scenarioText(baseScenario(flags.scenario), scenario.comment, changes)]);
+  return scenario;
+}
+
+async function failuresOf(files: InputFiles, flags: ImportOptions): Promise<Imported> {
+  const record = await readRecordStreams(files.names, (file) => files.open(file), readOptions(flags));
+  const [file = '', ...more] = files.names;
+  const others = more.length === 0 ? '' : ` and ${more.length} more`;
+  const summary = summariseRecord(record);
+  return {
+    summary,
+    screen: (terminal) => recordScreen(shown(file) + others, record, summary, terminal),
+    generate(nodes) {
+      const [up, down] = [summary.upSeconds?.law, summary.downSeconds?.law];
+      if (!up || !down) throw new UsageError('record', 'too few outages to fit distributions: at least 10 are needed');
+      const seconds = flags.for === undefined ? record.to - record.from : flags.for / US_PER_SECOND;
+      return generateRecord({ up, down }, nodes, seconds, '1');
+    },
+    toScenario() {
+      const base = baseScenario(flags.scenario);
+      const { faults, until, nodes, remarks } = scenarioOfRecord(record, flags, fixedNodes(base));
+      const { changes, notes } = adapted(base, nodes.length, until);
+      const summary = `Replays the failures in ${basename(file)}${others}.`;
+      return {
+        comment: nodes.map(([simulated, recorded]) => {
+          const zone = record.zones.get(recorded);
+          return `${simulated} is ${recorded}${zone === undefined ? '' : `, in ${zone}`}`;
+        }),
+        changes: { summary, ...changes, faults },
+        description: `${counted(faults.length, 'fault')} in ${formatLongDuration(until)}`,
+        notes: [...remarks, ...notes],
+      };
+    },
+  };
+}
+
+async function latenciesOf(text: AsyncIterable<string>, file: string, flags: ImportOptions): Promise<Imported> {
+  const { nodes = DEFAULT_NODES, roundTrip = false } = flags;
+  const reader = new LatencyReader(shown(file), { ...readOptions(flags), roundTrip });
+  for await (const piece of text) reader.take(piece);
+  const latencies = reader.finish();
+  const { places, readings = [], remarks = [] } = latencies;
+  const summary = { ...summariseLatencies(latencies), readings, remarks };
+  const isCount = /^\d+$/.test(nodes);
+  const chosen = isCount ? places.slice(0, Number(nodes)) : nodes.split(',').filter((name) => name !== '');
+  const isShort = flags.nodes !== undefined && isCount && chosen.length < Number(nodes);
+  return {
+    summary,
+    screen: (terminal) => latencyScreen(shown(file), latencies, summary, terminal),
+    toScenario: () => ({
+      comment: chosen.map((place, index) => `n${index + 1} is in ${place}`),
+      changes: {
+        summary: `Nodes with the latencies in ${basename(file)}.`,
+        nodes: chosen.length,
+        network: { links: linksAt(latencies, chosen) },
+      },
+      description: `${chosen.length} nodes, ${chosen.length * (chosen.length - 1)} links`,
+      notes: isShort
+        ? [
+            `the table has only ${places.length} sites; to get ${nodes} nodes, list the sites with --nodes and repeat some`,
+          ]
+        : [],
+    }),
+  };
+}
+
+/** @param fixed the nodes of the base scenario, if the replay must keep them */
+function scenarioOfRecord(record: FailureRecord, flags: ImportOptions, fixed: readonly string[] | undefined): Relived {
+  const { nodes = fixed && String(fixed.length), fill, from = 0, for: length, speed, slowness } = flags;
+  const named = nodes === undefined || /^\d+$/.test(nodes) ? undefined : nodes.split(',').filter((name) => name !== '');
+  const count = named?.length ?? Number(nodes);
+  if (
+    fixed !== undefined &&
+    fixed.length > 1 &&
+    Math.min(count, fill === undefined ? record.nodes.length : count) > fixed.length
+  )
+    throw new UsageError(
+      'option',
+      `--nodes: expected at most ${fixed.length} nodes, got ${count}`,
+      `${flags.scenario} has the nodes ${fixed.join(', ')}`,
+    );
+  return relive(record, {
+    ...(named === undefined ? nodes !== undefined && { count } : { nodes: named }),
+    ...(fixed !== undefined && { simulatedNames: fixed }),
+    ...(fill !== undefined && { fill: oneOf(FILLS, fill, '--fill') }),
+    from: from / US_PER_SECOND,
+    ...(length !== undefined && { length: length / US_PER_SECOND }),
+    ...(speed !== undefined && { speed }),
+    means: oneOf(MEANINGS, flags.means, '--means'),
+    partial: oneOf(PARTIAL_MEANINGS, flags.partial, '--partial'),
+    slowness,
+  });
+}
+
+function oneOf<T extends string>(known: readonly T[], given: string, option: string): T {
+  if (known.includes(given as T)) return given as T;
+  throw new UsageError('option', `${option}: expected one of ${known.join(', ')}, got ${JSON.stringify(given)}`);
+}

@@ -1,0 +1,56 @@
+import type { Terminal } from '../../../report/text/terminal.js';
+import type { ScenarioInput } from '../../../harness/index.js';
+import type { ImportReport } from './import-report.js';
+
+/** The number of nodes in the scenario, unless `--nodes` is given. */
+export const DEFAULT_NODES = '5';
+
+/** The options of `splitbrain import`. Times are in microseconds. */
+export interface ImportOptions {
+  readonly as?: string;
+  readonly columns?: readonly string[];
+  readonly records?: string;
+  readonly where?: readonly string[];
+  readonly skipBadRows?: boolean;
+  readonly down?: string;
+  readonly severity?: string;
+  readonly unsorted?: boolean;
+  readonly every?: number;
+  readonly unit?: string;
+  readonly durationUnit?: string;
+  readonly dayFirst?: boolean;
+  readonly monthFirst?: boolean;
+  readonly timeZone?: string;
+  readonly lasts?: number;
+  readonly zone?: string;
+  readonly scenario: string;
+  readonly nodes?: string;
+  readonly fill?: string;
+  readonly from?: number;
+  readonly for?: number;
+  readonly speed?: number;
+  readonly means: string;
+  readonly partial: string;
+  readonly slowness: number;
+  readonly roundTrip?: boolean;
+  readonly generate?: number;
+}
+
+/** The result of reading a log, a history or a latency matrix. */
+export interface Imported {
+  readonly summary: ImportReport;
+  screen(terminal: Terminal): string;
+  toScenario(): ImportedScenario;
+  /** Generates a synthetic log for this many nodes. */
+  generate?(nodes: number): Iterable<string>;
+}
+
+/** The changes that make a catalogue scenario replay the input. */
+export interface ImportedScenario {
+  /** Comment lines for the top of the scenario file. */
+  readonly comment: readonly string[];
+  readonly changes: Partial<ScenarioInput>;
+  readonly description: string;
+  /** Notes about any parts of the input that the scenario omits or alters. */
+  readonly notes: readonly string[];
+}

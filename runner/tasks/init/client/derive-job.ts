@@ -1,0 +1,151 @@
+import { existsSync } from 'node:fs';
+import { SteeredRun } from '../../../../engine/control/steered-run.js';
+import { UsageError, type HostServices } from '../../../../engine/index.js';
+import { US_PER_SECOND } from '../../../../engine/time.js';
+import type { Scenario } from '../../../../harness/index.js';
+import { simulationConfig } from '../../../../harness/run/run.js';
+import { firstRequestTime } from '../../../../harness/self/experiment.js';
+import { undisturbed } from '../../../../harness/self/serial-runs.js';
+import { inMacrotask } from '../../../../runtime/javascript/process/macrotask.js';
+import { survey } from '../../../../runtime/system/survey.js';
+import type { LoadScenario } from '../../../input/loading/load.js';
+import { TrialRecorder } from '../trial-recorder.js';
+import type { TrialStart } from '../trial-start.js';
+import { LOGIN_FILE, type DerivedClient } from './client-text.js';
+import { servedApi, storedApi } from './find-openapi.js';
+import { FromHar } from './from-har.js';
+import { FromOpenApi } from './from-openapi.js';
+import { readRecording, type Recording } from './har.js';
+import { readApi, type Api } from './openapi.js';
+import { Rehearsal } from './rehearsal.js';
+import { tryRequests, type Proposals } from './try-requests.js';
+
+const CRASHES_MAX = 8;
+
+/** The descriptions of an application's requests that the user has named. */
+export interface RequestSources {
+  /** A file, or a path that the application serves. */
+  readonly openapi?: string | undefined;
+  readonly har?: string | undefined;
+}
+
+export interface DeriveJob extends RequestSources {
+  readonly kind: 'derive-client';
+  readonly target: string;
+  /** The scenario, with the rehearsal's client. */
+  readonly source: string;
+  /** The folders in which to look for a document. */
+  readonly folders: readonly string[];
+  readonly port: number;
+  readonly hasLogin: boolean;
+}
+
+export interface Derivation {
+  readonly client: DerivedClient | undefined;
+  readonly notes: readonly string[];
+  /** The needs of the application that the requests have shown. */
+  readonly trial: TrialStart;
+}
+
+/**
+ * Starts the application, and derives a client by trying requests on it.
+ * @throws UsageError if the named document is not served, or the user's login fails
+ */
+export async function executeDerive(job: DeriveJob, load: LoadScenario, host: HostServices): Promise<Derivation> {
+  const scenario = (await load(job.target, job.source)) as Scenario;
+  const recording = job.har === undefined ? undefined : await readRecording(job.har);
+  const variables = new Map(
+    Object.entries(scenario.protocol.options as object).flatMap(([name, value]) =>
+      value === '' ? [] : [[name, String(value)] as const],
+    ),
+  );
+  const notes: string[] = [];
+  const { openapi } = job;
+  const stored =
+    openapi === undefined
+      ? storedApi(job.folders, recording ? [] : notes)
+      : existsSync(openapi)
+        ? readApi(openapi)
+        : undefined;
+  const recorder = new TrialRecorder([]);
+  const config = undisturbed(simulationConfig(scenario, { seed: '1', host }), '1');
+  const fatal = new Map<string, string>();
+  const start = <T>(use: (rehearsal: Rehearsal) => T): Promise<T> =>
+    inMacrotask(() =>
+      SteeredRun.open(config, (run) => {
+        run.advanceTo(firstRequestTime(scenario));
+        const urls = [`http://${run.targets[0]}:${job.port}`, `http://localhost:${job.port}`, ...variables.values()];
+        const origins = urls.flatMap((url) => /^https?:\/\/[\w.:-]+(?=$|[/,])/.exec(url)?.[0] ?? []);
+        const rehearsal = new Rehearsal(run, variables, new Set(origins), fatal);
+        if (job.hasLogin) logIn(rehearsal);
+        return use(rehearsal);
+      }),
+    );
+  const rehearse: typeof start = async (use) => {
+    const [crashes, noted] = [fatal.size, notes.length];
+    const result = await start(use);
+    if (fatal.size === crashes || fatal.size > CRASHES_MAX) return result;
+    notes.length = noted;
+    return rehearse(use);
+  };
+  recorder.watch(scenario);
+  try {
+    // The search has a start of its own, because its many requests may use up a rate limit.
+    const api =
+      stored ?? (await rehearse((rehearsal) => servedApi(rehearsal, openapi === undefined ? undefined : [openapi])));
+    if (api === undefined && openapi !== undefined)
+      throw new UsageError(
+        'file',
+        `there is no file ${openapi}, and the application serves no OpenAPI document at that path`,
+      );
+    const client = (api ?? recording) && (await rehearse((rehearsal) => derive(job, rehearsal, api, recording, notes)));
+    if (client?.requests.length === 0)
+      throw new UsageError('file', `${job.har} has only a login`, 'record the actions that you want to test as well');
+    return { client, notes, trial: recorder.trial };
+  } finally {
+    survey.current = null;
+  }
+}
+
+function logIn(rehearsal: Rehearsal): void {
+  const error = rehearsal.perform('login((...args) => send(context, ...args), context.setup)');
+  if (error !== undefined)
+    throw new UsageError(
+      'program-code',
+      `${LOGIN_FILE} fails: ${error}`,
+      'correct the file, and run this command again',
+    );
+}
+
+function derive(
+  job: DeriveJob,
+  rehearsal: Rehearsal,
+  api: Api | undefined,
+  recording: Recording | undefined,
+  notes: string[],
+): DerivedClient {
+  const sources = job.hasLogin ? [LOGIN_FILE] : [];
+  const parts: Proposals[] = [];
+  const documented = api && new FromOpenApi(rehearsal, api);
+  if (recording !== undefined) {
+    parts.push(new FromHar(rehearsal, recording, job.hasLogin, (...user) => documented?.register(...user)).derive());
+    sources.push(job.har!);
+  }
+  if (recording === undefined || job.openapi !== undefined) {
+    parts.push(documented!.derive(parts[0]?.isLoggedIn ?? job.hasLogin));
+    sources.push(api!.source);
+  }
+  const { requests, isLockedOut } = tryRequests(
+    rehearsal,
+    parts.flatMap((part) => part.proposals),
+    parts.at(-1)!.isLoggedIn,
+  );
+  notes.push(...parts.flatMap((part) => part.notes));
+  return {
+    sources,
+    setup: rehearsal.statements,
+    setupSeconds: Math.round((2 * rehearsal.setupDuration) / US_PER_SECOND),
+    requests,
+    isLockedOut,
+  };
+}

@@ -1,0 +1,244 @@
+import { isUtf8 } from 'node:buffer';
+import { unescape } from 'node:querystring';
+import { Validator, type Schema } from '@cfworker/json-schema';
+import type { Entry, Har, Header, PostData } from 'har-format';
+// @ts-expect-error The package has no types.
+import harSchemas from 'har-schema';
+import { UsageError } from '../../../../engine/errors.js';
+import { readText } from '../../../input/files/files.js';
+import { isLocal } from '../draft.js';
+import { UPLOAD, type Fields } from './code.js';
+import { isId, isPassword } from './names.js';
+import { listIn, objectIn } from './openapi.js';
+import type { HttpReply } from './reply-values.js';
+
+export type RecordedBody =
+  | { readonly kind: 'json' | 'text'; readonly value: unknown }
+  | { readonly kind: 'form' | 'multipart'; readonly value: Fields };
+
+/** A recorded request with its reply. */
+export interface Exchange {
+  readonly method: string;
+  readonly url: URL;
+  /** The decoded segments of the path. */
+  readonly segments: readonly string[];
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: RecordedBody | undefined;
+  readonly reply: HttpReply;
+}
+
+export interface Recording {
+  /** The successful requests to the application, without those for static files. */
+  readonly exchanges: readonly Exchange[];
+  readonly all: readonly Exchange[];
+  readonly notes: readonly string[];
+}
+
+/** The fields that are read. Browsers depart from the format in others, such as the timings. */
+const FIELDS: Readonly<Record<string, readonly string[]>> = {
+  har: ['log'],
+  log: ['entries'],
+  entry: ['request', 'response'],
+  request: ['method', 'url', 'headers', 'postData'],
+  response: ['status', 'headers', 'content'],
+  header: ['name', 'value'],
+  postData: ['mimeType', 'text'],
+  content: ['mimeType', 'text', 'encoding'],
+};
+const OPTIONAL = /^(response|headers|content|mimeType)$/;
+const STATIC_PATH = /\.([cm]?[jt]sx?|css|map|ico|png|jpe?g|gif|svg|webp|avif|woff2?|ttf|wasm|webmanifest)$/i;
+const STATIC_TYPE = /^(image|font|audio|video)\/|css|javascript|event-stream/;
+
+/** @throws UsageError if the file is no HAR file, or has no request to an application. It never quotes the file. */
+export async function readRecording(file: string): Promise<Recording> {
+  const entries = validated(file).log.entries.filter(
+    ({ request: { url } }) => /^https?:/i.test(url) && URL.canParse(url),
+  );
+  entries.sort((a, b) => Date.parse(a.startedDateTime) - Date.parse(b.startedDateTime) || 0);
+  const all = await Promise.all(entries.map(exchangeOf));
+  const useful = all.filter(
+    ({ method, url, reply: { status, headers } }) =>
+      status >= 200 &&
+      status < 400 &&
+      !/\/(socket\.io|sockjs-node|cdn-cgi|__\w+)\//.test(url.pathname) &&
+      (method === 'GET'
+        ? !STATIC_PATH.test(url.pathname) && !STATIC_TYPE.test(headers['content-type'] ?? '')
+        : /^(POST|PUT|PATCH|DELETE)$/.test(method)),
+  );
+  const [host, ...others] = hostsIn(useful);
+  if (host === undefined)
+    throw new UsageError(
+      'file',
+      `${file} has no successful request, other than for static files, among its ${entries.length} HTTP requests`,
+      'record again, with the Network panel open and "Preserve log" on',
+    );
+  const notes = others.length > 0 ? [`The requests to ${host} are used, and not those to ${others.join(', ')}.`] : [];
+  return { all, exchanges: useful.filter(({ url }) => url.host === host), notes };
+}
+
+/** Returns the application's host first: it belongs to the site of the first page, and has the most kinds of writes. */
+function hostsIn(exchanges: readonly Exchange[]): string[] {
+  const site = ({ url: { hostname } }: Exchange): string =>
+    isLocal(hostname) ? '' : hostname.split('.').slice(-2).join('.');
+  const page = exchanges.find(({ reply }) => reply.headers['content-type']?.includes('html'));
+  const scores = new Map<string, number>();
+  for (const one of new Map(
+    exchanges.map((each) => [each.method + each.url.host + each.url.pathname, each]),
+  ).values()) {
+    const weight = (one.method === 'GET' ? 1 : 100) * (site(one) === '' || (page && site(one) === site(page)) ? 20 : 1);
+    scores.set(one.url.host, (scores.get(one.url.host) ?? 0) + weight);
+  }
+  return [...scores].sort((a, b) => b[1] - a[1]).map(([host]) => host);
+}
+
+function validated(file: string): Har {
+  const invalid = (problem: string): UsageError =>
+    new UsageError('file', `${file} is not a HAR file: ${problem}`, "export it again from the browser's Network panel");
+  const text = readText(file).replace(/^\ufeff/, '');
+  let data: unknown;
+  try {
+    data = JSON.parse(text, function (this: unknown, key, value: unknown) {
+      return value === null && key !== '' && !Array.isArray(this) ? undefined : value;
+    });
+  } catch (error) {
+    const position = /at position (\d+)/.exec((error as Error).message)?.[1];
+    throw invalid(
+      `its JSON is invalid or incomplete${position ? ` at line ${text.slice(0, Number(position)).split('\n').length}` : ''}`,
+    );
+  }
+  const [root, ...parts] = Object.entries(FIELDS).map(([name, fields]): Schema => {
+    const { required = [], properties, ...schema } = structuredClone((harSchemas as Record<string, Schema>)[name]!);
+    // Browsers leave characters such as | unescaped, so a URL need not have the format `uri`.
+    for (const field of fields) delete (properties![field] as Schema).format;
+    return {
+      ...schema,
+      required: required.filter((field) => fields.includes(field) && !OPTIONAL.test(field)),
+      properties: Object.fromEntries(fields.map((field) => [field, properties![field]!])),
+    };
+  });
+  const validator = new Validator(root!, '7');
+  for (const part of parts) validator.addSchema(part);
+  const error = validator.validate(data).errors.at(-1);
+  if (error !== undefined) throw invalid(`at ${error.instanceLocation.slice(2) || 'the top'}: ${error.error}`);
+  return data as Har;
+}
+
+async function exchangeOf({
+  request,
+  response,
+}: Pick<Entry, 'request'> & { response?: Partial<Entry['response']> }): Promise<Exchange> {
+  const { text = '', encoding, mimeType = '' } = response?.content ?? {};
+  const content = STATIC_TYPE.test(mimeType)
+    ? ''
+    : encoding === 'base64'
+      ? Buffer.from(text, 'base64').toString()
+      : text;
+  const [url, headers, method] = [new URL(request.url), headersOf(request.headers), request.method.toUpperCase()];
+  const cookies = listIn(request.cookies)
+    .map(objectIn)
+    .map(({ name, value }) => `${String(name)}=${String(value)}`);
+  headers['cookie'] ??= cookies.join('; ');
+  if (request.postData?.mimeType) headers['content-type'] ??= request.postData.mimeType;
+  return {
+    method,
+    url,
+    segments: url.pathname
+      .split('/')
+      .slice(1)
+      .map((segment) => unescape(segment)),
+    headers,
+    body: method !== 'GET' ? await bodyOf(request.postData ?? {}, headers['content-type'] ?? '') : undefined,
+    reply: {
+      status: response?.status ?? 0,
+      headers: { 'content-type': mimeType, ...headersOf(response?.headers) },
+      body: jsonIn(content) ?? content,
+    },
+  };
+}
+
+function headersOf(list: readonly Header[] = []): Record<string, string> {
+  const headers = new Map<string, string>();
+  for (const { name, value } of list) {
+    const key = name.toLowerCase();
+    headers.set(key, key.endsWith('cookie') && headers.has(key) ? `${headers.get(key)}\n${value}` : value);
+  }
+  return Object.fromEntries(headers);
+}
+
+async function bodyOf({ text = '', params }: Partial<PostData>, type: string): Promise<RecordedBody | undefined> {
+  const json = jsonIn(text);
+  if (json !== undefined) return { kind: 'json', value: json };
+  const listed = (decode: (value: string) => string): Fields =>
+    listIn(params)
+      .map(objectIn)
+      .map(({ name, value = '', fileName }) => [
+        decode(String(name)),
+        fileName || value === '(binary)' ? UPLOAD : decode(String(value)),
+      ]);
+  if (/urlencoded/i.test(type))
+    return {
+      kind: 'form',
+      value: text === '' ? listed(unescape) : [...new URLSearchParams(text.replace(/(%[\da-f]{2})+/gi, asUtf8))],
+    };
+  if (/^multipart/i.test(type)) {
+    const form = await Promise.resolve()
+      .then(() => new Response(text, { headers: { 'content-type': type } }).formData())
+      .catch(() => undefined);
+    const fields =
+      form && [...form].map(([name, value]) => [name, typeof value === 'string' ? value : UPLOAD] as const);
+    // Chromium does not record a body that has a file.
+    return { kind: 'multipart', value: [fields, listed(String)].find((one) => one?.length) ?? [['file', UPLOAD]] };
+  }
+  return text === '' ? undefined : { kind: 'text', value: /^$|text|xml|json|graphql/.test(type) ? text : UPLOAD };
+}
+
+/** The form of a page that declares no encoding is sent in Windows-1252. */
+function asUtf8(escaped: string): string {
+  const bytes = Buffer.from(escaped.replaceAll('%', ''), 'hex');
+  return isUtf8(bytes) ? escaped : encodeURIComponent(new TextDecoder('windows-1252').decode(bytes));
+}
+
+/** Parses an object or a list, unless it is nested too deeply for the recursive functions that read it. */
+export function jsonIn(text: string): object | undefined {
+  const isShallow = (value: unknown, levels: number): boolean =>
+    typeof value !== 'object' ||
+    value === null ||
+    (levels > 0 && Object.values(value).every((one) => isShallow(one, levels - 1)));
+  try {
+    const value = /^\s*[[{]/.test(text) ? (JSON.parse(text) as object) : undefined;
+    return isShallow(value, 100) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Lists the strings and numbers of a body, each with the name of its field. */
+export function leavesOf(value: unknown, field = ''): [name: string, value: string][] {
+  const nested = typeof value === 'string' ? jsonIn(value) : undefined;
+  if (nested !== undefined) return leavesOf(nested, field);
+  if (typeof value === 'string' || typeof value === 'number') return [[field, String(value)]];
+  if (Array.isArray(value)) return value.flatMap((item) => leavesOf(item, field));
+  const fields = objectIn(value);
+  // As in { name: 'password', value: '…' }.
+  const label = [fields['name'], fields['key']].find((one) => typeof one === 'string');
+  return Object.entries(fields).flatMap(([name, item]) =>
+    leavesOf(
+      item,
+      name === 'value'
+        ? (label ?? field)
+        : isPassword(field) || (/secrets?$|^tokens$|api_?keys$/i.test(field) && !isId(name))
+          ? field
+          : name,
+    ),
+  );
+}
+
+/** Lists the values in the query and the body, each with the name of its field. */
+export function fieldsOf({ url, body }: Exchange): [name: string, value: string][] {
+  const fields: Fields = body?.kind === 'form' || body?.kind === 'multipart' ? body.value : [['', body?.value]];
+  return [...url.searchParams, ...fields].flatMap(([name, value]) => leavesOf(value, name));
+}
+
+export function cookiesIn(header = ''): [name: string, value: string][] {
+  return [...header.matchAll(/([^=;\s]+)=([^;\n]*)/g)].map(([, name, value]) => [name!, unescape(value!)]);
+}

@@ -1,0 +1,64 @@
+import { namesIn } from '../../input/files/files.js';
+import { POSTGRES } from './backends.js';
+import { DIALECT } from './connections.js';
+import { missingVariables } from './diagnose.js';
+import type { Draft } from './draft.js';
+import type { TrialStart } from './trial-start.js';
+
+const SETTING =
+  /^((?:\w+_)?(?:DB|DATABASE)_)(HOST|PORT|NAME|DATABASE|USER|USERNAME|PASS|PASSWORD|CLIENT|TYPE|DIALECT|DRIVER)$/;
+const URL_NAME = /^(?!.*(TEST|REPLICA|SHADOW|MONGO|MYSQL|REDIS))(\w+_)?(DB|DATABASE)_(URL|URI|CONNECTION_STRING)$/;
+const SAMPLE_PART = /\.(sample|example|template|dist)\b/;
+
+/** Leads an application to its database after a failed start, when no sample `.env` or compose file has said how. */
+export function configureDatabase(draft: Draft, trial: TrialStart): void {
+  if (useSampleConfig(draft, trial)) return;
+  const { project, variables } = draft;
+  const isChosen = [...variables.values()].some((value) => /sqlite|^file:|^(mysql|maria|mongo)/.test(value));
+  // The driver may be a dependency of the package that the project starts.
+  if (isChosen || !POSTGRES.drivers.some((name) => project.installed(name))) return;
+  const named = missingVariables(trial).filter((name) => SETTING.test(name));
+  for (const name of named) {
+    const node = draft.find(POSTGRES) ?? draft.add(POSTGRES);
+    const { user = 'postgres', database = user } = node.options;
+    const [, prefix, setting] = SETTING.exec(name)!;
+    const usual = {
+      HOST: node.name,
+      PORT: String(POSTGRES.ports[0]),
+      DATABASE: database,
+      USER: user,
+      PASSWORD: 'password',
+    };
+    const values: Record<string, string> = {
+      ...usual,
+      NAME: database,
+      USERNAME: user,
+      PASS: usual.PASSWORD,
+      CLIENT: 'pg',
+    };
+    draft.set(name, values[setting!] ?? 'postgres');
+    // An application that reports one variable at a time would otherwise need a start for each.
+    for (const [other, value] of DIALECT.test(name) ? Object.entries(usual) : [])
+      if (!variables.get(prefix + other)) draft.set(prefix + other, value);
+  }
+  if (draft.find(POSTGRES) || !project.uses(...POSTGRES.drivers) || trial.errors.length > 0) return;
+  // Layers of configuration are read in rising priority, so the earlier names are often deprecated.
+  const url = [...trial.missing.variable].findLast((name) => URL_NAME.test(name) && !variables.has(name));
+  if (url !== undefined) draft.set(url, draft.urlOf(POSTGRES));
+}
+
+/** If the application misses `config.yml` and reads a variable such as `CONFIG_FILE`, names `config.sample.yml` there. */
+function useSampleConfig(draft: Draft, { missing, output, crash }: TrialStart): boolean {
+  const variable = [...missing.variable].find(
+    (name) => /(^|_)CONFIG_(FILE|PATH)$/.test(name) && !/DOTENV|AWS/.test(name),
+  );
+  const sample = namesIn(draft.project.folder).find(
+    (name) =>
+      SAMPLE_PART.test(name) &&
+      /^(config|settings)\./.test(name) &&
+      `${output}${crash}`.includes(`${name.replace(SAMPLE_PART, '')}'`),
+  );
+  if (variable === undefined || sample === undefined) return false;
+  draft.set(variable, sample);
+  return true;
+}

@@ -1,0 +1,149 @@
+import { basename } from 'node:path';
+import { UsageError } from '../../../engine/errors.js';
+import { shown } from '../../input/files/files.js';
+import { findCompose, type ComposeService } from './compose.js';
+import { Connections, isSwitchedOff } from './connections.js';
+import { Draft } from './draft.js';
+import { interpolate } from './interpolate.js';
+import { madeUpValue } from './made-up-values.js';
+import { addGoMigrations, addMigrations } from './migrations.js';
+import type { Project } from './project.js';
+import { findSample, readSample, skippedSamples } from './sample-env.js';
+import type { Start } from './start-command.js';
+
+const LISTED_MAX = 8;
+
+/** Derives a scenario from a project's files, without running anything. */
+export function readManifests(project: Project, start: Start | undefined): Draft {
+  const draft = new Draft(project);
+  const goCommands = start?.otherGoCommands;
+  draft.read.push(project.path(goCommands || !project.has('package.json') ? 'go.mod' : 'package.json'));
+  if (goCommands === undefined) {
+    checkInstallation(draft, start);
+    checkPrisma(draft);
+  } else if (goCommands.length > 0)
+    draft.notes.push(
+      `The scenario runs "${start!.command}". Other commands: ${goCommands.slice(0, LISTED_MAX).join(', ')}.`,
+    );
+  attempt(draft, () => addSample(draft));
+  makeUpSecrets(draft);
+  const { files = [], services = [] } = attempt(draft, () => findCompose(project, draft.variables)) ?? {};
+  draft.read.push(...files);
+  const app = applicationIn(project, services);
+  for (const [name, value] of app?.env ?? [])
+    if (value !== '' || madeUpValue(name, draft.variables.get(name) ?? '')) draft.set(name, value);
+  makeUpSecrets(draft);
+  const others = services.filter((service) => service !== app);
+  new Connections(draft, others).connect();
+  const omitted = others.filter(({ name, backend }) => !backend && !draft.stubs.has(name)).map(({ name }) => name);
+  if (omitted.length > 0) draft.notes.push(`These compose services are left out: ${omitted.join(', ')}.`);
+  const ports = [
+    ...['PORT', 'APP_PORT', 'SERVER_PORT'].map((name) => draft.variables.get(name)),
+    app?.ports[0]?.target,
+  ];
+  draft.port = ports.map(Number).find((port) => port > 0) ?? draft.port;
+  if (start === undefined) return draft;
+  // The directory of a volume exists only in the container.
+  for (const { target } of app?.mounts ?? [])
+    for (const [name, value] of draft.variables)
+      if (`${value.replace(/^(file|sqlite):(\/\/)?/, '')}/`.startsWith(`${target}/`))
+        draft.set(name, value.replace(target, '/data'));
+  draft.commands.push(start.command);
+  const deployment =
+    attempt(draft, () => [project.text('Procfile'), project.text('Dockerfile').match(/^CMD.*/m)?.[0]]) ?? [];
+  if (goCommands !== undefined) addGoMigrations(draft);
+  else addMigrations(draft, [...deployment, ...services.map(({ command }) => command)].join('\n'));
+  return draft;
+}
+
+/** An invalid file is one obstacle among others, and does not end the search. */
+function attempt<T>(draft: Draft, read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const remedy = `${error.hint ?? 'correct the file'}; then delete splitbrain/scenario.yaml, which was written without it`;
+    draft.obstacles.push({ kind: 'manifest', message: error.message, remedy });
+    return undefined;
+  }
+}
+
+function addSample(draft: Draft): void {
+  for (const link of skippedSamples(draft.project))
+    draft.notes.push(
+      `${shown(link)} is not read, because it links to a file that is missing or may be private. If that has no secrets, name it in envFile.`,
+    );
+  const file = findSample(draft.project);
+  if (file === undefined && draft.project.has('.env'))
+    draft.notes.push(
+      'The private .env is hidden, and has no sample. Put its variables in env, or add envFile: ../.env.',
+    );
+  if (file === undefined) return;
+  draft.sample = readSample(file);
+  draft.envFile = draft.pathTo(file);
+  draft.read.push(file);
+  makeUpSecrets(draft);
+  draft.sample = readSample(file, Object.fromEntries(draft.env));
+  for (const [name, value] of draft.variables)
+    if (value.includes('${'))
+      draft.set(
+        name,
+        interpolate(value, draft.variables, () => ''),
+      );
+}
+
+/** An empty secret stays empty if a value could switch on a feature whose other settings are empty too. */
+function makeUpSecrets(draft: Draft): void {
+  const { variables } = draft;
+  for (const [name, value] of variables) {
+    const feature = name.replace(/[^_]+$/, '');
+    const isUnused =
+      isSwitchedOff(draft, name) || ['ID', 'USER', 'USERNAME'].some((end) => variables.get(feature + end) === '');
+    if (value !== '' || !(isUnused || name.includes('REDIS'))) draft.set(name, madeUpValue(name, value) ?? value);
+  }
+}
+
+function applicationIn(project: Project, services: readonly ComposeService[]): ComposeService | undefined {
+  const likelihood = ({ name, image, build, ports }: ComposeService): number =>
+    4 * Number(build === project.folder) +
+    3 * Number([name, image].includes(basename(project.name))) +
+    2 * Number(image === 'node' || project.folders.includes(build ?? '')) +
+    2 * Number(/^(app|api|web|server|backend)$/.test(name) && !/nginx|caddy|traefik/.test(image ?? '')) +
+    Number(ports.length > 0);
+  return services.filter((one) => !one.backend && likelihood(one) > 1).sort((a, b) => likelihood(b) - likelihood(a))[0];
+}
+
+function checkInstallation({ project, obstacles }: Draft, start: Start | undefined): void {
+  const { packageManager, manifest } = project;
+  const packages = Object.keys(manifest.dependencies).filter(
+    (name) => !(name in manifest.optionalDependencies) && !project.installed(name),
+  );
+  if (packages.length > 0) {
+    const more = packages.length > LISTED_MAX ? ` and ${packages.length - LISTED_MAX} more` : '';
+    const message = `dependencies are missing from node_modules: ${packages.slice(0, LISTED_MAX).join(', ')}${more}`;
+    const linker = project.has('.pnp.cjs') ? 'set nodeLinker: node-modules in .yarnrc.yml, and ' : '';
+    obstacles.push({ kind: 'install', message, remedy: `${linker}run ${packageManager} install`, packages });
+  }
+  if (start?.unbuilt === undefined) return;
+  const build = 'build' in manifest.scripts ? `run ${packageManager} run build` : 'build the application';
+  obstacles.push({
+    kind: 'build',
+    message: `the application is not built: "${start.command}" needs ${start.unbuilt}`,
+    remedy: start.fromSource === undefined ? build : `${build}, or make ${start.fromSource} the scenario's program`,
+    command: start.command,
+  });
+}
+
+function checkPrisma({ project, obstacles }: Draft): void {
+  const range = project.manifest.dependencies['@prisma/client'];
+  // Prisma 7 has no native engine.
+  if (range === undefined || Number(/\d+/.exec(range)?.[0]) >= 7) return;
+  if (/^\s*engineType\s*=\s*"client"/m.test(project.text('prisma/schema.prisma'))) return;
+  obstacles.push({
+    kind: 'unsupported',
+    message: "Prisma's native engine is not supported (the package @prisma/client)",
+    remedy:
+      'generate the client without it: set engineType = "client", and use a driver adapter such as @prisma/adapter-pg',
+    packages: ['@prisma/client'],
+  });
+}

@@ -1,0 +1,41 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { readEnvFile } from '../../../runtime/env-file.js';
+import { isSampleEnvName } from '../../../runtime/javascript/fs/private-env.js';
+import { isFolder, namesIn, textIfReadable } from '../../input/files/files.js';
+import type { Project } from './project.js';
+
+/** True if the file exists and is a sample. A link to a private file is not one, whatever its name. */
+export function isSample(file: string): boolean {
+  return existsSync(file) && !isFolder(file) && isSampleEnvName(basename(realpathSync(file)));
+}
+
+export function readSample(file: string, overrides?: Record<string, string>): Map<string, string> {
+  return new Map(Object.entries(readEnvFile(file, overrides)));
+}
+
+function namedLikeSamples(project: Project): string[][] {
+  return [...project.folders, project.path('config')].map((folder) =>
+    namesIn(folder)
+      .filter(isSampleEnvName)
+      .map((name) => join(folder, name)),
+  );
+}
+
+/** Lists the links with the name of a sample that lead to another kind of file, or to none. */
+export function skippedSamples(project: Project): string[] {
+  return namedLikeSamples(project)
+    .flat()
+    .filter((file) => !isSample(file) && !isFolder(file));
+}
+
+/** Finds the nearest sample. Of several, it prefers one for a supported database, and then the shortest name. */
+export function findSample(project: Project): string | undefined {
+  const drawbacks = (file: string): number =>
+    Number(/^[^#\n]*=\W*(mongo|mysql|maria)/m.test(textIfReadable(file) ?? '')) +
+    2 * Number(/test/.test(basename(file)));
+  const samples = namedLikeSamples(project)
+    .map((files) => files.filter(isSample))
+    .find(({ length }) => length > 0);
+  return samples?.sort((a, b) => drawbacks(a) - drawbacks(b) || a.length - b.length)[0];
+}

@@ -1,0 +1,129 @@
+import { basename } from 'node:path';
+import { Document, isCollection, parseDocument, type Scalar, type YAMLMap } from 'yaml';
+import { HIDE_ENV_FILES } from '../../../runtime/javascript/fs/private-env.js';
+import type { DerivedClient } from './client/client-text.js';
+import { APP_NODE, SETUP_SECONDS, type Draft } from './draft.js';
+
+const WORKLOAD_SECONDS = 5;
+const CHECK = { consistency: 'linearizable', model: 'self' };
+const STYLE = { lineWidth: 0, blockQuote: false } as const;
+
+/** @param isTrial true for a trial, which runs before the stubs are written */
+export function scenarioText(draft: Draft, isTrial = false): string {
+  const name =
+    basename(draft.project.name)
+      .toLowerCase()
+      .match(/[a-z\d]+/g)
+      ?.join('-') ?? 'application';
+  const programs = new Map<string, unknown>([[APP_NODE, draft.commands.join(' && ')]]);
+  for (const node of draft.services) programs.set(node.name, { [node.backend.service!.name]: node.options });
+  for (const node of draft.stubs.values()) programs.set(node, { http: isTrial ? {} : { handler: `./${node}.mjs` } });
+  const document = new Document({
+    name,
+    summary: 'Concurrent requests have the outcome of some serial order.',
+    nodes: draft.nodes,
+    programs,
+    addresses: draft.addresses.size > 0 ? draft.addresses : undefined,
+    envFile: draft.envFile,
+    env: new Map<string, unknown>([...draft.env, [HIDE_ENV_FILES, true]]),
+    client: './client.mjs',
+    clients: {
+      count: 2,
+      setup: 'setup',
+      start: `${draft.setupSeconds}s`,
+      timeout: '3s',
+      operations: [{ request: 'home' }],
+    },
+    until: `${draft.setupSeconds + WORKLOAD_SECONDS}s`,
+    check: CHECK,
+    strict: true,
+    swarm: {},
+  });
+  const inline = [['nodes'], ['check'], ['clients', 'operations', 0], ...draft.nodes.map((node) => ['programs', node])];
+  for (const node of inline.map((path) => document.getIn(path))) if (isCollection(node)) node.flow = true;
+  (document.getIn(['env', HIDE_ENV_FILES], true) as Scalar).comment = ' the application finds an empty .env';
+  return document.toString(STYLE);
+}
+
+/** Gives a scenario another client file, and the requests of a derived one. Those that are left out become comments. */
+export function withClient(scenario: string, file: string, client: DerivedClient | undefined): string {
+  const document: Document = parseDocument(scenario);
+  document.set('client', file);
+  if (client === undefined) return document.toString(STYLE);
+  const { requests, setupSeconds } = client;
+  const step = (name: string): object => ({
+    request: name,
+    ...(requests.find((one) => one.name === name)!.isUnique && { args: { n: '$unique' } }),
+  });
+  const operationOf = ({ name, after }: (typeof requests)[number]): YAMLMap => {
+    const [first, ...then] = [...after, name].map(step);
+    return document.createNode({ ...first, ...(then.length > 0 && { then }) }, { flow: true }) as YAMLMap;
+  };
+  const working = requests.filter(({ isListed, error }) => isListed && error === null);
+  // A scenario needs at least one operation.
+  const listed = working.length > 0 ? working : requests.slice(0, 1);
+  const operations = document.createNode(
+    listed.filter(({ name }) => !listed.some(({ after }) => after.includes(name))).map(operationOf),
+  );
+  const others = requests.filter((one) => !listed.includes(one));
+  operations.comment = others.map((one) => ` - ${new Document(operationOf(one)).toString(STYLE).trim()}`).join('\n');
+  setWorkload(document, operations);
+  const start = /^(\d+)s$/.exec(String(document.getIn(['clients', 'start'])))?.[1];
+  if (start !== undefined && setupSeconds > 0) {
+    document.setIn(['clients', 'start'], `${Number(start) + setupSeconds}s`);
+    document.set('until', `${Number(start) + setupSeconds + WORKLOAD_SECONDS}s`);
+  }
+  return document.toString(STYLE);
+}
+
+/** Gives a scenario the client with which requests are tried. */
+export function withRehearsal(scenario: string, file: string): string {
+  const document: Document = parseDocument(scenario);
+  document.set('client', file);
+  document.delete('onFailure');
+  document.delete('check');
+  setWorkload(document, [{ request: 'evaluate' }]);
+  return document.toString(STYLE);
+}
+
+export function withoutClient(scenario: string): string {
+  const document = parseDocument(scenario);
+  for (const field of ['client', 'clients', 'script', 'check']) document.delete(field);
+  return document.toString(STYLE);
+}
+
+function setWorkload(document: Document, operations: unknown): void {
+  if (!document.has('clients')) {
+    document.set('clients', document.createNode({ count: 2, start: `${SETUP_SECONDS}s` }));
+    document.set('until', `${SETUP_SECONDS + WORKLOAD_SECONDS}s`);
+  }
+  (document.get('clients') as YAMLMap).flow = false;
+  document.setIn(['clients', 'setup'], 'setup');
+  document.setIn(['clients', 'operations'], operations);
+  document.delete('script');
+  // This field names the requests of the previous client.
+  if (document.getIn(['check', 'model']) === 'self') document.deleteIn(['check', 'idempotent']);
+  else document.set('check', document.createNode(CHECK, { flow: true }));
+}
+
+/** @param host a name that consists of letters, digits and punctuation */
+export function stubText(host: string): string {
+  return `// Stands in for ${host}. Return what the application needs from each request.
+export default async function (request) {
+  // if (new URL(request.url).pathname === '/v1/things') return Response.json({ id: 'thing-1' });
+  return Response.json({});
+}
+`;
+}
+
+/** @param folder the folder of the migrations, relative to the scenario */
+export function drizzleMigrator(driver: 'libsql' | 'better-sqlite3', variable: string, folder: string): string {
+  return `// Applies the migrations without drizzle-kit, which needs a native executable.
+import { join } from 'node:path';
+import { drizzle } from 'drizzle-orm/${driver}';
+import { migrate } from 'drizzle-orm/${driver}/migrator';
+
+const migrationsFolder = join(import.meta.dirname, ${JSON.stringify(folder)});
+await migrate(drizzle(process.env[${JSON.stringify(variable)}]), { migrationsFolder });
+`;
+}

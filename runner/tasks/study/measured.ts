@@ -1,0 +1,57 @@
+import type { Comparison } from '../../../harness/experiment/experiment.js';
+import type { RunReport } from '../../../report/json/reports.js';
+import type { Timing } from './mark-timer.js';
+import type { OfferedLoad } from './offered-load.js';
+import type { Configuration, Study } from './plan.js';
+
+/** The measurements from one seed of a scenario or an experiment. */
+export interface Measurements {
+  readonly verdict: RunReport['verdict'];
+  /** Values by metric name; null if a metric could not be measured. Empty for an experiment. */
+  readonly values: Readonly<Record<string, number | null>>;
+  readonly experiment?: ExperimentFigures;
+  readonly digest: string;
+  readonly load?: OfferedLoad;
+  /** The number of operations that the clients issued. */
+  readonly operations?: number;
+  /** The results of the study's timers, by `timerKey`. */
+  readonly timings?: Readonly<Record<string, Timing>>;
+  /** The names of the marks that occurred. They are saved only if the study has timers. */
+  readonly marks?: readonly string[];
+}
+
+/** One run of a study. */
+export interface Measured extends Measurements {
+  /** An index into the study's configurations. */
+  readonly configuration: number;
+  readonly seed: number;
+}
+
+/** The results of one experiment with one seed. */
+export interface ExperimentFigures {
+  readonly source: string;
+  readonly notes: readonly string[];
+  readonly figures: readonly (Omit<Comparison, 'holds' | 'measured'> & {
+    /** Null if the metric is undefined, such as the median duration of an operation that rarely completes. */
+    readonly measured: number | null;
+  })[];
+}
+
+/** Groups the runs by configuration, for configurations of the given kind. */
+export function groupsOf(
+  { configurations }: Study,
+  measured: readonly Measured[],
+  kind: Configuration['kind'],
+): readonly { readonly configuration: Configuration; readonly group: readonly Measured[] }[] {
+  const groups = configurations.map((configuration) => ({ configuration, group: [] as Measured[] }));
+  for (const one of measured) groups[one.configuration]!.group.push(one);
+  return groups.filter(({ configuration }) => configuration.kind === kind);
+}
+
+const LISTED_MAX = 4;
+
+/** Joins the first few items for a warning, which would otherwise list hundreds of configurations. */
+export function someOf(items: readonly string[], separator = ', '): string {
+  const more = items.length > LISTED_MAX ? [`and ${items.length - LISTED_MAX} more`] : [];
+  return [...items.slice(0, LISTED_MAX), ...more].join(separator);
+}

@@ -1,0 +1,221 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { configurationText } from '../../../report/html/configuration-text.js';
+import type { FigureTable } from '../../../report/html/figure-table.js';
+import type { StudyFailure, StudyWarning } from '../../../report/json/study-report.js';
+import { VERSION } from '../../../harness/version.js';
+import { checkArgument, rules } from '../check-options.js';
+import { checkFolder, readText, shown, writeAtomically } from '../../input/files/files.js';
+import { buildId } from '../../input/loading/build-id.js';
+import { codeVersion } from '../../input/loading/code-version.js';
+import type { FileReads } from '../../input/loading/file-reads.js';
+import { programFiles } from '../../input/loading/program-files.js';
+import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
+import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '../task.js';
+import { causeOf, failureOf, isRunError, type FailedRun } from './failed-runs.js';
+import { figuresCsv, sumUpFigures } from './figures.js';
+import { loadWarnings } from './load-warnings.js';
+import type { Measured } from './measured.js';
+import { checkPartsExist } from './part-metrics.js';
+import { readStudy, type Study } from './plan.js';
+import { metricsOf, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
+import { SavedRuns, type RunsHeader } from './saved-runs.js';
+import { markWarnings } from './time-until.js';
+
+type Run = Measured | FailedRun;
+
+/** Options for {@link runStudy}. */
+export interface StudyOptions extends TaskOptions {
+  /** The output folder. Default: the study file's path without its extension. */
+  readonly out?: string;
+}
+
+/** The results of a study. */
+export interface StudyResult {
+  readonly name: string;
+  /** The number of seeds per configuration. */
+  readonly seeds: number;
+  /** The metrics of the scenarios, including the entries in `timeUntil` and `metrics`, each with a description. */
+  readonly metrics: readonly { readonly name: string; readonly says: string }[];
+  /** One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric. */
+  readonly scenarios: readonly Summed[];
+  /** One entry per experiment, comparing each of its metrics with the published or predicted value. */
+  readonly experiments: readonly FigureTable[];
+  /** Differences in offered load between the configurations, and marks that did not occur. */
+  readonly warnings: readonly StudyWarning[];
+  /** The runs that hung, crashed or could not be loaded. No estimate includes them, and resuming tries them again. */
+  readonly failures: readonly StudyFailure[];
+  /** The number of runs that were reused from an earlier attempt. */
+  readonly resumed: number;
+  /**
+   * The paths of the files written: the tables, the manifest and the page of plots. Empty if the study was interrupted.
+   */
+  readonly files: readonly string[];
+  /** True if the signal was aborted. The results then cover only the runs that finished. */
+  readonly interrupted: boolean;
+}
+
+/**
+ * Runs the study described in a YAML file, and writes its tables, a manifest and a page of plots. Runs that are already
+ * in the output folder are reused, so calling this function again resumes an interrupted study. A run that fails is
+ * reported in the result, and does not affect the others.
+ *
+ * @throws UsageError if the study or an option is invalid, no configuration is valid, or the output folder contains runs
+ *   from different scenario files
+ */
+export function runStudy(file: string, options: StudyOptions = {}): Promise<StudyResult> {
+  return runTask(options, { out: rules.string }, async (task) => {
+    checkArgument('file', file, rules.string);
+    const text = readText(file);
+    const study = readStudy(text, shown(file));
+    const out = options.out ?? file.replace(/\.\w+$/, '');
+    const folder = out === file ? `${file}-results` : out;
+    checkFolder(folder);
+    const parts = study.partMetrics.length > 0 ? await partsOf(study, task) : undefined;
+    if (parts !== undefined) checkPartsExist(study.partMetrics, parts);
+    const header = await headerOf(study, task);
+    const saved = new SavedRuns(folder, study, task.log);
+    const earlier = saved.resume(header);
+    const runs = [...earlier, ...(await runMissing(study, earlier, saved, onCluster(task)))];
+    runs.sort((a, b) => a.configuration - b.configuration || a.seed - b.seed);
+    const measured = runs.filter((run) => 'verdict' in run);
+    const failed = runs.filter((run) => 'error' in run);
+    if (measured.length === 0 && failed.length > 0 && failed.every(({ error }) => causeOf(error) === 'input'))
+      throw failed[0]!.error;
+
+    const results = {
+      metrics: metricsOf(study),
+      scenarios: sumUp(study, measured, failed),
+      // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
+      experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
+      warnings: [...loadWarnings(study, measured), ...markWarnings(study, measured)],
+      failures: failed.map((run) => failureOf(study, run)),
+    };
+    const { version, build, scenarios } = header;
+    const checksums = { [study.name]: createHash('sha256').update(text).digest('hex'), ...scenarios };
+    const inputs = { version, build, node: process.version, checksums };
+    const interrupted = task.signal.aborted;
+    const files = interrupted ? [] : await writeResults(study, inputs, folder, runs, results);
+    return { name: study.name, seeds: study.seeds, ...results, resumed: earlier.length, files, interrupted };
+  });
+}
+
+/** Returns undefined for an error that the runs themselves will report. */
+function leaveToRuns(error: unknown): undefined {
+  if (!isRunError(error)) throw error;
+}
+
+/** Returns the names of the parts of all configurations, or undefined if one of them cannot be loaded. */
+async function partsOf({ configurations }: Study, { executor }: Task): Promise<string[] | undefined> {
+  const names = new Set<string>();
+  for (const { kind, scenario: target, settings } of configurations) {
+    if (kind !== 'scenario') continue;
+    const found = await executor.submit({ kind: 'part-names', target, settings }).catch(leaveToRuns);
+    if (found === undefined) return undefined;
+    for (const name of found) names.add(name);
+  }
+  return [...names];
+}
+
+/** Executes the runs that are not in `earlier`, and saves each as soon as it has been measured. */
+function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns, task: Task): Promise<Run[]> {
+  const { executor, signal } = task;
+  const known = new Set(earlier.map(({ configuration, seed }) => `${configuration}/${seed}`));
+  const missing = study.configurations.flatMap((_, configuration) =>
+    Array.from({ length: study.seeds }, (__, index) => ({ configuration, seed: index + 1 })).filter(
+      ({ seed }) => !known.has(`${configuration}/${seed}`),
+    ),
+  );
+  const total = study.configurations.length * study.seeds;
+  const timers = study.timers.map(({ rule }) => rule);
+  let done = earlier.length;
+  const failing = new Set<number>();
+  /** The completed fraction of each run in progress. */
+  const fractions = new Map<number, number>();
+  const reportProgress = (): void => {
+    const percent = (100 * [...fractions.values()].reduce((sum, fraction) => sum + fraction, done)) / total;
+    task.progress({ stage: 'study', done, total, text: `${done} of ${total} runs   ${Math.floor(percent)} %` });
+  };
+
+  return mapInParallel(missing, task, async ({ configuration, seed }, index): Promise<Run | undefined> => {
+    const { kind, scenario, settings } = study.configurations[configuration]!;
+    const job = { kind: 'measure', target: scenario, listedAs: kind, settings, seed: String(seed), timers } as const;
+    const onProgress = (fraction: number | null): void => {
+      fractions.set(index, fraction ?? 0);
+      reportProgress();
+    };
+    const reads: FileReads = {};
+    const options = { signal, onProgress, onReads: (more: FileReads) => Object.assign(reads, more) };
+    const outcome = await executor
+      .submit(job, options)
+      .catch((error: unknown) => {
+        // An earlier run in the same worker may have leaked the memory.
+        if (!(error instanceof OutOfMemory || (error instanceof RunawayHandler && error.outOfMemory))) throw error;
+        return executor.submit(job, { ...options, isolated: true });
+      })
+      .catch((error: unknown) => {
+        if (signal.aborted) return undefined;
+        if (isRunError(error)) return { error };
+        throw error;
+      });
+    if (outcome === undefined) return undefined;
+    const run = { configuration, seed, ...outcome };
+    if (!('error' in run)) saved.append(run, reads);
+    else if (!failing.has(configuration)) {
+      failing.add(configuration);
+      task.log(`${configurationText({ scenario, settings })} failed with seed ${seed}`);
+    }
+    fractions.delete(index);
+    done++;
+    reportProgress();
+    return run;
+  });
+}
+
+interface Inputs extends Omit<RunsHeader, 'scenarios'> {
+  readonly node: string;
+  /** SHA-256 hashes of the study file and of any scenario files. */
+  readonly checksums: Readonly<Record<string, string>>;
+}
+
+async function headerOf({ configurations }: Study, { executor }: Task): Promise<RunsHeader> {
+  const scenarios: Record<string, string> = {};
+  for (const scenario of new Set(configurations.map(({ scenario }) => scenario))) {
+    const programs = await programFiles(scenario, executor).catch(leaveToRuns);
+    const version = programs && codeVersion(scenario, programs);
+    if (version !== undefined) scenarios[shown(scenario)] = version;
+  }
+  return { version: VERSION, build: buildId(), scenarios };
+}
+
+async function writeResults(
+  study: Study,
+  inputs: Inputs,
+  folder: string,
+  runs: readonly Run[],
+  results: Pick<StudyResult, 'metrics' | 'scenarios' | 'experiments' | 'warnings' | 'failures'>,
+): Promise<readonly string[]> {
+  const { metrics, scenarios: summed, experiments: figures, warnings, failures } = results;
+  const measured = runs.filter((run) => 'verdict' in run);
+  const { studyPage } = await import('../../../report/html/study-page.js');
+  const digest = createHash('sha256');
+  for (const one of measured) digest.update(one.digest);
+  const manifest = {
+    name: study.name,
+    ...inputs,
+    seeds: study.seeds,
+    runs: measured.length,
+    digest: digest.digest('hex'),
+    warnings,
+    failures,
+  };
+  const parts: Readonly<Record<string, Iterable<string>>> = {
+    ...(summed.length === 0 ? {} : { 'table.csv': tableCsv(study, summed) }),
+    ...(figures.length === 0 ? {} : { 'figures.csv': figuresCsv(figures) }),
+    'runs.csv': runsCsv(study, runs),
+    'manifest.json': [`${JSON.stringify(manifest, null, 2)}\n`],
+    'index.html': [studyPage({ ...manifest, metrics, rows: summed, figures })],
+  };
+  for (const [name, pieces] of Object.entries(parts)) writeAtomically(join(folder, name), pieces);
+  return Object.keys(parts).map((name) => shown(join(folder, name)));
+}

@@ -1,0 +1,97 @@
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { count, verdict } from '../../../report/json/fields.js';
+import { bugMeasurementShape, genericControlShape } from '../../../report/json/generic-zoo-report.js';
+import { zooRowShape } from '../../../report/json/zoo-report.js';
+import type { SeedOutcome } from '../../../search/index.js';
+import type { TrialOutcome } from '../../../search/mutate/trial.js';
+import { failureShape } from '../../tasks/campaign/read-campaign.js';
+import type { JobResults } from '../pool/jobs.js';
+import { invalidMessage, validated } from './encoding.js';
+import { isScenarioFile, type RemoteJob } from './remote-jobs.js';
+
+const text = z.string();
+/** A measurement may be infinite or not a number, which `z.number()` refuses. */
+const number = z.custom<number>((value) => typeof value === 'number', 'expected a number');
+
+const repro = failureShape.shape.repro.extend({ file: text.optional(), settings: z.record(text, text).optional() });
+const comparison = z.object({
+  ...{ name: text, unit: text },
+  ...{ measured: number.nullable(), expected: number, from: number, to: number },
+});
+const clientLoad = z.object({
+  ...{ count, thinkMean: number, start: number, shape: z.string().optional() },
+  ...{ rate: number.nullable(), stop: number.nullable(), operationsMax: number.nullable(), times: number.nullable() },
+});
+
+const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
+  seeds: z.array(failureShape.extend({ verdict, repro: repro.nullable() })).min(1),
+  measure: z.strictObject({
+    verdict,
+    values: z.record(text, number.nullable()),
+    experiment: z.object({ source: text, notes: z.array(text), figures: z.array(comparison) }).optional(),
+    digest: text,
+    load: z.object({ until: number, scripted: count, clients: clientLoad.nullable() }).optional(),
+    operations: count.optional(),
+    timings: z
+      .record(text, z.object({ starts: count, intervals: count, unfinished: count, totalUs: number }))
+      .optional(),
+    marks: z.array(text).optional(),
+  }),
+  zoo: zooRowShape.pick({ campaigns: true, undecided: true }).extend({
+    failure: zooRowShape
+      .pick({ scenario: true, seed: true, property: true, says: true })
+      .extend({ sizeBefore: count, sizeAfter: count.nullable(), withoutBug: z.boolean() })
+      .nullable(),
+  }),
+  'generic-bug': z.array(bugMeasurementShape.omit({ planner: true }).strict()).min(1),
+  'generic-control': genericControlShape.omit({ protocol: true }).strict(),
+  trials: z
+    .array(
+      z.object({
+        ...{ verdict, property: text.nullable(), message: text.nullable(), digest: text.nullable() },
+        ...{ events: count, steps: count, seen: z.instanceof(Uint8Array).nullable() },
+      }),
+    )
+    .min(1),
+};
+
+/** The result of a job that was cancelled before it achieved anything. A `measure` job has no partial result. */
+export const CANCELLED: Partial<JobResults> = {
+  seeds: [],
+  trials: [],
+  zoo: { campaigns: [], undecided: 0, failure: null },
+  'generic-bug': null,
+  'generic-control': { runs: 0, undecided: 0, falseAlarms: [] },
+};
+
+/** @throws UsageError if the result is malformed, or does not answer the job */
+export function checkResult(job: RemoteJob, result: unknown): void {
+  validated(RESULTS[job.kind], result, 'result');
+  const problem =
+    job.kind === 'seeds'
+      ? (result as SeedOutcome[]).map((outcome, i) => seedProblem(job.target, job.seeds[i], outcome)).find(Boolean)
+      : job.kind === 'trials'
+        ? trialsProblem(job, result as TrialOutcome[])
+        : undefined;
+  if (problem !== undefined) throw invalidMessage('result', problem);
+}
+
+function seedProblem(target: string, wanted: string | undefined, outcome: SeedOutcome): string | undefined {
+  const { seed, verdict, repro, matrix } = outcome;
+  if (seed !== wanted) return `expected ${wanted === undefined ? 'no more seeds' : `seed ${wanted}`}, got seed ${seed}`;
+  if (repro === null && verdict === 'violation') return `seed ${seed} fails, but has no repro`;
+  // The coordinator loads this scenario to shrink or draw a run, so a reply must not be able to choose another file.
+  const named = [repro, ...(matrix?.cells ?? []).map(({ worst }) => worst?.repro)]
+    .flatMap((one) => one?.file ?? one?.scenario ?? [])
+    .find((one) => (isScenarioFile(target) ? resolve(one) !== resolve(target) : isScenarioFile(one)));
+  return named === undefined ? undefined : `the repro of seed ${seed} is for ${named}, not ${target}`;
+}
+
+function trialsProblem(
+  { mutant, trials }: Extract<RemoteJob, { kind: 'trials' }>,
+  outcomes: readonly TrialOutcome[],
+): string | undefined {
+  if (outcomes.length > trials.length) return `expected at most ${trials.length} outcomes, got ${outcomes.length}`;
+  return mutant < 0 && outcomes.some(({ seen }) => seen === null) ? 'the original code has no coverage' : undefined;
+}

@@ -1,0 +1,121 @@
+import { valueToJson, type EvidenceBar, type HistoryFormat, type Judgement } from '../../../checkers/index.js';
+import { historyFormats } from '../../../checkers/formats/history-formats.js';
+import { formatOrders } from '../../../checkers/report/orders.js';
+import { UsageError } from '../../../engine/errors.js';
+import { certify, evidenceOf, checkHistory, knownModel } from '../../../harness/check/check-history.js';
+import { readHistoryText } from '../../../harness/check/history-text.js';
+import { nearest } from '../../../harness/nearest.js';
+import { checkOutputs, writeAtomically } from '../../input/files/files.js';
+import { writeHistoryFile } from '../../input/files/history-file.js';
+import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';
+import { verdictProgram } from '../../input/files/page-html.js';
+import type { CheckReport } from '../../../report/json/reports.js';
+import { readRunHistory, type RunHistory } from '../../input/files/jepsen-store-history.js';
+import { recordedSettings } from '../../input/files/jepsen-store-settings.js';
+import { historyIn } from '../../input/files/jepsen-store.js';
+import { TextPieces } from '../../input/files/text-pieces.js';
+
+const CERTIFIED = '  certified: confirmed by an independent checker';
+
+/** Formats the valid orderings of the operations that were found for an `ok` result. */
+function orderText(checked: Judgement, bars: readonly EvidenceBar[], colour: boolean): string {
+  const orders = checked.orders();
+  if (orders.length === 0)
+    return `  no order to show: ${checked.report().consistency} is not defined by a single order of all operations`;
+  const texts = new Map(bars.map(({ id, text }) => [id, text]));
+  return formatOrders(orders, (id) => texts.get(id) ?? String(id), { colour });
+}
+
+/**
+ * Yields the chunks of the input. If the check is cancelled while they are being read, it throws, because there is no
+ * partial result to return until the whole history has been read.
+ */
+function* untilStopped(pieces: Iterable<string>, stopped: () => boolean): Generator<string, void> {
+  for (const piece of pieces) {
+    if (stopped()) throw new UsageError('interrupted', 'the check was interrupted while reading the history');
+    yield piece;
+  }
+}
+
+function readInput(
+  file: string,
+  source: Iterable<string> | undefined,
+  flags: CheckFlags,
+  stopped: () => boolean,
+): RunHistory {
+  const first = file === '-' ? 'standard input' : file;
+  return readRunHistory(first, (name) =>
+    readHistoryText(untilStopped(source ?? new TextPieces(name, undefined, 'escape'), stopped), {
+      format: name === first ? (flags.format as HistoryFormat | 'auto') : 'jepsen-log',
+      file: name,
+      ...(flags.independent !== undefined && { independent: flags.independent }),
+    }),
+  );
+}
+
+/**
+ * Reads a history, checks it, and writes the requested files.
+ *
+ * @param stopped returns true once the job is cancelled; the check then ends early with partial results
+ */
+export async function executeCheck(
+  { file, source, flags, colour, columns }: Extract<Job, { kind: 'check' }>,
+  stopped: () => boolean,
+): Promise<CheckedHistory> {
+  const formats = ['auto', ...Object.keys(historyFormats)];
+  if (!formats.includes(flags.format)) {
+    throw new UsageError('format', `unknown format ${JSON.stringify(flags.format)}`, nearest(flags.format, formats));
+  }
+  if (flags.model !== undefined) knownModel(flags.model);
+  const historyFile = historyIn(file);
+  checkOutputs([flags.history, flags.html, flags.svg], [historyFile]);
+  const { read, file: shown, notes } = readInput(historyFile, source, flags, stopped);
+  const end = flags.time === undefined ? Infinity : performance.now() + flags.time;
+  const found = checkHistory(read, shown, {
+    model: flags.model,
+    consistency: flags.consistency,
+    staleness: flags.staleness,
+    settleUs: flags.settle,
+    initial: flags.initial?.value,
+    nil: flags.nil,
+    recorded: { ...recordedSettings(historyFile, read.history), notes },
+    budget: {
+      ...(flags.steps !== undefined && { steps: flags.steps }),
+      ...(flags.memory !== undefined && { memoryBytes: flags.memory }),
+    },
+    everyKey: flags.everyKey === true,
+    shouldStop: () => stopped() || performance.now() > end,
+  });
+  const certified = flags.certify === true && certify(found, read);
+  if (flags.history !== undefined)
+    writeHistoryFile(flags.history, read.history, { initial: found.model?.initial, nil: flags.nil });
+  const isDrawn = flags.html !== undefined || flags.svg !== undefined || flags.explain === true;
+  const data = isDrawn ? evidenceOf(found, read.history) : undefined;
+  if (data !== undefined && flags.html !== undefined) {
+    const { verdictPage } = await import('../../../report/html/verdict-page.js');
+    writeAtomically(flags.html, [verdictPage(data, verdictProgram())]);
+  }
+  if (data !== undefined && flags.svg !== undefined) {
+    const { evidenceSvg } = await import('../../../report/html/evidence-svg.js');
+    writeAtomically(flags.svg, [evidenceSvg(data)]);
+  }
+  const { takenForPairs } = read;
+  const { judgement: checked } = found;
+  const { verdict } = checked;
+  if (flags.json !== true) {
+    const text = [checked.text({ colour, columnsMax: columns })];
+    if (flags.explain === true && verdict === 'ok') text.push(orderText(checked, data?.bars ?? [], colour));
+    if (certified) text.push(CERTIFIED);
+    return { verdict, takenForPairs, text: text.join('\n') };
+  }
+  const exact = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? valueToJson(value) : value);
+  const report: CheckReport = {
+    ...checked.report(),
+    ...(checked.open !== null && { reason: checked.open }),
+    ...(flags.certify === true &&
+      (checked.kind === 'linearizability' || checked.kind === 'transactions') && { certified }),
+    ...(takenForPairs && { takenForPairs }),
+    ...(stopped() && { interrupted: true }),
+  };
+  return { verdict, takenForPairs, text: JSON.stringify(report, exact, 2) };
+}

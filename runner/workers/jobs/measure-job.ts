@@ -1,0 +1,95 @@
+import { UsageError, type HostServices, type Micros } from '../../../engine/index.js';
+import type { ExperimentRunReport } from '../../../report/json/reports.js';
+import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
+import { loadTrial, type LoadTrial } from '../../../harness/experiment/load-trial.js';
+import { runScenario, summaryOf, withSettings, type Scenario } from '../../../harness/index.js';
+import { locatedInFile } from '../../input/files/located-in-file.js';
+import type { LoadScenario } from '../../input/loading/load.js';
+import type { Job } from '../pool/jobs.js';
+import { figuresOf } from '../../tasks/study/figures.js';
+import { MarkTimer, timerKey } from '../../tasks/study/mark-timer.js';
+import type { Measurements } from '../../tasks/study/measured.js';
+import { measure } from '../../tasks/study/metrics.js';
+import { offeredLoadOf } from '../../tasks/study/offered-load.js';
+import { measureParts } from '../../tasks/study/part-metrics.js';
+import { executeRun } from './run-job.js';
+
+type MeasureJob = Extract<Job, { kind: 'measure' }>;
+
+/** Runs one seed of one configuration of a study, and returns its measurements. */
+export async function executeMeasure(
+  job: MeasureJob,
+  load: LoadScenario,
+  host: HostServices,
+  progress: (done: number) => void,
+): Promise<Measurements> {
+  const { target, settings, seed, listedAs } = job;
+  const loaded = await load(target);
+  if (loaded.kind !== listedAs) {
+    const message = `${loaded.name} is listed under ${listedAs}s, but is not one`;
+    throw new UsageError('study', message, `list it under ${loaded.kind}s`);
+  }
+  if (loaded.kind === 'experiment') {
+    const run = { kind: 'run', target, settings, seed, colour: false, columns: 80 } as const;
+    const report = (await executeRun(run, load, host, progress)) as ExperimentRunReport;
+    return { verdict: report.verdict, digest: report.digest, values: {}, experiment: figuresOf(report) };
+  }
+  const scenario = withSettings(loaded, settings);
+  // Report only whole percentages, because a message between threads takes as long as dozens of simulation steps.
+  let reported = 0;
+  const reached = (time: Micros): void => {
+    const percent = Math.min(100, Math.floor((100 * time) / scenario.until));
+    if (percent > reported) progress((reported = percent) / 100);
+  };
+  try {
+    return await inMacrotask(() => measureScenario(scenario, job, { ...host, reached }));
+  } catch (error) {
+    throw scenario.file === undefined ? error : locatedInFile(error, scenario.file, null);
+  }
+}
+
+/** Runs one seed at one load for `capacity`. */
+export async function executeLoadTrial(
+  { target, settings, seed }: Extract<Job, { kind: 'load-trial' }>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<LoadTrial> {
+  const loaded = await load(target);
+  if (loaded.kind === 'experiment')
+    throw new UsageError('capacity', `expected a scenario, got the experiment ${target}`);
+  return inMacrotask(() => loadTrial(withSettings(loaded, settings), { seed, host }));
+}
+
+/** Returns the names of the parts of one configuration of a study. */
+export async function partNamesOf(
+  { target, settings }: Extract<Job, { kind: 'part-names' }>,
+  load: LoadScenario,
+): Promise<string[]> {
+  const loaded = await load(target);
+  return loaded.kind === 'experiment' ? [] : Object.keys(withSettings(loaded, settings).parts ?? {});
+}
+
+function measureScenario(scenario: Scenario, { seed, timers: rules }: MeasureJob, host: HostServices): Measurements {
+  const timers = rules.map((rule) => new MarkTimer(rule));
+  const run = runScenario(scenario, {
+    seed,
+    host,
+    speed: 'direct',
+    warnings: scenario.strict !== undefined,
+    // The availability phases come from the trace, whose size grows with the run. `history: measured` does without.
+    trace: scenario.history === 'measured' ? 'off' : 'events',
+    ...(timers.length > 0 && { observer: (event) => timers.forEach((timer) => timer.see(event)) }),
+  });
+  const summary = summaryOf(run);
+  return {
+    verdict: run.verdict,
+    digest: run.result.digest,
+    values: { ...measure(summary), ...measureParts(run.result.parts ?? []) },
+    load: offeredLoadOf(scenario),
+    operations: summary.operations,
+    ...(timers.length > 0 && {
+      timings: Object.fromEntries(timers.map(({ rule, timing }) => [timerKey(rule), timing])),
+      marks: [...run.result.marks.keys()],
+    }),
+  };
+}

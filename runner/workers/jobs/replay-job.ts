@@ -1,0 +1,342 @@
+import {
+  readTraceEvents,
+  Simulation,
+  TraceFileError,
+  UsageError,
+  type HostServices,
+  type TraceEvent,
+  type TraceFrame,
+  ReplayMismatch,
+  formatDuration,
+} from '../../../engine/index.js';
+import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
+import { readRepro, type Repro } from '../../../diagnosis/index.js';
+import { choicesByKey } from '../../../diagnosis/repro/repro-of-trace.js';
+import { optionsOf, runRepro, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
+import {
+  runScenario,
+  simulationConfig,
+  withSettings,
+  type Added,
+  type RunOptions,
+  type RunPlan,
+  type Scenario,
+  type ScenarioRun,
+  type Settings,
+} from '../../../harness/index.js';
+import { addedBy } from '../../../harness/run/added.js';
+import { planSchema } from '../../../harness/schema/schema.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../../input/loading/load.js';
+import { locatedInFile } from '../../input/files/located-in-file.js';
+import type { ReplayReport } from '../../../report/json/reports.js';
+import { fileLines } from '../../../report/reproduce.js';
+import { runWithBreakpoint } from './breakpoint.js';
+import { executionModeNote, silently } from './execution-mode-note.js';
+import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
+import { scenarioOfScript } from '../../input/files/script-file.js';
+import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
+import { warningKindOf } from '../../../harness/warnings/warning.js';
+import { isScript } from '../../input/files/files.js';
+import { finalReadsOf } from '../../../harness/run/final-reads.js';
+
+type ReplayJob = Extract<Job, { kind: 'replay' }>;
+
+/**
+ * Replays a trace or a repro. The random choices recorded in a trace must match the run exactly and in order, whereas
+ * the choices in a repro are looked up by key.
+ */
+export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
+  const name = nameOf(job.file);
+  const text = job.source ?? new TextPieces(job.file);
+  const [beginning = ''] = text;
+  if (beginning.trim() === '') throw new UsageError('replay', `${name} is empty (expected a trace or a repro)`);
+  const [firstLine = ''] = linesOf([beginning]);
+  return firstLine.includes('splitbrain-trace') || !looksLikeRepro(beginning)
+    ? replayTrace(job, text, load, host)
+    : replayRepro(job, [...text].join(''), load, host);
+}
+
+function executed(
+  { breakAt }: ReplayJob,
+  host: HostServices,
+  execute: (host: HostServices) => ScenarioRun,
+): Promise<ScenarioRun> {
+  return inMacrotask(() => (breakAt === undefined ? execute(host) : runWithBreakpoint(breakAt, host, execute)));
+}
+
+/** Returns a file's name for use in messages. */
+function nameOf(file: string): string {
+  return file === '-' ? 'standard input' : file;
+}
+
+/** True if the text appears to be a repro rather than a trace. */
+export function looksLikeRepro(text: string): boolean {
+  return text.slice(0, 4_096).includes('splitbrain-repro');
+}
+
+async function replayTrace(
+  job: ReplayJob,
+  text: Iterable<string>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<ReplayReport> {
+  const messages: string[] = [];
+  const name = nameOf(job.file);
+  if (job.settings !== undefined)
+    throw new UsageError('replay', `--set applies only to a repro, but ${name} is a trace`, 'use run with its seed');
+  const collectMessage = ({ kind, why = '' }: TraceEvent): void => {
+    if (kind === 'violation') messages.push(why);
+  };
+  const trace = inFile(name, () => readTraceEvents(linesOf(text), collectMessage));
+  const { header, footer } = trace;
+  if (header.realTime === true) {
+    const message = `cannot replay ${name}: its nodes ran as child processes in real time, not from a seed`;
+    throw new UsageError('real-time', message, `to view the recording, use: ${fileLines(job.file).look}`);
+  }
+  const known = await scenarioNamedIn(name, header, load);
+  const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
+  const common = {
+    seed: header.seed,
+    sought: warningKindOf(footer.violations[0]?.property),
+    runtimeVersion: header.runtimeVersion ?? 1,
+    host,
+    ...(header.bug === undefined ? {} : { bug: header.bug }),
+    ...recordedLength(trace, scenario),
+    ...addedBy((header.added ?? {}) as Added),
+    ...(footer.ending === 'stopped' ? { online: true } : {}),
+  };
+  const page = await forPage(scenario, job.htmlFile, host);
+  const outputs = await inMacrotask(() => withFileErrors(name, null, () => drawableOutputs(job, scenario, common)));
+  const options = { ...common, ...outputLevel(outputs) };
+  const record = job.traceFile !== undefined;
+  const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
+  let run: ScenarioRun;
+  let mismatch: string | null = null;
+  try {
+    run = await executed(job, host, (services) =>
+      withFileErrors(name, null, () => runScenario(scenario, { ...options, ...replay, host: services })),
+    );
+  } catch (error) {
+    if (!(error instanceof ReplayMismatch)) throw error;
+    mismatch = error.message;
+    // Run again without the recorded choices, to find the first event that differs.
+    run = await executed(job, host, (services) => runScenario(scenario, { ...options, host: services }));
+  }
+  const isSame =
+    mismatch === null &&
+    (run.result.digest === footer.digest ||
+      (await inMacrotask(() => hasLegacyDigest(trace, messages, scenario, { ...common, ...replay }))));
+  const difference = isSame ? null : differenceFrom(trace, text, run, mismatch);
+  const notes =
+    options.speed === 'direct'
+      ? []
+      : executionModeNote(run, () => runScenario(scenario, { ...common, evidence: false }));
+  const chosen = outputs.htmlFile === undefined ? {} : await inMacrotask(() => choicesToRepeat(run, trace, common));
+  return {
+    file: job.file,
+    of: 'trace',
+    same: difference === null,
+    difference,
+    failure: null,
+    digest: run.result.digest,
+    recorded: footer.digest,
+    run: await inMacrotask(() =>
+      reportOf(run, header.settings, options.trace, { ...outputs, ...page, ...chosen, notes }, fileLines(job.file)),
+    ),
+  };
+}
+
+/** A later release may shorten a scenario of the catalogue. Its stored traces still last as long as they did. */
+function recordedLength({ header, footer }: TraceFrame, scenario: Scenario): Added {
+  const isWhole = header.file === undefined && footer.ending === 'finished' && finalReadsOf(scenario) === undefined;
+  return isWhole && footer.virtualTimeUs > scenario.until ? { until: footer.virtualTimeUs } : {};
+}
+
+/**
+ * A trace does not say which choices its repro overrode. If its seed alone gives another run, explaining the failure
+ * needs all the recorded choices.
+ */
+function choicesToRepeat(run: ScenarioRun, { choices }: TraceFrame, options: RunOptions): Pick<Outputs, 'choices'> {
+  if (choices === null || run.verdict !== 'violation') return {};
+  const { digest } = silently(() => runScenario(run.scenario, { ...options, evidence: false })).result;
+  return digest === run.result.digest ? {} : { choices: { overrides: choicesByKey(choices) } };
+}
+
+/**
+ * Returns true if the run matches a trace from an early release, which included violation messages in the digest. The
+ * digest is recomputed in the old way, using the messages stored in the trace. This check is as strict as comparing
+ * current digests: it covers message contents and final states, which a comparison of events would miss.
+ */
+function hasLegacyDigest(
+  { footer }: TraceFrame,
+  legacyMessages: readonly string[],
+  scenario: Scenario,
+  options: RunOptions,
+): boolean {
+  if (legacyMessages.length === 0 || footer.ending !== 'violation') return false;
+  return new Simulation({ ...simulationConfig(scenario, options), legacyMessages }).run().digest === footer.digest;
+}
+
+/** Reads a repro, adds `settings` to its own, and loads its scenario both without and with the repro's plan. */
+export async function loadRepro(
+  file: string,
+  text: string,
+  settings: Settings | undefined,
+  load: LoadScenario,
+): Promise<{ readonly repro: Repro; readonly known: Scenario; readonly scenario: Scenario }> {
+  const name = nameOf(file);
+  const stored = readRepro(text, name);
+  const repro = settings === undefined ? stored : { ...stored, settings: { ...stored.settings, ...settings } };
+  const known = await scenarioNamedIn(name, repro, load);
+  const scenario = withFileErrors(name, text, () => scenarioOf(known, repro));
+  if (settings === undefined || repro.plan === undefined) return { repro, known, scenario };
+  // A plan replaces fields such as `options`, so the settings of those fields must change the plan.
+  const changed = withSettings(scenario, settings).input as Readonly<Record<string, unknown>>;
+  const fields = Object.keys(planSchema.shape).filter(
+    (field) => field !== 'parts' && Object.keys(settings).some((key) => `${key}.`.startsWith(`${field}.`)),
+  );
+  const plan = { ...repro.plan, ...Object.fromEntries(fields.map((field) => [field, changed[field]])) };
+  return { repro: { ...repro, plan }, known, scenario: scenarioOf(known, { plan }) };
+}
+
+async function replayRepro(
+  job: ReplayJob,
+  text: string,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<ReplayReport> {
+  const name = nameOf(job.file);
+  const { repro, known, scenario } = await loadRepro(job.file, text, job.settings, load);
+  const common = { ...optionsOf(repro), host };
+  const page = await forPage(scenario, job.htmlFile, host);
+  const outputs = await inMacrotask(() => withFileErrors(name, text, () => drawableOutputs(job, scenario, common)));
+  // If a trace is being written, record every random choice, so that the trace can be replayed exactly.
+  const options = { host, ...outputLevel(outputs), choices: { record: job.traceFile !== undefined } };
+  const run = await executed(job, host, (services) =>
+    withFileErrors(name, text, () => runRepro(known, repro, { ...options, host: services })),
+  );
+  const notes =
+    options.speed === 'direct' ? [] : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
+  const failure = failureIn(run, repro.property);
+  const shown = repro.property === undefined || failure === 'there';
+  return {
+    file: job.file,
+    of: 'repro',
+    same: shown,
+    difference: shown
+      ? null
+      : `the repro expects a violation of ${repro.property!}, but this run ${describeOutcome(run)}`,
+    failure,
+    digest: run.result.digest,
+    recorded: repro.digest ?? null,
+    run: await inMacrotask(() =>
+      reportOf(
+        run,
+        repro.settings ?? {},
+        options.trace,
+        { ...outputs, ...page, choices: repro, notes },
+        fileLines(job.file),
+      ),
+    ),
+  };
+}
+
+/**
+ * Determines whether a repro's failure still occurs. A violation of the property that the repro names always counts.
+ * Any other violation counts only if the scenario does not expect it.
+ */
+function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport['failure'] {
+  if (run.verdict === 'undecided') return null;
+  if (run.violations.some((violation) => violation.property === property)) return 'there';
+  if (run.verdict === 'ok' || run.expected) return 'gone';
+  return property === undefined ? 'there' : 'another';
+}
+
+function describeOutcome({ verdict, violations }: ScenarioRun): string {
+  if (verdict === 'undecided') return 'is undecided';
+  const broken = [...new Set(violations.map(({ property }) => property))];
+  return broken.length === 0 ? 'has no violation' : `violates ${broken.join(', ')}`;
+}
+
+function outputLevel({ htmlFile, traceLevel }: Outputs): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
+  const hasStates = htmlFile !== undefined || traceLevel === 'states';
+  return hasStates ? { trace: 'states', speed: 'recorded' } : { trace: 'events', speed: 'direct' };
+}
+
+async function scenarioNamedIn(
+  name: string,
+  { scenario, file: target = scenario, settings = {} }: Pick<Repro, 'scenario' | 'file' | 'settings'>,
+  load: LoadScenario,
+): Promise<Scenario> {
+  try {
+    const loaded = isScript(target) ? await scenarioOfScript(target, load) : await load(target);
+    if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
+    return withSettings(loaded, settings);
+  } catch (error) {
+    throw locatedInFile(error, name, null);
+  }
+}
+
+/** Attributes errors that surface only during the run, such as an unknown node or bug, to the input file. */
+function withFileErrors<T>(file: string, text: string | null, run: () => T): T {
+  try {
+    return run();
+  } catch (error) {
+    throw error instanceof ReplayMismatch ? error : locatedInFile(error, file, text);
+  }
+}
+
+function inFile<T>(file: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof TraceFileError) {
+      const rest = error.message.replace(/^line \d+: /, '');
+      throw new UsageError(error.code, `${file}:${error.line}:1: ${rest}`, error.hint);
+    }
+    if (error instanceof UsageError) throw new UsageError(error.code, `${file}: ${error.message}`, error.hint);
+    throw error;
+  }
+}
+
+/**
+ * Describes where a replay diverges from the trace. The trace's events were not kept in memory, because they are needed
+ * only when a replay diverges, so this reads the file again.
+ */
+function differenceFrom(trace: TraceFrame, text: Iterable<string>, run: ScenarioRun, mismatch: string | null): string {
+  const log = run.result.trace!;
+  let difference: string | null = null;
+  readTraceEvents(linesOf(text), (recorded) => {
+    if (difference !== null) return;
+    const now = recorded.id > log.length ? null : log.event(recorded.id);
+    if (now !== null && sameEvent(recorded, now)) return;
+    difference = `event ${recorded.id} differs: the trace has ${describeEvent(recorded)}, but this run has ${now === null ? 'ended' : describeEvent(now)}`;
+  });
+  const written = trace.header.by;
+  return (
+    difference ??
+    mismatch ??
+    `all events match but the digests differ, so a message or a state has changed (the trace was written by version ${written})`
+  );
+}
+
+function sameEvent(a: TraceEvent, b: TraceEvent): boolean {
+  return (
+    a.time === b.time &&
+    a.kind === b.kind &&
+    a.node === b.node &&
+    a.peer === b.peer &&
+    a.name === b.name &&
+    // The text of a mark (an annotation from the protocol) or of a violation may have been reworded since the trace was
+    // written. It is not part of the digest, so it is not compared.
+    (a.kind === 'mark' || a.kind === 'violation' || a.why === b.why)
+  );
+}
+
+function describeEvent({ time, kind, node, peer, name }: TraceEvent): string {
+  const what = [node, kind, name, peer === undefined ? undefined : `(${peer})`].filter(
+    (part) => part !== undefined && part !== null,
+  );
+  return `"${what.join(' ')}" at ${formatDuration(time)}`;
+}

@@ -1,0 +1,43 @@
+import type { HostServices } from '../../../engine/index.js';
+import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
+import { eventInWords, tryRepro, writtenOut, type ShrinkOutcome, type Repro } from '../../../diagnosis/index.js';
+import { traceFailure } from '../../../diagnosis/explain/chain.js';
+import { confirmedDigest } from '../../../diagnosis/shrink/confirmed-digest.js';
+import type { Scenario } from '../../../harness/index.js';
+import type { LoadScenario } from '../../input/loading/load.js';
+import { loadOnce } from '../../input/loading/loaded-scenarios.js';
+import type { Job, JobResults } from '../pool/jobs.js';
+import { withSourceFiles } from './step-sources.js';
+
+type ReproJob = Extract<Job, { kind: 'repros' | 'write-out' | 'chain' | 'event' | 'confirm' }>;
+
+/** Executes the jobs with which the shrinker and `explain` run repros. */
+export async function executeReproJob(
+  job: ReproJob,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<JobResults[ReproJob['kind']]> {
+  const simulate = async <T>(repro: Repro, run: (scenario: Scenario) => T | Promise<T>): Promise<T> => {
+    const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);
+    return inMacrotask(() => run(scenario));
+  };
+  if (job.kind === 'repros') {
+    const outcomes: ShrinkOutcome[] = [];
+    for (const repro of job.repros)
+      outcomes.push(await simulate(repro, (scenario) => tryRepro(scenario, repro, { host })));
+    return outcomes;
+  }
+  const { repro } = job;
+  switch (job.kind) {
+    case 'write-out':
+      return simulate(repro, (scenario) => writtenOut(scenario, repro, { host }));
+    case 'chain': {
+      const chain = await simulate(repro, (scenario) => traceFailure(scenario, repro, { host }, job.isBrief === true));
+      return { ...chain, links: withSourceFiles(chain.links), keySteps: withSourceFiles(chain.keySteps ?? []) };
+    }
+    case 'event':
+      return simulate(repro, (scenario) => eventInWords(scenario, repro, job.event, { host }));
+    case 'confirm':
+      return simulate(repro, (scenario) => confirmedDigest(scenario, repro, host));
+  }
+}

@@ -1,0 +1,48 @@
+import type { HostServices } from '../../../engine/index.js';
+import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
+import { runScenario, type ScriptOutcome } from '../../../harness/index.js';
+import { runScript } from '../../../harness/script/run-script.js';
+import { checkOutputs, readText, shown } from '../../input/files/files.js';
+import type { Job } from '../pool/jobs.js';
+import type { LoadScenario } from '../../input/loading/load.js';
+import { shellWord } from '../../../report/reproduce.js';
+import { forPage, reportOf } from './run-job.js';
+import { protocolOfScript } from '../../input/files/script-file.js';
+import type { ScriptReport } from '../../../report/json/script-report.js';
+
+type ScriptJob = Extract<Job, { kind: 'script' }>;
+
+export async function executeScript(job: ScriptJob, load: LoadScenario, host: HostServices): Promise<ScriptReport> {
+  const { file } = job;
+  checkOutputs([job.traceFile, job.htmlFile], [file]);
+  const text = readText(file);
+  const protocolNamed = await protocolOfScript(text, file, load);
+  const outcome = await inMacrotask(() => runScript(text, { file: shown(file), protocolNamed, host }));
+  if (job.traceFile !== undefined || job.htmlFile !== undefined) await writeRun(outcome, job, host);
+  const { text: answered, difference, undecided, notChecked, steps } = outcome;
+  const verdict = difference !== null ? 'violation' : undecided !== null ? 'undecided' : 'ok';
+  return { file, verdict, actions: steps, difference, undecided, notChecked, text: answered };
+}
+
+/** Runs the script again with recording enabled, in order to write the trace and the HTML output. */
+async function writeRun(
+  { run, seed, bug }: ScriptOutcome,
+  { file, traceFile, htmlFile }: ScriptJob,
+  host: HostServices,
+): Promise<void> {
+  const { scenario, interventions } = run.recorded();
+  const again = await inMacrotask(() =>
+    runScenario(scenario, {
+      seed,
+      ...(bug === undefined ? {} : { bug }),
+      interventions,
+      host,
+      trace: 'states',
+      speed: 'recorded',
+      choices: { record: traceFile !== undefined },
+    }),
+  );
+  const outputs = { traceFile, htmlFile, ...(await forPage(scenario, htmlFile, host)), colour: false, columns: 80 };
+  const reproduce = `npx splitbrain script ${shellWord(file)}`;
+  await inMacrotask(() => reportOf(again, {}, 'states', outputs, { reproduce, look: reproduce }));
+}

@@ -1,0 +1,76 @@
+import type { HostServices } from '../../../engine/index.js';
+import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
+import { fuzzSeed, type SeedOutcome } from '../../../search/index.js';
+import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
+import { makeRepro } from '../../../diagnosis/repro/repro.js';
+import { runScenario, type Scenario } from '../../../harness/index.js';
+import { SHARED, type Job, type WorkerMessage } from '../pool/jobs.js';
+import { awaitLateHandlers } from '../pool/late-handlers.js';
+import type { LoadScenario } from '../../input/loading/load.js';
+import { loadOnce } from '../../input/loading/loaded-scenarios.js';
+import { rethrowWithSeed } from './rethrow-with-seed.js';
+import { totalsOfRun } from '../../../search/fuzz/check-tally.js';
+import { warningsOfSeed } from '../../../search/fuzz/warned-runs.js';
+import type { PlannedRun } from '../../../search/fuzz/fuzz-seed.js';
+
+type SeedsJob = Extract<Job, { kind: 'seeds' }>;
+
+/**
+ * A batch of fuzzing seeds returns its results after this long, which limits how much work is lost if the process is
+ * killed.
+ */
+const BATCH_MS_MAX = 250;
+
+/**
+ * Runs seeds in order until the job is cancelled. A fuzzing batch also returns early on a failure or at its time limit;
+ * the caller then resubmits the remaining seeds.
+ *
+ * @param progress memory shared with the main thread
+ */
+export async function executeSeeds(
+  job: SeedsJob,
+  load: LoadScenario,
+  host: HostServices,
+  progress: Int32Array,
+  post: (message: WorkerMessage) => void,
+): Promise<SeedOutcome[]> {
+  const one = await loadOnce(job.target, job.settings, load);
+  const bug = job.bug === undefined ? {} : { bug: job.bug };
+  const outcomes: SeedOutcome[] = [];
+  const now = host.now ?? (() => 0);
+  const endMs = now() + (job.limitMs ?? BATCH_MS_MAX);
+  for (const [i, seed] of job.seeds.entries()) {
+    if (Atomics.load(progress, SHARED.stop) === 1) break;
+    Atomics.store(progress, SHARED.seed, i);
+    const stored = job.stored?.find((repro) => repro.seed === seed);
+    const onRun = (run: PlannedRun): void => post({ type: 'planned', seedIndex: i, run });
+    const run = (): SeedOutcome =>
+      job.swarm
+        ? fuzzSeed(one, seed, { settings: job.settings, host, stored, onRun, ...bug })
+        : plainSeed(one, seed, job, host);
+    outcomes.push(await inMacrotask(run).catch((error: unknown) => rethrowWithSeed(error, seed)));
+    await awaitLateHandlers();
+    if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() > endMs)) break;
+  }
+  return outcomes;
+}
+
+/** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
+function plainSeed(one: Scenario, seed: string, { bug, online, settings }: SeedsJob, host: HostServices): SeedOutcome {
+  const options = { ...(bug === undefined ? {} : { bug }), ...(online === undefined ? {} : { online }) };
+  const run = runScenario(one, { seed, host, evidence: false, ...options });
+  return {
+    seed,
+    verdict: run.expected ? 'ok' : run.verdict === 'ok' ? 'violation' : run.verdict,
+    property: run.violations[0]?.property ?? null,
+    message:
+      run.violations[0]?.message ?? run.undecided ?? (run.expected ? null : 'the expected violation did not happen'),
+    digest: run.result.digest,
+    events: run.result.events,
+    faults: NO_FAULTS,
+    marks: Object.fromEntries(run.result.marks),
+    checks: totalsOfRun(run.coverage),
+    ...warningsOfSeed(run, settings),
+    repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
+  };
+}

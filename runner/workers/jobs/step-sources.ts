@@ -1,0 +1,41 @@
+import { shorten } from '../../../engine/content/format-plain.js';
+import type { SourceLines } from '../../../report/embed/page-explanation.js';
+import type { ChainLink, SourcePosition } from '../../../diagnosis/index.js';
+import { locateFrame, sourceLinesOf } from '../../input/loading/user-sources.js';
+
+const CODE_MAX = 160;
+/** The number of lines before and after a position that the visualizer shows. */
+const CONTEXT_LINES = 6;
+
+/** Replaces the stack frame positions in links with positions in the source files, and adds the text of each line. */
+export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
+  const known = new Map<string, SourcePosition>();
+  const inSource = ({ file, line, column = 1 }: SourcePosition): SourcePosition => {
+    const key = `${file}:${line}:${column}`;
+    if (!known.has(key)) known.set(key, withCode(locateFrame({ file, line, column })));
+    return known.get(key)!;
+  };
+  return links.map((link) => {
+    if (link.source === undefined) return link;
+    const { handler, statement } = link.source;
+    const source = { handler, ...inSource(link.source), ...(statement && { statement: inSource(statement) }) };
+    return { ...link, source };
+  });
+}
+
+function withCode({ file, line }: SourcePosition): SourcePosition {
+  const code = sourceLinesOf(file)[line - 1];
+  return { file, line, ...(code !== undefined && { code: shorten(code.trim(), CODE_MAX) }) };
+}
+
+/** Returns the lines around the positions of links, which `withSourceFiles` has located. */
+export function linesAround(links: readonly ChainLink[]): SourceLines {
+  const files = new Map<string, Record<number, string>>();
+  for (const { file, line } of links.flatMap(({ source }) => (source ? [source, source.statement ?? source] : []))) {
+    const first = Math.max(1, line - CONTEXT_LINES);
+    const texts = sourceLinesOf(file).slice(first - 1, line + CONTEXT_LINES);
+    const numbered = texts.map((text, i) => [first + i, shorten(text, CODE_MAX)] as const);
+    files.set(file, { ...files.get(file), ...Object.fromEntries(numbered) });
+  }
+  return Object.fromEntries(files);
+}

@@ -1,0 +1,141 @@
+import type { HostServices } from '../../../engine/index.js';
+import { isProgramStep } from '../../../engine/programs/step-name.js';
+import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { executeRun } from '../jobs/run-job.js';
+import { loadScenario } from '../../input/loading/load.js';
+import { locateFrame } from '../../input/loading/user-sources.js';
+import { toolActivity } from '../../../runtime/system/tool-activity.js';
+import { LOADING, PROGRAM_KEYS, SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { awaitLateHandlers } from './late-handlers.js';
+
+/**
+ * The jobs that this worker runs. History checks run in `check-worker.ts`, which starts faster, and grading runs in a
+ * separate process.
+ */
+export type RunningJob = Exclude<Job, { kind: 'check' | 'grade' }>;
+
+/** The services that the jobs of one thread share. */
+export interface JobContext {
+  readonly host: HostServices;
+  readonly load: typeof loadScenario;
+  /** Loads code under the watchdog, because a scenario file's top-level code may hang. */
+  readonly underWatch: <T>(loaded: () => Promise<T>) => Promise<T>;
+  /** The memory through which the pool monitors and cancels a job. */
+  readonly progress: Int32Array;
+  readonly post: (message: WorkerMessage) => void;
+}
+
+export function jobContext(
+  progress: Int32Array,
+  post: JobContext['post'],
+  clock: Pick<HostServices, 'now'>,
+): JobContext {
+  // Each handler's name is sent to the main thread only once, because sending a message takes as long as dozens of
+  // simulation steps.
+  const handlerKeys = new Map<string, number>();
+  const keyOf = (handler: string): number => {
+    let key = handlerKeys.get(handler);
+    if (key === undefined) {
+      key = handlerKeys.size + 1 + (isProgramStep(handler) ? PROGRAM_KEYS : 0);
+      handlerKeys.set(handler, key);
+      post({ type: 'announce', key, handler });
+    }
+    return key;
+  };
+  let watched = 0;
+  toolActivity.subscribe((isBuilding) => {
+    watched = Atomics.exchange(progress, SHARED.handler, isBuilding ? 0 : watched);
+  });
+  const underWatch: JobContext['underWatch'] = async (loaded) => {
+    Atomics.store(progress, SHARED.handler, LOADING);
+    try {
+      return await loaded();
+    } finally {
+      Atomics.store(progress, SHARED.handler, 0);
+    }
+  };
+  const load: typeof loadScenario = (target, source) => underWatch(() => loadScenario(target, source));
+  return { host: { ...clock, progress, keyOf, locate: locateFrame }, load, underWatch, progress, post };
+}
+
+export async function runJob(job: RunningJob, context: JobContext): Promise<unknown> {
+  const result = await execute(job, context);
+  await awaitLateHandlers();
+  return result;
+}
+
+/**
+ * Runs a job. The code for each kind of job is loaded on first use.
+ *
+ * A job that runs a user's scenario must start each simulation with `inMacrotask`, because programs cannot be simulated
+ * after an `await`. `tests/runner/workers/program-jobs.test.ts` does not compile until it covers every kind of job.
+ */
+async function execute(job: RunningJob, { host, load, underWatch, progress, post }: JobContext): Promise<unknown> {
+  const onProgress = (done: number): void => post({ type: 'progress', done });
+  switch (job.kind) {
+    case 'run':
+      return executeRun(job, load, host, (done, time) => post({ type: 'progress', done, ...(time && { time }) }));
+    case 'replay':
+      return (await import('../jobs/replay-job.js')).executeReplay(job, load, host);
+    case 'verify':
+      return (await import('../jobs/verify-job.js')).executeVerify(job, load, host);
+    case 'trial-start':
+      return (await import('../../tasks/init/trial-job.js')).executeTrialStart(job, load, host);
+    case 'derive-client':
+      return (await import('../../tasks/init/client/derive-job.js')).executeDerive(job, load, host);
+    case 'seeds':
+      return (await import('../jobs/seeds-job.js')).executeSeeds(job, load, host, progress, post);
+    case 'planner':
+      return (await import('../jobs/planner-job.js')).executePlanner(job, load);
+    case 'load-trial':
+      return (await import('../jobs/measure-job.js')).executeLoadTrial(job, load, host);
+    case 'part-names':
+      return (await import('../jobs/measure-job.js')).partNamesOf(job, load);
+    case 'program-files':
+      return nodeKindOf((await load(job.target)).protocol).files ?? [];
+    case 'repros':
+    case 'write-out':
+    case 'chain':
+    case 'event':
+    case 'confirm':
+      return (await import('../jobs/repros-job.js')).executeReproJob(job, load, host);
+    case 'counterexample':
+      return (await import('../jobs/counterexample-job.js')).executeCounterexample(job, load);
+    case 'cap': {
+      const { capStores, measureCap } = await import('../../../scenarios/index.js');
+      // No host services are passed here. This job runs only built-in protocols, so it does not need hang detection.
+      return measureCap(capStores[job.store]!, job.seeds, onProgress);
+    }
+    case 'cap-scenario':
+      return (await import('../jobs/cap-job.js')).executeCap(job, load, host);
+    case 'zoo':
+      return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, onProgress);
+    case 'generic-bug':
+    case 'generic-control': {
+      const { executeGenericBug, executeGenericControl } = await import('../jobs/generic-zoo-job.js');
+      const services = { host, shared: progress, onSeeds: onProgress };
+      return job.kind === 'generic-bug' ? executeGenericBug(job, services) : executeGenericControl(job, services);
+    }
+    case 'script-repro':
+      return (await import('../jobs/script-repro-job.js')).executeScriptRepro(job, load, host);
+    case 'script':
+      return (await import('../jobs/script-job.js')).executeScript(job, load, host);
+    case 'maelstrom':
+      return (await import('../../real/maelstrom/maelstrom-job.js')).executeMaelstrom(job, host);
+    case 'follow':
+      return (await import('../jobs/follow-job.js')).executeFollow(job, load, host);
+    case 'measure':
+      return (await import('../jobs/measure-job.js')).executeMeasure(job, load, host, onProgress);
+    case 'submission': {
+      const { examineSubmission } = await import('../../tasks/grade/submission-job.js');
+      return underWatch(() => examineSubmission(job.file));
+    }
+    case 'mutants':
+    case 'trials': {
+      const { executeTrials, listOf, mutableOf } = await import('../../tasks/mutate/mutant-job.js');
+      const mutable = await underWatch(() => mutableOf(job.targets));
+      if (job.kind === 'trials') return executeTrials(job, mutable, host, progress);
+      return listOf(mutable);
+    }
+  }
+}

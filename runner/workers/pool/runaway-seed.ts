@@ -1,0 +1,44 @@
+import type { Settings } from '../../../harness/index.js';
+import { runtimeVersionOf } from '../../../harness/run/runtime-version.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
+import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
+import type { SeedOutcome } from '../../../search/index.js';
+import { reproOf } from '../../../diagnosis/repro/repro.js';
+import { loadScenario } from '../../input/loading/load.js';
+import type { RunawayHandler } from './executor.js';
+import { addedBy } from '../../../harness/run/added.js';
+import { strategyOf } from '../../../search/strategies/portfolio.js';
+import { loadOnce } from '../../input/loading/loaded-scenarios.js';
+
+/**
+ * Builds the outcome for a seed in which a handler hung or kept running after the run had ended. This function runs on
+ * the main thread, because the worker has been terminated.
+ */
+export async function runawayOutcome(
+  target: string,
+  settings: Settings,
+  seed: string,
+  bug: string | undefined,
+  error: RunawayHandler,
+): Promise<SeedOutcome> {
+  const scenario = await loadOnce(target, settings, loadScenario);
+  const { strategy } = strategyOf(scenario, seed);
+  const run = error.run ?? { ...(strategy.plan ?? drawSwarm)(scenario, seed).added, seed };
+  const { property } = error;
+  return {
+    seed,
+    strategy: strategy.name,
+    verdict: 'violation',
+    property,
+    message: error.message,
+    digest: null,
+    events: 0,
+    faults: NO_FAULTS,
+    marks: {},
+    repro: reproOf(
+      { scenario, seed: run.seed, bug, property, digest: null, ...runtimeVersionOf(scenario) },
+      settings,
+      addedBy(run),
+    ),
+  };
+}

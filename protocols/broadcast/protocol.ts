@@ -61,7 +61,10 @@ export const broadcast = defineProtocol<Broadcast>({
       { author: 'n2', atMs: 50, text: 'Yes', replyTo: 'Lunch?' },
     ],
   },
-  validOptions: { order: ['best-effort', 'reliable', 'fifo', 'causal', 'total'] },
+  validOptions: {
+    order: ['best-effort', 'reliable', 'fifo', 'causal', 'total'],
+    chat: { expected: 'a list of posts, each with an author, atMs and a text of its own', accepts: isChat },
+  },
   durable: () => ({ sent: 0, delivered: [], held: [], positions: new Map() }),
   onStart(node, { reason }) {
     if (reason !== 'first') return;
@@ -97,6 +100,15 @@ export const broadcast = defineProtocol<Broadcast>({
   marks: ['broadcast', 'delivered'],
   invariants: [noDuplication],
 });
+
+/** Nodes recognize a post by its text, so a repeated text would never be delivered. */
+function isChat(chat: unknown): boolean {
+  if (!Array.isArray(chat)) return false;
+  const arePosts = chat.every(
+    (post) => typeof post?.author === 'string' && typeof post.text === 'string' && post.atMs >= 0,
+  );
+  return arePosts && new Set(chat.map(({ text }) => text)).size === chat.length;
+}
 
 /** Reliable broadcast: a node relays each new post, in case its author crashed before it had sent every copy. */
 function receive(node: Member, post: DeepReadonly<Post>, from: string): void {

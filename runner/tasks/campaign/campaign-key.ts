@@ -70,7 +70,8 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
   const { scenario, version, code, bug, seed, shard } = found;
   const isSameCode = code !== undefined && code === wanted.code;
   if (scenario !== wanted.scenario && !isSameCode) return `is a campaign for ${scenario}, not ${wanted.scenario}`;
-  if (version !== wanted.version) return `was written by splitbrain ${version}, but this is ${wanted.version}`;
+  if (releaseOf(version) !== releaseOf(wanted.version))
+    return `was written by splitbrain ${version}, but this is ${wanted.version}`;
   if (code !== wanted.code) return `was written before a change to ${wanted.scenario} or a file that it imports`;
   if (bug !== wanted.bug) return `has ${bugText(bug)}, but ${bugText(wanted.bug)} was expected`;
   if (settingsText(found) !== settingsText(wanted))
@@ -110,6 +111,11 @@ export function withRuntimeOf(other: CampaignKey, key: CampaignKey): CampaignKey
 
 function runtimeIn({ runtimeVersion = UNRECORDED_RUNTIME }: CampaignKey): number {
   return runtimeVersion;
+}
+
+/** Builds before the first release called themselves 0.1.0. Their keys record all that differs from 1.0.0. */
+function releaseOf(version: string): string {
+  return version === '0.1.0' ? '1.0.0' : version;
 }
 
 function bugText(bug: string | undefined): string {

@@ -5,6 +5,7 @@ import { fuzzKnownFirst, type FuzzOptions } from '../../../runner/tasks/campaign
 import { mergeCampaigns } from '../../../runner/tasks/campaign/merge.js';
 import type { StoredCampaign } from '../../../runner/tasks/campaign/stored-campaign.js';
 import { withSettings, type Scenario } from '../../../harness/index.js';
+import { VERSION } from '../../../harness/version.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { fuzzSeed } from '../../../search/index.js';
 import { counter } from '../../api/stores.js';
@@ -78,7 +79,7 @@ describe('a campaign from before planner 2', () => {
   });
 });
 
-describe('a campaign that was written when planner 2 was the default', () => {
+describe('a campaign that version 0.1.0 wrote when planner 2 was the default', () => {
   const scenario = 'abd/generic';
   const sample = readFileSync(new URL('../../golden/abd-generic-planner-2.campaign', import.meta.url), 'utf8');
   const shard = (index: number) => ({ shard: { index, count: 2 } });
@@ -96,7 +97,7 @@ describe('a campaign that was written when planner 2 was the default', () => {
       });
       const { events, faults } = await campaign(scenario, `e-${runs}`, { ...shard(1), runs, set: PLANNER_2 });
       expect([resumed.campaign, log]).toEqual([file, [expect.stringContaining('continues with planner 2')]]);
-      expect(read(file)).toMatchObject({ key: { planner: 2 }, tally: { runs, events } });
+      expect(read(file)).toMatchObject({ key: { version: VERSION, planner: 2 }, tally: { runs, events } });
       expect(resumed.faults).toEqual(faults);
     }
   });

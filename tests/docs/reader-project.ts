@@ -49,10 +49,6 @@ export class ReaderProject {
     mkdirSync(join(this.folder, 'node_modules/.bin'));
     symlinkSync('../splitbrain/bin/splitbrain.js', join(this.folder, 'node_modules/.bin/splitbrain'));
     this.must(process.execPath, [TSC, '--init']);
-    // The example in CONTRIBUTING.md imports the engine by relative path, as code in the repository does.
-    for (const place of ['contributing-md-1', 'ran/contributing-md-1']) {
-      this.write(`${place}/engine/index.${place.startsWith('ran/') ? 'js' : 'd.ts'}`, `export * from 'splitbrain';\n`);
-    }
   }
 
   write(path: string, text: string): void {

@@ -8,7 +8,7 @@ import { toInteger } from '../random/choices.js';
 import type { NodeSelector } from '../faults/node-selector.js';
 import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 import type { Reader } from './read-round.js';
-import { RUNTIME_VERSION } from '../programs/runtime-version.js';
+import { rulesOf } from '../programs/runtime-version.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
 interface TargetingState {
@@ -41,7 +41,7 @@ export class ClientTargets {
       const [from, to] = groups.range(group);
       const all = nodes.withoutServices(Array.from({ length: to - from }, (__, i) => from + i));
       const { isService } = nodeKindOf(nodes.runtimes[from]!.protocol);
-      if (isService === undefined || (kernel.config.runtimeVersion ?? RUNTIME_VERSION) < 4) return all;
+      if (isService === undefined || !rulesOf(kernel.config.runtimeVersion).clientsSkipServices) return all;
       const programs = all.filter((node) => !isService(nodes.ids[node]!));
       return programs.length > 0 ? programs : all;
     });

@@ -16,6 +16,7 @@ import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import type { Decoded, Machine, Packet } from './operating-system.js';
 import type { SystemCall } from './system-calls.js';
+import type { RuntimeRules } from './runtime-version.js';
 
 /** The parts of a run that its machines share. */
 export interface MachineContext {
@@ -29,7 +30,7 @@ export interface MachineContext {
   };
   /** The event that is being handled. */
   readonly cause: EventId;
-  readonly runtimeVersion: number;
+  readonly rules: RuntimeRules;
   runsOn(endpoint: Endpoint): boolean;
   causedBy(event: EventId, action: () => void): void;
   fireClientTimer(client: Endpoint, key: string, event: EventId): void;
@@ -112,7 +113,7 @@ export class EngineMachine implements Machine {
   }
 
   lossTo(to: Machine): number {
-    return this.context.runtimeVersion === 1 || this.isSettingUp
+    return !this.context.rules.lossyAcknowledgements || this.isSettingUp
       ? 0
       : this.kernel.network.links.loss(this.index, to.index);
   }

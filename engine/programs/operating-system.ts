@@ -7,6 +7,7 @@ import type { ProgramEffects } from '../trace/program-effects.js';
 import type { SystemCall } from './system-calls.js';
 import type { ProgramTrouble } from './wait.js';
 import type { StateAccess } from './stored-state.js';
+import type { RuntimeRules } from './runtime-version.js';
 
 /** In `onMessage`, a trigger or a link rule's `types`, this name stands for every message type. */
 export const ANY_MESSAGE = '*';
@@ -144,7 +145,7 @@ export interface Cluster {
   /** True if the run records a trace, which is the only place where console output is kept. */
   readonly isTraced: boolean;
   readonly disk: DiskConfig | undefined;
-  readonly runtimeVersion: number;
+  readonly rules: RuntimeRules;
   readonly saltPrefix: string;
   /** The ids of the waits whose code this run must locate, which is too slow to do for all. */
   readonly locatedWaits: ReadonlySet<string> | undefined;

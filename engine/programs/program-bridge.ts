@@ -21,7 +21,7 @@ import {
   type RoleChange,
   type WaitingEvent,
 } from './operating-system.js';
-import { RUNTIME_VERSION } from './runtime-version.js';
+import { rulesOf, type RuntimeRules } from './runtime-version.js';
 import type { OsHooks } from './os-hooks.js';
 import { programStepName } from './step-name.js';
 import type { ProgramTrouble } from './wait.js';
@@ -34,7 +34,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     machines: 'items',
     latestMessage: 'itself',
   };
-  readonly runtimeVersion: number;
+  readonly rules: RuntimeRules;
   latestMessage: Plain = undefined;
   private hasResets = false;
   private booted: OperatingSystem | null = null;
@@ -49,7 +49,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     readonly parts: MachineContext['parts'],
     private readonly kind: NodeKind,
   ) {
-    this.runtimeVersion = kernel.config.runtimeVersion ?? RUNTIME_VERSION;
+    this.rules = rulesOf(kernel.config.runtimeVersion);
     // One fault may change several rules, so report the result.
     kernel.network.links.onChange = () =>
       kernel.call(kernel.now, kernel.events, CALL.systemActs, NONE, (cause) =>
@@ -223,7 +223,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
   }
 
   private backlogOf(node: Endpoint): OperatingSystem['backlog'] {
-    return this.runtimeVersion > 1 && this.runsOn(node) ? this.system.backlog : undefined;
+    return this.rules.kernelBacklog && this.runsOn(node) ? this.system.backlog : undefined;
   }
 
   /** Returns null for a timer that has been cancelled or postponed. */
@@ -256,7 +256,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     };
     return {
       nodes: nodes.ids.filter((_, node) => this.runsOn(node)),
-      runtimeVersion: this.runtimeVersion,
+      rules: this.rules,
       saltPrefix: kernel.config.saltPrefix ?? '',
       isTraced: kernel.trace !== null,
       disk: protocol.faultModel?.disk === false ? { loseUnsynced: false, ...disk } : disk,

@@ -1,14 +1,48 @@
-/**
- * A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules.
- *
- * - In version 1, acknowledgements are never lost, a write of up to 64 KiB is one packet, a pause stops the kernel too,
- *   and a process handles its events in their order of arrival.
- * - Up to version 2, a commit in PostgreSQL is visible at once.
- * - Up to version 2, protocols have their `formerOptions`.
- * - Up to version 3, clients without a list of targets also call services such as Redis, and the salts of
- *   passwords depend on the seed.
- */
+/** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
 export type RuntimeVersion = 1 | 2 | 3 | 4;
 
 /** The version that new runs use. */
 export const RUNTIME_VERSION: RuntimeVersion = 4;
+
+/** The version in which each rule first applies. All other code asks for a rule, and never compares versions. */
+const INTRODUCED_IN = {
+  /** TCP can lose acknowledgements. */
+  lossyAcknowledgements: 2,
+  /** A large write may arrive in segments. Otherwise, up to 64 KiB are one packet. */
+  segmentedWrites: 2,
+  /** The kernel receives packets while its process is paused. */
+  kernelBacklog: 2,
+  /** A process handles ready events in any order that Node allows, and not only in their order of arrival. */
+  eventLoopPhases: 2,
+  /** Redis waits for the disk when it syncs its append-only file. */
+  slowRedisSyncs: 2,
+  /** Runs of programs end with final reads by default. */
+  finalReads: 2,
+  /** A commit in PostgreSQL takes time to become visible. */
+  commitGate: 3,
+  /** splitbrain may open sessions of its own on PostgreSQL during a run, and reserves connections for them. */
+  observerSessions: 3,
+  /** PostgreSQL's settings for keep-alive and for checking connections take effect. */
+  connectionSettings: 3,
+  /** Protocols have their current defaults, and not their `formerOptions`. */
+  currentOptions: 3,
+  /** Clients without a list of targets do not call services such as Redis. */
+  clientsSkipServices: 4,
+  /** The salts of passwords do not depend on the seed. */
+  fixedSalts: 4,
+  /** PostgreSQL's databases are separate, and have their real names. */
+  separateDatabases: 4,
+} satisfies Record<string, RuntimeVersion>;
+
+/** The rules that apply to a run. All of them are true in a new run. */
+export type RuntimeRules = { readonly [Rule in keyof typeof INTRODUCED_IN]: boolean };
+
+const RULES = new Map<RuntimeVersion, RuntimeRules>();
+
+export function rulesOf(version: RuntimeVersion = RUNTIME_VERSION): RuntimeRules {
+  if (!RULES.has(version)) {
+    const rules = Object.entries(INTRODUCED_IN).map(([rule, first]) => [rule, version >= first]);
+    RULES.set(version, Object.fromEntries(rules) as RuntimeRules);
+  }
+  return RULES.get(version)!;
+}

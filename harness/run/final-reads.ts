@@ -1,7 +1,7 @@
 import type { FinalPhaseConfig, FinalRead, FinalReads } from '../../engine/clients/final-reads-config.js';
 import { isRecord } from '../../engine/clients/operation-value.js';
 import type { Micros, Plain, RunResult } from '../../engine/index.js';
-import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
+import { rulesOf, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { withFields } from '../../engine/run-result.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
@@ -17,9 +17,9 @@ const FIRST_PAUSE: Micros = 500 * US_PER_MS;
 /** Returns the final reads of a run, or undefined if it has none. */
 export function finalReadsOf(
   scenario: Scenario,
-  runtimeVersion: number = scenario.runtimeVersion ?? RUNTIME_VERSION,
+  runtimeVersion: RuntimeVersion | undefined = scenario.runtimeVersion,
 ): FinalReads | undefined {
-  const isDefault = runtimeVersion > 1 && nodeKindOf(scenario.protocol).hasFinalReads === true;
+  const isDefault = rulesOf(runtimeVersion).finalReads && nodeKindOf(scenario.protocol).hasFinalReads === true;
   const { check, finalReads = isDefault || isEndToEnd(check) } = scenario;
   if (finalReads === false) return undefined;
   const asked = (finalReads === true ? {} : finalReads) as Partial<FinalReads>;

@@ -1,7 +1,9 @@
 import { kindOf, type Fault } from '../../engine/faults/fault.js';
+import { hasTarget } from '../../engine/faults/target-key.js';
 import type { RunResult, SimulationConfig } from '../../engine/index.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 import { isReal, type Rehearsal } from './rehearsal.js';
+import { rulesOf } from '../../engine/programs/runtime-version.js';
 
 /** Something that the simulation did and a real run does not, and the reason. */
 export type Omission = readonly [what: string, why: string];
@@ -37,7 +39,7 @@ export function neverApplied(rehearsal: Rehearsal, { disk, protocol, faults = []
     omissions.push([`the preemptions on ${[...goHosts].join(' ')}`, "Go's own scheduler runs the goroutines"]);
   for (const node of unsyncedAtCrash)
     omissions.push([`the loss of unsynced writes on ${node}`, 'a killed process keeps what it has written']);
-  if (run.runtimeVersion === 1)
+  if (!rulesOf(run.runtimeVersion).lossyAcknowledgements)
     omissions.push(['runtimeVersion 1', 'the proxy follows the latest model of TCP, so fuzz again']);
   const warning = warningKindOf(run.violations[0]?.property);
   if (warning !== undefined && !OF_HISTORY.has(warning))
@@ -86,7 +88,7 @@ function nameOf(fault: Fault, index: number): string {
 
 /** The targets of an injected fault are names. */
 function targetsOf(fault: Fault): string[] {
-  return 'whom' in fault ? ([fault.whom].flat() as string[]) : [];
+  return hasTarget(fault) ? ([fault.whom].flat() as string[]) : [];
 }
 
 function sentenceOf(fault: Fault): string {

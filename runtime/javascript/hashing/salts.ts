@@ -22,7 +22,7 @@ class SaltCounter implements Device {
  * seeds. If every seed registers the same users, the hashes of the first seed therefore serve all others.
  */
 export function asSalt<T extends ArrayBufferView>({ host }: SimulatedProcess, random: T): T {
-  if (host.cluster.runtimeVersion < 4 || random.byteLength < SALT_BYTES_MIN) return random;
+  if (!host.cluster.rules.fixedSalts || random.byteLength < SALT_BYTES_MIN) return random;
   const source = seededSource(
     `${host.cluster.saltPrefix}salt ${host.name} ${host.device(SaltCounter).count++}`,
     () => 0,

@@ -284,8 +284,9 @@ export class SimulatedProcess extends Process {
    */
   beginCallback(phase: Phase, source?: string, timerId = 0): void {
     if (this.slowIteration !== null) {
-      const isOld = this.host.cluster.runtimeVersion === 1;
-      if (isOld ? timerId > 0 : !this.position.isBeforeImmediates(phase, source, timerId)) this.runImmediates();
+      const { eventLoopPhases } = this.host.cluster.rules;
+      if (eventLoopPhases ? !this.position.isBeforeImmediates(phase, source, timerId) : timerId > 0)
+        this.runImmediates();
     }
     this.position.serve(phase, source);
   }
@@ -347,10 +348,10 @@ export class SimulatedProcess extends Process {
 
   private isSlow(iteration: number): boolean {
     const { machine, cluster } = this.host;
-    const isOld = cluster.runtimeVersion === 1;
+    const { eventLoopPhases } = cluster.rules;
     // A timer can overtake the immediates of the main module, and those that other immediates have queued.
-    if (iteration > (isOld ? 0 : 1)) return false;
-    const isFirst = this.isFirstStep && iteration === 0 && !isOld;
+    if (iteration > (eventLoopPhases ? 1 : 0)) return false;
+    const isFirst = this.isFirstStep && iteration === 0 && eventLoopPhases;
     return machine.draw('process.immediates') >= 1 - (isFirst ? SLOW_FIRST_ITERATION : SLOW_ITERATION);
   }
 

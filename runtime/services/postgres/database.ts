@@ -19,6 +19,7 @@ import { RunningCluster } from './real/running-cluster.js';
 import type { Member } from './replication/member.js';
 import type { Refusal } from './sql/refusals.js';
 import { PostgresStore } from './state/postgres-store.js';
+import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
 
 const DEFAULT_CONNECTIONS_MAX = 100;
 /** The default of `superuser_reserved_connections`. */
@@ -60,9 +61,8 @@ export class Database implements Device {
 
   constructor(private readonly host: Host) {}
 
-  /** True in stored repros of runtime versions 1 and 2, which keep their rules. */
-  get hasOldRules(): boolean {
-    return this.host.cluster.runtimeVersion < 3;
+  get rules(): RuntimeRules {
+    return this.host.cluster.rules;
   }
 
   /** Makes the final queries run on this server. */
@@ -84,7 +84,7 @@ export class Database implements Device {
     this.attachChecks();
     // Another session would change the names of temporary schemas in a stored repro.
     this.limits = new LimitNotes(this.host.machine, setup.schema, () =>
-      this.hasOldRules
+      !this.rules.observerSessions
         ? undefined
         : readSchemaSummary(
             this.observe()
@@ -96,14 +96,14 @@ export class Database implements Device {
   }
 
   noteDefinition(sql: string): void {
-    this.hasListeningRoutine ||= !this.hasOldRules && LISTEN.test(sql);
+    this.hasListeningRoutine ||= this.rules.commitGate && LISTEN.test(sql);
   }
 
   /** Returns the real name of the database to which a program connects. */
   route(name: string, user: string): string | Refusal {
     const { declared, hasMainSchema } = this.setup;
     // A standby could not rename or create a database.
-    const hasRealNames = this.host.cluster.runtimeVersion > 3 && this.member === undefined;
+    const hasRealNames = this.host.cluster.rules.separateDatabases && this.member === undefined;
     if (this.member !== undefined && name === DATABASE && !this.start().databases().includes(name))
       return this.setup.main;
     this.names ??= new DatabaseNames(declared, hasMainSchema || !hasRealNames, hasRealNames, (one) =>
@@ -126,12 +126,12 @@ export class Database implements Device {
   /** Opens the observers when the programs near their limit, so that they get exactly the remaining connections. */
   reserveConnection(openSessions: number): void {
     const { maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
-    if (!this.hasOldRules && openSessions >= maxConnections - RESERVED_CONNECTIONS) this.observe().all();
+    if (this.rules.observerSessions && openSessions >= maxConnections - RESERVED_CONNECTIONS) this.observe().all();
   }
 
   /** Starts the real server, if it is not running. After a crash, that includes its recovery. */
   start(): RunningCluster {
-    const { hasOldRules, member } = this;
+    const { rules, member } = this;
     if (this.running !== undefined) {
       member?.catchUp();
       return this.running;
@@ -142,9 +142,9 @@ export class Database implements Device {
     this.running = new RunningCluster(this.cluster, () => EPOCH_MS * US_PER_MS + Math.floor(this.host.machine.wall()), {
       // An init program must produce the same state for all runtime versions. A login trigger would commit before its
       // backend is known.
-      hasGate: !hasOldRules && keep === undefined && schema.loginTriggers.size === 0,
-      hasFrozenClock: hasOldRules,
-      maxConnections: hasOldRules ? maxConnections : realConnectionsMax(this.setup),
+      hasGate: rules.commitGate && keep === undefined && schema.loginTriggers.size === 0,
+      hasFrozenClock: !rules.commitGate,
+      maxConnections: rules.observerSessions ? realConnectionsMax(this.setup) : maxConnections,
       synchronousCommit: member?.options.synchronousCommit,
     });
     member?.started(this.running, isRestart);
@@ -158,7 +158,7 @@ export class Database implements Device {
   /** @param sender the session of the statements, if it can be asked about them */
   inspector(database: string, sender?: RealSession): Inspector {
     return new Inspector(
-      () => (this.hasOldRules ? undefined : sender) ?? this.observe().of(database),
+      () => (this.rules.commitGate ? sender : undefined) ?? this.observe().of(database),
       (value) => this.limits.passedClockValue(value),
     );
   }

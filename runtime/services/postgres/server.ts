@@ -213,7 +213,7 @@ export class PostgresServer {
     return {
       lockstep: this.lockstep,
       limits: database.limits,
-      hasOldRules: database.hasOldRules,
+      hasConnectionSettings: database.rules.connectionSettings,
       hasListeningRoutine: () => database.hasListeningRoutine,
       wall: () => cluster.wall(),
       lead: () => cluster.lead(),

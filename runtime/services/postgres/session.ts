@@ -19,8 +19,8 @@ const INSTANT_COMMAND = /^(set|reset|show|begin|start|savepoint|release|rollback
 export interface SessionHost {
   readonly lockstep: Lockstep;
   readonly limits: LimitNotes;
-  /** True up to runtime version 2, in which the settings of connections have no effect. */
-  readonly hasOldRules: boolean;
+  /** False if settings such as `tcp_user_timeout` have no effect. */
+  readonly hasConnectionSettings: boolean;
   monotonic(): Micros;
   draw(label: string): number;
   mark(name: string, detail: Readonly<Record<string, number | number[]>>): void;
@@ -142,7 +142,7 @@ export class Session implements Scheduled {
     this.appliedSettings = current;
     if (current.statement_timeout !== '0')
       host.limits.report('slow SQL statements', 'statement_timeout is set, but only waits take time');
-    if (host.hasOldRules) return;
+    if (!host.hasConnectionSettings) return;
     ((this.socket as NodeSocket)._handle as SocketHandle | null)?.setTimeouts({
       idleTime: Number(current.tcp_keepalives_idle) * US_PER_SECOND,
       probeInterval: Number(current.tcp_keepalives_interval) * US_PER_SECOND,
@@ -155,7 +155,7 @@ export class Session implements Scheduled {
   private startConnectionCheck(): void {
     const { host, backend } = this;
     const interval = durationMs(this.setting('client_connection_check_interval'))! * US_PER_MS;
-    if (interval === 0 || host.hasOldRules) return;
+    if (interval === 0 || !host.hasConnectionSettings) return;
     const now = host.monotonic();
     this.at(now + interval - ((now - backend.statementStart) % interval), 'the connection check', () =>
       this.terminate('08006', 'connection to client lost'),

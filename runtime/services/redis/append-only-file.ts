@@ -123,8 +123,7 @@ export class AppendOnlyFile implements Persistence {
   }
 
   private syncThen(done: () => void): void {
-    if (this.process.host.cluster.runtimeVersion > 1) return this.fs.fdatasync(this.fd, done);
-    // The faults of a version 1 repro are timed for a Redis whose syncs take no time.
+    if (this.process.host.cluster.rules.slowRedisSyncs) return this.fs.fdatasync(this.fd, done);
     this.fs.fdatasyncSync(this.fd);
     done();
   }

@@ -273,7 +273,7 @@ export class TcpConnection implements Sender, Probed {
     const { machine, cluster } = this.stack.host;
     const position = (machine.draw('tcp.split') - (1 - SPLIT)) / SPLIT;
     const cuts = position < 0 ? [] : [Math.min(1 + Math.floor(position * (length - 1)), length - 1)];
-    if (length <= MSS_BYTES || this.remoteHost === this.stack.host || cluster.runtimeVersion === 1) return cuts;
+    if (length <= MSS_BYTES || this.remoteHost === this.stack.host || !cluster.rules.segmentedWrites) return cuts;
     // The first burst has one or two segments. The default choice sends everything at once.
     const first = Math.ceil(2 * machine.draw('tcp.burst')) * MSS_BYTES;
     for (let cut = first; cut > 0 && cut < length; cut = 2 * cut + first) if (cut !== cuts[0]) cuts.push(cut);

@@ -236,18 +236,18 @@ function actions(
     case 'crash':
     case 'pause':
     case 'shutdown':
-      return fc.record({ do: fc.constant(family), whom: target });
+      return fc.record({ do: fc.constant(family), target });
     case 'failover':
-      return fc.constant({ do: family, whom: 'primary' });
+      return fc.constant({ do: family, target: 'primary' });
     case 'byzantine':
       return fc.record({
         do: fc.constant('twin'),
-        whom: target,
+        target,
         peers: fc.record({ random: fc.integer({ min: 1, max: 5 }), of: fc.constant(['all', 'clients']) }),
         amnesia: fc.boolean(),
       });
     case 'membership':
-      return fc.record({ do: fc.constant('restart'), whom: target });
+      return fc.record({ do: fc.constant('restart'), target });
     case 'partition': {
       const shape = fc.oneof(fc.record({ isolate: target }), fc.record({ from: target, to: target }));
       return fc.record({ do: fc.constant('partition'), shape });
@@ -259,9 +259,9 @@ function actions(
     }
     case 'clock': {
       const jump = fc.integer({ min: -50, max: 50 }).map((tenths) => `${tenths * 100}ms`);
-      return fc.record({ do: fc.constant('clock'), whom: target, jump });
+      return fc.record({ do: fc.constant('clock'), target, jump });
     }
     case 'disk':
-      return fc.record({ do: fc.constant('disk'), whom: target, how: fc.constantFrom('slow', 'full', 'unreadable') });
+      return fc.record({ do: fc.constant('disk'), target, how: fc.constantFrom('slow', 'full', 'unreadable') });
   }
 }

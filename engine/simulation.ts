@@ -19,7 +19,7 @@ import { TimeTravel, type Future } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from './errors.js';
 import { isFaultKind } from './faults/fault.js';
 import { hasReachableMajority } from './faults/reachable-majority.js';
-import { withWhomKey, type WithTarget } from './faults/target-key.js';
+import { withStoredKey, type WithTarget } from './faults/target-key.js';
 import type { HistoryEvent } from './history.js';
 import type { NodeView, World } from './protocol/node.js';
 import type { Role } from './protocol/protocol.js';
@@ -377,12 +377,12 @@ function plannedBy({ fork, interventions: given = [] }: SimulationInput): readon
   return later < 0 ? [...interventions, reseed] : interventions.toSpliced(later, 0, reseed);
 }
 
-/** Validates a manual fault, and stores its `target` as `whom`. A request keeps its own `target`. */
+/** Validates a manual fault, and converts it to the parsed form. A request keeps its own `target`. */
 function checked<T extends HandAction>(given: WithTarget<T>): T {
   const action = given as T;
   if (!isFaultKind(action.do)) return action;
   checkAction(action, action.do);
-  return withWhomKey(action);
+  return withStoredKey(action);
 }
 
 function notLive(what: string): UsageError {

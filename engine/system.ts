@@ -8,7 +8,7 @@ import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
 import { kindOf } from './faults/fault.js';
 import { resolveTarget } from './faults/resolve-target.js';
-import { withWhomKey } from './faults/target-key.js';
+import { withStoredKey } from './faults/target-key.js';
 import { Dispatcher } from './kernel/dispatcher.js';
 import { CALL } from './kernel/events.js';
 import { Interner } from './kernel/interner.js';
@@ -113,7 +113,7 @@ export class System {
     this.setClocks();
     this.clients = new Clients(kernel, sender, config.clients ?? NO_CLIENTS, config.script ?? [], config.until, zones);
     this.faults = new FaultDriver(kernel, this.lifecycle, sender, timers, this.world, {
-      faults: (config.faults ?? []).map(withWhomKey),
+      faults: (config.faults ?? []).map(withStoredKey),
       zones,
       versions,
       survivable: config.survivable ?? false,

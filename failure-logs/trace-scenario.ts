@@ -1,4 +1,5 @@
 import { counted } from '../checkers/values.js';
+import { targeted } from '../engine/faults/target-key.js';
 import { ms, seconds, UsageError, type Micros } from '../engine/index.js';
 import { nearest } from '../harness/nearest.js';
 import { nodeCount } from '../harness/schema/schema-parts.js';
@@ -224,16 +225,17 @@ function faultBuilder(
   options: Relive,
 ): FaultBuilder {
   const { partial = 'loss', slowness = ms(100) } = options;
-  const slow = (target: string, share: number): Faults[number] => ({
-    do: 'slow',
-    whom: target,
-    processing: msText(Math.round(slowness * share)),
-  });
+  const slow = (target: string, share: number): Faults[number] =>
+    targeted({
+      do: 'slow',
+      target,
+      processing: msText(Math.round(slowness * share)),
+    });
   const completeOutage = (target: string, node: string): Faults[number] => {
     if (means === 'slow') return slow(target, 1);
     if (means === 'partition') return { do: 'partition', shape: { isolate: target } };
     if (means === 'zone') return { do: 'partition', shape: { isolate: neighbours(record, simulated, node) } };
-    return means === 'wipe' ? { do: 'crash', disk: 'wiped', whom: target } : { do: means, whom: target };
+    return means === 'wipe' ? targeted({ do: 'crash', disk: 'wiped', target }) : targeted({ do: means, target });
   };
   return (target, node, share) => {
     if (share === 1) return completeOutage(target, node);

@@ -2,6 +2,7 @@ import type { ClockConfig, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { RECOVERY_SEED } from '../../harness/recovery-seed.js';
 import type { Repro } from './repro.js';
+import { withTargetKey } from '../../engine/faults/target-key.js';
 
 /** Fields that hold times, except inside request arguments and protocol options. */
 const TIMES: ReadonlySet<string> = new Set([
@@ -63,16 +64,20 @@ export function readable(repro: Repro): object {
   return withUnits(withWrittenNames(repro), '') as object;
 }
 
-/** Renames the internal values `dull` and `peace` to `default` and `recovery`, the names used in repro files. */
+/** Replaces the names that a parsed repro keeps for compatibility with the names that repro files use. */
 function withWrittenNames(repro: Repro): object {
-  const { others, overrides, interventions } = repro;
+  const { faults, plan, others, overrides, interventions } = repro;
   const written = <T>(value: T): T | 'default' => (value === 'dull' ? 'default' : value);
   return {
     ...repro,
+    ...(faults && { faults: faults.map(withTargetKey) }),
+    ...(plan?.faults && { plan: { ...plan, faults: plan.faults.map(withTargetKey) } }),
     others: written(others),
     overrides: overrides && Object.fromEntries(Object.entries(overrides).map(([key, value]) => [key, written(value)])),
     interventions: interventions?.map((item) =>
-      item.do === 'reseed' && item.seed === RECOVERY_SEED.internal ? { ...item, seed: RECOVERY_SEED.written } : item,
+      item.do === 'reseed' && item.seed === RECOVERY_SEED.internal
+        ? { ...item, seed: RECOVERY_SEED.written }
+        : withTargetKey(item),
     ),
   };
 }

@@ -1,3 +1,4 @@
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { SeededDraws } from '../../harness/swarm/seeded-draws.js';
@@ -114,10 +115,10 @@ function oneRetargeted(plan: RunPlan, draws: SeededDraws, constraints: Constrain
  * earlier events have changed.
  */
 function oneTriggered(plan: RunPlan, draws: SeededDraws, { uponFirstEvents }: Constraints): RunPlan {
-  const targetOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
+  const nodesOf = (fault: Fault): unknown => hasTarget(fault) && targetOf(fault);
   const pairs = (plan.faults ?? []).flatMap((fault) =>
     uponFirstEvents
-      .filter((one) => one.do === fault.do && targetOf(one) === targetOf(fault))
+      .filter((one) => one.do === fault.do && nodesOf(one) === nodesOf(fault))
       .map((one) => [fault, one] as const),
   );
   if (pairs.length === 0) return plan;

@@ -1,4 +1,5 @@
 import { kindOf } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../harness/index.js';
@@ -72,8 +73,8 @@ export function firstOccurrences(plan: RunPlan): RunPlan[] {
 }
 
 function isEndedBy(fault: Fault, end: Fault): boolean {
-  const targetOf = (one: Fault): string => JSON.stringify('whom' in one && one.whom);
-  return kindOf(end).undoes?.(end, fault) === true && targetOf(fault) === targetOf(end);
+  const nodesOf = (one: Fault): string => JSON.stringify(hasTarget(one) && targetOf(one));
+  return kindOf(end).undoes?.(end, fault) === true && nodesOf(fault) === nodesOf(end);
 }
 
 /**

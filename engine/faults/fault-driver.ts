@@ -20,6 +20,7 @@ import { selectorOf, type NodeSelector } from './node-selector.js';
 import { openConnections } from './open-connections.js';
 import { ascending, resolveTarget, type TargetContext } from './resolve-target.js';
 import { Survival } from './survival.js';
+import { hasTarget, targetOf, targeted, type Targeted } from './target-key.js';
 import { Triggers, type Fired } from './triggers.js';
 import { Twins } from '../byzantine/twins.js';
 import type { FaultFamily } from './fault-model.js';
@@ -166,8 +167,8 @@ export class FaultDriver {
   private killedBy(fault: Fault, subject: Endpoint): string[] {
     const kind = kindOf(fault);
     const isAtOnce = (fault.after ?? 0) === 0 && fault.rolling === undefined;
-    if (!('begin' in kind && 'whom' in fault) || kind.kills !== true || !isAtOnce) return [];
-    const asked = this.nodesOf(fault.whom, this.context('interruption', subject, NONE));
+    if (!('begin' in kind && hasTarget(fault)) || kind.kills !== true || !isAtOnce) return [];
+    const asked = this.nodesOf(targetOf(fault), this.context('interruption', subject, NONE));
     return this.names(this.options.survivable ? this.survival.allowed(kind, fault, asked) : asked);
   }
 
@@ -229,7 +230,7 @@ export class FaultDriver {
     if (this.healedAt < Infinity) return;
     this.tried.add(number);
     const context = this.context(`${number + 1}`, subject, peer);
-    const turns = fault.rolling !== undefined && 'whom' in fault ? this.nodesOf(fault.whom, context) : [];
+    const turns = fault.rolling !== undefined && hasTarget(fault) ? this.nodesOf(targetOf(fault), context) : [];
     if (turns.length === 0) this.injectOnce(number, { fault, cause, context, interrupted, message });
     else this.roll(number, { fault, cause, context }, this.names(turns));
   }
@@ -240,7 +241,7 @@ export class FaultDriver {
     const { fault } = attempt;
     const next = (): void => this.roll(number, { ...attempt, cause: 0 }, others);
     const onEnd = others.length === 0 ? undefined : () => this.begins(this.kernel.now + fault.rolling!, 0, next);
-    this.injectOnce(number, { ...attempt, fault: { ...fault, whom: node } as Fault, onEnd });
+    this.injectOnce(number, { ...attempt, fault: targeted({ ...fault, target: node }) as Fault, onEnd });
   }
 
   private injectOnce(number: number, { fault, cause, context, onEnd, interrupted, message }: Attempt): void {
@@ -300,7 +301,7 @@ export class FaultDriver {
     const { cause, context, keepsMajority } = injection;
     const selected = this.selectedBy(kind, injection);
     const fault = selected === undefined ? injection.fault : ({ ...injection.fault, ...selected } as Fault);
-    const { whom: target } = fault as { readonly whom: NodeSelector };
+    const target = targetOf(fault as Targeted);
     const asked = this.nodesOf(target, context);
     const skip = (sentence: string): EventId =>
       this.record('skipped', injection, { sentence, endpoints: asked, resolved: {} }, cause);
@@ -317,7 +318,7 @@ export class FaultDriver {
     return {
       sentence: sentenceOf(names),
       endpoints: nodes,
-      resolved: { whom: selectorOf(names), ...selected },
+      resolved: targeted({ target: selectorOf(names), ...selected }),
       begin(event, controls, prolong) {
         const ends = nodes.map((node) => kind.begin(fault, node, event, controls, prolong));
         return ends.every((end) => end === null) ? null : (ended) => ends.forEach((end) => end?.(ended));

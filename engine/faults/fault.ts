@@ -5,7 +5,7 @@ import type { FaultKind, NodeFaultKind } from './fault-kind.js';
 import type { FaultFamily } from './fault-model.js';
 import { FAULT_KINDS } from './kinds/index.js';
 import type { NodeSelector } from './node-selector.js';
-import type { WithTarget } from './target-key.js';
+import type { Targeted, WithTarget } from './target-key.js';
 
 type Kinds = typeof FAULT_KINDS;
 /** The name of a kind of fault, which is the value of a fault's `do` key. */
@@ -19,7 +19,7 @@ type DetailsOf<Name> = Name extends FaultKindName
   : never;
 type ActionOf<Name> = Name extends FaultKindName
   ? Kinds[Name] extends Pick<NodeFaultKind<never>, 'begin'>
-    ? Merged<DetailsOf<Name> & { readonly whom: NodeSelector }>
+    ? Merged<DetailsOf<Name> & Targeted>
     : DetailsOf<Name>
   : never;
 /** Merges an intersection into one object type, which editors can show. */

@@ -6,6 +6,7 @@ import { ANY_SYSTEM_CALL, type SystemCall } from '../programs/system-calls.js';
 import { KIND, NONE } from '../trace/log.js';
 import type { Fault, Trigger } from './fault.js';
 import { resolveTarget, type TargetContext } from './resolve-target.js';
+import { targeted } from './target-key.js';
 
 /** The value of `Trigger.mark` that matches every mark. */
 export const ANY_MARK = '*';
@@ -97,11 +98,11 @@ export class Triggers {
       const { fault, number } = armed;
       const { systemCall } = fault.when!;
       if ((systemCall !== call && systemCall !== ANY_SYSTEM_CALL) || !this.fires(armed, node, NONE)) continue;
-      const whom = killed(fault);
+      const target = killed(fault);
       // A random selector must not be resolved again: it might now select the node, whose step has not been interrupted.
-      const resolved = whom.length === 0 ? fault : ({ ...fault, whom } as Fault);
+      const resolved = target.length === 0 ? fault : (targeted({ ...fault, target }) as Fault);
       const fired = { fault: resolved, number, subject: node, peer: NONE, event };
-      if (whom.includes(name)) {
+      if (target.includes(name)) {
         const interrupted = { systemCall: call, node: name, ...(nth > 1 && { nth }), from: this.kernel.now };
         this.fired.unshift({ ...fired, interrupted });
         return true;

@@ -1,3 +1,4 @@
+import { hasTarget, targetOf, targeted } from '../../engine/faults/target-key.js';
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import type { ScenarioInput } from '../../harness/index.js';
 import { grudgeOf, namesIn, perNode, type Grudge } from './nemesis-value.js';
@@ -121,8 +122,8 @@ class NemesisReader implements NemesisFaults {
     for (const [node, result] of results) {
       const said = `${String(Array.isArray(result) ? result[0] : result)} ${isEnd ? '' : f}`;
       const kind = CRASHED.test(said) ? 'crash' : PAUSED.test(said) ? 'pause' : null;
-      if (kind !== null) this.timedFaults.push({ from: time, to: null, action: { do: kind, whom: node } });
-      else if (isEnd) this.end(time, (action) => isOver(action) && 'whom' in action && action.whom === node);
+      if (kind !== null) this.timedFaults.push({ from: time, to: null, action: targeted({ do: kind, target: node }) });
+      else if (isEnd) this.end(time, (action) => isOver(action) && hasTarget(action) && targetOf(action) === node);
       else return IGNORED.test(f) ? null : `${f} has no equivalent fault`;
     }
     return null;
@@ -145,7 +146,7 @@ class NemesisReader implements NemesisFaults {
       const { delta, period, duration } = change as { readonly [name: string]: unknown };
       if (![delta, period, duration].every((part) => typeof part === 'number')) return `${f} has no equivalent fault`;
       const [apart, from] = [(period as number) * 1_000, time - (duration as number) * 1_000_000];
-      const jump = (by: number): FaultAction => ({ do: 'clock', whom: node, jump: `${by} ms` });
+      const jump = (by: number): FaultAction => targeted({ do: 'clock', target: node, jump: `${by} ms` });
       this.timedFaults.push({ from, to: time, action: jump(delta as number), every: 2 * apart });
       this.timedFaults.push({
         from: from + apart,
@@ -160,7 +161,7 @@ class NemesisReader implements NemesisFaults {
   private jump(node: string, ms: number, time: number): void {
     if (ms === 0) return;
     this.clocks.set(node, (this.clocks.get(node) ?? 0) + ms);
-    this.timedFaults.push({ from: time, to: null, action: { do: 'clock', whom: node, jump: `${ms} ms` } });
+    this.timedFaults.push({ from: time, to: null, action: targeted({ do: 'clock', target: node, jump: `${ms} ms` }) });
   }
 
   private end(time: number, matches: (action: FaultAction) => boolean): void {

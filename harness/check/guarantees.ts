@@ -5,6 +5,7 @@ import { plainEquals, type Guarantee, type History, type Plain, type RunResult }
 import { optionsOfPart } from '../../engine/parts/system-protocol.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { SystemPart } from './part-graph.js';
+import { targetOf } from '../../engine/faults/target-key.js';
 
 /**
  * The search budget. Nobody asked for this check, so a history that is hard to decide is reported as not checked rather
@@ -26,8 +27,9 @@ export function guaranteeOf(part: SystemPart, scenario: Scenario, { struckFaults
       let { protocol } = part;
       let options = { ...shared, ...scenario.nodeOptions?.[node] };
       const given = [protocol.guarantee!(options, members)];
-      for (const { whom: target, version, options: changed } of upgrades) {
-        if (![target].flat().includes(node)) continue;
+      for (const upgrade of upgrades) {
+        const { version, options: changed } = upgrade;
+        if (![targetOf(upgrade)].flat().includes(node)) continue;
         if (version !== undefined) protocol = scenario.versions[version] ?? protocol;
         options = { ...(protocol.options as object), ...options, ...changed };
         given.push(protocol.guarantee?.(options, members));

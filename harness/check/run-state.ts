@@ -1,5 +1,6 @@
 import { compareText } from '../../checkers/values.js';
 import { isStale, messagesInFlight } from '../../engine/control/messages-in-flight.js';
+import { targetOf } from '../../engine/faults/target-key.js';
 import type { Exploration, FairStep, Intervention, PendingLook, Simulation } from '../../engine/index.js';
 import { CALL, CALL_DESCRIPTIONS } from '../../engine/kernel/events.js';
 import { STATUS } from '../../engine/nodes/nodes.js';
@@ -60,8 +61,10 @@ export function takes(intervention: Intervention, { says }: EnabledStep): boolea
         intervention.node,
       )
     );
-  if (intervention.do === 'start')
-    return typeof intervention.whom === 'string' && says === restartText(intervention.whom);
+  if (intervention.do === 'start') {
+    const target = targetOf(intervention);
+    return typeof target === 'string' && says === restartText(target);
+  }
   if (intervention.do !== 'timeout') return false;
   const { node, timer, key } = intervention;
   return says === timeoutText(`timer ${timer}${key === undefined ? '' : ` ${key}`}`, node);

@@ -1,4 +1,5 @@
 import { familyOf } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -16,7 +17,7 @@ export function replicasOf(protocol: AnyProtocol, nodes: readonly string[]): str
 export function failoverProblems(data: ScenarioData, protocol: AnyProtocol, nodes: readonly string[]): Problem[] {
   const uses: { path: Path; target?: unknown }[] = [
     ...(data.faults ?? []).flatMap((fault, i) =>
-      familyOf(fault) === 'failover' && 'whom' in fault ? { path: ['faults', i], target: fault.whom } : [],
+      familyOf(fault) === 'failover' && hasTarget(fault) ? { path: ['faults', i], target: targetOf(fault) } : [],
     ),
     ...(data.swarm?.kinds?.includes('failover') === true ? [{ path: ['swarm', 'kinds'] }] : []),
   ];

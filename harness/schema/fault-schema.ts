@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultField, FieldType } from '../../engine/faults/fault-kind.js';
 import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
-import { withWhomKey } from '../../engine/faults/target-key.js';
+import { withStoredKey } from '../../engine/faults/target-key.js';
 import type { Action, LinkRule, PartitionShape } from '../../engine/index.js';
 import { ANY_SYSTEM_CALL, SYSTEM_CALLS } from '../../engine/programs/system-calls.js';
 import { count, distribution, duration, linkRule, name, plain, selector, signedDuration } from './schema-parts.js';
@@ -73,7 +73,7 @@ function nodeFault(fields: z.ZodRawShape): z.ZodType {
       message: '"whom" is an older name for "target", and this fault has both; remove "whom"',
       when,
     })
-    .overwrite(withWhomKey)
+    .overwrite(withStoredKey)
     .meta({ oneOf: [{ required: ['target'] }, { required: ['whom'] }] });
 }
 

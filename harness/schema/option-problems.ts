@@ -1,4 +1,5 @@
 import { mayUpgrade } from '../../engine/faults/fault.js';
+import { targetOf } from '../../engine/faults/target-key.js';
 import type { AnyProtocol, NodeSelector } from '../../engine/index.js';
 import { partNamed, protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
@@ -37,7 +38,7 @@ export function scenarioOptionProblems(
       // changed. In that case, accept the options if they are valid for at least one version.
       const named = fault.version === undefined ? undefined : versions[fault.version];
       const candidates =
-        named === undefined ? [...selectedProtocols(fault.whom, protocol), ...Object.values(versions)] : [named];
+        named === undefined ? [...selectedProtocols(targetOf(fault), protocol), ...Object.values(versions)] : [named];
       const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));
       return found.some((problems) => problems.length === 0) ? [] : found[0]!;
     }),

@@ -3,7 +3,7 @@ import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
 import { workloadNamed, workloads } from '../../checkers/workloads/registry.js';
-import { withWhomKey } from '../../engine/faults/target-key.js';
+import { STORED_TARGET_KEY, withStoredKey } from '../../engine/faults/target-key.js';
 import { readNamesOf } from '../check/read-names.js';
 import { unknownNames, unknownName, unknownRequest } from './known-names.js';
 import { loadProblems } from './load-problems.js';
@@ -211,13 +211,13 @@ function checkedScenario(input: ScenarioInput, parts: Pick<Scenario, 'protocol'>
 
 function normalized(input: ScenarioInput): NormalizedInput {
   const usesTarget = input.faults?.some((fault) => 'target' in fault) === true;
-  return (usesTarget ? { ...input, faults: input.faults!.map(withWhomKey) } : input) as NormalizedInput;
+  return (usesTarget ? { ...input, faults: input.faults!.map(withStoredKey) } : input) as NormalizedInput;
 }
 
 /** Rewrites `whom` in a problem's path to `target` if the author used that name. Parsed data always uses `whom`. */
 function asWritten(problem: Problem, input: ScenarioInput): Problem {
   const [field, index, key, ...rest] = problem.path;
-  if (field !== 'faults' || key !== 'whom' || !('target' in input.faults![index as number]!)) return problem;
+  if (field !== 'faults' || key !== STORED_TARGET_KEY || !('target' in input.faults![index as number]!)) return problem;
   return { ...problem, path: [field, index!, 'target', ...rest] };
 }
 

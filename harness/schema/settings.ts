@@ -1,6 +1,6 @@
 import { isDraftable } from 'immer';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { withTargetKey, withWhomKey } from '../../engine/faults/target-key.js';
+import { STORED_TARGET_KEY, withTargetKey, withStoredKey } from '../../engine/faults/target-key.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import { produce } from './immutable.js';
@@ -136,7 +136,7 @@ function keyProblem(container: unknown, key: string): string | undefined {
 function spelledAs(fault: unknown, key: string): unknown {
   if (typeof fault !== 'object' || fault === null) return fault;
   if (key === 'target') return withTargetKey(fault);
-  return key === 'whom' ? withWhomKey(fault) : fault;
+  return key === STORED_TARGET_KEY ? withStoredKey(fault) : fault;
 }
 
 /** Parses a number, a boolean, null, or a JSON array, object or string. Anything else is returned unchanged. */

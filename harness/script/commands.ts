@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Action, AnyProtocol, Fault, PartitionShape } from '../../engine/index.js';
 import { partNamed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -29,10 +30,10 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
     return withMessages(line, (run, selection) => run.lie(selection, set), [wanted]);
   },
   twin(line) {
-    const whom = line.node();
+    const target = line.node();
     const peers = line.takes('with') && { peers: line.someNodes() };
     line.cast.hasTwins = true;
-    return injecting({ do: 'twin', whom, ...peers });
+    return injecting(targeted({ do: 'twin', target, ...peers }));
   },
   settle(line) {
     const nodes = line.isAtEnd ? [] : line.someNodes();
@@ -50,13 +51,13 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
     if (problem !== undefined) throw line.problem(problem.message, 1);
     return silent((run) => run.ask(run.select(node)[0]!, request, args));
   },
-  crash: (line) => injecting({ do: 'crash', whom: line.someNodes() }),
-  wipe: (line) => injecting({ do: 'crash', whom: line.someNodes(), disk: 'wiped' }),
-  restart: (line) => injecting({ do: 'restart', whom: line.someNodes() }),
-  pause: (line) => injecting({ do: 'pause', whom: line.someNodes() }),
-  resume: (line) => injecting({ do: 'resume', whom: line.someNodes() }),
-  start: (line) => injecting({ do: 'start', whom: line.someNodes() }),
-  stop: (line) => injecting({ do: 'stop', whom: line.someNodes() }),
+  crash: (line) => injecting(targeted({ do: 'crash', target: line.someNodes() })),
+  wipe: (line) => injecting(targeted({ do: 'crash', target: line.someNodes(), disk: 'wiped' })),
+  restart: (line) => injecting(targeted({ do: 'restart', target: line.someNodes() })),
+  pause: (line) => injecting(targeted({ do: 'pause', target: line.someNodes() })),
+  resume: (line) => injecting(targeted({ do: 'resume', target: line.someNodes() })),
+  start: (line) => injecting(targeted({ do: 'start', target: line.someNodes() })),
+  stop: (line) => injecting(targeted({ do: 'stop', target: line.someNodes() })),
   cut: (line) => injecting({ do: 'partition', ...readCut(line) }),
   heal: (line) => injecting(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
   fault(line) {

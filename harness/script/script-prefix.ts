@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { HandAction, Intervention, OperationSpec } from '../../engine/index.js';
 import { definedFields } from '../../checkers/maps.js';
 import { keyOf } from '../../engine/clients/operation-value.js';
@@ -70,9 +71,9 @@ function onKeysOf(
 
 function repairsOf({ simulation: { system } }: StillRun): HandAction[] {
   const { nodes, kernel } = system;
-  const ofNodes = nodes.ids.flatMap((whom, node): HandAction[] => {
-    if (nodes.status[node] === STATUS.down) return [{ do: 'start', whom }];
-    return nodes.isPaused(node) ? [{ do: 'resume', whom }] : [];
+  const ofNodes = nodes.ids.flatMap((target, node): HandAction[] => {
+    if (nodes.status[node] === STATUS.down) return [targeted({ do: 'start', target })];
+    return nodes.isPaused(node) ? [targeted({ do: 'resume', target })] : [];
   });
   return kernel.network.links.partitions.length > 0 ? [...ofNodes, { do: 'heal' }] : ofNodes;
 }

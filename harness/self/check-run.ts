@@ -1,5 +1,6 @@
 import type { Observation } from '../../engine/control/aftermath.js';
 import { isEndless, kindOf } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros, SimulationConfig, Violation } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { formatDuration, seconds } from '../../engine/time.js';
@@ -113,7 +114,7 @@ function isHold(fault: Fault): boolean {
 }
 
 function killedBy(fault: Fault): string[] {
-  return kindOf(fault).family === 'crash' && 'whom' in fault ? ([fault.whom].flat() as string[]) : [];
+  return kindOf(fault).family === 'crash' && hasTarget(fault) ? ([targetOf(fault)].flat() as string[]) : [];
 }
 
 function violationOf({ name, message, comparison, involved }: Finding, { result }: ScenarioRun): Violation {

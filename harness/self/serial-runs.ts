@@ -2,6 +2,7 @@ import { definedFields, getOrInsert } from '../../checkers/maps.js';
 import { toJson } from '../../engine/content/plain.js';
 import type { Observation } from '../../engine/control/aftermath.js';
 import { SteeredRun } from '../../engine/control/steered-run.js';
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Micros, ScriptedOperation, SimulationConfig } from '../../engine/index.js';
 import { ms, seconds } from '../../engine/time.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -106,7 +107,7 @@ function startAfresh(
     return plans.map((plan, i) => {
       if (i > 0 && (run.failure !== null || !restore())) return 'the stored data could not be restored';
       if (plan.restarted.length > 0) {
-        run.inject({ do: 'crash', whom: plan.restarted, scope: 'process', at: run.now, for: 1 });
+        run.inject(targeted({ do: 'crash', target: plan.restarted, scope: 'process', at: run.now, for: 1 }));
         run.advanceTo(run.now + start);
       }
       return runSerially(run, { ...plan, settle: plan.settle + seconds(variant % 2) });

@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Distribution, Fault, Micros } from '../../engine/index.js';
 import { withTail } from './late-messages.js';
 import { FEW_NODES, ifAllowed, type PlanFrame } from './plan-frame.js';
@@ -59,7 +60,7 @@ function periodicRestarts({ random, nodes, begin, end, roundTrip }: PlanFrame, d
     const times = Math.min(PERIODS_MAX, Math.floor((end - begin - downtime) / every));
     return times < 1
       ? []
-      : [{ do: 'crash', whom: target, at: begin + random.integer(1, every), for: downtime, every, times }];
+      : [targeted({ do: 'crash', target, at: begin + random.integer(1, every), for: downtime, every, times })];
   });
 }
 
@@ -90,8 +91,11 @@ function quickRestarts(frame: PlanFrame, delayMax: Micros): Fault[] {
     const after = random.logUniform(roundTrip / 100, roundTrip / 2);
     const until = Math.min(at + 2 * gap, end - after - downtime);
     if (until < at) return [];
-    if (event === null) return [{ do: 'crash', whom: victim.node ?? random.pick(nodes), at, for: downtime }];
-    return [{ do: 'crash', whom: 'subject', when: { ...event, from: at, until }, after, for: downtime, times: 3 }];
+    if (event === null)
+      return [targeted({ do: 'crash', target: victim.node ?? random.pick(nodes), at, for: downtime })];
+    return [
+      targeted({ do: 'crash', target: 'subject', when: { ...event, from: at, until }, after, for: downtime, times: 3 }),
+    ];
   });
 }
 

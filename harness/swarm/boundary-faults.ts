@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Action, Fault, FaultFamily, LinkRule, Trigger, NodeSelector } from '../../engine/index.js';
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
@@ -87,8 +88,8 @@ class CallRules implements RuleSource {
       ],
       [ifAllowed(frame, 'partition', 2), [{ do: 'partition', shape: { groups: [caller, callee] } }, duration]],
       [ifAllowed(frame, 'partition', 0.7), [{ do: 'partition', shape: { from: callee, to: caller } }, duration]],
-      [ifAllowed(frame, 'crash', 1.5), [{ do: 'crash', whom: node }, random.pick([instant, duration])]],
-      [ifAllowed(frame, 'pause', 1), [{ do: 'pause', whom: node }, duration]],
+      [ifAllowed(frame, 'crash', 1.5), [targeted({ do: 'crash', target: node }), random.pick([instant, duration])]],
+      [ifAllowed(frame, 'pause', 1), [targeted({ do: 'pause', target: node }), duration]],
     ]);
     return singleFault(action, lasts);
   }

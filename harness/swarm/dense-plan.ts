@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { ClientsConfig, ClockConfig, DiskConfig, Fault, Micros } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
@@ -157,7 +158,9 @@ function minorityOf(nodes: readonly string[]): number {
 /** Returns a crash without a restart. It comes last, so that no other fault's end revives the nodes. */
 function permanentOutage({ random, nodes, end }: PlanFrame): Fault[] {
   const minority = minorityOf(nodes);
-  return minority === 0 ? [] : [{ do: 'crash', whom: { random: random.integer(1, minority) }, at: end + 1 }];
+  return minority === 0
+    ? []
+    : [targeted({ do: 'crash', target: { random: random.integer(1, minority) }, at: end + 1 })];
 }
 
 function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolean): NonNullable<Added['clients']> {

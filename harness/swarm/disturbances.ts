@@ -1,5 +1,6 @@
 import { kindOf, type FaultKindName } from '../../engine/faults/fault.js';
 import { ANY_NODE } from '../../engine/faults/node-selector.js';
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Action, Micros, PartitionShape, Trigger, NodeSelector } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { ifAllowed, type PlanFrame } from './plan-frame.js';
@@ -57,7 +58,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     ofKind('slow', 0.1),
     ofKind('clock', clockFaultWeight),
     ofKind('disk', 1),
-    [ifAllowed(frame, 'membership', 1), () => singleFault({ do: 'restart', whom: target }, duration)],
+    [ifAllowed(frame, 'membership', 1), () => singleFault(targeted({ do: 'restart', target }), duration)],
     ofKind('shutdown', 3),
     ofKind('failover', 3),
     ...(scenario.swarm?.kinds ?? []).map((name) => ofKind(name, 3)),
@@ -77,7 +78,7 @@ export function singleFault(action: Action, duration: Micros): Disturbance {
 function drawAction({ random, types, workTime }: PlanFrame, name: FaultKindName, target: NodeSelector): Action {
   const kind = kindOf({ do: name });
   const fields = kind.draw!({ random, target, types, workTime });
-  return { do: name, ...('begin' in kind && { whom: target }), ...fields } as Action;
+  return { do: name, ...('begin' in kind && targeted({ target })), ...fields } as Action;
 }
 
 function timedTarget({ random }: PlanFrame, victim: string): NodeSelector {
@@ -108,7 +109,7 @@ function restartIntoPartition({ random }: PlanFrame, node: string, downtime: Mic
   return {
     duration,
     parts: (lasts) => [
-      { action: { do: 'crash', whom: node }, offset: 0, lasts: Math.min(downtime, lasts) },
+      { action: targeted({ do: 'crash', target: node }), offset: 0, lasts: Math.min(downtime, lasts) },
       { action: { do: 'partition', shape }, offset: 0, lasts },
     ],
   };

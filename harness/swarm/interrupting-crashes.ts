@@ -1,3 +1,4 @@
+import { targetOf, targeted } from '../../engine/faults/target-key.js';
 import type { Fault, NodeSelector, Trigger } from '../../engine/index.js';
 import { protocolOfNode } from '../../engine/parts/parts-of.js';
 import { ANY_SYSTEM_CALL, SYSTEM_CALLS } from '../../engine/programs/system-calls.js';
@@ -23,7 +24,7 @@ export function withInterruptingCrashes(draws: SeededDraws, frame: PlanFrame, fa
   return faults.map((fault, i) => {
     if (!isWanted || fault.do !== 'crash' || fault.for === undefined || fault.every !== undefined) return fault;
     const { at = 0, when, after: _, ...crash } = fault;
-    const aim = aimOf(fault.whom, when);
+    const aim = aimOf(targetOf(fault), when);
     if (aim === null || !runsPrograms(frame, aim.node)) return fault;
     if (!draws.chance(`interrupt ${i}`, INTERRUPTING.crashes)) return fault;
     const nth = draws.integer(`interrupt nth ${i}`, 1, draws.pick(`interrupt nth max ${i}`, NTH_MAX));
@@ -31,8 +32,12 @@ export function withInterruptingCrashes(draws: SeededDraws, frame: PlanFrame, fa
     // A program makes some calls only when it starts for the first time.
     const from = Math.min(until, draws.chance(`interrupt early ${i}`, 0.2) ? frame.begin : (when?.from ?? at));
     const systemCall = draws.pick(`interrupt call ${i}`, AWAITED);
-    const { whom, node } = aim;
-    return { ...crash, whom, when: { systemCall, ...(node && { node }), ...(nth > 1 && { nth }), from, until } };
+    const { target, node } = aim;
+    return targeted({
+      ...crash,
+      target,
+      when: { systemCall, ...(node && { node }), ...(nth > 1 && { nth }), from, until },
+    });
   });
 }
 
@@ -45,10 +50,10 @@ function runsPrograms({ scenario, nodes }: PlanFrame, selector: NodeSelector = '
 }
 
 /** Returns a target that includes the calling node, and the nodes whose calls count, or null if there is none. */
-function aimOf(whom: NodeSelector, when: Trigger | undefined): { whom: NodeSelector; node?: NodeSelector } | null {
-  if (whom === 'subject') return { whom, ...(when?.node && { node: when.node }) };
+function aimOf(target: NodeSelector, when: Trigger | undefined): { target: NodeSelector; node?: NodeSelector } | null {
+  if (target === 'subject') return { target, ...(when?.node && { node: when.node }) };
   // The other end of a message has no counterpart in a system call.
-  if ([whom].flat().some((one) => one === 'subject' || one === 'peer')) return null;
-  if ([whom].flat().every((one) => typeof one === 'string')) return { whom, node: whom };
-  return typeof whom === 'object' && 'random' in whom && whom.of === undefined ? { whom: 'subject' } : null;
+  if ([target].flat().some((one) => one === 'subject' || one === 'peer')) return null;
+  if ([target].flat().every((one) => typeof one === 'string')) return { target, node: target };
+  return typeof target === 'object' && 'random' in target && target.of === undefined ? { target: 'subject' } : null;
 }

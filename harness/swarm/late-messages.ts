@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Distribution, Fault, FaultFamily, Micros, NodeSelector } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import { US_PER_MS } from '../../engine/time.js';
@@ -83,6 +84,6 @@ function disturbance(draws: SeededDraws, at: Micros, lasts: Micros, allowed: rea
   }
   const target: NodeSelector = draws.chance('restarts leader', 0.5) ? 'leader' : { random: 1 };
   return [
-    { do: 'crash', whom: target, for: Math.floor(every * draws.pick('restarts after', [0.01, 0.5])), ...recurring },
+    targeted({ do: 'crash', target, for: Math.floor(every * draws.pick('restarts after', [0.01, 0.5])), ...recurring }),
   ];
 }

@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Fault } from '../../engine/index.js';
 import { drawDuration } from './disturbances.js';
 import type { PlanFrame } from './plan-frame.js';
@@ -16,7 +17,7 @@ export function loneFailover(draws: SeededDraws, frame: PlanFrame): Fault[] | nu
   const lag = Math.ceil((end - begin) * (0.2 + 0.3 * random.unit()));
   const from = begin + Math.floor((end - begin) * 0.3 * random.unit());
   const lasts = Math.max(1, Math.min(drawDuration(frame), end - from - lag));
-  const failover = { do: 'failover', whom: 'primary', for: lasts } as const;
+  const failover = targeted({ do: 'failover', target: 'primary', for: lasts });
   const period = { at: from, for: lag + lasts };
   const delays: Fault[] = [
     { do: 'link', from: 'primary', to: 'standby', rule: { hold: true }, ...period },

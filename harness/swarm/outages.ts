@@ -1,4 +1,5 @@
 import { preparationEnd } from '../../engine/clients/client-phase.js';
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Action, Fault, Micros } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, ifAllowed, type FaultWindow, type PlanFrame } from './plan-frame.js';
@@ -33,8 +34,8 @@ export function drawOutageWindow(random: PlanRandom, scenario: Scenario): FaultW
 export function outages(frame: PlanFrame): Fault[] {
   const { random, nodes, begin, end, longest } = frame;
   const outageOf = random.weighted<(node: string) => Action>([
-    [ifAllowed(frame, 'crash', 6), (whom) => ({ do: 'crash', whom })],
-    [ifAllowed(frame, 'pause', 1), (whom) => ({ do: 'pause', whom })],
+    [ifAllowed(frame, 'crash', 6), (target) => targeted({ do: 'crash', target })],
+    [ifAllowed(frame, 'pause', 1), (target) => targeted({ do: 'pause', target })],
     [ifAllowed(frame, 'partition', 1.5), (isolate) => ({ do: 'partition', shape: { isolate } })],
     // The node's requests take effect, but it learns of that only much later.
     [ifAllowed(frame, 'link', 2), (to) => ({ do: 'link', to, rule: { hold: true } })],

@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
@@ -67,7 +68,7 @@ export function outageOfBackend({ random, scenario, end }: PlanFrame): Fault[] {
   if (copies.length === 0) return [];
   const { nodes } = random.pick(copies);
   const count = random.integer(1, Math.floor((nodes.length - 1) / 2));
-  return [{ do: 'crash', whom: random.sample(nodes, count), at: end + 1 }];
+  return [targeted({ do: 'crash', target: random.sample(nodes, count), at: end + 1 })];
 }
 
 /** Returns the number of parts on the shortest path from the clients to the most distant part; 1 without parts. */

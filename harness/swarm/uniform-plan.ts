@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import type {
   DiskConfig,
   Fault,
@@ -68,30 +69,30 @@ class Planner {
     switch (family) {
       case 'crash':
       case 'shutdown':
-        return { do: family, whom: target, ...times };
+        return targeted({ do: family, target, ...times });
       case 'failover':
-        return { do: family, whom: 'primary', ...times };
+        return targeted({ do: family, target: 'primary', ...times });
       case 'pause':
         return this.seeded.chance(at('slow'), 0.3)
-          ? {
+          ? targeted({
               do: 'slow',
-              whom: target,
+              target,
               processing: { exponential: { mean: this.seeded.integer(at('processing'), 1, 20) * US_PER_MS } },
               ...times,
-            }
-          : { do: 'pause', whom: target, ...times };
+            })
+          : targeted({ do: 'pause', target, ...times });
       case 'partition':
         return { do: 'partition', shape: this.shape(number), ...times };
       case 'link':
         return { do: 'link', ...this.linkScope(number), rule: this.linkRule(number), ...times };
       case 'clock':
         return this.seeded.chance(at('jump'), 0.4)
-          ? { do: 'clock', whom: target, jump: this.seeded.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
-          : { do: 'clock', whom: target, driftPpm: this.seeded.integer(at('drift'), -200_000, 200_000), ...times };
+          ? targeted({ do: 'clock', target, jump: this.seeded.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times })
+          : targeted({ do: 'clock', target, driftPpm: this.seeded.integer(at('drift'), -200_000, 200_000), ...times });
       case 'disk':
         return this.diskFault(number, target, times);
       default:
-        return { do: 'restart', whom: target, ...withoutFor(times) };
+        return targeted({ do: 'restart', target, ...withoutFor(times) });
     }
   }
 
@@ -167,7 +168,7 @@ class Planner {
 
   private diskFault(number: number, target: NodeSelector, times: Pick<Fault, 'at' | 'for'>): Fault {
     const how = this.seeded.pick(`disk ${number}`, DISK_FAULTS);
-    return { do: 'disk', whom: target, how, ...times };
+    return targeted({ do: 'disk', target, how, ...times });
   }
 }
 

@@ -1,4 +1,5 @@
 import { compareText } from '../../checkers/values.js';
+import { targeted } from '../../engine/faults/target-key.js';
 import type { Fault, FaultFamily, Micros, ScriptedOperation } from '../../engine/index.js';
 import { ms, seconds } from '../../engine/time.js';
 import { HOLD_MAX } from '../../harness/self/check-run.js';
@@ -167,18 +168,20 @@ export function faultSubjects(
     // A fresh start may need a few more calls, to open its connections.
     const crashes = Array.from({ length: request.systemCalls + 3 }, (_, i): Fault => {
       const when = { systemCall: '*', node: server, nth: i + 1, until: gap } as const;
-      return { do: 'crash', whom: server, scope: 'process', for: GAP, when };
+      return targeted({ do: 'crash', target: server, scope: 'process', for: GAP, when });
     });
     const losses = request.effects.flatMap((effect): Fault[] => {
       const late = delayedReply(server, effect, LOST_REPLY_DELAY, gap);
       return [{ do: 'reset', keep: 1, when: late.when! }, late];
     });
-    const failovers = request.writes.map((_, i): Fault => ({
-      do: 'failover',
-      whom: 'primary',
-      for: GAP,
-      when: { sent: 'WAL', nth: i + 1, until: gap },
-    }));
+    const failovers = request.writes.map((_, i): Fault =>
+      targeted({
+        do: 'failover',
+        target: 'primary',
+        for: GAP,
+        when: { sent: 'WAL', nth: i + 1, until: gap },
+      }),
+    );
     return [
       ...subjects('crash', 'crash', crashes),
       ...subjects('link', 'lost reply', losses),

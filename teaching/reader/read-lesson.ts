@@ -1,5 +1,5 @@
 import { lexer, type Token, type Tokens } from 'marked';
-import { withWhomKey } from '../../engine/faults/target-key.js';
+import { withStoredKey } from '../../engine/faults/target-key.js';
 import { UsageError } from '../../engine/index.js';
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
@@ -118,8 +118,8 @@ function taskOf(input: StepInput, fail: (message: string) => void): Task | null 
     fail('try is missing (a step with check, solution or done needs instructions for the student)');
   if (check === undefined) fail('check is missing (a task needs a condition that determines when it is complete)');
   const { hand, action = hand, ...conditions } = check ?? {};
-  // In a fault, `target` is an alias for `whom`. A request has its own `target` field, which must not be renamed.
-  const actions = (solution ?? []).map((one) => (one.do === 'request' ? one : withWhomKey(one)));
+  // A request has its own `target` field, which must not be renamed.
+  const actions = (solution ?? []).map((one) => (one.do === 'request' ? one : withStoredKey(one)));
   return {
     says: inlineRichText(says ?? ''),
     done: inlineRichText(done ?? ''),

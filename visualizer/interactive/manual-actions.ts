@@ -1,3 +1,4 @@
+import { targeted } from '../../engine/faults/target-key.js';
 import { ms, seconds, type RunPosition, type TraceEvent } from '../../engine/index.js';
 import { activeAt } from '../../report/model/faults.js';
 import type { MessageLeg } from '../../report/model/messages.js';
@@ -24,20 +25,20 @@ export const HEAL: PageAction = { do: 'heal' };
 export function nodeActions({ model, player }: ViewContext, node: string): readonly ManualAction[] {
   const status = player.image.value.get(node)?.status;
   if (status === undefined) return [];
-  if (status === 'down') return [{ key: 'c', says: 'restart', does: { do: 'restart', whom: node } }];
-  if (status === 'unstarted') return [{ key: 'c', says: 'start', does: { do: 'start', whom: node } }];
+  if (status === 'down') return [{ key: 'c', says: 'restart', does: targeted({ do: 'restart', target: node }) }];
+  if (status === 'unstarted') return [{ key: 'c', says: 'start', does: targeted({ do: 'start', target: node }) }];
   // Fire the timer that is drawn around the node. Without one, the engine picks the timer that is due next.
   const timer = nodeTimeout(model, node, player.cursor.value)?.timer;
   const timeout = { do: 'timeout', node, ...(timer === undefined ? {} : { timer }) } as const;
   return [
-    { key: 'c', says: 'crash', does: { do: 'crash', whom: node } },
+    { key: 'c', says: 'crash', does: targeted({ do: 'crash', target: node }) },
     status === 'paused'
-      ? { key: 'f', says: 'resume', does: { do: 'resume', whom: node } }
-      : { key: 'f', says: 'pause', does: { do: 'pause', whom: node } },
+      ? { key: 'f', says: 'resume', does: targeted({ do: 'resume', target: node }) }
+      : { key: 'f', says: 'pause', does: targeted({ do: 'pause', target: node }) },
     ...(status === 'paused' ? [] : [{ key: 'u', says: 'time out now', does: timeout }]),
     { key: 'x', says: 'isolate', does: { do: 'partition', shape: { isolate: node } } },
-    { key: 'j', says: 'clock +1 s', does: { do: 'clock', whom: node, jump: CLOCK_JUMP } },
-    { key: 'w', says: 'crash and wipe disk', does: { do: 'crash', whom: node, disk: 'wiped' } },
+    { key: 'j', says: 'clock +1 s', does: targeted({ do: 'clock', target: node, jump: CLOCK_JUMP }) },
+    { key: 'w', says: 'crash and wipe disk', does: targeted({ do: 'crash', target: node, disk: 'wiped' }) },
     ...(isTwin(node) ? [] : [{ key: 'y', says: 'start a twin', does: twinOf(model, node) }]),
   ];
 }
@@ -46,7 +47,7 @@ export function nodeActions({ model, player }: ViewContext, node: string): reado
 function twinOf(model: RunModel, node: string): PageAction {
   const others = groupOf(model, node).nodes.filter((one) => one !== node && !isTwin(one));
   const peers = [others, model.clients].flatMap((names) => names.slice(Math.ceil(names.length / 2)));
-  return { do: 'twin', whom: node, ...(peers.length > 0 && { peers }) };
+  return targeted({ do: 'twin', target: node, ...(peers.length > 0 && { peers }) });
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { FaultModel } from '../../../engine/faults/fault-model.js';
+import { targeted } from '../../../engine/faults/target-key.js';
 import type { Fault, Micros, PartitionShape } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import type { MaelstromSettings } from './options.js';
@@ -14,10 +15,11 @@ export function nemesisFaults({ nodes, nemesis, nemesisInterval }: MaelstromSett
   for (let at = Math.floor(Math.min(interval / 2, stop / 4)); at < stop; at += 2 * interval) {
     const [kind, round] = [kinds[faults.length % kinds.length]!, Math.floor(faults.length / kinds.length)];
     const period = { at, for: Math.min(interval, stop - at) };
-    const whom = { random: 1 };
+    const target = { random: 1 };
     if (kind === 'partition') faults.push({ do: 'partition', shape: shapes[round % shapes.length]!, ...period });
-    else if (kind === 'clock') faults.push({ do: 'clock', whom, jump: round % 2 === 0 ? -interval : interval, at });
-    else faults.push({ do: kind === 'kill' ? 'crash' : 'pause', whom, ...period });
+    else if (kind === 'clock')
+      faults.push(targeted({ do: 'clock', target, jump: round % 2 === 0 ? -interval : interval, at }));
+    else faults.push(targeted({ do: kind === 'kill' ? 'crash' : 'pause', target, ...period }));
   }
   return faults;
 }

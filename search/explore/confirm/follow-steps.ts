@@ -1,3 +1,4 @@
+import { targeted } from '../../../engine/faults/target-key.js';
 import {
   choiceKey,
   seconds,
@@ -151,7 +152,7 @@ class Follower {
       case 'client-timeout':
         return this.act({ do: 'give-up', client: step.client });
       case 'crash':
-        return this.act({ do: 'crash', whom: step.node });
+        return this.act(targeted({ do: 'crash', target: step.node }));
       case 'restart':
         return this.restart(step.node);
       case 'reset':
@@ -220,7 +221,7 @@ class Follower {
     const peers = this.simulation.world.nodes.filter(({ id }) => id !== node);
     for (const { id } of peers) if (this.simulation.link(node, id).connected !== null) this.close(node, id);
     // Unlike `restart`, this does not crash a running node, so the earlier crash remains a necessary part of the repro.
-    this.act({ do: 'start', whom: node });
+    this.act(targeted({ do: 'start', target: node }));
   }
 
   private close(a: string, b: string): void {

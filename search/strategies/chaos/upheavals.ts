@@ -1,3 +1,4 @@
+import { targeted } from '../../../engine/faults/target-key.js';
 import type { Action, Fault, FaultFamily, Micros, NodeSelector } from '../../../engine/index.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
 
@@ -56,8 +57,8 @@ function depositions({ random, nodes, families, labels, period, roundTrip }: Cha
   const others: NodeSelector = { not: ['subject', { not: nodes }] };
   const action = random.weighted<Action>([
     [families.includes('partition') ? 5 : 0, { do: 'partition', shape: { groups: ['subject', others] } }],
-    [families.includes('crash') ? 3 : 0, { do: 'crash', whom: 'subject' }],
-    [families.includes('pause') ? 1 : 0, { do: 'pause', whom: 'subject' }],
+    [families.includes('crash') ? 3 : 0, targeted({ do: 'crash', target: 'subject' })],
+    [families.includes('pause') ? 1 : 0, targeted({ do: 'pause', target: 'subject' })],
   ]);
   return (from) => {
     const { sent } = random.chance(0.3) ? favourite : random.pick(steady);
@@ -73,8 +74,8 @@ function overlappingRestarts({ random, nodes, period, roundTrip }: ChaosFrame): 
   return (first) => {
     let at = first;
     const victims = random.shuffled(nodes).slice(0, random.integer(2, nodes.length));
-    return victims.flatMap((whom): Fault[] => {
-      const crash = { do: 'crash', whom, at, for: random.integer(1, downtimeMax) } as const;
+    return victims.flatMap((target): Fault[] => {
+      const crash = targeted({ do: 'crash', target, at, for: random.integer(1, downtimeMax) });
       at += random.chance(0.5) ? random.integer(0, crash.for) : crash.for + random.integer(1, 3 * roundTrip);
       return crash.at < first + period ? [crash] : [];
     });

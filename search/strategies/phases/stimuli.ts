@@ -1,5 +1,6 @@
 import { filledIn, mentions } from '../../../engine/clients/template.js';
 import type { WaitingMessage } from '../../../engine/control/held-run.js';
+import { targeted } from '../../../engine/faults/target-key.js';
 import type { HandAction, OperationSpec } from '../../../engine/index.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Habits } from './habits.js';
@@ -94,8 +95,8 @@ export class Stimuli {
 
   restart(node: number): WaitingMessage[] {
     const { stage, run } = this.schedule;
-    const whom = run.system.nodes.ids[node]!;
-    return this.act({ do: 'crash', whom, for: stage.gap, ...(stage.isSurvivable && { survivable: true }) });
+    const target = run.system.nodes.ids[node]!;
+    return this.act(targeted({ do: 'crash', target, for: stage.gap, ...(stage.isSurvivable && { survivable: true }) }));
   }
 
   /** Resets the connections of a node, which is the only way to lose their messages. */

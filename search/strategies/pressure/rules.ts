@@ -1,3 +1,4 @@
+import { targeted } from '../../../engine/faults/target-key.js';
 import type { Action, Fault, FaultFamily, LinkRule, Micros } from '../../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../../engine/network/links.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
@@ -46,9 +47,9 @@ export function drawRule(frame: Frame, point: Point): Fault[] {
       () => onLinks(frame, point, { duplicate: 0.8, loss: 0.3 }, 0),
     ],
     [weight('link', isOnConnection, 1), () => atEvents(frame, point, { do: 'reset' }, 0)],
-    [weight('crash', true, 3), () => atEvents(frame, point, { do: 'crash', whom: target }, instant)],
-    [weight('crash', true, 0.7), () => atEvents(frame, point, { do: 'crash', whom: target }, long)],
-    [weight('pause', true, 0.7), () => atEvents(frame, point, { do: 'pause', whom: target }, long)],
+    [weight('crash', true, 3), () => atEvents(frame, point, targeted({ do: 'crash', target }), instant)],
+    [weight('crash', true, 0.7), () => atEvents(frame, point, targeted({ do: 'crash', target }), long)],
+    [weight('pause', true, 0.7), () => atEvents(frame, point, targeted({ do: 'pause', target }), long)],
     [
       weight('partition', frame.nodes.length > 1, 2),
       () => atEvents(frame, point, { do: 'partition', shape: { isolate: target } }, long),
@@ -95,7 +96,12 @@ function restartsApart(frame: Frame, point: Point, downtime: Micros, lasts: Micr
   const later = { ...frame, begin: frame.random.integer(frame.begin, Math.floor((frame.begin + frame.end) / 2)) };
   return atEvents(later, point, { do: 'partition', shape: { groups: ['subject', 'peer'] } }, lasts).flatMap((cut) => [
     cut,
-    { do: 'crash', whom: 'subject', ...definedFields(cut, ['when', 'after']), for: Math.min(downtime, lasts) },
+    targeted({
+      do: 'crash',
+      target: 'subject',
+      ...definedFields(cut, ['when', 'after']),
+      for: Math.min(downtime, lasts),
+    }),
   ]);
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../checkers/maps.js';
+import { targeted } from '../../../engine/faults/target-key.js';
 import type { Action, FaultFamily } from '../../../engine/index.js';
 import { protocolOfNode, protocolsOf } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
@@ -36,15 +37,15 @@ export function outagesOf(scenario: Scenario, node: string): Action[] {
     { do: 'partition', shape: { isolate: node } },
     crashOf(scenario, node, 'machine'),
     { do: 'link', to: node, rule: { hold: true } },
-    { do: 'pause', whom: node },
+    targeted({ do: 'pause', target: node }),
   ];
   return actions.filter((action) => familiesAt(scenario, node).includes(familyOf(action)));
 }
 
 /** Returns a crash with the preferred scope, unless the scenario's programs have a `crashScope`. */
-export function crashOf({ protocol }: Scenario, whom: string, scope: 'process' | 'machine'): Action {
+export function crashOf({ protocol }: Scenario, target: string, scope: 'process' | 'machine'): Action {
   const isFree =
     nodeKindOf(protocol).boot !== undefined &&
     protocolsOf(protocol).every((one) => nodeKindOf(one).crashScope === undefined);
-  return { do: 'crash', whom, ...(isFree && { scope }) };
+  return targeted({ do: 'crash', target, ...(isFree && { scope }) });
 }

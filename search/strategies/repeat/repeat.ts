@@ -1,3 +1,4 @@
+import { targetOf } from '../../../engine/faults/target-key.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
@@ -46,7 +47,9 @@ export const repeat: Strategy = {
 };
 
 function isRepeatable({ action, lasts }: Aim): boolean {
-  return action.do === 'crash' ? action.whom === 'peer' && lasts === 'instant' : ['reset', 'link'].includes(action.do);
+  return action.do === 'crash'
+    ? targetOf(action) === 'peer' && lasts === 'instant'
+    : ['reset', 'link'].includes(action.do);
 }
 
 /** Groups the aims that have the same fault. A crash stays alone, because it would clear the leaks of its node. */

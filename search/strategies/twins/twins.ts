@@ -1,6 +1,7 @@
 import { twinName } from '../../../engine/byzantine/twin-names.js';
 import { isEndless } from '../../../engine/faults/fault.js';
 import { selectorOf } from '../../../engine/faults/node-selector.js';
+import { targetOf, targeted } from '../../../engine/faults/target-key.js';
 import { UsageError, type Fault, type Micros } from '../../../engine/index.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import type { Scenario } from '../../../harness/index.js';
@@ -66,7 +67,7 @@ function drawTraitors(random: PlanRandom, scenario: Scenario, { nodes, fuzzed }:
   const { faults = [], standby = [] } = scenario;
   const own = namedBy(
     scenario,
-    faults.flatMap((fault) => (fault.do === 'twin' ? [fault.whom] : [])),
+    faults.flatMap((fault) => (fault.do === 'twin' ? [targetOf(fault)] : [])),
   );
   if (own === null || [...own].some((name) => !nodesOf(scenario).includes(name))) return [];
   const taken = nodes.filter((node) => own.has(node));
@@ -91,7 +92,7 @@ function drawRounds(
   const shortest = slowestRoundTrip(scenario) / 2;
   const longest = random.pick([8 * shortest, end, end]);
   const inputs = Object.entries(scenario.swarm?.twinOptions ?? {});
-  const whom = selectorOf(traitors);
+  const target = selectorOf(traitors);
   const faults: Fault[] = [];
   let at = random.chance(0.5) ? 0 : random.logUniform(shortest, end / 2);
   for (let round = random.integer(1, ROUNDS_MAX); round > 0 && at < end; round--) {
@@ -103,7 +104,7 @@ function drawRounds(
     // If a fault overlaps the next one, the same twin continues. Otherwise the next round copies the node again.
     const lasts = random.chance(0.7) ? end - at : length - 1;
     faults.push({
-      ...{ do: 'twin', whom, at },
+      ...targeted({ do: 'twin', target, at }),
       ...(random.chance(divided) && { peers }),
       ...(random.chance(forgetful) && { amnesia: true }),
       ...(inputs.length > 0 &&

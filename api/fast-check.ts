@@ -24,7 +24,7 @@ import { settleTime } from '../harness/self/check-run.js';
 import { firstRequestTime, hasExperiments } from '../harness/self/experiment.js';
 import { recoveryTime } from '../search/self/rounds.js';
 
-type Operation = NonNullable<ScenarioInput['script']>[number];
+type ScriptEntry = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 type Plan = NonNullable<OneRun['plan']>;
 
@@ -39,7 +39,7 @@ export interface RunParts {
   /** Default: `clusters(scenario)`. */
   readonly nodes?: fc.Arbitrary<number | string[]>;
   /** Default: `workloads(scenario)`. */
-  readonly script?: fc.Arbitrary<Operation[]>;
+  readonly script?: fc.Arbitrary<ScriptEntry[]>;
   /** Default: `faultPlans(scenario)`. */
   readonly faults?: fc.Arbitrary<Fault[]>;
 }
@@ -77,7 +77,7 @@ export function clusters(scenario: Scenario, { min, max }: Bounds = {}): fc.Arbi
  * operation. If the scenario has a `script` but no workload, subsets of that script are generated instead. With
  * `model: self`, up to three operations start within 10 ms.
  */
-export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary<Operation[]> {
+export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary<ScriptEntry[]> {
   const { clients, until, protocol, input } = scenario;
   const isBurst = hasExperiments(scenario);
   const { min = 0, max = isBurst ? Math.max(min, BURST.operations) : 20 } = bounds;
@@ -112,7 +112,7 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
             request,
             args: filled,
             ...(keep === undefined ? {} : { keep }),
-          } as Operation;
+          } as ScriptEntry;
         },
       ),
     );
@@ -120,8 +120,8 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
 }
 
 /** False if an operation in `subset` uses a saved result, such as `$found`, whose operation has been left out. */
-function keepsWhatItUses(subset: readonly Operation[], script: readonly Operation[]): boolean {
-  const namesIn = (operations: readonly Operation[]): string[] => operations.flatMap(({ keep }) => keep ?? []);
+function keepsWhatItUses(subset: readonly ScriptEntry[], script: readonly ScriptEntry[]): boolean {
+  const namesIn = (operations: readonly ScriptEntry[]): string[] => operations.flatMap(({ keep }) => keep ?? []);
   const kept = namesIn(subset);
   const lost = new KeptResults(new Set(namesIn(script).filter((name) => !kept.includes(name))));
   const usesLost = (value: unknown): boolean =>

@@ -311,6 +311,12 @@ export function isHistoryKept({ history, trace = 'off', choices }: SimulationCon
   return history !== 'measured' || trace !== 'off' || choices?.record === true;
 }
 
+/**
+ * The way in which a run stores state. `direct` mutates it in place and is the fastest. `recorded` keeps every state as
+ * an immutable value. Both give the same digest.
+ */
+export type ExecutionMode = 'direct' | 'recorded';
+
 /** Everything that determines a run. All times are in microseconds; see `ms` and `seconds`. */
 export interface SimulationConfig {
   readonly protocol: AnyProtocol;
@@ -375,11 +381,10 @@ export interface SimulationConfig {
   /** @internal */
   readonly finalPhase?: FinalPhaseConfig;
   readonly budget?: Budget;
-  /**
-   * The execution mode. `direct` mutates state in place and is the fastest. `recorded` keeps every state as an
-   * immutable value. Both give the same digest. Default `direct`.
-   */
-  readonly speed?: 'direct' | 'recorded';
+  /** Default `direct`. */
+  readonly executionMode?: ExecutionMode;
+  /** @deprecated Use `executionMode`. */
+  readonly speed?: ExecutionMode;
   /** How much to record in `RunResult.trace`. Default `off`. */
   readonly trace?: TraceLevel;
   /**

@@ -90,6 +90,7 @@ export type {
   OperationSpec,
   RequestSpec,
   ScriptedOperation,
+  ExecutionMode,
   SimulationConfig,
   SimulationInput,
   TargetPolicy,

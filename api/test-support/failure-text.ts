@@ -34,7 +34,7 @@ export function failureText(
   const host = { locate: locateFrame };
   const run = runRepro(scenario, repro, {
     trace: level,
-    speed: level === 'states' ? 'recorded' : 'direct',
+    executionMode: level === 'states' ? 'recorded' : 'direct',
     host,
   });
   const keySteps = run.verdict === 'violation' ? withSourceFiles(keyStepsOf(scenario, repro, { host })) : [];

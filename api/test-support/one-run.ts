@@ -35,5 +35,5 @@ export function fails(run: ScenarioRun, repro: Repro): boolean {
   const [first] = run.violations;
   if (first?.evidence !== undefined && run.result.finalPhase?.isOver === true) return true;
   if (warningKindOf(first?.property) !== undefined) return true;
-  return first !== undefined && (first.property === repro.property || !outcomeOf(run).isMissing);
+  return first !== undefined && (first.property === repro.property || !outcomeOf(run).isLiveness);
 }

@@ -85,7 +85,7 @@ type Runner = (seed: string) => string | null;
 function runner({ fuzzSeed, runScenario, scenarioNamed }: Library, { scenario: name, mode }: LibraryCase): Runner {
   const scenario = scenarioNamed(name) as Scenario;
   if (mode === 'campaign') return (seed) => fuzzSeed(scenario, seed, { settings: {} }).digest;
-  return (seed) => runScenario(scenario, { seed, speed: 'recorded' }).result.digest;
+  return (seed) => runScenario(scenario, { seed, executionMode: 'recorded' }).result.digest;
 }
 
 function ratios(ours: Runner, theirs: Runner): number[] {

@@ -17,9 +17,9 @@ export const HUNDRED_PER_SECOND: ClientsConfig = {
   ],
 };
 
-type Load = Pick<SimulationConfig, 'clients' | 'speed' | 'trace' | 'options'>;
+type Load = Pick<SimulationConfig, 'clients' | 'executionMode' | 'trace' | 'options'>;
 
-const RECORDED: Load = { speed: 'recorded', trace: 'states' };
+const RECORDED: Load = { executionMode: 'recorded', trace: 'states' };
 
 /** Raft with `entries` log entries preloaded on every node, as after a long run. */
 function withLog(entries: number): AnyProtocol {

@@ -71,14 +71,14 @@ export async function traceFailure(
   const run = runRepro(planned, rest, { ...options, ...WITH_STATES });
   const trace = run.result.trace!;
   const outcome = outcomeOf(run);
-  const { isMissing } = outcome;
-  const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
+  const { isLiveness } = outcome;
+  const last = isLiveness ? trace.length : (failingStep(run) ?? trace.length);
   const links = async (): Promise<ChainLink[]> => {
-    const needed = isMissing ? null : await neededMessages(planned, rest, run, options);
+    const needed = isLiveness ? null : await neededMessages(planned, rest, run, options);
     const isThin = (needed?.size ?? 0) < NEEDED_MIN && last < LONG;
     const whole = isThin ? detailedLinks(run, allEvents(trace, last)) : [];
     if (whole.length > 0 && (whole.length <= DETAILED_MAX || arrivalsOf(run).length === 0)) return whole;
-    if (!isMissing) return linksOf(run, relevantEvents(trace, last, needed));
+    if (!isLiveness) return linksOf(run, relevantEvents(trace, last, needed));
     if (markedSteps(trace).size === 0) return detailedLinks(run, eventsOfSubject(run));
     const decisive = last < LONG ? decisiveMessages(planned, rest, run, options) : new Set<number>();
     const selected = [
@@ -133,7 +133,7 @@ function linksOf(run: ScenarioRun, selected: readonly number[], options: Narrato
   const links = collapseRepeats(
     mergeParallel(selected.flatMap((id) => (endsCrash(trace.event(id)) ? null : narrator.describe(id)) ?? [])),
   );
-  const isLong = outcomeOf(run).isMissing && links.length > FEW;
+  const isLong = outcomeOf(run).isLiveness && links.length > FEW;
   return isLong ? withoutRepeats(links, options.decisive ?? new Set()) : links;
 }
 

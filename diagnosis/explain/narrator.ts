@@ -46,7 +46,7 @@ export interface ChainLink extends PlacedEvent {
 }
 
 /** The run options that `Narrator` needs to describe state changes. */
-export const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
+export const WITH_STATES = { trace: 'states', executionMode: 'recorded' } as const;
 
 /** A message is reported as delayed if its latency exceeds this multiple of the median. */
 const DELAY_FACTOR = 4;

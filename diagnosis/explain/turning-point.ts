@@ -105,7 +105,7 @@ async function failingShare(
   // Failures much later than the original do not count, so stop each run early. The exception is a liveness violation,
   // which can be detected only by running to the end.
   const plan = repro.plan &&
-    !failure.isMissing && { plan: { ...repro.plan, until: Math.ceil(failure.at * LATER_MAX) + 1 } };
+    !failure.isLiveness && { plan: { ...repro.plan, until: Math.ceil(failure.at * LATER_MAX) + 1 } };
   const runs = Array.from({ length: RUNS }, (_, i): Repro => {
     const afresh = { do: 'reseed', seed: `afresh ${i}`, afterEvent: event } as const;
     return { ...repro, ...plan, interventions: [...(repro.interventions ?? []), afresh] };

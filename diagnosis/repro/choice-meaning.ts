@@ -1,3 +1,5 @@
+import { DEFAULT } from '../../engine/random/choice-override.js';
+
 /** Describes what happens to a message for each kind of random network choice, except latency. */
 const HAPPENS: Readonly<Record<string, string>> = {
   'net.loss': 'is lost',
@@ -10,7 +12,7 @@ const HAPPENS: Readonly<Record<string, string>> = {
  * 3rd Vote from n2 to n3 arrives twice".
  * @param value a number in [0, 1), or the name of the default choice
  */
-export function choiceMeaning(key: string, value: number | 'default' | 'dull'): string {
+export function choiceMeaning(key: string, value: number | 'default' | typeof DEFAULT): string {
   const [, label = key, scope = '', number = ''] = /^(\S+)(?: (.*))?#(\d+)$/.exec(key) ?? [];
   const [, from, to, type] = /^(\S+)>(\S+) (.+)$/.exec(scope) ?? [];
   const what =

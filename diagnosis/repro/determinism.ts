@@ -13,7 +13,7 @@ const DIFFERS = 'the run differs between direct and recorded mode';
  * Compares two runs that made the same random choices but used different execution modes, and returns the first run. If
  * the digests differ, a determinism violation is added to the front of that run's list of violations.
  */
-export function comparedSpeeds(run: ScenarioRun, again: ScenarioRun): ScenarioRun {
+export function comparedModes(run: ScenarioRun, again: ScenarioRun): ScenarioRun {
   const { result } = run;
   if (result.digest === again.result.digest) return run;
   const { trace } = result;

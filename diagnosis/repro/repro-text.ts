@@ -3,6 +3,7 @@ import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { RECOVERY_SEED } from '../../harness/recovery-seed.js';
 import type { Repro } from './repro.js';
 import { withTargetKey } from '../../engine/faults/target-key.js';
+import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** Fields that hold times, except inside request arguments and protocol options. */
 const TIMES: ReadonlySet<string> = new Set([
@@ -67,7 +68,7 @@ export function readable(repro: Repro): object {
 /** Replaces the names that a parsed repro keeps for compatibility with the names that repro files use. */
 function withWrittenNames(repro: Repro): object {
   const { faults, plan, others, overrides, interventions } = repro;
-  const written = <T>(value: T): T | 'default' => (value === 'dull' ? 'default' : value);
+  const written = <T>(value: T): T | 'default' => (value === DEFAULT ? 'default' : value);
   return {
     ...repro,
     ...(faults && { faults: faults.map(withTargetKey) }),

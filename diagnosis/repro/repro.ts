@@ -4,6 +4,7 @@ import type { Added, ScenarioRun, Settings, RunPlan } from '../../harness/index.
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
+import { DEFAULT, type ChoiceOverride } from '../../engine/random/choice-override.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the
@@ -24,15 +25,15 @@ export interface Repro extends Added {
   /** An explicit plan that replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: RunPlan;
   /**
-   * Fixed values for individual random choices, by key. Each value is either a number in [0, 1) or `dull`, which
-   * selects the default choice.
+   * Fixed values for individual random choices, by key. Each value is either a number in [0, 1) or the default
+   * choice, which files call `default`.
    */
-  readonly overrides?: Readonly<Record<string, number | 'dull'>>;
+  readonly overrides?: Readonly<Record<string, ChoiceOverride>>;
   /**
    * How to make the random choices that are not listed in `overrides`. With `usual`, which is the default, they are
-   * drawn from the seed. With `dull` (written as `default` in files), each choice takes its default value.
+   * drawn from the seed. With the value that files call `default`, each choice takes its default value.
    */
-  readonly others?: 'usual' | 'dull';
+  readonly others?: 'usual' | typeof DEFAULT;
   /** Stops the run as soon as its history shows a violation. */
   readonly online?: boolean;
   /**

@@ -2,7 +2,7 @@ import type { ChoicesOptions } from '../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { addedBy } from '../../harness/run/added.js';
 import { withPlan } from '../../harness/run/plan.js';
-import { comparedSpeeds, DETERMINISM } from './determinism.js';
+import { comparedModes, DETERMINISM } from './determinism.js';
 import type { Repro } from './repro.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 
@@ -40,8 +40,8 @@ export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunO
   };
   const planned = scenarioOf(scenario, repro);
   if (repro.property !== DETERMINISM) return runScenario(planned, all);
-  const { speed = 'direct', trace = 'events' } = options;
-  const run = runScenario(planned, { ...all, speed, trace });
-  const other = speed === 'direct' ? 'recorded' : 'direct';
-  return comparedSpeeds(run, runScenario(planned, { ...all, speed: other, trace: 'events' }));
+  const { executionMode = options.speed ?? 'direct', trace = 'events' } = options;
+  const run = runScenario(planned, { ...all, executionMode, trace });
+  const other = executionMode === 'direct' ? 'recorded' : 'direct';
+  return comparedModes(run, runScenario(planned, { ...all, executionMode: other, trace: 'events' }));
 }

@@ -16,7 +16,7 @@ export function confirmedDigest(scenario: Scenario, repro: Repro, host?: HostSer
   const { digest, choices } = run.result;
   if (repro.property === DETERMINISM) return run.violations[0]?.property === DETERMINISM ? digest : null;
   try {
-    const again = runRepro(scenario, repro, { ...options, speed: 'recorded', choices: { replay: choices! } });
+    const again = runRepro(scenario, repro, { ...options, executionMode: 'recorded', choices: { replay: choices! } });
     return again.result.digest === digest ? digest : null;
   } catch (error) {
     if (error instanceof ReplayMismatch) return null;

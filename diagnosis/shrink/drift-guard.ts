@@ -28,7 +28,7 @@ export class DriftGuard {
   /** True unless the candidate also fails without its planted bug or, for a liveness violation, without its faults. */
   async passesControl(candidate: Repro): Promise<boolean> {
     if (this.isPlanted) return this.needsPlantedBug(candidate);
-    if (!this.failure.isMissing || candidate.plan === undefined || this.neededFaults === false) return true;
+    if (!this.failure.isLiveness || candidate.plan === undefined || this.neededFaults === false) return true;
     const needsFaults = await this.passesWithoutFaults(candidate);
     // The first candidate to get here is the original run, converted to an explicit plan, so its result serves as the
     // baseline.
@@ -57,7 +57,7 @@ export class DriftGuard {
       if (plan !== undefined) plan.until = Math.max(plan.until, this.original.plan.until);
     });
     const outcome = await this.run(withoutBug(longer));
-    return outcome.cause === null || (outcome.isMissing && !this.failure.isMissing);
+    return outcome.cause === null || (outcome.isLiveness && !this.failure.isLiveness);
   }
 }
 

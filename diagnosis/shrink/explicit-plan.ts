@@ -110,7 +110,7 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
     ],
     needsWorkload,
     outcome,
-    ...(outcome.cause !== null && !outcome.isMissing && { past: causalPast(plan, run) }),
+    ...(outcome.cause !== null && !outcome.isLiveness && { past: causalPast(plan, run) }),
     isExperiment: hasExperiments(scenario),
     isCostly: nodeKindOf(scenario.protocol).isCostly === true,
   };
@@ -139,7 +139,7 @@ function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
   const hosts = nodesOf(scenario).filter((node) => nodeKindOf(protocolOfNode(scenario.protocol, node)).usesHostNames);
   const groups = namedGroups(scenario);
   if (hosts.length > 0 || groups.length === 0) return [...new Set([...hosts, ...groups.flat()])];
-  const { result } = runScenario({ ...scenario, until: 1 }, { seed, trace: 'states', speed: 'recorded' });
+  const { result } = runScenario({ ...scenario, until: 1 }, { seed, trace: 'states', executionMode: 'recorded' });
   const roles = new Map(Array.from(result.trace!.events(['start']), ({ node, role }) => [node!, role?.name]));
   return groups.flatMap((nodes) => {
     const started = nodes.filter((node) => roles.has(node));

@@ -5,6 +5,7 @@ import { edit } from './edit.js';
 import type { ShrinkSearch } from './search.js';
 import type { TimedChoices, TimedStream } from './timed-choices.js';
 import { setupEnd } from '../../engine/config.js';
+import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** A period removed from a run. Everything after it moves earlier by `length`. */
 interface Cut {
@@ -31,7 +32,7 @@ const TRIED_MAX = { thorough: 8, frugal: 3 };
  */
 export async function withoutIdleTimes(search: ShrinkSearch): Promise<void> {
   const triedMax = search.isFrugal ? TRIED_MAX.frugal : TRIED_MAX.thorough;
-  for (let { plan, others } = search.best; plan !== undefined && others === 'dull'; { plan, others } = search.best) {
+  for (let { plan, others } = search.best; plan !== undefined && others === DEFAULT; { plan, others } = search.best) {
     const [longer, cuts] = [plan, idleTimes(plan).slice(0, triedMax)];
     if (cuts.length === 0) return;
     const choices = await search.choices();
@@ -90,8 +91,8 @@ export function planWithout(plan: RunPlan, cut: Cut): RunPlan {
 
 function choicesWithout(choices: TimedChoices, cut: Cut): TimedChoices {
   const stays = (time: Micros): boolean => time < cut.from || time >= cut.from + cut.length;
-  const stream = ({ dull, times, values }: TimedStream): TimedStream => ({
-    dull,
+  const stream = ({ defaultDraw, times, values }: TimedStream): TimedStream => ({
+    defaultDraw,
     times: times.filter(stays).map((time) => timeWithout(time, cut)),
     values: values.filter((_, i) => stays(times[i]!)),
   });

@@ -18,7 +18,7 @@ export function isOnlyInterventions(repro: Repro): boolean {
  */
 export async function removeInterventions(search: ShrinkSearch): Promise<void> {
   const { interventions = [], ...rest } = search.best;
-  const keepsAll = search.outcome.isMissing && rest.explored === undefined;
+  const keepsAll = search.outcome.isLiveness && rest.explored === undefined;
   if (keepsAll || interventions.every((one) => one.do === 'reseed')) return;
   await ddmin(unitsOf(interventions), (lists) =>
     search.take(lists.map((list) => (list.length === 0 ? rest : { ...rest, interventions: list.flat() }))),

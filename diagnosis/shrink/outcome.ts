@@ -18,8 +18,12 @@ export interface ShrinkOutcome {
    * shrinker must treat these failures carefully, because making a partition permanent or shortening the run would
    * cause the same symptom for a different reason.
    */
-  readonly isMissing: boolean;
+  readonly isLiveness: boolean;
   /** For a liveness failure, the start of the period during which the system was expected to recover. */
+  readonly recoveryStart: Micros;
+  /** @deprecated Use `isLiveness`. */
+  readonly isMissing: boolean;
+  /** @deprecated Use `recoveryStart`. */
   readonly peaceFrom: Micros;
   /** The distinct marks that the run reached. */
   readonly marks: readonly string[];
@@ -48,13 +52,17 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   if (first !== undefined && isLivenessViolation(run, first)) {
     // Treat all convergence failures of a property as one cause, whatever values the replicas hold.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
-    return { ...counted, cause, isMissing: true, ...recoveryPeriod(run, first) };
+    return withAliases({ ...counted, cause, isLiveness: true, ...recoveryPeriod(run, first) });
   }
   // A violation found in the history depends on several operations, and some may complete later than the operations
   // named in its message, so keep the whole run.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
   const at = (isOfHistory ? undefined : first?.time) ?? virtualTime;
-  return { ...counted, isMissing: false, at, peaceFrom: at };
+  return withAliases({ ...counted, isLiveness: false, at, recoveryStart: at });
+}
+
+function withAliases(outcome: Omit<ShrinkOutcome, 'isMissing' | 'peaceFrom'>): ShrinkOutcome {
+  return { ...outcome, isMissing: outcome.isLiveness, peaceFrom: outcome.recoveryStart };
 }
 
 /**
@@ -65,16 +73,16 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
 function recoveryPeriod(
   { scenario, result }: ScenarioRun,
   { property, time, evidence }: Violation,
-): Pick<ShrinkOutcome, 'peaceFrom' | 'at'> {
+): Pick<ShrinkOutcome, 'recoveryStart' | 'at'> {
   if (isAboutService(property) && property !== 'progress')
-    return { peaceFrom: Math.max(result.quietSince, ...loadChangesOf(scenario)), at: scenario.until };
+    return { recoveryStart: Math.max(result.quietSince, ...loadChangesOf(scenario)), at: scenario.until };
   const declared = scenario.properties?.find((one) => (one.name ?? one.property) === property);
-  const peaceFrom = Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0);
+  const recoveryStart = Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0);
   // Nothing after its deadline can satisfy this property.
-  if (declared?.property === 'eventually' && peaceFrom === result.quietSince)
-    return { peaceFrom, at: peaceFrom + declared.within };
+  if (declared?.property === 'eventually' && recoveryStart === result.quietSince)
+    return { recoveryStart, at: recoveryStart + declared.within };
   const settle = evidence === undefined ? undefined : settleOf(scenario.check);
   const allowed = property === 'progress' ? scenario.progress : settle;
-  if (allowed !== undefined && time !== undefined) return { peaceFrom: Math.max(0, time - allowed), at: time };
-  return { peaceFrom, at: result.virtualTime };
+  if (allowed !== undefined && time !== undefined) return { recoveryStart: Math.max(0, time - allowed), at: time };
+  return { recoveryStart, at: result.virtualTime };
 }

@@ -21,8 +21,8 @@ const MARGIN: Micros = 100 * US_PER_MS;
 /**
  * Returns the latest time at which random choices may resume while still giving the system a fair chance to recover.
  */
-export function latestRecoveryStart({ peaceFrom }: ShrinkOutcome): Micros {
-  return (Math.floor(peaceFrom / MARGIN) + 2) * MARGIN;
+export function latestRecoveryStart({ recoveryStart }: ShrinkOutcome): Micros {
+  return (Math.floor(recoveryStart / MARGIN) + 2) * MARGIN;
 }
 
 /** Returns the time at which a repro switches from default to random choices, or undefined if it never does. */

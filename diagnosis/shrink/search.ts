@@ -9,6 +9,7 @@ import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.
 import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 import { DriftGuard, withoutBug } from './drift-guard.js';
+import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** Options for `shrink`. */
 export interface ShrinkOptions {
@@ -286,8 +287,8 @@ export class ShrinkSearch {
    */
   private withRecoveryPeriod(candidate: Candidate): Candidate {
     const { best: repro, outcome } = this.start;
-    if (!outcome.isMissing || (repro.others === 'dull' && recoveryStartOf(repro) === undefined)) return candidate;
-    return withRecoveryStart(candidate, candidate.others === 'dull' ? latestRecoveryStart(this.outcome) : undefined);
+    if (!outcome.isLiveness || (repro.others === DEFAULT && recoveryStartOf(repro) === undefined)) return candidate;
+    return withRecoveryStart(candidate, candidate.others === DEFAULT ? latestRecoveryStart(this.outcome) : undefined);
   }
 
   /**
@@ -326,7 +327,7 @@ export class ShrinkSearch {
    */
   private keyOf({ plan, like, ...rest }: Candidate): string {
     if (like !== undefined && !this.choiceIds.has(like)) this.choiceIds.set(like, this.choiceSets++);
-    const until = this.start.outcome.isMissing ? plan?.until : 0;
+    const until = this.start.outcome.isLiveness ? plan?.until : 0;
     return JSON.stringify([rest, like && this.choiceIds.get(like), { ...plan, until }]);
   }
 
@@ -340,11 +341,11 @@ export class ShrinkSearch {
 
   private async choiceVariants(source: ChoiceSource): Promise<readonly Candidate[]> {
     const { best } = this;
-    if (best.others !== 'dull' && source !== 'pinned') {
+    if (best.others !== DEFAULT && source !== 'pinned') {
       const length = source === 'current' ? 1 : source.seeds;
       return Array.from({ length }, (_, roll) => ({ ...best, seed: this.seedOf(roll) }));
     }
-    const named = best.others === 'dull' ? overrideCount(best) : Infinity;
+    const named = best.others === DEFAULT ? overrideCount(best) : Infinity;
     if (named <= (this.isThorough ? 0 : BY_INDEX_MAX)) return [best];
     const timed = this.withChoices(await this.choices());
     return named <= BY_INDEX_MAX ? [best, timed] : [timed];
@@ -360,7 +361,7 @@ export class ShrinkSearch {
    * that is closest in time.
    */
   withChoices(like: TimedChoices): Candidate {
-    return { ...this.best, others: 'dull', overrides: {}, like };
+    return { ...this.best, others: DEFAULT, overrides: {}, like };
   }
 
   /**
@@ -400,7 +401,7 @@ export class ShrinkSearch {
     const { like, ...rest } = candidate;
     if (like === undefined) return candidate;
     const repro = { ...rest, overrides: overridesOf(choices) };
-    const wereFew = this.best.others === 'dull' && overrideCount(this.best) <= OVERRIDES_MAX;
+    const wereFew = this.best.others === DEFAULT && overrideCount(this.best) <= OVERRIDES_MAX;
     return wereFew && overrideCount(repro) > OVERRIDES_MAX ? null : repro;
   }
 }

@@ -18,6 +18,7 @@ import { walkDownTo } from './passes/walk.js';
 import { FEW, FRAGILE_MAX, SEVERAL, TIMING_DEPENDENT } from './plan-entries.js';
 import { ShrinkSearch, type ShrinkOptions, type ShrinkState } from './search.js';
 import { Workers, type ShrinkHost } from './workers.js';
+import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** One step of shrinking. It hands nothing to later passes except the search's best repro. */
 interface Pass {
@@ -36,20 +37,20 @@ const PASSES: readonly Pass[] = [
     isFinal: ({ best }) => best.plan !== undefined,
   },
   { run: takeExplicitPlan, isFinal: ({ best }) => best.plan === undefined },
-  { run: removeWithPinnedChoices, when: ({ isFrugal, outcome }) => isFrugal || !outcome.isMissing },
+  { run: removeWithPinnedChoices, when: ({ isFrugal, outcome }) => isFrugal || !outcome.isLiveness },
   {
     run: startAgain,
     when: ({ isThorough, outcome, best, size }) =>
-      isThorough && (outcome.isMissing || size > (best.others === 'dull' ? FRAGILE_MAX : FEW)),
+      isThorough && (outcome.isLiveness || size > (best.others === DEFAULT ? FRAGILE_MAX : FEW)),
   },
   { run: lowerCountsAndRemove, when: ({ size }) => size > FEW },
   {
     run: (search) => walkDownTo(search, TIMING_DEPENDENT),
-    when: ({ size, outcome }) => size > FEW && !outcome.isMissing,
+    when: ({ size, outcome }) => size > FEW && !outcome.isLiveness,
   },
   { run: simplifyStructure, when: ({ isThorough }) => isThorough },
   { run: lowerCountsAndRemove, when: ({ plan: { script = [] } }) => script.length >= SEVERAL },
-  { run: makeSequential, when: ({ isThorough, outcome }) => isThorough && !outcome.isMissing },
+  { run: makeSequential, when: ({ isThorough, outcome }) => isThorough && !outcome.isLiveness },
   { run: simplifyOnce, when: ({ isThorough }) => !isThorough },
   { run: simplifyToMinimum, when: ({ isThorough }) => isThorough },
   { run: walkAndSimplify, when: ({ isThorough, size }) => isThorough && size >= SEVERAL },

@@ -12,7 +12,7 @@ import type { Repro } from '../repro/repro.js';
 
 /** The choices drawn from one random stream, in order. */
 export interface TimedStream {
-  readonly dull: number;
+  readonly defaultDraw: number;
   readonly times: Micros[];
   readonly values: number[];
 }
@@ -37,9 +37,9 @@ type Revise = NonNullable<ChoicesOptions['revise']>;
  */
 export function copyingByTime(like: TimedChoices): Revise {
   const places = new Map<string, number>();
-  return (_, name, dull, now) => {
+  return (_, name, defaultDraw, now) => {
     const stream = like[name];
-    if (stream === undefined) return dull;
+    if (stream === undefined) return defaultDraw;
     const { times, values } = stream;
     const unused = places.get(name) ?? 0;
     const distance = (place: number): number => Math.abs((times[place] ?? Infinity) - now);
@@ -58,9 +58,9 @@ export function copyingByTime(like: TimedChoices): Revise {
  * used for only one run.
  */
 export function recordingInto(noted: Record<string, TimedStream>, first?: Revise): Revise {
-  return (drawn, name, dull, now) => {
-    const value = first?.(drawn, name, dull, now) ?? drawn;
-    const stream = (noted[name] ??= { dull, times: [], values: [] });
+  return (drawn, name, defaultDraw, now) => {
+    const value = first?.(drawn, name, defaultDraw, now) ?? drawn;
+    const stream = (noted[name] ??= { defaultDraw, times: [], values: [] });
     stream.times.push(now);
     stream.values.push(value);
     return value;
@@ -72,7 +72,9 @@ export function recordingInto(noted: Record<string, TimedStream>, first?: Revise
  * make up most of the data sent to a worker.
  */
 export function nonDefaultStreams(timed: TimedChoices): TimedChoices {
-  return Object.fromEntries(Object.entries(timed).filter(([, { dull, values }]) => values.some((one) => one !== dull)));
+  return Object.fromEntries(
+    Object.entries(timed).filter(([, { defaultDraw, values }]) => values.some((one) => one !== defaultDraw)),
+  );
 }
 
 /** A choice whose value differs from the default. */
@@ -87,8 +89,10 @@ export interface NonDefaultChoice {
 export function nonDefaultChoices(timed: TimedChoices): NonDefaultChoice[] {
   const streams = Object.keys(timed).sort((a, b) => (a < b ? -1 : 1));
   return streams.flatMap((stream) => {
-    const { dull, times, values } = timed[stream]!;
-    return values.flatMap((value, place) => (value === dull ? [] : [{ stream, place, time: times[place]!, value }]));
+    const { defaultDraw, times, values } = timed[stream]!;
+    return values.flatMap((value, place) =>
+      value === defaultDraw ? [] : [{ stream, place, time: times[place]!, value }],
+    );
   });
 }
 
@@ -96,8 +100,8 @@ export function nonDefaultChoices(timed: TimedChoices): NonDefaultChoice[] {
 export function defaultsExcept(timed: TimedChoices, kept: readonly NonDefaultChoice[]): TimedChoices {
   const streams: Record<string, TimedStream> = {};
   for (const { stream, place, value } of kept) {
-    const { dull, times } = timed[stream]!;
-    (streams[stream] ??= { dull, times, values: times.map(() => dull) }).values[place] = value;
+    const { defaultDraw, times } = timed[stream]!;
+    (streams[stream] ??= { defaultDraw, times, values: times.map(() => defaultDraw) }).values[place] = value;
   }
   return streams;
 }

@@ -7,6 +7,7 @@ import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { checkOptions, outcomeOf, type ShrinkOutcome } from './outcome.js';
 import { copyingByTime, nonDefaultStreams, recordingInto, type Candidate } from './timed-choices.js';
+import { DEFAULT } from '../../engine/random/choice-override.js';
 
 type Host = Pick<RunOptions, 'host'>;
 
@@ -28,7 +29,7 @@ export function tryRepro(scenario: Scenario, repro: Candidate, options: Host = {
 function runCandidate(scenario: Scenario, repro: Candidate, options: Host): ShrinkOutcome {
   const { like } = repro;
   const made = {};
-  const isSeeded = like === undefined && repro.others !== 'dull';
+  const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
   const outcome = outcomeOf(runRepro(scenario, repro, { ...options, ...checkOptions(scenario), choices }));
   return isSeeded || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };

@@ -13,7 +13,7 @@ import type { Client, Completion, OpenOperation } from './open-operation.js';
 import { NOT_TAKEN, TIMED_OUT } from './operation-ledger.js';
 import { completionOf, isRecord, keyOf, valueOf } from './operation-value.js';
 import type { Route } from './script-route.js';
-import type { Operation, RequestGenerator } from './workload.js';
+import type { PlannedRequest, RequestGenerator } from './workload.js';
 import { ReplyVotes } from '../byzantine/reply-votes.js';
 
 /** Opens and completes operations, and reports them to the history, the workload and the boundaries of parts. */
@@ -28,7 +28,7 @@ export class ClientOperations {
   ) {}
 
   /** Opens an operation. The caller records its invocation. */
-  begin(index: ClientIndex, process: number, operation: Operation, route: Route): OpenOperation {
+  begin(index: ClientIndex, process: number, operation: PlannedRequest, route: Route): OpenOperation {
     const client = this.pool.clients[index]!;
     const args = this.workload.argumentsOf(operation, client.name);
     const { groups, runtimes, members } = this.kernel.nodes;

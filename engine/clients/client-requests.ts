@@ -17,7 +17,7 @@ import type { ClientPool } from './client-pool.js';
 import type { OpenOperation } from './open-operation.js';
 import { formatRef, parseRef, REDIRECT_PAUSE } from './request-ref.js';
 import { BY_POLICY, type Route } from './script-route.js';
-import type { Operation } from './workload.js';
+import type { PlannedRequest } from './workload.js';
 import type { SetupPhase } from './setup-phase.js';
 import { signAs } from '../byzantine/signatures.js';
 
@@ -36,7 +36,7 @@ export class ClientRequests {
   ) {}
 
   /** Invokes an operation and makes its first attempt. */
-  invoke(index: ClientIndex, process: number, operation: Operation, route: Route, cause: EventId): void {
+  invoke(index: ClientIndex, process: number, operation: PlannedRequest, route: Route, cause: EventId): void {
     const open = this.operations.begin(index, process, operation, route);
     const event = this.seen.note(open, 'invoke', open.value, NONE, cause);
     this.laterFor(open, open.deadline, event, CALL.clientGivesUp, (late) => this.operations.expire(open, late));

@@ -12,7 +12,7 @@ import type { ClientRequests } from './client-requests.js';
 import { LoadCurve } from './load-curve.js';
 import type { Client } from './open-operation.js';
 import { BY_POLICY, routeOf, type Route } from './script-route.js';
-import type { Operation, RequestGenerator } from './workload.js';
+import type { PlannedRequest, RequestGenerator } from './workload.js';
 
 /** Decides when each client issues an operation: as the script says, in a closed loop or in an open loop. */
 export class ClientScheduler {
@@ -133,7 +133,7 @@ export class ClientScheduler {
     return free.length === 0 ? undefined : free[toInteger(this.pool.draw('client.free', ''), 0, free.length - 1)];
   }
 
-  private invoke(index: ClientIndex, process: number, operation: Operation, route: Route, cause: EventId): void {
+  private invoke(index: ClientIndex, process: number, operation: PlannedRequest, route: Route, cause: EventId): void {
     this.issued++;
     this.requests.invoke(index, process, operation, route, cause);
   }

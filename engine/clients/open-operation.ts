@@ -4,14 +4,14 @@ import type { BoundaryCall } from '../parts/boundary-history.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import type { Route } from './script-route.js';
-import type { Operation } from './workload.js';
+import type { PlannedRequest } from './workload.js';
 import type { ReplyVotes } from '../byzantine/reply-votes.js';
 
 /** An operation that has been invoked and has not completed. */
 export interface OpenOperation {
   readonly client: ClientIndex;
   readonly process: number;
-  readonly operation: Operation;
+  readonly operation: PlannedRequest;
   readonly args: Plain;
   /** The arguments in the form used by the history. */
   readonly value: Value;
@@ -53,7 +53,7 @@ export interface Completion {
 /** A client's state, including its open operations and the last known leader. */
 export interface Client {
   readonly name: string;
-  readonly queue: { operation: Operation; route: Route }[];
+  readonly queue: { operation: PlannedRequest; route: Route }[];
   process: number;
   sequence: number;
   leader: number;

@@ -9,7 +9,7 @@ import type { ClientRequests } from './client-requests.js';
 import { isServed } from './is-served.js';
 import type { Completion } from './open-operation.js';
 import { BY_POLICY } from './script-route.js';
-import type { Operation, RequestGenerator } from './workload.js';
+import type { PlannedRequest, RequestGenerator } from './workload.js';
 
 export const DEFAULT_WARM_UP: NonNullable<WarmUpConfig['operations']> = [{ request: 'read' }];
 const RETRY_PAUSE: Micros = 20 * US_PER_MS;
@@ -22,7 +22,7 @@ interface Share {
   readonly nodes: readonly Endpoint[];
   /** The number of requests for the current key that have been served. */
   step: number;
-  open: Operation | null;
+  open: PlannedRequest | null;
 }
 
 /**

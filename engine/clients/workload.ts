@@ -13,7 +13,7 @@ import { compileOperation, isSingleRequest, Rounds, type OperationTemplate, type
 import { filledIn, mentions } from './template.js';
 
 /** A request that a client is about to issue. */
-export interface Operation {
+export interface PlannedRequest {
   readonly request: string;
   /** The arguments. References to saved results are not resolved until the request is issued. */
   readonly args: Plain;
@@ -107,7 +107,7 @@ export class RequestGenerator {
    * Returns the client's next operation, or null if the client has reached the `times` limit of every operation.
    * @param keys the number of keys that are currently in use
    */
-  next(client: string, keys: number): Operation | null {
+  next(client: string, keys: number): PlannedRequest | null {
     const current = this.rounds.of(client);
     if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
     const left = this.rounds.left(client, this.courses);
@@ -134,14 +134,14 @@ export class RequestGenerator {
   }
 
   /** Converts a script entry to an operation. */
-  scripted(operation: ScriptedOperation, client: string): Operation {
+  scripted(operation: ScriptedOperation, client: string): PlannedRequest {
     const { request, keep } = operation;
     const args = this.fill(this.templateOf(operation), client, this.keyOf(client, 0));
     return { request, args, keep, round: undefined };
   }
 
   /** Returns a request for the key with this index. */
-  forKey({ request, args }: Pick<ScriptedOperation, 'request' | 'args'>, client: string, key: number): Operation {
+  forKey({ request, args }: Pick<ScriptedOperation, 'request' | 'args'>, client: string, key: number): PlannedRequest {
     const template = args ?? usualArguments(request, kindsOf(this.protocol, request));
     return { request, args: this.fill(template, client, this.keyOf(client, key)), keep: undefined, round: undefined };
   }
@@ -153,7 +153,7 @@ export class RequestGenerator {
   }
 
   /** Returns the arguments of an operation that is being issued, with the client's saved results filled in. */
-  argumentsOf({ args, keep }: Operation, client: string): Plain {
+  argumentsOf({ args, keep }: PlannedRequest, client: string): Plain {
     const filled = this.kept.fillIn(args, client);
     if (keep !== undefined) this.kept.forget(client, keep);
     return filled;
@@ -163,7 +163,7 @@ export class RequestGenerator {
    * Called when an operation completes.
    * @param result used only if the outcome is `ok`
    */
-  ended({ keep, round }: Operation, client: string, type: 'ok' | 'fail' | 'info', result: Plain): void {
+  ended({ keep, round }: PlannedRequest, client: string, type: 'ok' | 'fail' | 'info', result: Plain): void {
     const outcome = result === false ? 'fail' : type;
     if (keep !== undefined && outcome === 'ok') this.kept.keep(client, keep, result);
     if (round !== undefined) this.rounds.advance(client, round, outcome);
@@ -185,7 +185,7 @@ export class RequestGenerator {
     client: string,
     key: string,
     round: Round | undefined,
-  ): Operation {
+  ): PlannedRequest {
     const { request, args, keep } = course.requests[at]!;
     return { request, args: this.fill(args, client, key), keep, round };
   }

@@ -94,7 +94,7 @@ export class Kernel {
   ) {
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
-    this.recorded = config.speed === 'recorded' || config.trace === 'states';
+    this.recorded = (config.executionMode ?? config.speed) === 'recorded' || config.trace === 'states';
     this.valueStates = this.recorded || config.live === true;
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);

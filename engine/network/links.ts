@@ -335,7 +335,7 @@ export class Links {
       plain: false,
       latencies:
         base === type
-          ? this.latencies.stream(link.from, link.to, type, sampler.dull)
+          ? this.latencies.stream(link.from, link.to, type, sampler.defaultDraw)
           : this.route(link, base).latencies,
       losses: null,
       duplicates: null,

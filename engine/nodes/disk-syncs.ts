@@ -102,7 +102,7 @@ export class DiskSyncs {
   /** Draws the duration of a sync, or returns null if neither the configuration nor a fault sets one. */
   syncTime(node: Endpoint): Micros | null {
     const sampler = this.slowSyncs.get(node) ?? this.syncLatency;
-    return sampler && sampler.sample(this.kernel.drawAt(node)('disk.sync', sampler.dull));
+    return sampler && sampler.sample(this.kernel.drawAt(node)('disk.sync', sampler.defaultDraw));
   }
 
   hasSyncTime(node: Endpoint): boolean {

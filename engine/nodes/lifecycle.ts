@@ -248,7 +248,7 @@ export class Lifecycle {
     const slow = this.processing.get(node);
     if (slow === undefined || !this.nodes.isUp(node)) return;
     this.nodes.paused[node]! |= HELD_UP.busy;
-    const takes = slow.sampler.sample(this.kernel.drawAt(node)(slow.label, slow.sampler.dull));
+    const takes = slow.sampler.sample(this.kernel.drawAt(node)(slow.label, slow.sampler.defaultDraw));
     this.kernel.pushForNode(PENDING.wake, node, event, this.kernel.now + takes);
   }
 

@@ -67,7 +67,7 @@ export class Cpus {
       starts.push(start);
     }
     const { sampler } = rules.find((rule) => matches(rule, request, now))!;
-    const cost = sampler.sample(choices.draw(choices.sharedStream('cpu.cost', nodes.ids[node]!, sampler.dull)));
+    const cost = sampler.sample(choices.draw(choices.sharedStream('cpu.cost', nodes.ids[node]!, sampler.defaultDraw)));
     freeAt[core] = start + cost;
     return { cost, doneAt: start + cost };
   }

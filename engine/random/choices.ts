@@ -1,6 +1,7 @@
 import { AleaGenerators, firstNumbers } from './alea-generators.js';
 import { ReplayMismatch } from '../errors.js';
 import type { Micros } from '../time.js';
+import { isDefault, type ChoiceOverride, type DEFAULT } from './choice-override.js';
 
 /**
  * Common values for a stream's default choice. The default choice replaces a random number during shrinking, and should
@@ -14,26 +15,34 @@ export const DEFAULT_CHOICE = { first: 0, middle: 0.5, last: 0.999_999 } as cons
  * is identified by its stream and its position in that stream, so "the 3rd AppendEntries from n1 to n2 is lost" remains
  * the same choice when some other message is removed.
  */
-export interface Stream {
-  /** The kind of decision, such as `net.latency`. */
-  readonly label: string;
-  /** The node, link or client that the decision applies to, such as `n1>n2 AppendEntries`. */
-  readonly scope: string;
-  /** The default choice, for example a value that means "not lost". The shrinker tries this value first. */
-  readonly dull: number;
+export class Stream {
   /** The stream's full name, `label scope`. It is computed when a choice is first recorded, replayed or overridden. */
-  name: string | undefined;
+  name: string | undefined = undefined;
   /** The number of choices drawn. It is maintained only if choices are recorded, replayed or overridden. */
-  count: number;
+  count = 0;
   /** The index of the stream's generator, or -1 before the first draw. */
-  generator: number;
-  /**
-   * The number of times the run had been forked (reseeded) when this stream's generator was seeded. If the run has been
-   * forked since then, the generator is reseeded on the next draw.
-   */
-  generation: number;
+  generator = -1;
   /** The index in `ChoiceLog.streams`, or -1 until a choice is recorded. */
-  recorded: number;
+  recorded = -1;
+
+  constructor(
+    /** The kind of decision, such as `net.latency`. */
+    readonly label: string,
+    /** The node, link or client that the decision applies to, such as `n1>n2 AppendEntries`. */
+    readonly scope: string,
+    /** The default choice, for example a value that means "not lost". The shrinker tries this value first. */
+    readonly defaultDraw: number,
+    /**
+     * The number of times the run had been forked (reseeded) when this stream's generator was seeded. If the run has
+     * been forked since then, the generator is reseeded on the next draw.
+     */
+    public generation: number,
+  ) {}
+
+  /** @deprecated Use `defaultDraw`. */
+  get dull(): number {
+    return this.defaultDraw;
+  }
 }
 
 /** A log of choices, in the order in which they were drawn. */
@@ -56,19 +65,19 @@ export interface ChoicesOptions {
   readonly record?: boolean;
   /** Replays a log strictly. The run throws `ReplayMismatch` unless it makes the same choices in the same order. */
   readonly replay?: ChoiceLog;
-  /** Fixes individual choices by key (see `choiceKey`), each to a number in [0, 1) or to `dull`, the default choice. */
-  readonly overrides?: ReadonlyMap<string, number | 'dull'>;
+  /** Fixes individual choices by key (see `choiceKey`), each to a number in [0, 1) or to `default`. */
+  readonly overrides?: ReadonlyMap<string, ChoiceOverride | 'default'>;
   /**
-   * How to make the choices that are not in `overrides`: `usual` draws them randomly, and `dull` uses the default
-   * choice. Default `usual`.
+   * How to make the choices that are not in `overrides`: `usual` draws them randomly, and `default` uses the
+   * default choice. Default `usual`.
    */
-  readonly missing?: 'usual' | 'dull';
+  readonly missing?: 'usual' | 'default' | typeof DEFAULT;
   /**
    * A callback that can replace random choices. It receives each choice and returns the value to use instead. It is not
    * called for replayed choices, or after the run has been forked (reseeded).
    * @param stream the stream's name, as `label scope`
    */
-  readonly revise?: (value: number, stream: string, dull: number, now: Micros) => number;
+  readonly revise?: (value: number, stream: string, defaultDraw: number, now: Micros) => number;
   /** The probability that `node.rarely` returns true. Default 0.001. */
   readonly rarely?: number;
 }
@@ -103,7 +112,7 @@ export class Choices {
   readonly log: ChoiceLog | null;
   readonly rarely: number;
   private replaying: ChoiceLog | null;
-  private readonly overrides: ReadonlyMap<string, number | 'dull'> | null;
+  private readonly overrides: ReadonlyMap<string, ChoiceOverride | 'default'> | null;
   private readonly defaultsMissing: boolean;
   private readonly revise: ChoicesOptions['revise'];
   private isForked = false;
@@ -125,7 +134,7 @@ export class Choices {
     this.log = options.record === true ? emptyChoiceLog() : null;
     this.replaying = options.replay ?? null;
     this.overrides = options.overrides?.size === 0 ? null : (options.overrides ?? null);
-    this.defaultsMissing = options.missing === 'dull';
+    this.defaultsMissing = isDefault(options.missing);
     this.rarely = options.rarely ?? RARELY;
     this.revise = options.revise;
     const isChosen = this.overrides !== null || this.defaultsMissing || this.revise !== undefined;
@@ -133,19 +142,19 @@ export class Choices {
   }
 
   /** Creates a stream, which the caller keeps for later draws. */
-  stream(label: string, scope: string, dull: number): Stream {
-    return { label, scope, dull, name: undefined, count: 0, generator: -1, generation: this.generation, recorded: -1 };
+  stream(label: string, scope: string, defaultDraw: number): Stream {
+    return new Stream(label, scope, defaultDraw, this.generation);
   }
 
   /**
    * Returns the cached stream for a label and scope, creating it on first use. This is for callers that do not keep
    * their own streams.
    */
-  sharedStream(label: string, scope: string, dull: number): Stream {
+  sharedStream(label: string, scope: string, defaultDraw: number): Stream {
     let streams = this.shared.get(label);
     if (streams === undefined) this.shared.set(label, (streams = new Map<string, Stream>()));
     let stream = streams.get(scope);
-    if (stream === undefined) streams.set(scope, (stream = this.stream(label, scope, dull)));
+    if (stream === undefined) streams.set(scope, (stream = this.stream(label, scope, defaultDraw)));
     return stream;
   }
 
@@ -223,9 +232,9 @@ export class Choices {
       const override = this.overrideOf(name, stream.count);
       // Advance the stream even if this choice is overridden, so that the override does not shift the stream's later
       // choices.
-      const drawn = this.defaultsMissing && !this.isForked ? stream.dull : this.generate(stream);
-      value = override === 'dull' ? stream.dull : (override ?? drawn);
-      if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.dull, this.now());
+      const drawn = this.defaultsMissing && !this.isForked ? stream.defaultDraw : this.generate(stream);
+      value = isDefault(override) ? stream.defaultDraw : (override ?? drawn);
+      if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.defaultDraw, this.now());
     }
     if (this.log !== null) {
       if (stream.recorded < 0) stream.recorded = this.log.streams.push(name) - 1;
@@ -235,7 +244,7 @@ export class Choices {
     return value;
   }
 
-  private overrideOf(name: string, number: number): number | 'dull' | undefined {
+  private overrideOf(name: string, number: number): ChoiceOverride | 'default' | undefined {
     if (this.isForked || this.overrides === null) return undefined;
     const key = keyIn(name, number);
     const override = this.overrides.get(key);

@@ -25,7 +25,7 @@ export class Sampler {
      * The default choice, which is the value of u that gives the median. For a mixture, it is the value of u that gives
      * the default sample of the part with the highest weight (the first such part if there is a tie).
      */
-    readonly dull: number,
+    readonly defaultDraw: number,
     /** The mean after clamping and before rounding, or null if the mean is infinite and no `max` is set. */
     readonly mean: number | null,
     /** True if every sample has the same value, so that no choice needs to be drawn. */
@@ -35,6 +35,11 @@ export class Sampler {
     this.values = uniform ? quantiles.values : 0;
     this.low = uniform ? quantiles.low : 0;
     this.quantiles = uniform ? noQuantiles : quantiles;
+  }
+
+  /** @deprecated Use `defaultDraw`. */
+  get dull(): number {
+    return this.defaultDraw;
   }
 
   /** Maps u in [0, 1) to a duration from 0 to `DURATION_MAX`, rounded to the nearest microsecond. */
@@ -173,6 +178,6 @@ function mixtureSampler(
 
   let heaviest = 0;
   for (const [i, part] of parts.entries()) if (part.weight > parts[heaviest]!.weight) heaviest = i;
-  const dull = starts[heaviest]! + samplers[heaviest]!.dull * (starts[heaviest + 1]! - starts[heaviest]!);
-  return new Sampler(sample, dull, mean, false);
+  const defaultDraw = starts[heaviest]! + samplers[heaviest]!.defaultDraw * (starts[heaviest + 1]! - starts[heaviest]!);
+  return new Sampler(sample, defaultDraw, mean, false);
 }

@@ -15,7 +15,7 @@ export const TRACE_VERSION = 1;
 
 /**
  * How much a run records. `off` computes only the digest. `events` records every event. `states` also records the state
- * changes made by each step, and implies `speed: 'recorded'`.
+ * changes made by each step, and implies `executionMode: 'recorded'`.
  */
 export type TraceLevel = 'off' | 'events' | 'states';
 

@@ -41,7 +41,7 @@ export function loadTrial(scenario: Scenario, options: Pick<RunOptions, 'seed' |
     throw unfit('has no clients.rate', 'closed-loop clients slow down with the system; add --set clients.rate=100');
   const run = (one: Scenario): RunResult => {
     const result = new Simulation(
-      simulationConfig({ ...one, finalReads: false }, { ...options, speed: 'direct' }),
+      simulationConfig({ ...one, finalReads: false }, { ...options, executionMode: 'direct' }),
     ).run();
     const problem =
       result.violations[0]?.message ?? (result.ending === 'finished' ? whyCold(result) : result.endingMessage);

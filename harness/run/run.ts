@@ -55,6 +55,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     ...definedFields(options, [
       'bugUntil',
       'runtimeVersion',
+      'executionMode',
       'speed',
       'trace',
       'compare',
@@ -108,7 +109,13 @@ export function runScenario(scenario: Scenario, given: RunOptions): ScenarioRun 
 function repeater(scenario: Scenario, { observer: _, host = {}, ...options }: RunOptions): Repeat {
   return (more, examine) => {
     const services = { ...definedFields(host, ['now', 'progress', 'keyOf', 'locate']), ...more };
-    const { config } = watched(scenario, { ...options, host: services, trace: 'off', speed: 'direct', live: false });
+    const { config } = watched(scenario, {
+      ...options,
+      host: services,
+      trace: 'off',
+      executionMode: 'direct',
+      live: false,
+    });
     return new Simulation(config).runAndExamine(true, examine);
   };
 }
@@ -128,7 +135,7 @@ function repeatable(choices: ChoicesOptions = {}): () => ChoicesOptions {
  * performed.
  */
 export function countEvents(scenario: Scenario, options: RunOptions, eventsMax: number): number {
-  const { config } = watched(scenario, { ...options, trace: 'off', speed: 'direct' });
+  const { config } = watched(scenario, { ...options, trace: 'off', executionMode: 'direct' });
   return new Simulation({ ...config, budget: { ...config.budget, events: eventsMax } }).run().events;
 }
 

@@ -18,6 +18,7 @@ import type { OnlineFindings } from '../check/watch.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Warning, WarningKind } from '../warnings/warning.js';
 import type { Added } from './added.js';
+import type { ExecutionMode } from '../../engine/config.js';
 
 /** Options for one run of a scenario. */
 export interface RunOptions extends Added {
@@ -30,7 +31,9 @@ export interface RunOptions extends Added {
   /** The version of the rules by which programs run. Default: the latest. */
   readonly runtimeVersion?: RuntimeVersion;
   /** The execution mode. Both modes give the same run. */
-  readonly speed?: 'direct' | 'recorded';
+  readonly executionMode?: ExecutionMode;
+  /** @deprecated Use `executionMode`. */
+  readonly speed?: ExecutionMode;
   /** How much of the run to record in `result.trace`. */
   readonly trace?: TraceLevel;
   /** Passed to the engine; see `SimulationConfig.compare`. */

@@ -6,6 +6,7 @@ import { nodeCount, plain, runtimeVersion } from './schema-parts.js';
 import { network } from './network-schema.js';
 import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
 import { RECOVERY_SEED } from '../recovery-seed.js';
+import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** The value of `format` in a repro file. */
 export const REPRO_FORMAT = 'splitbrain-repro';
@@ -56,14 +57,17 @@ export const reproSchema = z.strictObject({
   until: planSchema.shape.until.optional().describe("Overrides the scenario's length"),
   survivable: z.literal(true).optional().describe('Skips any fault that would leave no healthy, connected majority'),
   overrides: z
-    .record(name, z.union([z.number().min(0).lt(1), z.enum(['default', 'dull']).transform(() => 'dull' as const)]))
+    .record(
+      name,
+      z.union([z.number().min(0).lt(1), z.enum(['default', DEFAULT]).transform((): typeof DEFAULT => DEFAULT)]),
+    )
     .optional()
     .describe(
       'Random choices by key, each a number in [0, 1) or "default" for the least disruptive value ("dull" is an older name for "default")',
     ),
   others: z
-    .enum(['usual', 'default', 'dull'])
-    .transform((others) => (others === 'usual' ? others : 'dull'))
+    .enum(['usual', 'default', DEFAULT])
+    .transform((others) => (others === 'usual' ? others : DEFAULT))
     .optional()
     .describe(
       'How to make the choices that are not in overrides: "usual" draws them from the seed, and applies if this field is omitted; "default" (formerly "dull") uses the least disruptive value',

@@ -57,13 +57,13 @@ function takenName({ keep }: RequestWithKeep, path: Path): Problem[] {
   return [{ path: [...path, 'keep'], message: `$${keep} is a built-in variable; choose another name` }];
 }
 
-type Operation = NonNullable<ScenarioData['clients']>['operations'][number];
+type WorkloadEntry = NonNullable<ScenarioData['clients']>['operations'][number];
 
 /**
  * Reports the fields of an operation that depend on a reply. They are invalid if `rate` is set, because clients then
  * send requests without waiting for replies.
  */
-function openLoopProblems(operation: Operation, path: Path, rate: number | undefined): Problem[] {
+function openLoopProblems(operation: WorkloadEntry, path: Path, rate: number | undefined): Problem[] {
   if (rate === undefined) return [];
   return (['then', 'times', 'ifFailed', 'ifUnknown'] as const)
     .filter((field) => operation[field] !== undefined)

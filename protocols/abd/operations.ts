@@ -2,7 +2,7 @@ import { ms, type Message, type MessageOfType, type NodeId, type RequestRef } fr
 import type { KeyValueDatum } from '../parts/key-value.js';
 import { copyValue } from '../parts/values.js';
 import { isHigher, store } from './replica.js';
-import type { Abd, AbdNode, Operation, OperationId } from './shape.js';
+import type { Abd, AbdNode, AbdOperation, OperationId } from './shape.js';
 import type { Tag } from './tag.js';
 
 // -- Client requests --
@@ -31,11 +31,17 @@ export function refuse(node: AbdNode, ref: RequestRef<Abd>, what: string): void 
   node.fail(ref, `a register cannot ${what}: its consensus number is 1`);
 }
 
-function begin(node: AbdNode, ref: RequestRef<Abd>, kind: Operation['kind'], key: string, value: KeyValueDatum): void {
+function begin(
+  node: AbdNode,
+  ref: RequestRef<Abd>,
+  kind: AbdOperation['kind'],
+  key: string,
+  value: KeyValueDatum,
+): void {
   const { volatile, options } = node;
   if (volatile.operations.size >= options.pendingMax) return node.fail(ref, 'overloaded');
   const startedAt = node.monotonic();
-  const operation: Operation = {
+  const operation: AbdOperation = {
     kind,
     key,
     ref,
@@ -74,7 +80,7 @@ export function onQueryReply(node: AbdNode, message: MessageOfType<Abd, 'QueryRe
   propagate(node, number, operation);
 }
 
-function update(node: AbdNode, number: number, operation: Operation): void {
+function update(node: AbdNode, number: number, operation: AbdOperation): void {
   const tag = nextTag(node, operation.tag);
   operation.tag = tag;
   // A single writer skips the query phase, so it must remember its highest tag across crashes. It therefore stores the
@@ -96,7 +102,7 @@ function nextTag(node: AbdNode, highest: Tag | null): Tag {
 
 // -- Phase 2: store the value on a majority --
 
-function propagate(node: AbdNode, number: number, operation: Operation): void {
+function propagate(node: AbdNode, number: number, operation: AbdOperation): void {
   operation.phase = 'update';
   operation.repliers = [];
   operation.sentAt = node.monotonic();
@@ -108,7 +114,7 @@ export function onUpdateReply(node: AbdNode, message: MessageOfType<Abd, 'Update
   if (operation !== null && isMajority(node, operation)) complete(node, message.operation.number, operation);
 }
 
-function complete(node: AbdNode, number: number, { kind, key, tag, value, ref }: Operation): void {
+function complete(node: AbdNode, number: number, { kind, key, tag, value, ref }: AbdOperation): void {
   const { volatile } = node;
   volatile.operations.delete(number);
   if (kind === 'read') return node.reply(ref as RequestRef<Abd, 'read'>, value);
@@ -119,7 +125,7 @@ function complete(node: AbdNode, number: number, { kind, key, tag, value, ref }:
 
 // -- Shared by both phases --
 
-function ask(node: AbdNode, number: number, operation: Operation, replicas: readonly NodeId[]): void {
+function ask(node: AbdNode, number: number, operation: AbdOperation, replicas: readonly NodeId[]): void {
   const { key, tag, value, phase } = operation;
   const id: OperationId = { life: node.durable.life, number };
   const message: Message<Abd> =
@@ -133,9 +139,9 @@ function ask(node: AbdNode, number: number, operation: Operation, replicas: read
 function operationOf(
   node: AbdNode,
   { life, number }: OperationId,
-  phase: Operation['phase'],
+  phase: AbdOperation['phase'],
   from: NodeId,
-): Operation | null {
+): AbdOperation | null {
   if (life !== node.durable.life && !node.bug('counts-replies-of-earlier-lives')) return null;
   const operation = node.volatile.operations.get(number);
   if (operation === undefined || operation.phase !== phase) return null;
@@ -144,7 +150,7 @@ function operationOf(
   return operation;
 }
 
-function isMajority(node: AbdNode, { repliers }: Operation): boolean {
+function isMajority(node: AbdNode, { repliers }: AbdOperation): boolean {
   return repliers.length > node.members.length / 2;
 }
 
@@ -170,7 +176,7 @@ export function onRetransmitTimer(node: AbdNode): void {
  * Abandons an operation. A write that has reached its update phase may still take effect, so it cannot be reported as
  * failed, and its client gets no reply.
  */
-function giveUp(node: AbdNode, number: number, { kind, phase, ref }: Operation): void {
+function giveUp(node: AbdNode, number: number, { kind, phase, ref }: AbdOperation): void {
   node.mark('gave-up');
   node.volatile.operations.delete(number);
   if (kind === 'read' || phase === 'query') node.fail(ref, 'no majority answers');

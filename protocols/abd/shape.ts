@@ -15,7 +15,7 @@ export interface OperationId {
 }
 
 /** A read or write in progress on the node that received the client's request. */
-export interface Operation {
+export interface AbdOperation {
   readonly kind: 'read' | 'write';
   readonly key: string;
   readonly ref: RequestRef<Abd>;
@@ -53,7 +53,7 @@ export interface AbdDurable {
 }
 
 export interface AbdVolatile {
-  operations: Map<number, Operation>;
+  operations: Map<number, AbdOperation>;
   /** The number of operations started in this incarnation. */
   begun: number;
   /** The highest sequence number used in a tag in this incarnation. */

@@ -2,13 +2,13 @@ import type { RequestOutcome } from '../../engine/index.js';
 import { hash32 } from '../parts/hash.js';
 import { applyOnce, type KeyValueDatum } from '../parts/key-value.js';
 import { copyValue } from '../parts/values.js';
-import { callStore, isSettled, primaryIn, type Change, type MigrationNode, type Operation } from './shape.js';
+import { callStore, isSettled, primaryIn, type Change, type MigrationNode, type PendingRequest } from './shape.js';
 
 /**
  * Starts an operation. The log orders all updates, and the stores only follow it (Kleppmann). An update therefore takes
  * effect when it is logged, and the log answers for a key until the primary store has settled on its latest version.
  */
-export function begin(node: MigrationNode, operation: Operation): void {
+export function begin(node: MigrationNode, operation: PendingRequest): void {
   const { key, op } = operation.command;
   const change = node.durable.log.get(key);
   if (op === 'write') execute(node, operation, null);
@@ -32,7 +32,7 @@ function skipCopy(node: MigrationNode, key: string): void {
 }
 
 /** Reads a key from the primary store, for an operation or (with null) for the backfill. */
-function lookUp(node: MigrationNode, key: string, operation: Operation | null): void {
+function lookUp(node: MigrationNode, key: string, operation: PendingRequest | null): void {
   const id = ++node.volatile.lookupCount;
   node.volatile.lookups.set(id, { key, operation, newer: null });
   callStore(node, primaryIn(node.durable.phase), { op: 'read', key }, { step: 'lookup', id });
@@ -63,7 +63,7 @@ function onSnapshot(node: MigrationNode, key: string, hasChanged: boolean, resul
 }
 
 /** Executes an operation on the current value of its key. The proxy deduplicates retries, so they survive a cutover. */
-function execute(node: MigrationNode, { ref, command, session }: Operation, current: KeyValueDatum): void {
+function execute(node: MigrationNode, { ref, command, session }: PendingRequest, current: KeyValueDatum): void {
   const { durable, options } = node;
   const { key } = command;
   if (command.op === 'read') return node.relay(ref, { outcome: 'ok', value: current });

@@ -1,13 +1,21 @@
 import { type DeepReadonly, type RequestOutcome } from '../../engine/index.js';
 import type { KeyValueCommand, KeyValueDatum } from '../parts/key-value.js';
-import { callStore, otherStore, primaryIn, storesIn, type MigrationNode, type Operation, type Store } from './shape.js';
+import {
+  callStore,
+  otherStore,
+  primaryIn,
+  storesIn,
+  type MigrationNode,
+  type PendingRequest,
+  type Store,
+} from './shape.js';
 
 /*
  * Dual writes, as applications usually implement them: update the primary store, and then try to repeat the update in
  * the other one. Nothing orders the second writes or remembers those that fail (Kleppmann).
  */
 
-export function beginDualWrite(node: MigrationNode, operation: Operation): void {
+export function beginDualWrite(node: MigrationNode, operation: PendingRequest): void {
   if (operation.command.op !== 'read') node.volatile.dualWrites++;
   callStore(node, primaryIn(node.durable.phase), operation.command, { step: 'first', operation }, operation.session);
 }
@@ -15,7 +23,7 @@ export function beginDualWrite(node: MigrationNode, operation: Operation): void 
 export function onFirstResult(
   node: MigrationNode,
   store: Store,
-  operation: DeepReadonly<Operation>,
+  operation: DeepReadonly<PendingRequest>,
   result: RequestOutcome,
 ): void {
   const { ref, command, session } = operation;

@@ -11,7 +11,7 @@ import {
   waitingRequests,
   type Migration,
   type MigrationNode,
-  type Operation,
+  type PendingRequest,
   type Store,
   type StoreCall,
 } from './shape.js';
@@ -168,7 +168,7 @@ function thenAdvance<Args extends unknown[]>(handler: (node: MigrationNode, ...a
   };
 }
 
-function start(node: MigrationNode, operation: Operation): void {
+function start(node: MigrationNode, operation: PendingRequest): void {
   const { op, key } = operation.command;
   if (op !== 'read' && node.durable.phase === 'idle') node.durable.uncopied.add(key);
   if (node.options.strategy === 'change-feed') begin(node, operation);

@@ -10,7 +10,7 @@ export type Store = (typeof STORES)[number];
 export type Phase = 'idle' | 'backfilling' | 'streaming' | 'switched' | 'completed';
 
 /** A client's request to read or update a key. */
-export interface Operation {
+export interface PendingRequest {
   readonly ref: string;
   readonly command: KeyValueCommand;
   readonly session: Session | null;
@@ -39,7 +39,7 @@ export interface Change {
 export interface Lookup {
   readonly key: string;
   /** The operation that needs the value, or null for the backfill. */
-  readonly operation: Operation | null;
+  readonly operation: PendingRequest | null;
   /** The latest version of the key that was logged after the read began. */
   newer: Version | null;
 }
@@ -49,7 +49,7 @@ export type StoreCall =
   | { step: 'lookup'; id: number }
   | { step: 'apply' | 'confirm'; version: Version; lane: number }
   | { step: 'check'; version: Version }
-  | { step: 'first'; operation: Operation }
+  | { step: 'first'; operation: PendingRequest }
   | { step: 'second'; ref: string; key: string; result: KeyValueResult }
   | { step: 'copy-read' | 'copy-write'; key: string };
 
@@ -112,7 +112,7 @@ export interface Migration {
     /** The cutover or rollback in progress, and the requests that wait for its outcome. */
     switching: { to: Store; refs: string[] } | null;
     /** The updates that have arrived during a cutover or rollback. */
-    held: Operation[];
+    held: PendingRequest[];
     /** The latest write that a store has confirmed, and the number of switches. Only the invariant reads them. */
     lastApplied: { store: Store; version: Version } | null;
     switchCount: number;

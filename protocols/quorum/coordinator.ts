@@ -5,7 +5,7 @@ import { isSuspect, ownersOf, preferenceList } from './placement.js';
 import { keepHint } from './replica.js';
 import type {
   Level,
-  Operation,
+  QuorumOperation,
   Quorum,
   QuorumNode,
   ReadOperation,
@@ -115,7 +115,7 @@ export function beginRead(node: QuorumNode, { kind, ref, key, consistency }: Rea
   });
 }
 
-function begin(node: QuorumNode, operation: Operation): void {
+function begin(node: QuorumNode, operation: QuorumOperation): void {
   const { volatile, options } = node;
   volatile.operations.set(operation.ref, operation);
   for (const owner of operation.owners) {
@@ -127,13 +127,13 @@ function begin(node: QuorumNode, operation: Operation): void {
   node.setTimer('request', ms(options.requestTimeoutMs), { ref: operation.ref }, operation.ref);
 }
 
-function ask(node: QuorumNode, operation: Operation, target: NodeId, hintFor: NodeId | null): void {
+function ask(node: QuorumNode, operation: QuorumOperation, target: NodeId, hintFor: NodeId | null): void {
   const { ref, key } = operation;
   if (isRead(operation)) node.send(target, { type: 'Fetch', ref, key });
   else node.send(target, { type: 'Replicate', ref, key, version: operation.version, hintFor });
 }
 
-function isRead(operation: Operation): operation is ReadOperation {
+function isRead(operation: QuorumOperation): operation is ReadOperation {
   return operation.kind === 'read' || operation.kind === 'get';
 }
 
@@ -141,7 +141,7 @@ function isRead(operation: Operation): operation is ReadOperation {
  * Sends the request to a fallback node in place of an unreachable replica (Dynamo, section 4.6). The fallback is the
  * next healthy node on the ring after the key's replicas. Returns false if there is no such node.
  */
-function findStandIn(node: QuorumNode, operation: Operation, owner: NodeId): boolean {
+function findStandIn(node: QuorumNode, operation: QuorumOperation, owner: NodeId): boolean {
   const { owners, standIns } = operation;
   const busy = [...standIns.values()];
   const standIn = preferenceList(node, operation.key).find(
@@ -183,7 +183,7 @@ export function onRequestTimer(node: QuorumNode, { ref }: { readonly ref: string
   end(node, operation);
 }
 
-function end(node: QuorumNode, operation: Operation): void {
+function end(node: QuorumNode, operation: QuorumOperation): void {
   node.volatile.operations.delete(operation.ref);
   node.cancelTimer('replicas', operation.ref);
   node.cancelTimer('request', operation.ref);

@@ -8,7 +8,7 @@ import {
   type StepCaption,
 } from '../parts/narration.js';
 import { showValue } from '../parts/values.js';
-import type { Operation, Quorum, Versions } from './shape.js';
+import type { QuorumOperation, Quorum, Versions } from './shape.js';
 
 type QuorumStep = NarratedStep<Quorum>;
 
@@ -65,7 +65,7 @@ export const quorumNarration: Narration<Quorum> = {
   },
 };
 
-function respondents(operation: DeepReadonly<Operation>): readonly string[] {
+function respondents(operation: DeepReadonly<QuorumOperation>): readonly string[] {
   return 'replies' in operation ? [...operation.replies.keys()] : operation.acknowledged;
 }
 

@@ -128,7 +128,7 @@ export interface ReadOperation extends OperationBase {
   standIns: Map<NodeId, NodeId>;
 }
 
-export type Operation = WriteOperation | ReadOperation;
+export type QuorumOperation = WriteOperation | ReadOperation;
 
 /** The coordinator's view of an operation when it starts. Like `Answered`, it is used only by invariants. */
 export interface Begun {
@@ -151,7 +151,7 @@ export interface Answered {
 
 export interface QuorumVolatile {
   ring: HashRing;
-  operations: Map<string, Operation>;
+  operations: Map<string, QuorumOperation>;
   /** The time until which each unresponsive node is skipped, on this node's monotonic clock. */
   suspects: Map<NodeId, Micros>;
   /**

@@ -1,6 +1,6 @@
 import { emptyLine, enterLine, leaveLine, type AnyRequest } from '../../engine/index.js';
 import { requestKey } from '../parts/request-key.js';
-import type { Operation, ResilienceNode, ResilienceOptions } from './shape.js';
+import type { ProxiedRequest, ResilienceNode, ResilienceOptions } from './shape.js';
 
 /*
  * The bulkhead lets `concurrencyMax` operations of each compartment run at once. An operation keeps its slot during all
@@ -15,7 +15,7 @@ export function compartmentOf(
   return bulkheadPer === 'request' ? request.name : (requestKey(request) ?? '');
 }
 
-export function enterBulkhead(node: ResilienceNode, { id, request }: Operation): 'begins' | 'waits' | 'refused' {
+export function enterBulkhead(node: ResilienceNode, { id, request }: ProxiedRequest): 'begins' | 'waits' | 'refused' {
   const { concurrencyMax, queueMax } = node.options;
   if (concurrencyMax === null) return 'begins';
   const { compartments } = node.volatile;
@@ -25,7 +25,7 @@ export function enterBulkhead(node: ResilienceNode, { id, request }: Operation):
 }
 
 /** Frees the slot of a running operation, and returns the waiting operation that takes it. */
-export function leaveBulkhead(node: ResilienceNode, { request }: Operation): Operation | undefined {
+export function leaveBulkhead(node: ResilienceNode, { request }: ProxiedRequest): ProxiedRequest | undefined {
   if (node.options.concurrencyMax === null) return undefined;
   const { compartments, operations } = node.volatile;
   const name = compartmentOf(node.options, request);
@@ -36,7 +36,7 @@ export function leaveBulkhead(node: ResilienceNode, { request }: Operation): Ope
 }
 
 /** Removes an operation that is still waiting for a slot. */
-export function leaveQueue(node: ResilienceNode, { id, request }: Operation): void {
+export function leaveQueue(node: ResilienceNode, { id, request }: ProxiedRequest): void {
   const { waiting } = node.volatile.compartments.get(compartmentOf(node.options, request))!;
   waiting.splice(waiting.indexOf(id), 1);
 }

@@ -10,7 +10,7 @@ import { backoff } from '../parts/backoff.js';
 import { enterBulkhead, leaveBulkhead, leaveQueue } from './bulkhead.js';
 import { passBreaker, recordInBreaker } from './circuit-breaker.js';
 import { earnTokens, hasToken, spendToken } from './retry-budget.js';
-import type { Operation, Resilience, ResilienceNode } from './shape.js';
+import type { ProxiedRequest, Resilience, ResilienceNode } from './shape.js';
 
 /* An operation passes the bulkhead once. Each of its attempts then passes the deadline, the budget and the breaker. */
 
@@ -34,13 +34,13 @@ export function onShedTimer(node: ResilienceNode, id: number): void {
   shed(node, operation, `the request has waited for ${node.options.shedAfterMs} ms`);
 }
 
-function shed(node: ResilienceNode, operation: Operation, why: string): void {
+function shed(node: ResilienceNode, operation: ProxiedRequest, why: string): void {
   node.mark('shed', null, why);
   answer(node, operation, failure(operation, 'overloaded'));
 }
 
 /** Starts an operation that has a slot. If it is refused at once, the slot passes to the next one in the queue. */
-function begin(node: ResilienceNode, first: Operation | undefined): void {
+function begin(node: ResilienceNode, first: ProxiedRequest | undefined): void {
   const { hedgeAfterMs } = node.options;
   for (let operation = first; operation !== undefined; operation = leaveBulkhead(node, operation)) {
     const { id } = operation;
@@ -56,7 +56,7 @@ function begin(node: ResilienceNode, first: Operation | undefined): void {
 }
 
 /** Calls the backend and returns null, or else returns the reason why a policy forbids the call. */
-function attempt(node: ResilienceNode, operation: Operation): string | null {
+function attempt(node: ResilienceNode, operation: ProxiedRequest): string | null {
   const { volatile, options } = node;
   const isRepeat = operation.attempts > 0;
   const timeout = Math.min(ms(options.timeoutMs), timeLeft(node, operation));
@@ -78,18 +78,18 @@ function attempt(node: ResilienceNode, operation: Operation): string | null {
 }
 
 /** All attempts carry one key, so that a store executes only one of them. The caller's own key takes precedence. */
-function idempotencyKey(node: ResilienceNode, { request, attempts }: Operation): Session {
+function idempotencyKey(node: ResilienceNode, { request, attempts }: ProxiedRequest): Session {
   if (node.bug('new-key-per-attempt')) return { client: `${request.ref}/${attempts}`, sequence: 1 };
   return request.session ?? { client: request.ref, sequence: 1 };
 }
 
-function timeLeft(node: ResilienceNode, { arrivedAt }: Operation): Micros {
+function timeLeft(node: ResilienceNode, { arrivedAt }: ProxiedRequest): Micros {
   const { deadlineMs } = node.options;
   return deadlineMs === null ? Infinity : arrivedAt + ms(deadlineMs) - node.monotonic();
 }
 
 /** True if the request may be sent again while an earlier attempt could still take effect. */
-function isRepeatable({ options: { repeatable } }: ResilienceNode, { request }: Operation): boolean {
+function isRepeatable({ options: { repeatable } }: ResilienceNode, { request }: ProxiedRequest): boolean {
   return repeatable === null || repeatable.includes(request.name);
 }
 
@@ -119,7 +119,7 @@ export function onResult(
   if (operation.inFlight === 0) retryLater(node, operation, result.reason);
 }
 
-function retryLater(node: ResilienceNode, operation: Operation, reason: string): void {
+function retryLater(node: ResilienceNode, operation: ProxiedRequest, reason: string): void {
   const { id, retries, isUncertain } = operation;
   const mayRetry = retries < node.options.retries && (!isUncertain || isRepeatable(node, operation));
   const pause = mayRetry ? backoff(node, retries) : Infinity;
@@ -139,16 +139,16 @@ export function onRetryTimer(node: ResilienceNode, id: number): void {
  * `failed` promises that the request had no effect. If the first attempt of a write timed out and the second was
  * rejected, the first may still be executed, so the outcome is `unknown`.
  */
-function failure({ isUncertain }: Operation, reason: string): RequestOutcome {
+function failure({ isUncertain }: ProxiedRequest, reason: string): RequestOutcome {
   return { outcome: isUncertain ? 'unknown' : 'failed', reason };
 }
 
-function finish(node: ResilienceNode, operation: Operation, outcome: RequestOutcome): void {
+function finish(node: ResilienceNode, operation: ProxiedRequest, outcome: RequestOutcome): void {
   answer(node, operation, outcome);
   begin(node, leaveBulkhead(node, operation));
 }
 
-function answer(node: ResilienceNode, { id, request }: Operation, outcome: RequestOutcome): void {
+function answer(node: ResilienceNode, { id, request }: ProxiedRequest, outcome: RequestOutcome): void {
   node.relay(request.ref, outcome);
   node.volatile.operations.delete(id);
 }

@@ -20,7 +20,7 @@ export interface ResilienceOptions extends BackoffOptions {
 }
 
 /** A request from its arrival until the proxy answers it. */
-export interface Operation {
+export interface ProxiedRequest {
   readonly id: number;
   readonly request: AnyRequest;
   readonly arrivedAt: Micros;
@@ -46,7 +46,7 @@ export interface Breaker {
 export interface Resilience {
   options: ResilienceOptions;
   volatile: {
-    operations: Map<number, Operation>;
+    operations: Map<number, ProxiedRequest>;
     /** The bulkhead's compartments that are in use. They hold the IDs of operations. */
     compartments: Map<string, Line<number>>;
     breaker: Breaker;

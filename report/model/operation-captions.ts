@@ -2,7 +2,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 import type { Draft } from './caption.js';
 import { isObject } from './json-object.js';
 import { messageText } from './message-label.js';
-import { describeOperation, knownAt, type Operation } from './operations.js';
+import { describeOperation, knownAt, type OperationSpan } from './operations.js';
 import { contentOf, perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';
 
@@ -50,11 +50,11 @@ export function retryCaption(model: RunModel, at: number): Draft | null {
   return { kind: 'client', text, nodes: [leg.from], topic: null };
 }
 
-function failureText(client: string, request: string, { error }: Operation): string {
+function failureText(client: string, request: string, { error }: OperationSpan): string {
   return `${client}’s request ${request} fails${error === null ? '' : `: ${error}`}`;
 }
 
-function successText(model: RunModel, request: string, operation: Operation): string {
+function successText(model: RunModel, request: string, operation: OperationSpan): string {
   const { client, f, key, answered } = operation;
   if (f === 'read' && key !== undefined) {
     const value = answered === null ? 'no value' : formatPlain(answered, 30);
@@ -68,7 +68,7 @@ function successText(model: RunModel, request: string, operation: Operation): st
  * Returns the result in the reply to a completed operation, if it is short enough to show. The history is no help here,
  * because it records the arguments of an update in place of its result.
  */
-export function repliedResult(model: RunModel, { endsAt }: Operation): string | undefined {
+export function repliedResult(model: RunModel, { endsAt }: OperationSpan): string | undefined {
   const reply = model.messages.endedBy.get(model.positionOf(model.events[endsAt]!.cause) ?? -1);
   const content = reply && contentOf(model, reply);
   const result = isObject(content) ? content['result'] : undefined;

@@ -6,7 +6,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 export type OperationOutcome = 'ok' | 'fail' | 'unknown';
 
 /** A client operation, from invocation to response. */
-export interface Operation {
+export interface OperationSpan {
   /** The index of the operation's `invoke` entry in the history. */
   readonly invoke: number;
   readonly process: ProcessId;
@@ -29,14 +29,17 @@ export interface Operation {
  * Returns the operation as it appeared at the time of event `at`. If the response arrives after that event, the outcome
  * is reported as unknown.
  */
-export function knownAt(operation: Operation, at: number): Operation {
+export function knownAt(operation: OperationSpan, at: number): OperationSpan {
   return operation.endsAt <= at ? operation : { ...operation, answered: undefined, outcome: 'unknown', error: null };
 }
 
 /** Pairs invocations with responses. The outcome is unknown if an operation has no response or ended with `info`. */
-export function findOperations(history: readonly HistoryEvent[], events: readonly TraceEvent[]): readonly Operation[] {
+export function findOperations(
+  history: readonly HistoryEvent[],
+  events: readonly TraceEvent[],
+): readonly OperationSpan[] {
   const places = historyLocator(history, events);
-  const operations: { -readonly [K in keyof Operation]: Operation[K] }[] = [];
+  const operations: { -readonly [K in keyof OperationSpan]: OperationSpan[K] }[] = [];
   const open = new Map<ProcessId, (typeof operations)[number]>();
   for (const entry of history) {
     if (entry.process === 'nemesis') continue;
@@ -99,12 +102,12 @@ function historyLocator(
 }
 
 /** A short form of `describeOperation`, without the operation's name: `x=2`, `x → 1`. */
-export function abbreviateOperation(operation: Operation): string {
+export function abbreviateOperation(operation: OperationSpan): string {
   return describeOperation(operation).slice(operation.f.length).trim();
 }
 
 /** Formats an operation, for example `write x=2`, `read x → 1` or `cas x [1, 2]`. */
-export function describeOperation(operation: Operation): string {
+export function describeOperation(operation: OperationSpan): string {
   const { f, key, asked, answered, outcome } = operation;
   const about = key === undefined ? '' : ` ${formatPlain(key, 20)}`;
   const given =

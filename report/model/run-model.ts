@@ -9,7 +9,7 @@ import { firstAbove } from './interval-index.js';
 import { findLaneSpans, type LaneSpans } from './lane-spans.js';
 import { pairMessages, type Messages } from './messages.js';
 import { NodeStates } from './node-states.js';
-import { findOperations, type Operation } from './operations.js';
+import { findOperations, type OperationSpan } from './operations.js';
 import { copiesByNode, measuredParts, type MeasuredPart, type PartCopy } from './parts.js';
 import { roleStyles, type RoleStyle } from './role-style.js';
 import { detailedStory, type StoryItem } from './story.js';
@@ -38,7 +38,7 @@ export interface RunModel {
   readonly faults: readonly FaultBand[];
   readonly faultRows: readonly number[];
   readonly lanes: ReadonlyMap<string, LaneSpans>;
-  readonly operations: readonly Operation[];
+  readonly operations: readonly OperationSpan[];
   readonly marked: ReadonlySet<number>;
   /**
    * `marksAt` holds the positions of mark events, and `marksAndTimersAt` the positions of mark and timer events. Both

@@ -5,14 +5,14 @@ import { hash32 } from '../../protocols/parts/hash.js';
 export const KEYS = 512;
 const GAP = ms(1);
 
-export type Operation = Pick<ScriptedOperation, 'request' | 'args'>;
+export type StorageRequest = Pick<ScriptedOperation, 'request' | 'args'>;
 
 export const keyName = (index: number): string => String(index).padStart(3, '0');
-export const put = (index: number): Operation => ({ request: 'write', args: { key: keyName(index), value: 1 } });
+export const put = (index: number): StorageRequest => ({ request: 'write', args: { key: keyName(index), value: 1 } });
 export const randomKey = (seed: string, label: string): number => hash32(`${seed} ${label}`) % KEYS;
 
 /** Writes every key once, in random order. */
-export function load(seed: string): Operation[] {
+export function load(seed: string): StorageRequest[] {
   const keys = Array.from({ length: KEYS }, (_, index) => ({ index, rank: hash32(`${seed} load ${index}`) }));
   return keys.sort((a, b) => a.rank - b.rank).map(({ index }) => put(index));
 }
@@ -32,8 +32,8 @@ export function runStore<P extends { volatile: { counters: object } }>(
   bench: Bench,
   seed: string,
   engine: StorageEngine<P>,
-  warmUp: Operation[],
-  measured: Operation[],
+  warmUp: StorageRequest[],
+  measured: StorageRequest[],
 ): { work: (counter: keyof P['volatile']['counters']) => number; size: number } {
   type Counters = Record<keyof P['volatile']['counters'], number>;
   const script = [...warmUp, ...measured].map((operation, i) => ({ ...operation, at: i * GAP, client: 'c1' }));

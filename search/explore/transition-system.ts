@@ -11,7 +11,7 @@
 export type StatePart = number;
 
 /** An interned function from a part to a part, such as "append m to the link". Numbered densely from 0. */
-export type Operation = number;
+export type PartFunction = number;
 
 /** Returns the part in a slot. The search notes which slots are read, and reuses a result wherever these are equal. */
 export type Read = (slot: number) => StatePart;
@@ -28,7 +28,7 @@ export const CUT = -4;
 /** An operation on the part in a slot. */
 export interface Update {
   readonly slot: number;
-  readonly operation: Operation;
+  readonly operation: PartFunction;
 }
 
 /**
@@ -54,7 +54,7 @@ export interface Move<Step> {
   /** Leave out updates that cannot change anything: partial-order reduction needs deliveries without any effect. */
   readonly updates?: readonly Update[];
   /** An operation on every unordered message in flight, apart from those that this move sends. */
-  readonly eachMessage?: Operation;
+  readonly eachMessage?: PartFunction;
   /** The unordered messages that the move sends. */
   readonly sends?: readonly StatePart[];
   /** Set to `VIOLATED` or `CUT - n` if the handler failed or exceeded a bound. The updates may still block the move. */
@@ -131,9 +131,9 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
    * Returns the new part, `BLOCKED`, `VIOLATED`, `CUT - n` or, for a message, `NONE`. `read` shows the other slots, after
    * the move's earlier effects.
    */
-  apply(operation: Operation, part: StatePart, read: Read): number;
+  apply(operation: PartFunction, part: StatePart, read: Read): number;
   /** Describes why a move is a violation. `cause` has the arguments of `apply`, unless `move.outcome` is the reason. */
-  violation(move: Move<Step>, cause?: { operation: Operation; part: StatePart; read: Read }): Violation;
+  violation(move: Move<Step>, cause?: { operation: PartFunction; part: StatePart; read: Read }): Violation;
 
   /** Decides whether a state in which only optional moves are enabled is a proper end. If not, it is a deadlock. */
   isValidEnd(row: readonly StatePart[]): boolean;

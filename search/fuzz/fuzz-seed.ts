@@ -7,7 +7,7 @@ import { beforeFinalReads } from '../../harness/run/final-reads.js';
 import { firstRows } from '../../harness/self/difference-text.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
-import { comparedSpeeds } from '../../diagnosis/repro/determinism.js';
+import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
@@ -22,6 +22,7 @@ import { simulationConfig } from '../../harness/run/run.js';
 import { planOf } from '../strategies/plan-of.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
 import { KILLED_MARK } from '../../engine/nodes/signals.js';
+import type { ExecutionMode } from '../../engine/config.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -126,7 +127,7 @@ export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): 
         ? [atFullLength(swarm), first]
         : confirmed(swarm, first, again);
   const isCompared = run.verdict === 'violation' || options.both === true;
-  const final = isCompared ? comparedSpeeds(run, runSwarm(scenario, seed, plan, options, 'recorded')) : run;
+  const final = isCompared ? comparedModes(run, runSwarm(scenario, seed, plan, options, 'recorded')) : run;
   return { ...outcome(final, swarm, options.settings, notes), strategy };
 }
 
@@ -151,7 +152,7 @@ function search(
       announce?.(planned);
       // Only the first seed of a worker runs the probes, so they must not count towards the coverage of handlers.
       const host = { ...probeHost, ...hooks };
-      const more = { ...definedFields(options, ['bug']), host, trace: 'events', speed: 'direct' } as const;
+      const more = { ...definedFields(options, ['bug']), host, trace: 'events', executionMode: 'direct' } as const;
       return new Simulation(simulationConfig(scenario, { ...planned, ...more })).run().trace!;
     },
   };
@@ -176,12 +177,14 @@ export function runSwarm(
   seed: string,
   swarm: Swarm,
   options: SwarmRunOptions,
-  speed: 'direct' | 'recorded',
+  executionMode: ExecutionMode,
   online = canCheckOnline(scenario, options.bug),
 ): ScenarioRun {
-  const run = runOnce(scenario, seed, swarm, options, speed, online);
+  const run = runOnce(scenario, seed, swarm, options, executionMode, online);
   const isFinal = run.verdict === 'ok' || swarm.endOnRecoveryFrom === undefined;
-  return isFinal ? run : confirmed(swarm, run, (plan) => runOnce(scenario, seed, plan, options, speed, online))[1];
+  return isFinal
+    ? run
+    : confirmed(swarm, run, (plan) => runOnce(scenario, seed, plan, options, executionMode, online))[1];
 }
 
 /**
@@ -204,13 +207,13 @@ function runOnce(
   seed: string,
   swarm: Swarm,
   options: SwarmRunOptions,
-  speed: 'direct' | 'recorded',
+  executionMode: ExecutionMode,
   online: boolean,
 ): ScenarioRun {
   const { endOnRecoveryFrom } = swarm;
   const run = runScenario(scenario, {
     seed,
-    speed,
+    executionMode,
     ...swarm.added,
     evidence: false,
     // Each check must be exercised at some point in the campaign, but an individual run may leave a check with nothing
@@ -225,7 +228,7 @@ function runOnce(
   const hasEndedEarly = endOnRecoveryFrom !== undefined && run.verdict === 'ok' && run.result.ending !== 'finished';
   return hasEndedEarly &&
     (run.stalls.length > 0 || mayStall(run.scenario, beforeFinalReads(run.result), endOnRecoveryFrom))
-    ? runOnce(scenario, seed, atFullLength(swarm), options, speed, online)
+    ? runOnce(scenario, seed, atFullLength(swarm), options, executionMode, online)
     : run;
 }
 

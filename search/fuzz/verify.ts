@@ -4,7 +4,6 @@ import {
   type HostServices,
   type Change,
   type Plain,
-  type SimulationConfig,
   type TraceEvent,
   type Violation,
 } from '../../engine/index.js';
@@ -12,6 +11,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import { simulationConfig, type Scenario } from '../../harness/index.js';
 import { hasExperiments, plainRun } from '../../harness/self/experiment.js';
+import type { ExecutionMode } from '../../engine/config.js';
 
 /** A difference between two runs that should have been identical. */
 export interface Difference {
@@ -75,10 +75,10 @@ export function verifyScenario(
   const config = simulationConfig(scenario, { ...requests, seed, compare: true, trace: 'events', ...options });
   const guarded: Poison = nodeKindOf(scenario.protocol).hasUserHandlers ? poison : (body) => body();
   // The recorded run traces states and roles, as it would for the visualizer.
-  const run = (speed: SimulationConfig['speed'] & string): FinishedRun =>
+  const run = (executionMode: ExecutionMode): FinishedRun =>
     guarded(() => {
-      const trace = speed === 'recorded' ? 'states' : 'events';
-      const simulation = new Simulation({ ...config, speed, trace, continueAfterViolation: false });
+      const trace = executionMode === 'recorded' ? 'states' : 'events';
+      const simulation = new Simulation({ ...config, executionMode, trace, continueAfterViolation: false });
       return { result: simulation.run(), simulation };
     });
   const first = run('direct');

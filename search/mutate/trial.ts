@@ -41,7 +41,7 @@ export interface TrialOutcome {
  * and it would then be mistaken for handler code that no scenario reaches.
  */
 export function exerciseRoles(scenario: Scenario, host: HostServices): void {
-  runScenario({ ...scenario, until: 1 }, { seed: '1', trace: 'states', speed: 'recorded', host });
+  runScenario({ ...scenario, until: 1 }, { seed: '1', trace: 'states', executionMode: 'recorded', host });
 }
 
 export function attempt(

@@ -3,14 +3,14 @@
 const { deepStrictEqual } = require('node:assert');
 
 module.exports = ({ test, expect, checkers, engine, scenarios }) => {
-  test.each(['direct', 'recorded'])("handlers and their results belong to the test's realm: %s", (speed) => {
+  test.each(['direct', 'recorded'])("handlers and their results belong to the test's realm: %s", (executionMode) => {
     const protocol = engine.defineProtocol({
       name: 'greetings',
       onStart: (self) => self.broadcast({ type: 'Hello', names: [self.id] }),
       onMessage: { Hello: (_, message, from) => deepStrictEqual(engine.clone(message.names), [from]) },
     });
     const scenario = scenarios.defineScenario({ protocol, name: 'a', summary: 'A.', nodes: 2, until: '1s' });
-    const { violations } = scenarios.runScenario(scenario, { seed: '1', speed });
+    const { violations } = scenarios.runScenario(scenario, { seed: '1', executionMode });
     expect(violations).toStrictEqual([]);
     deepStrictEqual(violations, []);
   });

@@ -59,7 +59,7 @@ module.exports = ({ test, expect, mocks, engine, node, runtime, scenarios, testi
       },
     });
     const direct = await run(scenarioOf(protocol));
-    const recorded = await run(scenarioOf(protocol), { speed: 'recorded' });
+    const recorded = await run(scenarioOf(protocol), { executionMode: 'recorded' });
     expect([direct.violations, recorded.violations]).toEqual([[], []]);
     expect(recorded.result.marks).toEqual(new Map([['true', 2]]));
     expect(recorded.result.digest).toBe(direct.result.digest);

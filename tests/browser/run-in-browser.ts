@@ -8,15 +8,15 @@ import { scenarioNamed } from '../../scenarios/index.js';
 export const INTERVENTION_RUNS = 2;
 export const ALL_MODES_RUNS = 4;
 
-export type Speed = 'direct' | 'recorded' | 'live';
-export type Run = readonly [name: string, seed: string, speed: Speed];
+export type Mode = 'direct' | 'recorded' | 'live';
+export type Run = readonly [name: string, seed: string, executionMode: Mode];
 
 /** Returns the verdict, digest and event count of a run. Node and the browser both call this function. */
-export function digestOf(...[name, seed, speed]: Run): string {
+export function digestOf(...[name, seed, executionMode]: Run): string {
   const scenario = scenarioNamed(name);
   if (scenario.kind === 'experiment') throw new Error(`${name} is an experiment`);
-  if (speed === 'live') return digestAfterChange(scenario, seed);
-  const { verdict, result } = runScenario(scenario, { seed, speed });
+  if (executionMode === 'live') return digestAfterChange(scenario, seed);
+  const { verdict, result } = runScenario(scenario, { seed, executionMode });
   return `${verdict} ${result.digest} ${result.events}`;
 }
 

@@ -40,7 +40,7 @@ it('repeats a shrinking pass if its last repro fails even without the planted bu
 it('rejects a plan that loses liveness even without faults', async () => {
   // A single node waits forever for the other nodes' votes.
   const hasNoLeader = ({ plan }: Repro): boolean => plan!.nodes === 1 || plan!.faults!.length > 0;
-  const search = await searchIn(found, hasNoLeader, { isMissing: true });
+  const search = await searchIn(found, hasNoLeader, { isLiveness: true });
   expect(await search.takePlans([planOf(3, 2)])).toBe(0);
   expect(await search.takePlans([planOf(1, 1), planOf(2, 1)])).toBe(1);
 });

@@ -72,7 +72,7 @@ describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with 
     const read = readRepro(reproText(repro), 'small.json');
     const run = runRepro(scenario, read);
     expect(run.violations[0]?.property).toBe(found.property);
-    expect(run.result.digest).toBe(runRepro(scenario, repro, { speed: 'recorded' }).result.digest);
+    expect(run.result.digest).toBe(runRepro(scenario, repro, { executionMode: 'recorded' }).result.digest);
     // The failure is caused by this bug alone.
     const { bug: _, ...without } = read;
     expect(runRepro(scenario, without).verdict).not.toBe('violation');

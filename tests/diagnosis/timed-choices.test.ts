@@ -10,7 +10,7 @@ import {
 import type { Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 
-const like: TimedChoices = { timeout: { dull: 0.5, times: [10, 20, 20, 40], values: [0.1, 0.2, 0.3, 0.4] } };
+const like: TimedChoices = { timeout: { defaultDraw: 0.5, times: [10, 20, 20, 40], values: [0.1, 0.2, 0.3, 0.4] } };
 
 function drawnAt(times: readonly number[], choices = like, stream = 'timeout'): number[] {
   const revise = copyingByTime(choices);

@@ -60,7 +60,7 @@ describe('a protocol with byte arrays and bigints', () => {
   it.each([{}, { disk: {} }])('has one digest in every execution mode: %o', (more) => {
     const direct = simulation(more).run();
     expect(direct.violations).toEqual([]);
-    for (const mode of [{ speed: 'recorded' }, { trace: 'states' }, { live: true }] as const)
+    for (const mode of [{ executionMode: 'recorded' }, { trace: 'states' }, { live: true }] as const)
       expect(simulation({ ...more, ...mode }).run().digest).toBe(direct.digest);
   });
 

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, nodeId, Simulation, type AnyProtocol, type RunResult } from '../../engine/index.js';
 import { framesOf } from '../../engine/stack-frames.js';
+import type { ExecutionMode } from '../../engine/config.js';
 
 function fail(): never {
   throw new Error('first line\n    at forged (elsewhere.ts:1:1)');
 }
 
-function run(definition: Partial<AnyProtocol>, speed: 'direct' | 'recorded' = 'direct'): RunResult {
+function run(definition: Partial<AnyProtocol>, executionMode: ExecutionMode = 'direct'): RunResult {
   const protocol = { ...defineProtocol({ name: 'toy' }), ...definition } as AnyProtocol;
-  return new Simulation({ protocol, nodes: 1, seed: '1', until: ms(1), speed }).run();
+  return new Simulation({ protocol, nodes: 1, seed: '1', until: ms(1), executionMode }).run();
 }
 
 /** Returns the names of the functions in the stack of the first violation, all of which must be in this file. */
@@ -19,8 +20,8 @@ function functionsIn({ violations }: RunResult): (string | undefined)[] {
 }
 
 describe('the stack of a violation', () => {
-  it.each(['direct', 'recorded'] as const)('has only the frames of the handler in %s mode', (speed) => {
-    expect(functionsIn(run({ onStart: () => fail() }, speed))).toEqual(['fail', 'onStart']);
+  it.each(['direct', 'recorded'] as const)('has only the frames of the handler in %s mode', (executionMode) => {
+    expect(functionsIn(run({ onStart: () => fail() }, executionMode))).toEqual(['fail', 'onStart']);
   });
 
   it('has the frames of an invariant and of an initializer', () => {

@@ -18,7 +18,9 @@ describe('final reads of a protocol', () => {
     expect([violations, stalls]).toEqual([[], []]);
     expect(result.finalPhase).toMatchObject({ from: 1_000_000, isOver: true, answered: result.finalPhase!.reads });
     expect(result.history.at(-1)).toMatchObject({ type: 'ok', f: 'read', time: result.virtualTime });
-    expect(runScenario(scenario, { seed: '1', speed: 'recorded', trace: 'states' }).result.digest).toBe(result.digest);
+    expect(runScenario(scenario, { seed: '1', executionMode: 'recorded', trace: 'states' }).result.digest).toBe(
+      result.digest,
+    );
     expect(openRun(scenario, { seed: '1' }).finish().result.digest).toBe(result.digest);
   });
 

@@ -30,7 +30,7 @@ function system(fields: object): Scenario {
 }
 
 function run(fields: object, options: Partial<RunOptions> = {}): ScenarioRun {
-  return runScenario(system(fields), { seed: '1', speed: 'direct', ...options });
+  return runScenario(system(fields), { seed: '1', executionMode: 'direct', ...options });
 }
 
 it.each(BOTTLENECKS)(
@@ -48,7 +48,7 @@ it.each(BOTTLENECKS)(
     const options = { seed: bottleneck.length, numRuns: 3 * Number(process.env['SOAK'] ?? 1) };
     for (const [i, one] of fc.sample(systems, options).entries()) {
       const at = (utilization: number, arrivals: number): ScenarioRun =>
-        runScenario(loadedTo(one, utilization, arrivals), { seed: String(i), speed: 'direct' });
+        runScenario(loadedTo(one, utilization, arrivals), { seed: String(i), executionMode: 'direct' });
       const { verdict, violations } = at(1.1, 2_500);
       expect(verdict, JSON.stringify(one)).not.toBe('ok');
       expect(violations[0]?.part ?? 'slow', JSON.stringify(one)).toBe('slow');

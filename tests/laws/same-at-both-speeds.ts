@@ -9,16 +9,16 @@ import { describeEvent, shown } from './describe.js';
  */
 export function assertSameAtBothSpeeds(config: SimulationConfig, seeds: readonly string[]): void {
   for (const seed of seeds) {
-    const direct = new Simulation({ ...config, seed, speed: 'direct', compare: true }).run();
-    const recorded = new Simulation({ ...config, seed, speed: 'recorded', compare: true }).run();
+    const direct = new Simulation({ ...config, seed, executionMode: 'direct', compare: true }).run();
+    const recorded = new Simulation({ ...config, seed, executionMode: 'recorded', compare: true }).run();
     assertSameRun(direct, recorded, `seed ${seed}: direct and recorded`);
     if (seed !== seeds[0]) continue;
     const { trace: _, ...unwatched } = config;
-    const bare = new Simulation({ ...unwatched, seed, speed: 'direct' }).run();
+    const bare = new Simulation({ ...unwatched, seed, executionMode: 'direct' }).run();
     if (bare.digest !== direct.digest) {
       throw new Error(`seed ${seed}: tracing changes the run: digest ${bare.digest} without, ${direct.digest} with`);
     }
-    const states = new Simulation({ ...config, seed, speed: 'recorded', trace: 'states' }).run();
+    const states = new Simulation({ ...config, seed, executionMode: 'recorded', trace: 'states' }).run();
     if (states.digest !== direct.digest) {
       throw new Error(
         `seed ${seed}: recording states changes the run: ${direct.digest} without, ${states.digest} with`,

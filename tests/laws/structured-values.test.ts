@@ -66,7 +66,7 @@ describe('lists and maps as values', () => {
           ? { ...one, args: { key: '$key', value, ...(one.request === 'put' && { context: '$context' }) } }
           : one,
       );
-      const config = simulationConfig(storm, { seed: '1', speed: 'recorded' });
+      const config = simulationConfig(storm, { seed: '1', executionMode: 'recorded' });
       const { violations, history } = new Simulation({
         ...config,
         until: ms(1_500),

@@ -57,7 +57,7 @@ export function assertKeepsStructuredValues(protocol: AnyProtocol, setup: StoreS
     if (answer?.type === outcome && (request !== 'read' || plainEquals(answer.value, value))) return;
     throw new Error(`${protocol.name}: ${request} ${shown(args)} ended as ${answer?.type} ${shown(answer?.value)}`);
   });
-  const recorded = runScenario(scenario, { seed: '1', speed: 'recorded' });
+  const recorded = runScenario(scenario, { seed: '1', executionMode: 'recorded' });
   if (recorded.result.digest !== result.digest)
     throw new Error(`${protocol.name}: the two execution modes give different digests`);
 }

@@ -17,7 +17,7 @@ describe('node figures', () => {
 
   it.each([...figures.keys()])('%s: show something for each node at every step', (name) => {
     const scenario = catalogue.find((one) => one.kind === 'scenario' && one.protocol.name === name) as Scenario;
-    const { result } = runScenario(scenario, { seed: '1', trace: 'states', speed: 'recorded' });
+    const { result } = runScenario(scenario, { seed: '1', trace: 'states', executionMode: 'recorded' });
     const events = [...result.trace!.events()];
     const nodes = [...new Set(events.flatMap(({ kind, node }) => (kind === 'start' ? [node!] : [])))];
     const states = new NodeStates(events, nodes);

@@ -12,7 +12,7 @@ export function runTransport(
   return runScenario(readYamlScenario(JSON.stringify(scenario), 'test.yaml'), {
     seed: '1',
     trace: 'states',
-    speed: 'recorded',
+    executionMode: 'recorded',
   });
 }
 

@@ -7,7 +7,7 @@ import { NodeStates } from '../../report/model/node-states.js';
 import { refusalBehind } from '../../report/model/refusals.js';
 
 function recorded(name: string, seed: string) {
-  const run = runScenario(scenarioNamed(name) as Scenario, { seed, trace: 'states', speed: 'recorded' });
+  const run = runScenario(scenarioNamed(name) as Scenario, { seed, trace: 'states', executionMode: 'recorded' });
   const events = [...run.result.trace!.events()];
   const places = new Map(events.map(({ id }, at) => [id, at]));
   return { events, positionOf: (id: number) => places.get(id) };

@@ -87,7 +87,7 @@ it.each(namesOf(isRepresentative))('%s gives the same run in both execution mode
   const compared = SOAK > 1 ? config : { ...config, budget: { ...config.budget, events: COMPARED_EVENTS_MAX } };
   const known = knownRuns.get(`${name} ${SEEDS[0]}`)?.result;
   const direct = known !== undefined && known.events < COMPARED_EVENTS_MAX ? known : new Simulation(compared).run();
-  expect(new Simulation({ ...compared, speed: 'recorded' }).run().digest).toBe(direct.digest);
+  expect(new Simulation({ ...compared, executionMode: 'recorded' }).run().digest).toBe(direct.digest);
 });
 
 describe('scenarios demonstrate what they describe', () => {

@@ -26,7 +26,7 @@ const scenario = scenarioNamed('raft/bug-stale-read') as Scenario;
 const STILL = { reducedMotion: 'reduce' } as const;
 
 function recordOfRun(seed: string): PageRecord {
-  const run = openRun(scenario, { seed, bug: 'reads-local', trace: 'states', speed: 'recorded' }).finish();
+  const run = openRun(scenario, { seed, bug: 'reads-local', trace: 'states', executionMode: 'recorded' }).finish();
   const events = [...run.result.trace!.events()];
   const record = { header: traceHeader(run, {}, 'states'), events, history: run.result.history };
   return { ...record, footer: traceFooter(run), ...pageParts(run, {}) };

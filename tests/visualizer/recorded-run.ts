@@ -78,7 +78,7 @@ export function recordedSimulation(
   settings: Settings,
 ): { readonly simulation: Simulation; readonly run: ScenarioRun; readonly record: RunRecord } {
   const set = withSettings(scenario, settings);
-  const recorded = { speed: 'recorded', trace: 'states', ...options } as const;
+  const recorded = { executionMode: 'recorded', trace: 'states', ...options } as const;
   const simulation = new Simulation(simulationConfig(set, recorded));
   const run = judge(set, recorded, simulation.run());
   const record = {

@@ -1,6 +1,6 @@
 import { groupBy } from '../../checkers/maps.js';
 import type { ProcessId } from '../../engine/index.js';
-import { abbreviateOperation, describeOperation, knownAt, type Operation } from '../../report/model/operations.js';
+import { abbreviateOperation, describeOperation, knownAt, type OperationSpan } from '../../report/model/operations.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import { drawOperationBars, type OperationBar } from './operation-bar.js';
@@ -12,11 +12,11 @@ export const HISTORY_ROW = 32;
 export interface HistoryRow {
   readonly process: ProcessId;
   readonly client: string | null;
-  readonly operations: readonly Operation[];
+  readonly operations: readonly OperationSpan[];
 }
 
 /** Returns one row per process, grouped by client and ordered by first operation. */
-export function historyRows(operations: readonly Operation[]): readonly HistoryRow[] {
+export function historyRows(operations: readonly OperationSpan[]): readonly HistoryRow[] {
   const byProcess = groupBy(operations, ({ process }) => process);
   const rows = [...byProcess].map(([process, own]) => ({ process, client: own[0]!.client, operations: own }));
   const clients = [...new Set(operations.map((operation) => operation.client))].sort((a, b) =>
@@ -109,7 +109,7 @@ export function operationAt(
   frame: HistoryFrame,
   x: number,
   y: number,
-): Operation | undefined {
+): OperationSpan | undefined {
   const row = rows[Math.floor((y + frame.top) / HISTORY_ROW)];
   return row?.operations.findLast((operation) => {
     const x0 = frame.x(axis.of(operation.beginsAt));

@@ -2,7 +2,7 @@ import type { JSX, RefObject } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { useSignal, type Signal } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
-import { describeOperation, type Operation } from '../../report/model/operations.js';
+import { describeOperation, type OperationSpan } from '../../report/model/operations.js';
 import { readEvidence } from '../../report/model/evidence.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import { drawHistory, historyFrame, historyRows, HISTORY_ROW, operationAt, type HistoryFrame } from './history-draw.js';
@@ -20,7 +20,7 @@ const EVERY_KEY = '';
 interface Tip {
   readonly x: number;
   readonly y: number;
-  readonly operation: Operation;
+  readonly operation: OperationSpan;
 }
 
 /** The client history panel: one row per process, and one bar per operation from invocation to response. */
@@ -88,7 +88,7 @@ export function ClientHistory(): JSX.Element {
   );
 }
 
-function MarkedOperations({ marked }: { readonly marked: readonly Operation[] }): JSX.Element | null {
+function MarkedOperations({ marked }: { readonly marked: readonly OperationSpan[] }): JSX.Element | null {
   const view = useRun();
   const { model } = view;
   if (marked.length === 0) return null;
@@ -186,7 +186,7 @@ function useHandlers(
 ): RefObject<GestureHandlers | null> {
   const { model, player, axis, showsFuture } = useRun();
   const handlers = useRef<GestureHandlers | null>(null);
-  const hit = (x: number, y: number): Operation | undefined => {
+  const hit = (x: number, y: number): OperationSpan | undefined => {
     const top = scroller.current?.scrollTop ?? 0;
     const found = frame.current === null ? undefined : operationAt(rows, axis, frame.current, x, y - top);
     return showsFuture || (found !== undefined && found.endsAt <= player.cursor.value) ? found : undefined;
@@ -217,7 +217,7 @@ function tipPlace(x: number, y: number, width: number): string {
   return `${x > width * 0.6 ? `right: ${width - x + 14}px` : `left: ${x + 14}px`}; top: ${y + 14}px`;
 }
 
-function OperationTip(props: { readonly operation: Operation }): JSX.Element {
+function OperationTip(props: { readonly operation: OperationSpan }): JSX.Element {
   const { model } = useRun();
   const { operation } = props;
   const begin = model.timeOf(operation.beginsAt);

@@ -1,4 +1,4 @@
-import type { Operation } from '../../report/model/operations.js';
+import type { OperationSpan } from '../../report/model/operations.js';
 import type { ColourName, Theme } from '../app/theme.js';
 import { LabelSpace, type Box } from '../canvas/label-space.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
@@ -15,7 +15,7 @@ const TRUNCATED_LABEL_MIN = 40;
 const TEXT_MIN = 16;
 
 /** Colours by outcome, used for history bars and for client lanes in the space-time diagram. */
-export const OUTCOME_COLOURS: Readonly<Record<Operation['outcome'], ColourName>> = {
+export const OUTCOME_COLOURS: Readonly<Record<OperationSpan['outcome'], ColourName>> = {
   ok: '--ok',
   fail: '--fail',
   unknown: '--unknown',
@@ -24,7 +24,7 @@ export const OUTCOME_COLOURS: Readonly<Record<Operation['outcome'], ColourName>>
 export interface OperationBar {
   /** Candidate labels. The first one that fits is drawn. */
   readonly texts: () => readonly string[];
-  readonly outcome: Operation['outcome'];
+  readonly outcome: OperationSpan['outcome'];
   /** True if the operation is part of the evidence for a violation. */
   readonly isMarked: boolean;
   readonly x0: number;

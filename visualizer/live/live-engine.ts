@@ -148,7 +148,7 @@ export class LiveEngine {
    */
   open(text: string): LiveRecord {
     const { scenario, repro } = this.readRun(text);
-    const run = openRun(scenario, { ...runOptionsOf(repro), trace: 'states', speed: 'recorded' });
+    const run = openRun(scenario, { ...runOptionsOf(repro), trace: 'states', executionMode: 'recorded' });
     this.branches.clear();
     const branch = { run, repro, future: 0 };
     this.branches.set(text, branch);
@@ -261,7 +261,7 @@ export class LiveEngine {
   /** @throws Error if the repro no longer gives the run from which it was made */
   private readUnchanged(text: string): [Scenario, Repro] {
     const { scenario, repro } = this.readRun(text);
-    const { digest } = runRepro(scenario, repro, { speed: 'recorded', evidence: false }).result;
+    const { digest } = runRepro(scenario, repro, { executionMode: 'recorded', evidence: false }).result;
     if (digest !== (repro.digest ?? digest))
       throw new Error(`re-executing this run gives a different digest (${digest})`);
     return [scenario, repro];
@@ -288,7 +288,7 @@ export class LiveEngine {
       interventions,
       twins,
       trace: 'states',
-      speed: 'recorded',
+      executionMode: 'recorded',
     });
     other.simulation.goTo(place);
     if ('event' in place) keepQueuedRequests(other.simulation, place, 0);

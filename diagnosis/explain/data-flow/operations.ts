@@ -9,7 +9,7 @@ import type { RecordedStep } from './recorded-steps.js';
 import type { StepHistory } from './step-history.js';
 
 /** An operation of a history, with its events in the trace. */
-export interface Operation {
+export interface TracedOperation {
   readonly index: number;
   readonly requests: TraceEvent[];
   /** The completion at a client or, for a call between parts, the delivery of the reply. */
@@ -17,8 +17,8 @@ export interface Operation {
 }
 
 /** Returns the client operations with their requests, in the order in which they ended. */
-export function operationsOf({ trace }: StepHistory): Operation[] {
-  const [ended, open] = [[] as Operation[], new Map<string | null, Operation>()];
+export function operationsOf({ trace }: StepHistory): TracedOperation[] {
+  const [ended, open] = [[] as TracedOperation[], new Map<string | null, TracedOperation>()];
   for (const event of trace.events(['invoke', 'send', 'ok', 'fail', 'info'])) {
     const operation = open.get(event.node);
     if (event.kind === 'invoke')
@@ -81,14 +81,14 @@ function failedBoundary({ violations: [violation], boundaries }: ScenarioRun): B
  * Returns the operations at the boundary whose check failed, in the order in which they ended. A boundary's history has
  * no event ids, so its entries are matched to the trace by time.
  */
-export function boundaryOperations(run: ScenarioRun, { trace }: StepHistory): Operation[] | undefined {
+export function boundaryOperations(run: ScenarioRun, { trace }: StepHistory): TracedOperation[] | undefined {
   const boundary = failedBoundary(run);
   if (boundary === undefined) return undefined;
   const nodes: readonly unknown[] = copiesOf(run.scenario).find(({ name }) => name === boundary.copy)!.nodes;
   const crossing = [...trace.events(['send', 'deliver'])].filter(({ peer }) => nodes.includes(peer));
   const { calls = [] } = run.violations[0]!.evidence as Evidence;
   const wanted = withContradicted(calls, boundary.judgement, boundary.history);
-  const operations = boundary.history.flatMap(({ index, time, f }, i): Operation[] => {
+  const operations = boundary.history.flatMap(({ index, time, f }, i): TracedOperation[] => {
     if (!wanted.includes(index)) return [];
     const completion = completionOf(boundary.history, i);
     const requests = crossing.filter((one) => one.kind === 'send' && one.time === time && one.name === `request:${f}`);
@@ -101,12 +101,12 @@ export function boundaryOperations(run: ScenarioRun, { trace }: StepHistory): Op
 }
 
 /** Returns the steps that received an operation's requests. */
-export function arrivalsOf({ requests }: Operation, history: StepHistory): RecordedStep[] {
+export function arrivalsOf({ requests }: TracedOperation, history: StepHistory): RecordedStep[] {
   return requests.flatMap(({ id }) => history.caused(id, 'deliver').flatMap((one) => history.stepAt(one.id) ?? []));
 }
 
 /** Returns the fact that a step answered an operation, unless the operation has no definite outcome. */
-export function answerOf({ end }: Operation, history: StepHistory): Fact | undefined {
+export function answerOf({ end }: TracedOperation, history: StepHistory): Fact | undefined {
   if (end === undefined || end.kind === 'info' || end.cause === 0) return undefined;
   return replyFact(end.kind === 'deliver' ? end : history.trace.event(end.cause), history);
 }
@@ -116,7 +116,7 @@ export function answerOf({ end }: Operation, history: StepHistory): Fact | undef
  * of the deepest part from which the result was relayed. Null if the part that was asked answered by itself.
  */
 export function resultPath(
-  operation: Operation,
+  operation: TracedOperation,
   history: StepHistory,
 ): { readonly request: Fact | undefined; readonly source: Fact } | null {
   const behind = (reply: Fact | undefined): Fact | undefined =>

@@ -13,7 +13,7 @@ import {
   evidenceOf,
   operationsOf,
   resultPath,
-  type Operation,
+  type TracedOperation,
 } from './operations.js';
 import type { RecordedStep } from './recorded-steps.js';
 import { StateReads } from './state-reads.js';
@@ -59,15 +59,15 @@ export function symptomsOf(
   reads: readonly (StateRead | MemoryRead)[],
 ): Symptoms {
   const { message, property, time = Infinity } = run.violations[0]!;
-  const { isMissing, peaceFrom } = outcomeOf(run);
+  const { isLiveness, recoveryStart } = outcomeOf(run);
   const operations = evidenceOf(run);
   const isUnserved = property === 'progress' || warningKindOf(property) !== undefined;
-  const isStall = isUnserved || (isMissing && property === DEADLOCK);
+  const isStall = isUnserved || (isLiveness && property === DEADLOCK);
   const involved =
     boundaryOperations(run, history) ??
     operationsOf(history).filter(({ index, end }) =>
       isUnserved
-        ? end?.kind !== 'ok' && (end?.time ?? Infinity) > (isMissing ? peaceFrom : peaceFrom - 1)
+        ? end?.kind !== 'ok' && (end?.time ?? Infinity) > (isLiveness ? recoveryStart : recoveryStart - 1)
         : isStall
           ? end === undefined
           : operations.includes(index),
@@ -77,9 +77,9 @@ export function symptomsOf(
     operationLeads(operation, history, i === traced.length - 1 ? 1 : WEIGHT.earlier),
   );
   const ofInvariant = invariantLeads(reads, message, history);
-  const last = isMissing || traced.length > 0 ? undefined : lastStep(run, history);
+  const last = isLiveness || traced.length > 0 ? undefined : lastStep(run, history);
   const ofLast = last === undefined ? [] : stepLeads(last, history, ofInvariant);
-  const ofStall = stallLeads(history, isMissing);
+  const ofStall = stallLeads(history, isLiveness);
   const stopped = ofStall.filter(({ weight }) => weight === 1).slice(-1);
   const visible = [...ofOperations.slice(-2), ofLast, stopped].flatMap(([lead]) =>
     lead && 'fact' in lead ? lead.fact.step : [],
@@ -150,7 +150,7 @@ function writersOf(reads: readonly StateRead[], history: StepHistory, weight: nu
 }
 
 /** Returns the operations as they were at the time of a violation. Those that were still open come first. */
-function asOf(operations: readonly Operation[], time: number): Operation[] {
+function asOf(operations: readonly TracedOperation[], time: number): TracedOperation[] {
   const ended = operations.filter(({ end }) => end !== undefined && end.time <= time);
   const open = operations.filter((one) => !ended.includes(one)).map(({ index, requests }) => ({ index, requests }));
   return [...open, ...ended];
@@ -159,7 +159,7 @@ function asOf(operations: readonly Operation[], time: number): Operation[] {
 /**
  * Returns the step that answered an operation. For an unanswered operation, returns the steps at which it got stuck.
  */
-function operationLeads(operation: Operation, history: StepHistory, weight: number): Lead[] {
+function operationLeads(operation: TracedOperation, history: StepHistory, weight: number): Lead[] {
   const arrivals = arrivalsOf(operation, history);
   const answer = answerOf(operation, history);
   if (answer !== undefined) {

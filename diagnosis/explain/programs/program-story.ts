@@ -70,9 +70,9 @@ export function programStory(
 function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): Story {
   const trace = run.result.trace!;
   if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [] };
-  const { isMissing } = outcomeOf(run);
-  const last = isMissing ? trace.length : (failingStep(run) ?? lastMarkingStep(run) ?? trace.length);
-  const unanswered = isMissing ? lastMarkingStep(run) : undefined;
+  const { isLiveness } = outcomeOf(run);
+  const last = isLiveness ? trace.length : (failingStep(run) ?? lastMarkingStep(run) ?? trace.length);
+  const unanswered = isLiveness ? lastMarkingStep(run) : undefined;
   const missing = unanswered === undefined ? undefined : missingEffect(run, unanswered);
   const start = startOfStory(run, last);
   const statements = new Statements(trace, start, last);

@@ -125,15 +125,15 @@ function operationEvents(run: ScenarioRun, last: number): number[] {
     );
 }
 
-interface Operation {
+interface OperationEvents {
   readonly index: number;
   readonly invoke: TraceEvent;
   end?: TraceEvent;
 }
 
-function operationsOf(trace: TraceLog, last: number): Operation[] {
-  const all: Operation[] = [];
-  const open = new Map<number, Operation>();
+function operationsOf(trace: TraceLog, last: number): OperationEvents[] {
+  const all: OperationEvents[] = [];
+  const open = new Map<number, OperationEvents>();
   for (const event of trace.events(['invoke', 'ok', 'fail', 'info'])) {
     if (event.id > last) break;
     const { index, process } = event.body as { readonly index: number; readonly process: number };

@@ -27,9 +27,9 @@ export async function endSooner(search: ShrinkSearch): Promise<void> {
 
 /** Lets `plan` run just long enough for the current failure. A liveness violation keeps its original time to recover. */
 export function endingSoon({ outcome, start }: ShrinkSearch, plan: RunPlan, at = outcome.at): RunPlan {
-  const { isMissing, peaceFrom } = outcome;
-  const recovery = start.outcome.at - start.outcome.peaceFrom;
-  const end = isMissing ? peaceFrom + recovery + SPARE : at + SLACK + Math.floor(at * SLACK_FRACTION);
+  const { isLiveness, recoveryStart } = outcome;
+  const recovery = start.outcome.at - start.outcome.recoveryStart;
+  const end = isLiveness ? recoveryStart + recovery + SPARE : at + SLACK + Math.floor(at * SLACK_FRACTION);
   return { ...plan, until: Math.min(plan.until, end) };
 }
 
@@ -48,9 +48,9 @@ export function withEarlierEnd(plan: RunPlan, original: RunPlan): RunPlan {
 export async function restoreEndTime(search: ShrinkSearch): Promise<void> {
   const { until } = search.original.plan;
   const { best, outcome } = search;
-  if (outcome.isMissing && search.plan.until === until) return;
+  if (outcome.isLiveness && search.plan.until === until) return;
   const plan = { ...search.plan, until };
-  const units = outcome.isMissing ? [] : [100_000, 10_000, 1_000, 1];
+  const units = outcome.isLiveness ? [] : [100_000, 10_000, 1_000, 1];
   const ended = units.map((unit) =>
     edit(plan, (draft) => {
       const end = Math.ceil(outcome.at / unit) * unit;

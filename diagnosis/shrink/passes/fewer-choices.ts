@@ -13,6 +13,7 @@ import {
   type TimedChoices,
 } from '../timed-choices.js';
 import { takeLikelySeed } from './other-seeds.js';
+import { DEFAULT, type ChoiceOverride } from '../../../engine/random/choice-override.js';
 
 type Order = (a: NonDefaultChoice, b: NonDefaultChoice) => number;
 
@@ -42,7 +43,7 @@ export async function fewerChoices(search: ShrinkSearch): Promise<void> {
   const before = search.checkpoint();
   // A liveness failure may depend on the choices of its recovery period, which cannot be copied. If it disappears even
   // though all other choices are kept, there is no point in trying thousands of subsets.
-  if (before.best.others !== 'dull' && before.outcome.isMissing) {
+  if (before.best.others !== DEFAULT && before.outcome.isLiveness) {
     const extremes = [{}, await search.choices()].map((choices) => search.withChoices(choices));
     if ((await search.take(extremes)) < 0) return;
   }
@@ -54,7 +55,7 @@ export async function fewerChoices(search: ShrinkSearch): Promise<void> {
   }
   const choices = await search.choices();
   await resetChoices(search, choices, nonDefaultChoices(choices), 1);
-  if (before.best.others !== 'dull' && overrideCount(search.best) > OVERRIDES_MAX) search.restore(before);
+  if (before.best.others !== DEFAULT && overrideCount(search.best) > OVERRIDES_MAX) search.restore(before);
 }
 
 async function resetChoices(
@@ -68,7 +69,7 @@ async function resetChoices(
   }
   await search.checkingLast(async () => {
     // Resetting one choice can add overrides, if the run then copies another choice several times.
-    let fewest = search.best.others === 'dull' ? search.checkpoint() : null;
+    let fewest = search.best.others === DEFAULT ? search.checkpoint() : null;
     const first = async (lists: readonly (readonly NonDefaultChoice[])[]): Promise<number> => {
       const found = await search.take(candidates(lists));
       if (found >= 0 && (fewest === null || overrideCount(search.best) <= overrideCount(fewest.best)))
@@ -83,7 +84,7 @@ async function resetChoices(
 /** Tries to do without any random choice. With equal latencies, only simultaneous operations can still race. */
 export async function takeDefaultChoices(search: ShrinkSearch): Promise<void> {
   const { best, plan } = search;
-  if (hasRandomWorkload(plan) || (best.others === 'dull' && overrideCount(best) === 0)) return;
+  if (hasRandomWorkload(plan) || (best.others === DEFAULT && overrideCount(best) === 0)) return;
   await search.take([{ ...search.withChoices({}), plan: simultaneousOperations(plan) }]);
 }
 
@@ -92,7 +93,7 @@ const NEEDED_MAX = 8;
 
 /** Resets choices in fewer runs than `fewerChoices` takes, but falls back to a seed if many of them are needed. */
 export async function resetUnlikelyChoices(search: ShrinkSearch): Promise<void> {
-  if (hasRandomWorkload(search.plan) || (search.best.others !== 'dull' && search.outcome.isMissing)) return;
+  if (hasRandomWorkload(search.plan) || (search.best.others !== DEFAULT && search.outcome.isLiveness)) return;
   const before = search.checkpoint();
   await resetCommonKinds(search);
   const all = await search.choices();
@@ -101,14 +102,14 @@ export async function resetUnlikelyChoices(search: ShrinkSearch): Promise<void> 
   // that is far from the default.
   const kinds = groupBy(choices, kindOf);
   const weightOf = (choice: NonDefaultChoice): number =>
-    (0.1 + Math.abs(choice.value - all[choice.stream]!.dull)) / Math.sqrt(kinds.get(kindOf(choice))!.length);
+    (0.1 + Math.abs(choice.value - all[choice.stream]!.defaultDraw)) / Math.sqrt(kinds.get(kindOf(choice))!.length);
   await likelySubset(
     new Map(choices.map((choice) => [choice, weightOf(choice)])),
     { expected: 1.5, neededMax: NEEDED_MAX },
     async (kept) => (await search.take([search.withChoices(defaultsExcept(all, kept))])) >= 0,
   );
   if (overrideCount(search.best) <= NEEDED_MAX) return;
-  if (before.best.others !== 'dull') search.restore(before);
+  if (before.best.others !== DEFAULT) search.restore(before);
   else if (!(await takeLikelySeed(search))) await fewerChoices(search);
 }
 
@@ -147,7 +148,7 @@ export async function roundAllChoices(search: ShrinkSearch): Promise<void> {
   const overrides = Object.entries(best.overrides ?? {});
   const withSteps = (steps: number): Candidate => {
     const round = (value: number): number => Math.min(steps - 1, Math.round(value * steps)) / steps;
-    const rounded = overrides.map(([key, value]) => [key, value === 'dull' ? value : round(value)] as const);
+    const rounded = overrides.map(([key, value]) => [key, value === DEFAULT ? value : round(value)] as const);
     return { ...best, overrides: Object.fromEntries(rounded) };
   };
   if (overrides.some(([, value]) => rounderValues(value).length > 0))
@@ -155,7 +156,7 @@ export async function roundAllChoices(search: ShrinkSearch): Promise<void> {
 }
 
 /** Returns the replacements to try: 0, 0.5, and the round values on either side of `value`. */
-function rounderValues(value: number | 'dull' | undefined): number[] {
+function rounderValues(value: ChoiceOverride | undefined): number[] {
   if (typeof value !== 'number' || ROUND_VALUES.includes(value)) return [];
   const near = [ROUND_VALUES.findLast((plain) => plain < value)!, ROUND_VALUES.find((plain) => plain > value) ?? 0];
   return [...new Set([0, 0.5, ...near])];

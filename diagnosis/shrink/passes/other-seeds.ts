@@ -2,6 +2,7 @@ import type { RunPlan } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
 import { entryCount, planEntries, SEVERAL, withEntries, withEntriesUntil } from '../plan-entries.js';
 import { OVERRIDES_MAX, overrideCount, type ShrinkSearch } from '../search.js';
+import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 const LIKELY_SEEDS = 10;
 const SEEDS_OF_STORM = 100;
@@ -19,7 +20,7 @@ const EARLIER_FRACTION = 0.6;
  * @param patience the search ends after this many seeds in a row have passed
  */
 export async function takeEarlierFailure(search: ShrinkSearch, patience: number): Promise<void> {
-  if (search.best.others === 'dull' || search.outcome.isMissing) return;
+  if (search.best.others === DEFAULT || search.outcome.isLiveness) return;
   await search.checkingLast(async () => {
     for (let first = 1; first <= SEEDS_OF_STORM;) {
       const failure = Math.min(search.outcome.at, search.original.past?.failure ?? Infinity);
@@ -39,7 +40,7 @@ export async function takeEarlierFailure(search: ShrinkSearch, patience: number)
  */
 export async function takeSeed(search: ShrinkSearch): Promise<void> {
   const { best } = search;
-  if (best.others !== 'dull' || best.plan === undefined || overrideCount(best) <= OVERRIDES_MAX) return;
+  if (best.others !== DEFAULT || best.plan === undefined || overrideCount(best) <= OVERRIDES_MAX) return;
   const longer = { ...best.plan, until: Math.min(search.original.plan.until, 2 * best.plan.until) };
   await search.take(range(0, SEEDS_OF_SMALL_PLAN).map((roll) => search.withSeed(roll, longer)));
 }
@@ -50,7 +51,7 @@ export async function takeSeed(search: ShrinkSearch): Promise<void> {
  */
 export async function takeLikelySeed(search: ShrinkSearch): Promise<boolean> {
   const { plan, size, original, start } = search;
-  const entries = size >= SEVERAL && !start.outcome.isMissing ? planEntries(plan) : [];
+  const entries = size >= SEVERAL && !start.outcome.isLiveness ? planEntries(plan) : [];
   const smaller = entries.map((_, i) => withEntries(plan, entries.toSpliced(i, 1)));
   const seeded = (plans: readonly RunPlan[]): Repro[] =>
     range(0, LIKELY_SEEDS - 1).flatMap((roll) => plans.map((one) => search.withSeed(roll, one)));

@@ -28,7 +28,7 @@ export async function removeEntries(search: ShrinkSearch, removal: Removal = {})
   const faults = plan.faults ?? [];
   // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
   // would last forever.
-  const needed = search.outcome.isMissing ? faults.filter(endsAnother) : [];
+  const needed = search.outcome.isLiveness ? faults.filter(endsAnother) : [];
   const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
   const first = (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
     search.takePlans(
@@ -40,11 +40,11 @@ export async function removeEntries(search: ShrinkSearch, removal: Removal = {})
 
 /** Removes operations and faults in fewer runs than ddmin takes, but gives up if many of them are needed. */
 export async function removeUnlikelyEntries(search: ShrinkSearch, choices?: ChoiceSource): Promise<void> {
-  const { isMissing, at: failure } = search.outcome;
+  const { isLiveness, at: failure } = search.outcome;
   const plan = withEntriesUntil(search.plan, failure);
   const entries = planEntries(plan);
   const { faults = [], script = [] } = plan;
-  const needed: readonly PlanEntry[] = isMissing ? faults.filter(endsAnother) : [];
+  const needed: readonly PlanEntry[] = isLiveness ? faults.filter(endsAnother) : [];
   // Long faults and the last operations are needed most often.
   const faultWeight = (fault: Fault): number => (1 + (4 * (fault.for ?? failure)) / (failure + 1)) / faults.length;
   const weights = new Map<PlanEntry, number>([

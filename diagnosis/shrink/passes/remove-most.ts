@@ -11,6 +11,7 @@ import { takeEarlierFailure, takeSeed } from './other-seeds.js';
 import { removeEntries, removeUnlikelyEntries } from './remove-entries.js';
 import { lowerCounts, lowerCountsAndRemove, scaleDownTimes, SEVERAL_SEEDS, simplify } from './simplify.js';
 import { LONG_RUN_EVENTS, takeSeededPlan } from './take-explicit-plan.js';
+import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 /** The number of seeds in a row that may pass before the search for an earlier failure ends. */
 const PATIENCE = 24;
@@ -20,8 +21,8 @@ const COARSE = 8;
 /** Reduces hundreds of faults and operations to a few, usually in about 30 runs. */
 export async function removeWithPinnedChoices(search: ShrinkSearch): Promise<void> {
   // A liveness failure may depend on the choices of its recovery period, which only the seed reproduces.
-  const choices = search.outcome.isMissing || hasRandomWorkload(search.plan) ? 'current' : 'pinned';
-  if (search.best.others !== 'dull' && !search.isFrugal && !isWorthPinning(search)) return;
+  const choices = search.outcome.isLiveness || hasRandomWorkload(search.plan) ? 'current' : 'pinned';
+  if (search.best.others !== DEFAULT && !search.isFrugal && !isWorthPinning(search)) return;
   await search.checkingLast(async () => {
     if (choices === 'pinned' && !search.isFrugal) await expandRepeatingFaults(search);
     await simplify(search, search.size > FEW ? [withDurations, oneKey] : [withDurations], choices);
@@ -43,9 +44,9 @@ export async function startAgain(search: ShrinkSearch): Promise<void> {
   if (entryCount(search.original) > FEW) await takeEarlierFailure(search, PATIENCE);
   // Starting again from a long run costs more than continuing with a fragile plan.
   const isLong =
-    search.best.seed === start.best.seed && start.outcome.events > LONG_RUN_EVENTS && !start.outcome.isMissing;
+    search.best.seed === start.best.seed && start.outcome.events > LONG_RUN_EVENTS && !start.outcome.isLiveness;
   if ((isLong && entryCount(fragile.best) <= 2 * FEW) || !(await removeWithSeeds(search))) search.restore(fragile);
-  if (search.best.others === 'dull' && search.size > entryCount(fragile.best)) search.restore(fragile);
+  if (search.best.others === DEFAULT && search.size > entryCount(fragile.best)) search.restore(fragile);
   if (overrideCount(search.best) > OVERRIDES_MAX && search.isThorough) await fewerChoices(search);
 }
 
@@ -54,7 +55,7 @@ async function removeWithSeeds(search: ShrinkSearch): Promise<boolean> {
   const written = await search.writeOut();
   if (!(await takeSeededPlan(search))) return false;
   // A candidate then counts as failing only if a majority of the nodes was available.
-  if (search.outcome.isMissing) await search.takePlans([{ ...search.plan, survivable: true }]);
+  if (search.outcome.isLiveness) await search.takePlans([{ ...search.plan, survivable: true }]);
   const whole = search.checkpoint();
   await removeCoarsely(search);
   if (search.size > FEW) await lowerCounts(search);
@@ -67,7 +68,7 @@ async function removeWithSeeds(search: ShrinkSearch): Promise<boolean> {
     if (search.size > FEW) await lowerCountsAndRemove(search);
     await search.checkingLast(() => shorten(search));
   }
-  if (search.size > FEW && search.best.others !== 'dull') await removeWithTriggers(search, whole, written);
+  if (search.size > FEW && search.best.others !== DEFAULT) await removeWithTriggers(search, whole, written);
   return true;
 }
 

@@ -29,6 +29,7 @@ import {
 import { takeSeed } from './other-seeds.js';
 import { removeAtActualTimes, removeEntries, removeUnlikelyEntries } from './remove-entries.js';
 import { walkDownTo } from './walk.js';
+import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 const ROUNDS_MAX = 4;
 const SMALL_COUNTS: readonly number[] = [1, 2, 5, 10];
@@ -55,14 +56,14 @@ export function simplifyStructure(search: ShrinkSearch): Promise<void> {
     await scaleDownTimes(search);
     await simplify(search, COARSE_SIMPLIFICATIONS, SEVERAL_SEEDS);
     await removeEntries(search, { choices: SEVERAL_SEEDS });
-    if (!search.outcome.isMissing) await simplify(search, [pauseInsteadOfWork(search.outcome.at)]);
+    if (!search.outcome.isLiveness) await simplify(search, [pauseInsteadOfWork(search.outcome.at)]);
     await simplify(search, [mergedLinks, mergedStops], SEVERAL_SEEDS);
   });
 }
 
 export function scaleDownTimes(search: ShrinkSearch): Promise<void> {
   // Liveness checks other than `progress` may wait for a fixed time, however early the last fault ends.
-  const keepsEnd = search.outcome.isMissing && !hasRandomWorkload(search.plan);
+  const keepsEnd = search.outcome.isLiveness && !hasRandomWorkload(search.plan);
   const scaled: Simplification = (plan) =>
     scaledDownTimes(plan).map((next) => (keepsEnd ? next : withEarlierEnd(next, plan)));
   return simplify(search, [scaled], SEVERAL_SEEDS);
@@ -94,7 +95,7 @@ export async function lowerCountsAndRemove(search: ShrinkSearch): Promise<void> 
 export async function makeSequential(search: ShrinkSearch): Promise<void> {
   const { script = [], faults = [] } = (await search.writeOut()).plan;
   const plans = sequentialPlans({ ...search.plan, script, faults });
-  await search.take(plans.map((plan) => ({ ...search.best, plan, others: 'dull', overrides: {} })));
+  await search.take(plans.map((plan) => ({ ...search.best, plan, others: DEFAULT, overrides: {} })));
 }
 
 /** Resets the random choices, and then tries each small simplification once. */
@@ -104,7 +105,7 @@ export function simplifyOnce(search: ShrinkSearch): Promise<void> {
     await takeDefaultChoices(search);
     await simplify(search, [simplerCallTriggers, mergedLinks, mergedStops]);
     await takeDefaultChoices(search);
-    await search.takePlans(withRoundTimes(search.plan, search.outcome.isMissing));
+    await search.takePlans(withRoundTimes(search.plan, search.outcome.isLiveness));
     await resetUnlikelyChoices(search);
     await simplify(search, [...fineSimplifications(search), oneLongFault]);
     if (search.size > 1) await removeUnlikelyEntries(search);
@@ -125,7 +126,7 @@ export async function simplifyToMinimum(search: ShrinkSearch): Promise<void> {
 }
 
 function fineSimplifications({ outcome, isThorough }: ShrinkSearch): Simplification[] {
-  if (!outcome.isMissing) return [withoutTypeFilter, asNetworkSetting, ...FINE_SIMPLIFICATIONS];
+  if (!outcome.isLiveness) return [withoutTypeFilter, asNetworkSetting, ...FINE_SIMPLIFICATIONS];
   // With fewer nodes, a liveness violation may have another reason, which only `startAgain` guards against.
   return [withoutTypeFilter, ...FINE_SIMPLIFICATIONS.filter((one) => isThorough || one !== fewerNodes)];
 }
@@ -180,5 +181,5 @@ async function repeatWhileShrinking(search: ShrinkSearch, change: () => Promise<
 
 /** True if the repro overrides only a few random choices and uses the default for all the others. */
 function isFullyExplicit(repro: Repro): boolean {
-  return repro.others === 'dull' && overrideCount(repro) <= OVERRIDES_MAX;
+  return repro.others === DEFAULT && overrideCount(repro) <= OVERRIDES_MAX;
 }

@@ -6,6 +6,7 @@ import type { ShrinkSearch } from '../search.js';
 import type { Candidate, TimedChoices } from '../timed-choices.js';
 import { endingSoon } from './end-time.js';
 import { takeEarlierFailure } from './other-seeds.js';
+import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 /** The number of seeds in a row that may pass before the search for an earlier failure ends. */
 const PATIENCE = 8;
@@ -58,15 +59,15 @@ async function keepRepeatingFaults(search: ShrinkSearch): Promise<boolean> {
 /** Takes the plan up to the failure together with the run's choices, if the next pass would pin those anyway. */
 async function takePinnedPlan(search: ShrinkSearch): Promise<boolean> {
   const { plan, afterEvents, choices, past } = await search.writeOut();
-  const { isMissing } = search.outcome;
-  if (hasRandomWorkload(plan) || (!search.isFrugal && (isMissing || entryCount({ plan }) < SEVERAL))) return false;
+  const { isLiveness } = search.outcome;
+  if (hasRandomWorkload(plan) || (!search.isFrugal && (isLiveness || entryCount({ plan }) < SEVERAL))) return false;
   const plans = [plan.faults!, afterEvents].map((faults) => {
     const shorter = endingSoon(search, { ...plan, faults }, past?.failure);
     return withEntriesUntil(shorter, shorter.until);
   });
   const candidates = plans.map((one) => pinned(search, one, choices));
   // The run's length may also have mattered, in which case `takeSeededPlan` keeps it.
-  return (await search.take([...(isMissing ? [] : asRace(search, plans[0]!)), ...candidates])) >= 0;
+  return (await search.take([...(isLiveness ? [] : asRace(search, plans[0]!)), ...candidates])) >= 0;
 }
 
 /** Takes the whole plan with the run's seed. If that passes, tries plans that keep more of the original randomness. */
@@ -82,5 +83,5 @@ function asRace(search: ShrinkSearch, plan: RunPlan): Candidate[] {
 }
 
 function pinned(search: ShrinkSearch, plan: RunPlan, like: TimedChoices): Candidate {
-  return { ...search.withPlan(plan), others: 'dull', overrides: {}, like };
+  return { ...search.withPlan(plan), others: DEFAULT, overrides: {}, like };
 }

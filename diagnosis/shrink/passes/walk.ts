@@ -73,19 +73,19 @@ class Walk {
   private *candidates(constraints: Constraints, choices: TimedChoices): Generator<Candidate> {
     const { search } = this;
     const { network, disk } = search.original.plan;
-    const { at, isMissing } = search.outcome;
+    const { at, isLiveness } = search.outcome;
     const plan = search.best.plan!;
     const until = (later: Micros): Micros =>
-      Math.min(search.original.plan.until, (isMissing ? plan.until : at) + later);
+      Math.min(search.original.plan.until, (isLiveness ? plan.until : at) + later);
     const whole = { ...plan, ...(network && { network }), ...(disk && { disk }), until: until(SPARE) };
-    const near = isMissing ? plan : { ...plan, until: until(NEARBY_SPARE) };
+    const near = isLiveness ? plan : { ...plan, until: until(NEARBY_SPARE) };
     for (let step = this.steps + 1; step <= this.steps + 4 * PATIENCE_MAX; step++) {
       const seed = search.seedOf(step);
       const draws = new SeededDraws(seed);
       const next = draws.chance('part', PARTS) ? null : nearbyPlan(near, constraints, seed);
       // For a liveness violation, never move the last fault or operation later. The run could then fail simply because
       // the system has too little time to recover.
-      if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
+      if (next === null || (isLiveness && lastTime(next) > lastTime(plan)))
         yield search.withSeed(step, randomSubplan(whole, constraints, seed));
       // An unchanged plan would only repeat the current run, unless it gets a new seed.
       else if (next === near || draws.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);

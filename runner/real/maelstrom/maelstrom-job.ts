@@ -22,9 +22,9 @@ export async function executeMaelstrom(
   const page = await forPage(scenario, asked.htmlFile, host);
   const outputs = { ...(await inMacrotask(() => drawableOutputs(asked, scenario, { seed, host }))), ...page };
   const trace = outputs.htmlFile === undefined ? 'events' : 'states';
-  const speed = trace === 'states' ? 'recorded' : 'direct';
+  const executionMode = trace === 'states' ? 'recorded' : 'direct';
   const choices = { record: outputs.traceFile !== undefined };
-  const run = await inMacrotask(() => runScenario(scenario, { seed, host, trace, speed, choices }));
+  const run = await inMacrotask(() => runScenario(scenario, { seed, host, trace, executionMode, choices }));
   traceLogger(log, (line) => process.stderr.write(`${line}\n`))(run.result.trace!);
   const look = file === undefined ? `${reproduce} --html run.html` : commandLine('open', file, seed, {});
   const ofRun = await inMacrotask(() => reportOf(run, {}, trace, outputs, { reproduce, look }));

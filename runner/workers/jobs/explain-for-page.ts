@@ -26,7 +26,7 @@ export function explainForPage(
   const { plan: _, ...repro } = { ...makeRepro(run, {}), ...(overrides && { overrides }), ...(others && { others }) };
   return silently(() => {
     // Code that keeps state outside its nodes does not repeat its run, and the steps of another run would mislead.
-    if (runRepro(scenario, repro, { host, speed: 'recorded', evidence: false }).result.digest !== result.digest)
+    if (runRepro(scenario, repro, { host, executionMode: 'recorded', evidence: false }).result.digest !== result.digest)
       return {};
     const links = withSourceFiles(keyStepsOf(scenario, repro, { host }));
     const keySteps = links.map(({ event, says, source }) => ({ event, says, ...(source && { source }) }));

@@ -74,7 +74,7 @@ function measureScenario(scenario: Scenario, { seed, timers: rules }: MeasureJob
   const run = runScenario(scenario, {
     seed,
     host,
-    speed: 'direct',
+    executionMode: 'direct',
     warnings: scenario.strict !== undefined,
     // The availability phases come from the trace, whose size grows with the run. `history: measured` does without.
     trace: scenario.history === 'measured' ? 'off' : 'events',

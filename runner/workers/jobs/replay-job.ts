@@ -39,6 +39,7 @@ import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import { warningKindOf } from '../../../harness/warnings/warning.js';
 import { isScript } from '../../input/files/files.js';
 import { finalReadsOf } from '../../../harness/run/final-reads.js';
+import type { ExecutionMode } from '../../../engine/config.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -129,7 +130,7 @@ async function replayTrace(
       (await inMacrotask(() => hasLegacyDigest(trace, messages, scenario, { ...common, ...replay }))));
   const difference = isSame ? null : differenceFrom(trace, text, run, mismatch);
   const notes =
-    options.speed === 'direct'
+    options.executionMode === 'direct'
       ? []
       : executionModeNote(run, () => runScenario(scenario, { ...common, evidence: false }));
   const chosen = outputs.htmlFile === undefined ? {} : await inMacrotask(() => choicesToRepeat(run, trace, common));
@@ -217,7 +218,9 @@ async function replayRepro(
     withFileErrors(name, text, () => runRepro(known, repro, { ...options, host: services })),
   );
   const notes =
-    options.speed === 'direct' ? [] : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
+    options.executionMode === 'direct'
+      ? []
+      : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
   return {
@@ -259,9 +262,9 @@ function describeOutcome({ verdict, violations }: ScenarioRun): string {
   return broken.length === 0 ? 'has no violation' : `violates ${broken.join(', ')}`;
 }
 
-function outputLevel({ htmlFile, traceLevel }: Outputs): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
+function outputLevel({ htmlFile, traceLevel }: Outputs): { trace: 'events' | 'states'; executionMode: ExecutionMode } {
   const hasStates = htmlFile !== undefined || traceLevel === 'states';
-  return hasStates ? { trace: 'states', speed: 'recorded' } : { trace: 'events', speed: 'direct' };
+  return hasStates ? { trace: 'states', executionMode: 'recorded' } : { trace: 'events', executionMode: 'direct' };
 }
 
 async function scenarioNamedIn(

@@ -89,7 +89,7 @@ export async function executeRun(
       ...given,
       host: { ...host, reached: throttled(host, (time) => progress(Math.min(1, time / scenario.until), time)) },
       trace: level,
-      speed: level === 'states' ? 'recorded' : 'direct',
+      executionMode: level === 'states' ? 'recorded' : 'direct',
       // A trace records every choice, so that it can be replayed exactly.
       choices: { record: job.traceFile !== undefined },
     }),

@@ -38,7 +38,7 @@ async function writeRun(
       interventions,
       host,
       trace: 'states',
-      speed: 'recorded',
+      executionMode: 'recorded',
       choices: { record: traceFile !== undefined },
     }),
   );

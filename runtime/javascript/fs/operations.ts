@@ -10,7 +10,7 @@ import { noteInstantSync, runLater, runNow, type Task, type Wait } from './task.
 const SHOWN_LENGTH_MAX = 30;
 const LATE_SERIES_CALLS = 100;
 
-type Operation = (files: Descriptors, ...args: unknown[]) => Task<unknown>;
+type FileOperation = (files: Descriptors, ...args: unknown[]) => Task<unknown>;
 
 /** The operations that return a `Transfer`, with the names that its two parts have in the result of a promise. */
 export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer: string]>> = {
@@ -21,7 +21,7 @@ export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer:
 };
 
 /** The operations that exist in synchronous, callback and promise forms, by name. */
-export const OPERATIONS: Readonly<Record<string, Operation>> = {
+export const OPERATIONS: Readonly<Record<string, FileOperation>> = {
   ...FILE_OPERATIONS,
   ...DIRECTORY_OPERATIONS,
   ...ATTRIBUTE_OPERATIONS,

@@ -11,7 +11,7 @@ import {
   put,
   randomKey,
   runStore,
-  type Operation,
+  type StorageRequest,
   type StorageEngine,
 } from '../../shared/storage-bench.js';
 import { falsePositiveRate, leveled, sizeTiered, type Amplification } from './model.js';
@@ -33,7 +33,7 @@ interface Row {
 }
 
 /** Reads a key that was never written, and that sorts between two keys that were. */
-function getAbsent(seed: string, i: number): Operation {
+function getAbsent(seed: string, i: number): StorageRequest {
   return { request: 'read', args: { key: `${keyName(randomKey(seed, `read ${i}`))}-${i}` } };
 }
 
@@ -54,7 +54,7 @@ function measureTree(
   sizeRatio: number,
 ): Row {
   const size = { keys: KEYS, memtableSize: MEMTABLE_SIZE, sizeRatio };
-  const overwrite = (i: number): Operation => put(randomKey(seed, `write ${i}`));
+  const overwrite = (i: number): StorageRequest => put(randomKey(seed, `write ${i}`));
   // The last level of a size-tiered tree is merged once every K(T − 1) writes, so measure whole cycles.
   const cycle = KEYS * (sizeRatio - 1);
   const writes = Math.ceil((rounds * KEYS) / cycle) * cycle;

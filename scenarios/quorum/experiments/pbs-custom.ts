@@ -124,7 +124,7 @@ function legsOf(of: (leg: keyof LatencyLegs) => Distribution): LatencyLegs {
 
 function capped(key: string, distribution: Distribution): Distribution {
   const sampler = compileDistribution(distribution);
-  if (sampler.sample(sampler.dull) > LONGEST) {
+  if (sampler.sample(sampler.defaultDraw) > LONGEST) {
     throw new UsageError(
       'bad-setting',
       `${key}: expected a typical latency of at most 1h, got ${distributionText(distribution)}`,

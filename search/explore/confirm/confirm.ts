@@ -14,6 +14,7 @@ import type { PathStep, StepChoice } from '../model/step.js';
 import type { Counterexample } from '../search/search-types.js';
 import { choiceOverrides, followSteps, NEVER, nodeOf, type Pacing } from './follow-steps.js';
 import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRange } from './real-times.js';
+import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 /** A path that exploration found, with the run that its model stands for. */
 export interface FoundPath {
@@ -56,7 +57,7 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
   const plan = emptyPlan(setup, found.bounds);
   const attempt: TakePath = (path, changes, pacing) => {
     const overrides = choiceOverrides(path, new Map());
-    return take(scenario, { ...repro, plan: { ...plan, ...changes }, overrides, others: 'dull' }, path, pacing, found);
+    return take(scenario, { ...repro, plan: { ...plan, ...changes }, overrides, others: DEFAULT }, path, pacing, found);
   };
   const manual = (times: readonly Micros[]): Repro | string =>
     attempt(steps, { clocks: { byHand: true } }, { timeOf: (index) => times[index]!, timers: 'fire' });

@@ -1,4 +1,4 @@
-import { CUT, type Operation, type StatePart, type Read, type Update } from '../transition-system.js';
+import { CUT, type PartFunction, type StatePart, type Read, type Update } from '../transition-system.js';
 import type { ModelViolation } from './violation.js';
 
 /** The bounds that can cut off a step. Running out of faults or requests cuts nothing off: neither has to happen. */
@@ -17,7 +17,7 @@ export class Operations {
   slotCount: number;
   readonly nodeSlots: readonly number[];
   readonly all: Effect[] = [];
-  private readonly numbers = new Map<string, Operation>();
+  private readonly numbers = new Map<string, PartFunction>();
 
   constructor(nodes: number) {
     this.slotCount = nodes;
@@ -29,7 +29,7 @@ export class Operations {
   }
 
   /** @param key identifies the effect, including all values that it captures */
-  intern(key: string, effect: Effect): Operation {
+  intern(key: string, effect: Effect): PartFunction {
     let operation = this.numbers.get(key);
     if (operation === undefined) this.numbers.set(key, (operation = this.all.push(effect) - 1));
     return operation;

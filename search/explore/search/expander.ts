@@ -1,4 +1,4 @@
-import { BLOCKED, CUT, NONE, VIOLATED, type Move, type Operation, type StatePart } from '../transition-system.js';
+import { BLOCKED, CUT, NONE, VIOLATED, type Move, type PartFunction, type StatePart } from '../transition-system.js';
 import type { IgnoredMessages } from './ignored-messages.js';
 import {
   CACHED_PART,
@@ -53,7 +53,7 @@ export class Expander<Step, Violation> {
   private readonly sums: Int32Array;
   private readonly slotCount: number;
   private readonly lengthMax: number;
-  private failedOperation: Operation = NONE;
+  private failedOperation: PartFunction = NONE;
   private failedPart: StatePart = NONE;
 
   constructor(
@@ -268,7 +268,7 @@ export class Expander<Step, Violation> {
     return TAKEN;
   }
 
-  private updateMessages(operation: Operation): number {
+  private updateMessages(operation: PartFunction): number {
     const end = this.nextLength;
     this.nextLength = this.slotCount;
     for (let index = this.slotCount; index < end; index++) {
@@ -281,7 +281,7 @@ export class Expander<Step, Violation> {
   }
 
   /** Accounts for the result of an operation, and returns it. */
-  private replace(operation: Operation, part: StatePart, result: number): number {
+  private replace(operation: PartFunction, part: StatePart, result: number): number {
     if (result < NONE) {
       this.failedOperation = operation;
       this.failedPart = part;

@@ -1,7 +1,7 @@
 import {
   NONE,
   type Move,
-  type Operation,
+  type PartFunction,
   type StatePart,
   type Read,
   type TransitionSystem,
@@ -114,7 +114,7 @@ export class MoveTables<Step, Violation> {
   }
 
   /** Applies an operation to `part`, which is in `slot` or is a message. `row` provides the slots that it reads. */
-  apply(operation: Operation, part: StatePart, slot: number, row: Int32Array): number {
+  apply(operation: PartFunction, part: StatePart, slot: number, row: Int32Array): number {
     this.row = row;
     this.hasRead = false;
     const known = this.results.find(operation, part, this.read);
@@ -138,7 +138,7 @@ export class MoveTables<Step, Violation> {
     return known !== MISSING ? known : this.compiled.set(part, receiver, this.compile(part, receiver));
   }
 
-  private firstApplication(operation: Operation, part: StatePart, slot: number): number {
+  private firstApplication(operation: PartFunction, part: StatePart, slot: number): number {
     this.misses++;
     if (this.results.size > RESULTS_MAX) this.results = new ReadTree();
     const result = this.results.compute(operation, part, this.read, (read) => this.system.apply(operation, part, read));

@@ -8,7 +8,7 @@ import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { drawEnvironment, withEnvironment } from '../../../harness/swarm/swarm-environment.js';
-import { comparedSpeeds } from '../../../diagnosis/repro/determinism.js';
+import { comparedModes } from '../../../diagnosis/repro/determinism.js';
 import type { FamilyCount } from '../../fuzz/fault-tally.js';
 import { planOf } from '../plan-of.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
@@ -82,18 +82,18 @@ function confirmed(
   property: string,
 ): ScenarioRun | null {
   const scenario = withPlan(stage.scenario, { ...stage.scenario.plan!, until: now + stage.gap });
-  const [direct, recorded] = (['direct', 'recorded'] as const).map((speed) =>
+  const [direct, recorded] = (['direct', 'recorded'] as const).map((executionMode) =>
     runScenario(scenario, {
       ...options,
       seed: system.config.seed,
-      speed,
+      executionMode,
       interventions,
       explored: 'safety',
       evidence: false,
       requireChecks: false,
     }),
   );
-  return direct!.violations[0]?.property === property ? comparedSpeeds(direct!, recorded!) : null;
+  return direct!.violations[0]?.property === property ? comparedModes(direct!, recorded!) : null;
 }
 
 /** A check counts if any schedule gave it something to examine. */

@@ -73,8 +73,8 @@ describe('the latencies of a run', () => {
   });
 
   it("are unchanged by history: 'measured' in both execution modes, and so is the digest", () => {
-    for (const speed of ['direct', 'recorded'] as const) {
-      const measured = new Simulation({ ...config, speed, trace: 'off', history: 'measured' }).run();
+    for (const executionMode of ['direct', 'recorded'] as const) {
+      const measured = new Simulation({ ...config, executionMode, trace: 'off', history: 'measured' }).run();
       expect([measured.history, measured.operations]).toEqual([[], []]);
       expect([measured.digest, measured.latencies]).toEqual([kept.digest, kept.latencies]);
     }

@@ -222,7 +222,7 @@ describe('the two execution modes', () => {
       },
     ];
     new Simulation(
-      quiet({ protocol: { ...protocol, invariants } as never, nodes: 1, speed: 'recorded', until: ms(5) }),
+      quiet({ protocol: { ...protocol, invariants } as never, nodes: 1, executionMode: 'recorded', until: ms(5) }),
     ).run();
     expect(kept.map(({ durable }) => durable.log.length)).toEqual([0, 1, 2, 3, 4, 5]);
     for (let i = 1; i < kept.length; i++) {
@@ -233,7 +233,7 @@ describe('the two execution modes', () => {
 
   it('tracing states implies recorded mode', () => {
     const protocol = program([[['push', 'durable', 'a', 1]]]);
-    const result = runQuiet({ protocol, nodes: 1, speed: 'direct', trace: 'states' });
+    const result = runQuiet({ protocol, nodes: 1, executionMode: 'direct', trace: 'states' });
     const changes = [...result.trace!.events()]
       .flatMap((event) => event.changes ?? [])
       .map(({ path }) => path.join('.'));

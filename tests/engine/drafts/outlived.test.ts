@@ -40,7 +40,7 @@ describe('a durable draft stored in the volatile state, with a disk', () => {
   it('causes no violation if it was copied', () => {
     const protocol = moving((node) => void node.volatile.last!.n++, true);
     expect(runQuiet({ ...world, protocol }).violations).toEqual([]);
-    expect(runQuiet({ ...world, protocol, speed: 'recorded' }).violations).toEqual([]);
+    expect(runQuiet({ ...world, protocol, executionMode: 'recorded' }).violations).toEqual([]);
   });
 });
 
@@ -54,7 +54,7 @@ describe('node state that is stored outside the node and used by another node', 
         else kept!.n++;
       },
     });
-    const [violation] = runQuiet({ protocol, nodes: ['n1', 'n2'], speed: 'recorded' }).violations;
+    const [violation] = runQuiet({ protocol, nodes: ['n1', 'n2'], executionMode: 'recorded' }).violations;
     expect(violation!.message).toMatch(/onStart at n2 used a stale reference to state from an earlier step/);
   });
 

@@ -4,7 +4,7 @@ import { assertSameAtBothSpeeds } from '../../laws/index.js';
 import { details, probe, quiet, run, runQuiet, type ProbeNode } from '../probe.js';
 import { doing } from '../doing.js';
 
-const SPEEDS = ['direct', 'recorded'] as const;
+const MODES = ['direct', 'recorded'] as const;
 
 describe('shared memory', () => {
   const receiving = (
@@ -29,7 +29,7 @@ describe('shared memory', () => {
     'modifying %s in a received message causes a violation in recorded mode',
     (_, change) => {
       const protocol = receiving(change as never);
-      const result = runQuiet({ protocol, speed: 'recorded', until: ms(20) });
+      const result = runQuiet({ protocol, executionMode: 'recorded', until: ms(20) });
       expect(result.violations[0]).toMatchObject({ property: 'no-exceptions', node: 'n1' });
       expect(result.violations[0]!.message).toMatch(/onMessage\.Item at n1 threw TypeError: Cannot/);
       expect(() => assertSameAtBothSpeeds(quiet({ protocol, until: ms(20) }), ['1'])).toThrow(/differ at event/);
@@ -39,7 +39,7 @@ describe('shared memory', () => {
   it('modifying the arguments of a request causes a violation too', () => {
     const protocol = probe({ onRequest: { ask: (_, { args }) => void args.list.push(2) } });
     const script = [{ at: 0, client: 'c1', request: 'ask', args: { list: [1] }, target: 'n1' }];
-    const [violation] = runQuiet({ protocol, speed: 'recorded', script }).violations;
+    const [violation] = runQuiet({ protocol, executionMode: 'recorded', script }).violations;
     expect(violation!.message).toMatch(/onRequest\.ask at n1 threw TypeError/);
   });
 
@@ -60,7 +60,7 @@ describe('shared memory', () => {
         },
       },
     });
-    const recorded = runQuiet({ protocol, speed: 'recorded', until: ms(20) });
+    const recorded = runQuiet({ protocol, executionMode: 'recorded', until: ms(20) });
     expect(recorded.violations).toEqual([]);
     expect(details(recorded, 'has')).toEqual(
       ['n1', 'n3'].map((id) => ({
@@ -91,8 +91,8 @@ describe('shared memory', () => {
         onMessage: { Item: (node, { list }) => node.mark('saw', list) },
       },
     );
-    for (const speed of SPEEDS)
-      expect(details(runQuiet({ protocol, speed }), 'saw')).toEqual([
+    for (const executionMode of MODES)
+      expect(details(runQuiet({ protocol, executionMode }), 'saw')).toEqual([
         [1, 2],
         [1, 2],
       ]);
@@ -116,7 +116,7 @@ describe('shared memory', () => {
         },
       ],
     } as unknown as typeof protocol;
-    run(quiet({ protocol: watched, nodes: ['n2'], speed: 'recorded' }));
+    run(quiet({ protocol: watched, nodes: ['n2'], executionMode: 'recorded' }));
     expect(states).toEqual([[], [0], [0, 1], [0, 1, 2], [0, 1, 2, 3], [0, 1, 2, 3, 4]]);
   });
 });

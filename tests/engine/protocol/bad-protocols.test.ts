@@ -4,10 +4,10 @@ import { assertSameAtBothSpeeds } from '../../laws/index.js';
 import { probe, quiet, run, runQuiet, type ProbeNode } from '../probe.js';
 import { doing } from '../doing.js';
 
-const SPEEDS = ['direct', 'recorded'] as const;
+const MODES = ['direct', 'recorded'] as const;
 
 function violationOf(protocol: ReturnType<typeof probe>, config: Partial<SimulationConfig> = {}) {
-  const results = SPEEDS.map((speed) => runQuiet({ protocol, speed, until: ms(20), ...config }));
+  const results = MODES.map((executionMode) => runQuiet({ protocol, executionMode, until: ms(20), ...config }));
   const [direct, recorded] = results.map(({ violations }) => violations);
   expect(direct).toEqual(recorded);
   expect(results[0]!.digest).toBe(results[1]!.digest);

@@ -8,9 +8,9 @@ interface Item {
 }
 
 const worlds: Record<string, Partial<SimulationConfig>> = {
-  'in direct mode': { speed: 'direct' },
-  'in direct mode with a disk': { speed: 'direct', disk: {} },
-  'in recorded mode': { speed: 'recorded' },
+  'in direct mode': { executionMode: 'direct' },
+  'in direct mode with a disk': { executionMode: 'direct', disk: {} },
+  'in recorded mode': { executionMode: 'recorded' },
 };
 
 /** Calls `look` on a node whose log starts as [1, 2, 3], and returns the result. */

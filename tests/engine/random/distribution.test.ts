@@ -228,7 +228,7 @@ describe('compileDistribution', () => {
         const sampler = compileDistribution(d);
         const low = sampler.sample(Math.min(a, b));
         const high = sampler.sample(Math.max(a, b));
-        for (const value of [low, high, sampler.sample(sampler.dull)]) {
+        for (const value of [low, high, sampler.sample(sampler.defaultDraw)]) {
           if (!Number.isInteger(value) || value < 0 || value > (d.max ?? DURATION_MAX) || Object.is(value, -0))
             return false;
         }
@@ -325,8 +325,8 @@ describe('mixtures', () => {
     expect([sampler.sample(0), sampler.sample(0.25 - 2 ** -40), sampler.sample(0.25), sampler.sample(U_MAX)]).toEqual([
       0, 9, 100, 109,
     ]);
-    expect(sampler.dull).toBe(0.625);
-    expect(sampler.sample(sampler.dull)).toBe(105);
+    expect(sampler.defaultDraw).toBe(0.625);
+    expect(sampler.sample(sampler.defaultDraw)).toBe(105);
   });
 
   it('apply their max to every part', () => {

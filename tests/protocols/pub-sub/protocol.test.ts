@@ -299,7 +299,7 @@ it('a message queue can subscribe, and a structured value gives the same run in 
     { mq: { protocol: 'message-queue', nodes: 2 } },
   );
   const config = simulationConfig(scenario, { seed: '1' });
-  const { violations, marks, digest } = new Simulation({ ...config, speed: 'recorded' }).run();
+  const { violations, marks, digest } = new Simulation({ ...config, executionMode: 'recorded' }).run();
   expect([violations, marks.get('effect'), digest]).toEqual([[], 2, new Simulation(config).run().digest]);
 });
 

@@ -9,7 +9,7 @@ import { NodeStates } from '../../../report/model/node-states.js';
 /** Returns the system state after running a scenario until this time. */
 function systemOf(name: string, until?: number): PicturedSystem<Quorum> {
   const scenario = scenarioNamed(name) as Scenario;
-  const options = { seed: '1', trace: 'states', speed: 'recorded' } as const;
+  const options = { seed: '1', trace: 'states', executionMode: 'recorded' } as const;
   const all = [...runScenario(scenario, options).result.trace!.events()];
   const events = all.filter(({ time }) => time <= (until ?? scenario.until));
   const ids = [...new Set(events.flatMap(({ kind, node }) => (kind === 'start' ? [node!] : [])))];

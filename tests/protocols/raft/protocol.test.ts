@@ -80,8 +80,8 @@ describe('Raft in a simulation', () => {
 
   it('both execution modes give the same digest', () => {
     const given = config('9', { until: seconds(3), faults: stormy, options: { snapshotAfter: 20, readMode: 'lease' } });
-    const direct = new Simulation({ ...given, speed: 'direct' }).run();
-    const recorded = new Simulation({ ...given, speed: 'recorded' }).run();
+    const direct = new Simulation({ ...given, executionMode: 'direct' }).run();
+    const recorded = new Simulation({ ...given, executionMode: 'recorded' }).run();
     expect(recorded.digest).toBe(direct.digest);
     expect(direct.marks.get('installed-snapshot')).toBeGreaterThan(0);
   });

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type RunResult } from '../../../engine/index.js';
 import { twoGenerals, type TwoGenerals } from '../../../protocols/two-generals/protocol.js';
+import type { ExecutionMode } from '../../../engine/config.js';
 
 function run(
   seed: number,
   loss: number,
   options: Partial<TwoGenerals['options']>,
-  speed: 'direct' | 'recorded' = 'direct',
+  executionMode: ExecutionMode = 'direct',
 ): RunResult {
   return new Simulation({
     protocol: twoGenerals,
@@ -15,7 +16,7 @@ function run(
     seed: String(seed),
     network: { loss, latency: { uniform: [ms(1), ms(10)] } },
     until: seconds(2),
-    speed,
+    executionMode,
   }).run();
 }
 

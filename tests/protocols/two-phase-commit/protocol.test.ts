@@ -150,7 +150,7 @@ describe('the correct protocol has no violations under any fault that its model 
       const config = { seed: String(seed), nodes: 4, faults: chaos, clients, script: [], disk, until: seconds(5) };
       const direct = simulate(config);
       expect(direct.violations).toEqual([]);
-      expect(simulate({ ...config, speed: 'recorded' }).digest).toBe(direct.digest);
+      expect(simulate({ ...config, executionMode: 'recorded' }).digest).toBe(direct.digest);
     }
   });
 });

@@ -67,7 +67,7 @@ describe('the store gets one write', () => {
 });
 
 it('upload/restart sends the file three times over, and upload/resume less than twice', () => {
-  const traced = (name: string) => runScenario(named(name), { seed: '1', trace: 'states', speed: 'recorded' });
+  const traced = (name: string) => runScenario(named(name), { seed: '1', trace: 'states', executionMode: 'recorded' });
   const [failed] = marked(traced('upload/restart'), 'upload-failed') as { bytesSent: number }[];
   const [uploaded] = marked(traced('upload/resume'), 'uploaded') as { resentBytes: number }[];
   expect(failed!.bytesSent).toBeGreaterThanOrEqual(3_000_000);

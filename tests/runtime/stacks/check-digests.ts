@@ -18,7 +18,7 @@ for (const stack of positionals.length > 0 ? positionals : STACKS) {
   for (let i = 0; i < Number(values.runs); i++) {
     // State that leaks between runs is more likely to show after a different run.
     if (i % 10 === 1) await run({ seed: `other ${i}` });
-    const { result, violations } = await run({ speed: i % 10 === 2 ? 'recorded' : 'direct' });
+    const { result, violations } = await run({ executionMode: i % 10 === 2 ? 'recorded' : 'direct' });
     if (violations[0] !== undefined) throw new Error(`${stack}: ${violations[0].message}`);
     digests.add(result.digest);
   }

@@ -9,6 +9,6 @@ test.skipIf(lacksPackages).for(STACKS)('%s has its stored digest in every run', 
   const marks = Object.fromEntries(first.result.marks);
   expect(marks['answered']).toBeGreaterThan(20);
   expect(marks['failed']).toBeGreaterThan(0);
-  expect((await run({ speed: 'recorded', trace: 'events' })).result.digest).toBe(first.result.digest);
+  expect((await run({ executionMode: 'recorded', trace: 'events' })).result.digest).toBe(first.result.digest);
   expect(first.result.digest, 'if the change is intended, run `npm run golden:stacks`').toBe(storedDigests()[stack]);
 });

@@ -119,7 +119,7 @@ describe.each([
   it('fails in a plain and in a live run, and passes without the bug', () => {
     const repro = reproFor(scenario, bug);
     expect(runRepro(scenario, repro)).toMatchObject({ violations, result: { digest: repro.digest } });
-    const live = openRun(scenarioOf(scenario, repro), { ...optionsOf(repro), speed: 'recorded' }).finish();
+    const live = openRun(scenarioOf(scenario, repro), { ...optionsOf(repro), executionMode: 'recorded' }).finish();
     expect(live).toMatchObject({ violations });
     expect(makeRepro(live, {})).toMatchObject({ explored: true, property, digest: repro.digest });
     const { bug: _, ...fixed } = repro;

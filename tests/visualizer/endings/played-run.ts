@@ -19,7 +19,7 @@ export function play(
   intervene: (simulation: Simulation) => void = () => {},
   twins = false,
 ): PlayedRun {
-  const live = openRun(scenario, { seed: '1', trace: 'states', speed: 'recorded', ...(twins && { twins }) });
+  const live = openRun(scenario, { seed: '1', trace: 'states', executionMode: 'recorded', ...(twins && { twins }) });
   const { simulation } = live;
   intervene(simulation);
   const run = live.finish();

@@ -5,7 +5,7 @@ import type { Plain } from '../../../engine/index.js';
 import { firstAbove } from '../../../report/model/interval-index.js';
 import { valuesOf } from '../../../report/model/message-label.js';
 import { repliedResult } from '../../../report/model/operation-captions.js';
-import { describeOperation, knownAt, type Operation } from '../../../report/model/operations.js';
+import { describeOperation, knownAt, type OperationSpan } from '../../../report/model/operations.js';
 import type { RunModel } from '../../../report/model/run-model.js';
 import { isRecord } from '../../../diagnosis/explain/words.js';
 import { useRun } from '../../app/view-context.js';
@@ -54,7 +54,7 @@ export function Clients({ layout }: { readonly layout: SceneLayout }): JSX.Eleme
 }
 
 /** Returns the request and its result. A mere “ok” would mislead if `propose B` returns A, or a transaction aborts. */
-function textsOf(model: RunModel, operation: Operation): readonly (string | undefined)[] {
+function textsOf(model: RunModel, operation: OperationSpan): readonly (string | undefined)[] {
   const [request, result] = describeOperation(operation).split(' → ');
   const asked = operation.asked as Plain;
   return [
@@ -66,7 +66,7 @@ function textsOf(model: RunModel, operation: Operation): readonly (string | unde
 const RESULTS = { idle: '', waiting: 'waiting …', ok: '✓ ok', fail: '✕ failed', unknown: '? no answer' };
 type ClientState = keyof typeof RESULTS;
 
-function stateOf(operation: Operation | undefined, cursor: number, hasGivenUp: boolean): ClientState {
+function stateOf(operation: OperationSpan | undefined, cursor: number, hasGivenUp: boolean): ClientState {
   if (operation === undefined) return 'idle';
   return operation.endsAt <= cursor ? operation.outcome : hasGivenUp ? 'unknown' : 'waiting';
 }

@@ -70,7 +70,7 @@ describe('workloads', () => {
   it('gives one digest, traced or not', async () => {
     const [plain, traced] = [
       await runStore('kafka', 'lin-kv'),
-      await runStore('kafka', 'lin-kv', {}, { trace: 'states', speed: 'recorded' }),
+      await runStore('kafka', 'lin-kv', {}, { trace: 'states', executionMode: 'recorded' }),
     ];
     expect(traced.result.digest).toBe(plain.result.digest);
   });

@@ -42,7 +42,7 @@ plan: # the complete setup: nodes, operations and faults
   script:
     - { at: 1.8 s, client: c1, request: write, args: { key: "a, b: #c", value: 1 } }
   faults:
-    - { at: 0, do: crash, whom: n1, for: 20.5 ms }
+    - { at: 0, do: crash, target: n1, for: 20.5 ms }
   until: 10 s
 others: default # random choices take their defaults: no loss, typical delays
 overrides: # exceptions, each a number in [0, 1) or "default"

@@ -15,7 +15,7 @@ import {
   asAddressSpaceError,
 } from '../runtime/system/address-space.js';
 import { VERSION } from '../harness/version.js';
-import { commandsFor } from './commands/index.js';
+import { addCommands } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { EXIT, type ExitCode } from './exit.js';
@@ -154,7 +154,7 @@ export async function makeProgram(
       'after',
       '\nGetting started:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters\n  splitbrain explain',
     );
-  for (const add of await commandsFor(argv[0] ?? '')) add(program, context, done);
+  await addCommands(argv[0] ?? '', program, context, done);
   for (const command of program.commands) {
     command.exitOverride().copyInheritedSettings(program);
     // Otherwise `--help` would be alone in a group called "Options".

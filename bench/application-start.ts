@@ -89,7 +89,7 @@ function commandMs(file: string, seeds: number): number {
 
 const [file, count = '20'] = process.argv.slice(2);
 if (file === undefined || file.startsWith('-') || !/^[1-9]\d*$/.test(count))
-  exitWithUsage('usage: npm run bench:application -- <scenario file> [seeds]');
+  exitWithUsage('usage: npm run bench -- application <scenario file> [seeds]');
 if (availableParallelism() > 1) execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', '0', `${process.pid}`]);
 const processes = await loadedModules(file);
 const loads = processes.map(loadInNode);

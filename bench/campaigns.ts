@@ -23,7 +23,7 @@ const ROUNDS = 5;
 const WARM_MS = 2_500;
 const MEASURE_MS = 1_500;
 const EVENTS_A_READING = 50_000;
-/** The length of one ping-pong simulation, as in `npm run bench:peers`. */
+/** The length of one ping-pong simulation, as in `npm run bench -- peers`. */
 const PING_PONGS = 1_000_000;
 const FIRST_SEED = 1_000;
 

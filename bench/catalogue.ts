@@ -6,7 +6,7 @@ import { protocolsSuite } from './suites/protocols-suite.js';
 import { raftSuite } from './suites/raft-suite.js';
 import type { BenchSuite } from './suites.js';
 
-/** The suites that `npm run bench` runs. Register new suites here. */
+/** The suites that `npm run bench -- suites` runs. Register new suites here. */
 export const SUITES: readonly BenchSuite[] = [
   kernelSuite,
   engineSuite,

@@ -23,7 +23,7 @@ export function settingsOrUsage<Settings>(usage: string, read: () => Settings): 
 /** Reads the arguments of a benchmark whose only option is `--json`. */
 export function wantsJson(benchmark: string): boolean {
   const [flag] = process.argv.slice(2);
-  if (flag !== undefined && flag !== '--json') exitWithUsage(`usage: npm run bench:${benchmark} -- [--json]`);
+  if (flag !== undefined && flag !== '--json') exitWithUsage(`usage: npm run bench -- ${benchmark} [--json]`);
   return flag === '--json';
 }
 

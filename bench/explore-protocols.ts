@@ -1,4 +1,4 @@
-// Prints the tables of docs/reference/exploration.md: `bounds` explores the built-in protocols, and `bugs` compares the
+// `npm run bench -- explore-protocols [bounds|bugs]`: `bounds` explores the built-in protocols, and `bugs` compares the
 // CPU time that exploration and fuzzing need to find each of their planted bugs. A second argument sets the CPU seconds
 // allowed for each search or bug, and further arguments select protocols.
 import type { Scenario } from '../harness/index.js';

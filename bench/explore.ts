@@ -171,7 +171,7 @@ async function reductions(): Promise<Row[]> {
 const SECTIONS = new Map(Object.entries({ speed, workers, reductions }));
 const names = process.argv.length > 2 ? process.argv.slice(2) : [...SECTIONS.keys()];
 if (!names.every((name) => SECTIONS.has(name))) {
-  process.stderr.write('usage: [ROUNDS=3] npm run bench:explore -- [speed] [workers] [reductions]\n');
+  process.stderr.write('usage: [ROUNDS=3] npm run bench -- explore [speed] [workers] [reductions]\n');
   process.exit(2);
 }
 for (const name of names) process.stdout.write(`${table(await SECTIONS.get(name)!())}\n`);

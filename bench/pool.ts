@@ -153,6 +153,6 @@ const { values } = parseArgs({
 });
 const counts = [values.runs, values.rounds, values.crowd].map(Number) as [number, number, number];
 if (values.help || !counts.every((count) => Number.isInteger(count) && count > 0)) {
-  process.stderr.write('usage: npm run bench:pool -- [--scenario NAME] [--runs N] [--rounds N] [--crowd N] [--json]\n');
+  process.stderr.write('usage: npm run bench -- pool [--scenario NAME] [--runs N] [--rounds N] [--crowd N] [--json]\n');
   process.exitCode = values.help ? 0 : 2;
 } else await main(values.scenario, ...counts, values.json);

@@ -1,4 +1,4 @@
-// Measures the postgres service on its examples: `npm run bench:postgres`. It needs Linux, PostgreSQL and
+// Measures the postgres service on its examples: `npm run bench -- postgres`. It needs Linux, PostgreSQL and
 // `npm ci --prefix examples/programs/postgres`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// Measures the speed and the memory use of simulated programs: `npm run bench:programs -- [steps] [express] [heap]`.
+// Measures the speed and the memory use of simulated programs: `npm run bench -- programs [steps] [express] [heap]`.
 import { setImmediate as nextMacrotask } from 'node:timers/promises';
 import { getHeapCodeStatistics } from 'node:v8';
 import { ms, Simulation, type RunResult, type SimulationInput } from '../engine/index.js';
@@ -121,7 +121,7 @@ async function heap(): Promise<Row[]> {
 const PARTS = new Map(Object.entries({ steps, express, heap }));
 const names = process.argv.length > 2 ? process.argv.slice(2) : [...PARTS.keys()];
 if (!names.every((name) => PARTS.has(name)) || globalThis.gc === undefined) {
-  process.stderr.write('usage: npm run bench:programs -- [steps] [express] [heap]\n');
+  process.stderr.write('usage: npm run bench -- programs [steps] [express] [heap]\n');
   process.exit(2);
 }
 const rows: Row[] = [];

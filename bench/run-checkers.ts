@@ -13,7 +13,7 @@ import { scaling, scalingReport } from './scaling.js';
 import { spread, type Spread } from './statistics.js';
 import { filledCommand, timeProcess, type ProcessRun } from './timed-process.js';
 
-const USAGE = `usage: npm run bench:checkers -- [options]
+const USAGE = `usage: npm run bench -- checkers [options]
   --conformance DIR   check the files listed in DIR/verdicts.csv (file,verdict); exit with 1 if a verdict differs
   --scaling           measure how each monitor's time grows with the history length
   --operations N      the longest history of --scaling (1000000; all monitors but the register's end at 300000)

@@ -5,7 +5,7 @@ import { CONTESTANTS, type Contestant, type Readiness } from './contestants.js';
 import { ratiosTable, timesTable } from './report.js';
 import { WORKLOADS, workloadNamed, type EventPattern } from './workloads.js';
 
-const USAGE = `usage: npm run bench:peers -- [options]
+const USAGE = `usage: npm run bench -- peers [options]
   --rounds N        interleaved rounds (7)
   --events N        events of one simulation (1000000)
   --workload NAME   only this one; may be repeated (${WORKLOADS.map((each) => each.name).join(', ')})

@@ -6,7 +6,7 @@ import { table } from './report.js';
 import type { BenchSuite } from './suites.js';
 import { timeTask, type TaskResult } from './time-task.js';
 
-const USAGE = `usage: npm run bench -- [options]
+const USAGE = `usage: npm run bench -- suites [options]
   --suite NAME   only this one; may be repeated (${SUITES.map((suite) => suite.name).join(', ')})
   --time-ms N    CPU time for each task, at least (500)
   --json         one JSON value on stdout, progress on stderr`;

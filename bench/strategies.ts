@@ -1,4 +1,4 @@
-// Prints bugs by search strategies, with the median CPU time to the first failure: `npm run bench:strategies`.
+// Prints bugs by search strategies, with the median CPU time to the first failure: `npm run bench -- strategies`.
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { protocols } from '../harness/built-in-protocols.js';
@@ -15,7 +15,7 @@ import { exitWithUsage, print, progress, settingsOrUsage } from './command-line.
 import { cpuClock, descendantsCpuMs } from './cpu-clock.js';
 import { bestOn, PORTFOLIO, strategyTable, type BugTimes } from './strategy-table.js';
 
-const USAGE = `usage: npm run bench:strategies -- [PROTOCOL[:BUG] | FILE[:BUG] …]
+const USAGE = `usage: npm run bench -- strategies [PROTOCOL[:BUG] | FILE[:BUG] …]
   [--strategies NAME,…] [--seconds 2] [--campaigns 5] [--json]`;
 const WARM_UP_SECONDS = 0.5;
 

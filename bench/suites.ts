@@ -1,4 +1,4 @@
-/** A task that `npm run bench` times. */
+/** A task that `npm run bench -- suites` times. */
 export interface BenchTask {
   readonly name: string;
   /** The unit that `run` counts, in the singular: `event`, `operation`. */

@@ -1,4 +1,4 @@
-// Measures the cost of composition and of large clusters: `npm run bench:systems -- [speed] [memory] [scale]`.
+// Measures the cost of composition and of large clusters: `npm run bench -- systems [speed] [memory] [scale]`.
 import { ms, seconds, Simulation, type AnyProtocol, type SimulationConfig } from '../engine/index.js';
 import { appServer } from '../protocols/app-server/protocol.js';
 import { gossip } from '../protocols/gossip/protocol.js';
@@ -124,7 +124,7 @@ function scale(): Row[] {
 const SECTIONS = new Map(Object.entries({ speed, memory, scale }));
 const names = process.argv.length > 2 ? process.argv.slice(2) : [...SECTIONS.keys()];
 if (!names.every((name) => SECTIONS.has(name)) || globalThis.gc === undefined) {
-  process.stderr.write('usage: npm run bench:systems -- [speed] [memory] [scale]\n');
+  process.stderr.write('usage: npm run bench -- systems [speed] [memory] [scale]\n');
   process.exit(2);
 }
 const rows: Row[] = [];

@@ -1,5 +1,5 @@
 // Compares the CPU time of fuzzing and shrinking programs with that of another built checkout:
-// `npm run bench:turnaround -- --against DIR [--only starter|shrink|runs|find] [SCENARIO…]`.
+// `npm run bench -- turnaround --against DIR [--only starter|shrink|runs|find] [SCENARIO…]`.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
@@ -11,7 +11,7 @@ import { ROOT } from './contestants.js';
 import { table, verdict } from './report.js';
 import { timedCommand, type TimedCommand } from './timed-command.js';
 
-const USAGE = 'usage: npm run bench:turnaround -- --against DIR [--only starter|shrink|runs|find] [SCENARIO…]\n';
+const USAGE = 'usage: npm run bench -- turnaround --against DIR [--only starter|shrink|runs|find] [SCENARIO…]\n';
 const EXAMPLES = ['orders/scenario.yaml', 'liferaft/scenario.js', 'redlock/scenario.js', 'aedes/scenario.yaml'];
 const STARTER_ROUNDS = 3;
 /** The first seeds of a campaign load and compile the code, so their time is subtracted. */

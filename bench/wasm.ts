@@ -1,4 +1,4 @@
-// Measures Go nodes: `npm run bench:wasm -- [speed|restart|explain|memory|etcd|hashicorp…]`. It needs Go. The last two
+// Measures Go nodes: `npm run bench -- wasm [speed|restart|explain|memory|etcd|hashicorp…]`. It needs Go. The last two
 // parts run only if they are named, take minutes, and need the settings in the READMEs of their examples.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -79,7 +79,7 @@ describe('conformance', () => {
     expect(conforms(rows)).toBe(false);
     expect(conformanceTable(rows)).toMatch(/^stale\.log +2 +ok +violation ✗/m);
     expect(conformanceTable(rows)).toMatch(/ 2 equal /);
-    // Also run it as a process, as `npm run bench:checkers` does.
+    // Also run it as a process, as `npm run bench -- checkers` does.
     const root = fileURLToPath(new URL('../../', import.meta.url));
     const run = (...argv: string[]): SpawnSyncReturns<string> =>
       spawnSync(process.execPath, argv, { cwd: root, encoding: 'utf8' });

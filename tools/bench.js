@@ -1,0 +1,68 @@
+// `npm run bench -- NAME [arguments]` builds and runs one benchmark. bench/README.md has the results and the method.
+
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+
+/**
+ * @typedef {object} Benchmark
+ * @property {string} measures
+ * @property {string} [file] the entry point in bench/, without its extension. Default: the benchmark's name
+ * @property {string[]} [nodeFlags]
+ * @property {true} [runsSource] true if it cannot be bundled
+ */
+
+/** @type {Record<string, Benchmark>} */
+const BENCHMARKS = {
+  suites: { measures: 'the engine, the protocols and the checkers, with tinybench', file: 'run' },
+  peers: { measures: 'the time per event, beside other simulators', file: 'run-peers' },
+  checkers: { measures: 'the checkers, beside another one or on histories with known verdicts', file: 'run-checkers' },
+  explore: { measures: 'exploration, beside SPIN' },
+  'explore-protocols': { measures: 'the bounds and the bugs that exploration reaches in the built-in protocols' },
+  strategies: { measures: 'the time that each search strategy needs to find each bug' },
+  campaigns: { measures: 'the cost of an event in a fuzzing campaign' },
+  turnaround: { measures: 'the time from fuzzing to an explanation, beside another checkout' },
+  pool: { measures: 'a pool on Redis, beside local threads' },
+  programs: { measures: 'simulated Node programs', nodeFlags: ['--expose-gc'] },
+  application: { measures: "an application's start, beside Node's", file: 'application-start', runsSource: true },
+  postgres: { measures: 'PostgreSQL and its standbys' },
+  wasm: { measures: 'Go nodes' },
+  systems: { measures: 'composed systems and large clusters', nodeFlags: ['--expose-gc'] },
+  growth: { measures: 'time and memory as a run grows' },
+  memory: { measures: 'the bytes per node and per message' },
+  live: { measures: 'seeking in a live run' },
+  page: { measures: 'the visualizer, in Chromium' },
+  import: { measures: 'importing failure traces' },
+  start: { measures: "the command's start, beside Node's" },
+  random: { measures: 'our random generator, beside seedrandom' },
+  drafts: { measures: 'our drafts, beside immer' },
+};
+
+const root = fileURLToPath(new URL('../', import.meta.url));
+
+/** Runs Node, and exits with its status if it fails. */
+function node(/** @type {string[]} */ ...args) {
+  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+function usage() {
+  const width = Math.max(...Object.keys(BENCHMARKS).map((one) => one.length));
+  const lines = Object.entries(BENCHMARKS).map(([one, { measures }]) => `  ${one.padEnd(width)}  ${measures}`);
+  return `usage: npm run bench -- NAME [arguments]\n\n${lines.join('\n')}\n`;
+}
+
+const [name = '--help', ...args] = process.argv.slice(2);
+const benchmark = Object.hasOwn(BENCHMARKS, name) ? BENCHMARKS[name] : undefined;
+if (name === '--help') process.stdout.write(usage());
+else if (benchmark === undefined) {
+  process.stderr.write(`unknown benchmark "${name}"\n${usage()}`);
+  process.exitCode = 2;
+} else {
+  const { file = name, nodeFlags = [], runsSource } = benchmark;
+  node(`${root}tools/build.js`, 'code');
+  if (runsSource) node('--import', import.meta.resolve('./register-typescript.js'), `${root}bench/${file}.ts`, ...args);
+  else {
+    node(`${root}tools/bundle.js`, 'bench');
+    node(...nodeFlags, `${root}dist/bench/${file}.js`, ...args);
+  }
+}

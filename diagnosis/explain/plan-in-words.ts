@@ -1,7 +1,7 @@
 import { keptInWords } from '../../engine/faults/kinds/reset.js';
 import type { FaultField } from '../../engine/faults/fault-kind.js';
 import { kindOf } from '../../engine/faults/fault.js';
-import { hasTarget } from '../../engine/faults/target-key.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type {
   Distribution,
@@ -150,7 +150,7 @@ function happeningInWords(fault: Fault): string {
       const { fields } = kindOf(fault);
       const own = Object.entries(fault).filter(([name]) => name in fields);
       const shown = own.map(([name, value]) => [name, fieldInWords(fields[name]!, value)] as const);
-      const nodes = hasTarget(fault) ? ` ${selectorInWords(fault.whom)}` : '';
+      const nodes = hasTarget(fault) ? ` ${selectorInWords(targetOf(fault))}` : '';
       return inWords(fault.do + nodes, Object.fromEntries(shown));
     }
   }

@@ -114,6 +114,7 @@ function zone(name: string, context: TargetContext): number[] {
 function drawn(count: number, from: readonly number[], context: TargetContext): number[] {
   const left = [...from];
   const picked: number[] = [];
+  // The label seeds the stream, so renaming it would change digests.
   const stream = context.choices.sharedStream('fault.whom', context.scope, DEFAULT_CHOICE.first);
   while (picked.length < count && left.length > 0) {
     picked.push(...left.splice(toInteger(context.choices.draw(stream), 0, left.length - 1), 1));

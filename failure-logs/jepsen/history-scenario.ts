@@ -3,6 +3,7 @@ import type { History } from '../../engine/history.js';
 import type { ScenarioInput } from '../../harness/index.js';
 import { clientScript } from './client-script.js';
 import { nemesisFaults, type TimedFault, type Untranslated } from './nemesis-faults.js';
+import { STORED_TARGET_KEY } from '../../engine/faults/target-key.js';
 
 type Faults = NonNullable<ScenarioInput['faults']>;
 
@@ -89,7 +90,7 @@ function isClient(name: string): boolean {
 }
 
 /** The fields of a fault that can contain node names. */
-const NODE_FIELDS = ['whom', 'from', 'to', 'shape'] as const;
+const NODE_FIELDS = [STORED_TARGET_KEY, 'from', 'to', 'shape'] as const;
 
 function nodesIn(action: object): readonly string[] {
   return NODE_FIELDS.flatMap((place) => stringsIn((action as Readonly<Record<string, unknown>>)[place]));

@@ -1,6 +1,6 @@
 import { kindOf } from '../../engine/faults/fault.js';
 import { counted } from '../../checkers/values.js';
-import { hasTarget } from '../../engine/faults/target-key.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { KILLED_MARK } from '../../engine/nodes/signals.js';
@@ -44,7 +44,7 @@ export function whyNeverInjected(number: number, fault: Fault, result: RunResult
 
 function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {
   const { when } = fault;
-  if (hasTarget(fault) && (fault.whom === 'clients' || /^c\d+$/.test(String(fault.whom))))
+  if (hasTarget(fault) && (targetOf(fault) === 'clients' || /^c\d+$/.test(String(targetOf(fault)))))
     return 'it applies only to nodes, not to clients (use a link or partition fault for clients)';
   if (stage === 'ahead') return 'its trigger fired, but the run ended during its "after" delay';
   if (when !== undefined && came === 0) {

@@ -1,5 +1,5 @@
 import { selectorOf } from '../../engine/faults/node-selector.js';
-import { hasTarget } from '../../engine/faults/target-key.js';
+import { hasTarget, targetOf, targeted } from '../../engine/faults/target-key.js';
 import type { Fault, PartitionShape, NodeSelector } from '../../engine/index.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { PlanFrame } from './plan-frame.js';
@@ -14,7 +14,7 @@ import type { PlanFrame } from './plan-frame.js';
 export function confinedTo(frame: PlanFrame, copy: string, hasPeers: boolean, fault: Fault): Fault {
   const scope = new CopyScope(frame, copy);
   const when = fault.when && { when: { ...fault.when, node: copy } };
-  if (hasTarget(fault)) return { ...fault, ...when, whom: scope.confined(fault.whom) };
+  if (hasTarget(fault)) return targeted({ ...fault, ...when, target: scope.confined(targetOf(fault)) });
   if (fault.do === 'partition')
     return { ...fault, ...when, shape: hasPeers ? scope.inside(fault.shape) : scope.fromOthers(fault.shape) };
   if (fault.do !== 'link' && fault.do !== 'reset') return fault;

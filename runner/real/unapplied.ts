@@ -1,5 +1,5 @@
 import { kindOf, type Fault } from '../../engine/faults/fault.js';
-import { hasTarget } from '../../engine/faults/target-key.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { RunResult, SimulationConfig } from '../../engine/index.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 import { isReal, type Rehearsal } from './rehearsal.js';
@@ -88,7 +88,7 @@ function nameOf(fault: Fault, index: number): string {
 
 /** The targets of an injected fault are names. */
 function targetsOf(fault: Fault): string[] {
-  return hasTarget(fault) ? ([fault.whom].flat() as string[]) : [];
+  return hasTarget(fault) ? ([targetOf(fault)].flat() as string[]) : [];
 }
 
 function sentenceOf(fault: Fault): string {

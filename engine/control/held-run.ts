@@ -29,8 +29,17 @@ export class HeldRun {
   now: Micros = 0;
   private readonly driver: Driver;
 
-  /** @param start the time up to which the configuration's own interventions drive the run */
-  constructor(config: SimulationConfig, start: Micros) {
+  /**
+   * @param start the time up to which the configuration's own interventions drive the run
+   * @param onStep receives the interventions at the start, and before each new one takes effect
+   */
+  constructor(
+    config: SimulationConfig,
+    start: Micros,
+    private readonly onStep?: (interventions: readonly Intervention[]) => void,
+  ) {
+    this.interventions = [...(config.interventions ?? [])];
+    onStep?.(this.interventions);
     const { kernel, sender } = (this.system = new System(config));
     const { pending, types } = kernel;
     this.driver = new Driver(this.system);
@@ -39,7 +48,6 @@ export class HeldRun {
       const [from, to, type] = [pending.peerOf(entry), pending.nodeOf(entry), types.text(pending.subjectOf(entry))];
       this.sent.push({ from, to, type, ordinal: pending.ordinalOf(entry), sentAt: kernel.now, entry });
     });
-    this.interventions = [...(config.interventions ?? [])];
     this.driver.advance(afterTime((this.now = start)), this.interventions);
   }
 
@@ -65,6 +73,7 @@ export class HeldRun {
     if (this.isOver) return;
     const intervention = { ...action, afterTime: this.now };
     this.interventions.push(intervention);
+    this.onStep?.(this.interventions);
     this.driver.guarded(() => {
       if (this.driver.intervene(intervention) !== null) this.interventions.pop();
       return true;
@@ -87,6 +96,7 @@ export class HeldRun {
       sender.double(entry, config.until + 1);
     }
     this.interventions.push({ do: 'deliver', message, afterTime: now });
+    this.onStep?.(this.interventions);
     this.driver.guarded(() => (dispatcher.dispatch(kernel.pending.detach(entry)), true));
     this.wait(0);
   }

@@ -1,6 +1,6 @@
 import { Simulation, type HostServices, type StackFrame } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { runScenario, type Added, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
+import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
 import { areCheckedOnline } from '../../harness/check/online-properties.js';
 import { mayStall } from '../../harness/check/stalls.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
@@ -17,7 +17,7 @@ import { definedFields } from '../../checkers/maps.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
 import { FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
-import type { Attempt, AttemptOptions, Conclusion, SearchContext, Strategy } from '../strategies/strategy.js';
+import type { Attempt, AttemptOptions, Conclusion, PlannedRun, SearchContext, Strategy } from '../strategies/strategy.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import { planOf } from '../strategies/plan-of.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
@@ -83,9 +83,13 @@ export interface FuzzOptions {
    * @internal
    */
   readonly onRun?: (run: PlannedRun) => void;
+  /**
+   * Calls `onRun` before each step of a run that is decided step by step.
+   *
+   * @internal
+   */
+  readonly announcesSteps?: boolean | undefined;
 }
-
-export type PlannedRun = Added & { readonly seed: string };
 
 const PROBE_SEED = 'probe';
 /** A single run has a note about this, which a campaign does not show. */
@@ -154,6 +158,10 @@ function search(
       const host = { ...probeHost, ...hooks };
       const more = { ...definedFields(options, ['bug']), host, trace: 'events', executionMode: 'direct' } as const;
       return new Simulation(simulationConfig(scenario, { ...planned, ...more })).run().trace!;
+    },
+    startSteering() {
+      announce?.({ seed, isPartial: true });
+      return options.announcesSteps === true ? announce : undefined;
     },
   };
   const own = strategy.search(context);

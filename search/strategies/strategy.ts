@@ -1,6 +1,6 @@
 import type { HostServices, RunResult, TraceLog } from '../../engine/index.js';
 import type { CheckCoverage } from '../../harness/check/coverage.js';
-import type { RunOptions, Scenario, ScenarioRun, Settings } from '../../harness/index.js';
+import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../harness/index.js';
 import type { Swarm } from '../../harness/swarm/swarm-plan.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
@@ -43,6 +43,19 @@ export interface SearchContext {
   readonly run: (plan: Swarm, options?: AttemptOptions) => Attempt;
   /** Runs a plan with a fixed seed and without checks, and returns its events. */
   readonly probe: (plan: Swarm, hooks?: HostServices) => TraceLog;
+  /**
+   * Declares that the seed's runs are decided step by step. Announcing each step is slow, so the function that does so
+   * is returned only when the seed is repeated after it has lost its worker.
+   */
+  readonly startSteering: () => ((run: PlannedRun) => void) | undefined;
+}
+
+/** A run that is about to happen. It becomes the repro if a handler never returns. */
+export interface PlannedRun extends Added {
+  readonly seed: string;
+  readonly plan?: RunPlan;
+  /** True if the run has further steps, which were not announced. */
+  readonly isPartial?: true;
 }
 
 export type AttemptOptions = Pick<RunOptions, 'trace' | 'observer' | 'warnings'>;

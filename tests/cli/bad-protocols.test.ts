@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { toyScenario, Workplace } from './workplace.js';
 
@@ -150,6 +151,16 @@ describe('misbehaving protocols', () => {
       'volatile state must be plain data, but contains a cycle, or nesting deeper than 100 at last.a',
     );
     expect((await place.run(['replay', 'cycle.jsonl'])).status).toBe(0);
+  });
+
+  it('that loop in a schedule of phases get a repro with its steps', async () => {
+    const onMessage = `if (node.durable.seen++ === 0 && node.volatile.last > 2) ${LOOP}`;
+    const world = "swarm: { strategies: 'phases', families: ['link'] }";
+    place.write('toy.ts', toyScenario({ onMessage, onTimer: 'node.volatile.last++;', world }));
+    const [{ repro, message }] = JSON.parse((await place.run(['fuzz', 'toy.ts', '-w', '1', '--json'])).stdout).failures;
+    expect(JSON.parse(readFileSync(place.path(repro), 'utf8')).interventions.at(-1)).toMatchObject({ do: 'deliver' });
+    const { status, stdout } = await place.run(['replay', repro]);
+    expect([status, stdout]).toEqual([1, expect.stringContaining(/\S+ at n\d/.exec(message)![0])]);
   });
 
   it('that loop while loading are reported with their file', async () => {

@@ -32,7 +32,7 @@ export class SeedRunner {
   private readonly lost = new Map<string, SeedOutcome>();
   /**
    * Seeds that were running when a worker died. An earlier seed may have been the real cause, so each of these seeds is
-   * retried in a fresh worker.
+   * retried in a fresh worker. That run also announces its steps, which the repro of a hung schedule needs.
    */
   private readonly suspects = new Set<string>();
   private unrunnable = 0;
@@ -74,8 +74,8 @@ export class SeedRunner {
 
       // The results of this batch were lost with the worker, so the seeds before the failing one must be run again.
       const seed = some[error.seedIndex]!;
-      const isProven =
-        this.suspects.has(seed) || error instanceof FatalJob || (error instanceof RunawayHandler && !error.outOfMemory);
+      const hasRepro = error instanceof RunawayHandler && !error.outOfMemory && error.run?.isPartial !== true;
+      const isProven = this.suspects.has(seed) || error instanceof FatalJob || hasRepro;
       if (!isProven) this.suspects.add(seed);
       else if (error instanceof RunawayHandler) await this.recordRunaway(seed, error);
       else this.recordCrash(seed, error);
@@ -89,6 +89,7 @@ export class SeedRunner {
     const optional = {
       ...(this.stored.length > 0 && { stored: this.stored }),
       ...(bug !== undefined && { bug }),
+      ...(isolated && { announcesSteps: true }),
       ...(executor.cluster && { limitMs: 2 * REMOTE_BATCH_MS }),
     };
     let elapsedMs = 0;

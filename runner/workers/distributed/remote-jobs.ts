@@ -26,6 +26,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     seeds: names,
     swarm: z.literal(true),
     limitMs: count.optional(),
+    announcesSteps: z.boolean().optional(),
   }),
   z.strictObject({
     kind: z.literal('measure'),

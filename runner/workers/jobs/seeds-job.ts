@@ -11,7 +11,7 @@ import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import { rethrowWithSeed } from './rethrow-with-seed.js';
 import { totalsOfRun } from '../../../search/fuzz/check-tally.js';
 import { warningsOfSeed } from '../../../search/fuzz/warned-runs.js';
-import type { PlannedRun } from '../../../search/fuzz/fuzz-seed.js';
+import type { PlannedRun } from '../../../search/strategies/strategy.js';
 
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
 
@@ -46,7 +46,7 @@ export async function executeSeeds(
     const onRun = (run: PlannedRun): void => post({ type: 'planned', seedIndex: i, run });
     const run = (): SeedOutcome =>
       job.swarm
-        ? fuzzSeed(one, seed, { settings: job.settings, host, stored, onRun, ...bug })
+        ? fuzzSeed(one, seed, { settings: job.settings, host, stored, onRun, announcesSteps: job.announcesSteps, ...bug })
         : plainSeed(one, seed, job, host);
     outcomes.push(await inMacrotask(run).catch((error: unknown) => rethrowWithSeed(error, seed)));
     await awaitLateHandlers();

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../engine/errors.js';
 import type { Micros } from '../../../engine/time.js';
 import type { Job, ResultOf } from './jobs.js';
-import type { PlannedRun } from '../../../search/fuzz/fuzz-seed.js';
+import type { PlannedRun } from '../../../search/strategies/strategy.js';
 
 /**
  * Runs jobs, usually in parallel. Campaigns, shrinking, studies, mutation testing, grading and `splitbrain zoo` run all

@@ -31,7 +31,7 @@ import type { LogFlags } from '../../real/maelstrom/trace-log.js';
 import type { TimerRule } from '../../tasks/study/mark-timer.js';
 import type { Measurements } from '../../tasks/study/measured.js';
 import type { SeedRules } from '../../../harness/swarm/earlier-rules.js';
-import type { PlannedRun } from '../../../search/fuzz/fuzz-seed.js';
+import type { PlannedRun } from '../../../search/strategies/strategy.js';
 
 /** Wraps a history value, so that an explicit `null` can be distinguished from an omitted option. */
 export interface GivenValue {
@@ -96,6 +96,8 @@ export type Job =
       readonly limitMs?: number;
       /** Repros of earlier failures of these seeds. See `FuzzOptions.stored`. */
       readonly stored?: readonly Repro[];
+      /** See `FuzzOptions.announcesSteps`. */
+      readonly announcesSteps?: boolean;
     }
   /** Finds out which versions of the swarm planner and of the runtime a scenario uses. */
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }

@@ -8,6 +8,7 @@ import { loadScenario } from '../../input/loading/load.js';
 import type { RunawayHandler } from './executor.js';
 import { addedBy } from '../../../harness/run/added.js';
 import { strategyOf } from '../../../search/strategies/portfolio.js';
+import type { PlannedRun } from '../../../search/strategies/strategy.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 
 /**
@@ -23,8 +24,9 @@ export async function runawayOutcome(
 ): Promise<SeedOutcome> {
   const scenario = await loadOnce(target, settings, loadScenario);
   const { strategy } = strategyOf(scenario, seed);
-  const run = error.run ?? { ...(strategy.plan ?? drawSwarm)(scenario, seed).added, seed };
+  const run: PlannedRun = error.run ?? { ...(strategy.plan ?? drawSwarm)(scenario, seed).added, seed };
   const { property } = error;
+  const planned = { ...scenario, plan: run.plan ?? scenario.plan };
   return {
     seed,
     strategy: strategy.name,
@@ -36,7 +38,7 @@ export async function runawayOutcome(
     faults: NO_FAULTS,
     marks: {},
     repro: reproOf(
-      { scenario, seed: run.seed, bug, property, digest: null, ...runtimeVersionOf(scenario) },
+      { scenario: planned, seed: run.seed, bug, property, digest: null, ...runtimeVersionOf(scenario) },
       settings,
       addedBy(run),
     ),

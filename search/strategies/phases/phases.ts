@@ -32,12 +32,13 @@ export const phases: Strategy = {
       if (scenario.prefix !== undefined) throw notContinuable(scenario);
       return null;
     }
+    const announce = context.startSteering();
     const random = new PlanRandom(seed);
     const stage = drawStage(context, random);
     const plan = planOf(scenario, {});
     const passed: Schedule[] = [];
     while (passed.length < SCHEDULES) {
-      const schedule = new Schedule(stage, { seed, ...definedFields(context, ['bug', 'host']) });
+      const schedule = new Schedule(stage, { seed, ...definedFields(context, ['bug', 'host']) }, announce);
       new PhaseWalk(schedule, random, drawHabits(random, scenario.protocol)).walk();
       const property = schedule.violated();
       if (property !== undefined) {

@@ -8,6 +8,7 @@ import type { Watch } from '../../../harness/check/watch.js';
 import type { RunOptions } from '../../../harness/index.js';
 import { watched } from '../../../harness/run/run.js';
 import { stalenessOf } from '../../../harness/schema/scenario.js';
+import type { PlannedRun } from '../strategy.js';
 import type { Stage } from './stage.js';
 import { whyHistoryUnchecked, type CheckCoverage } from '../../../harness/check/coverage.js';
 import { areCheckedOnline } from '../../../harness/check/online-properties.js';
@@ -44,6 +45,7 @@ export class Schedule {
   constructor(
     readonly stage: Stage,
     readonly options: Pick<RunOptions, 'seed' | 'bug' | 'host'>,
+    readonly announce?: (run: PlannedRun) => void,
   ) {
     const { check: _, ...scenario } = stage.scenario;
     const start = stage.script?.plan.until ?? 0;
@@ -54,7 +56,8 @@ export class Schedule {
     };
     const { watch, config } = watched(scenario, { ...options, ...prefix, explored: 'safety', online: true });
     this.watch = watch;
-    this.run = new HeldRun(config, start);
+    const planned = { seed: config.seed, plan: scenario.plan!, explored: 'safety' } as const;
+    this.run = new HeldRun(config, start, announce && ((interventions) => announce({ ...planned, interventions })));
   }
 
   /** The time that may still pass. The run must not reach its end, where final checks would expect a recovery. */

@@ -10,7 +10,7 @@ const EVENTS_MAX = 40_000;
 export function trimmed(found: Schedule, property: string): Schedule {
   let [best, events] = [found, 0];
   const tryWithout = (from: number, to: number): void => {
-    const shorter = new Schedule(found.stage, found.options);
+    const shorter = new Schedule(found.stage, found.options, found.announce);
     for (const step of best.steps.toSpliced(from, to - from)) shorter.take(step);
     events += shorter.run.system.kernel.events;
     if (shorter.violated() === property) best = shorter;

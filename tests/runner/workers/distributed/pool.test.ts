@@ -83,6 +83,24 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     expect(log.at(-1)).toMatch(/^\d workers? {3}abd\/\S+ {3}6 of 6 runs .* runs\/s {3}0 s left$/);
   });
 
+  it('gives plans that depend on the code the same results as one thread, shards and a resumed campaign', async () => {
+    const onTimer = 'if (node.random.integer("luck", 1, 20) === 1) throw new Error("bad luck");';
+    const toy = place.write('observed.ts', toyScenario({ onTimer, world: 'swarm: {}' }));
+    // These seeds are the portfolio's first round.
+    const options = { seed: '21', runs: 16, keepGoing: true, shrink: false, executor: local };
+    const [remote, expected] = await onBoth((executor) => campaign(toy, { ...options, executor }));
+    expect(remote).toBe(expected);
+    const { events, faults, failures } = await node.fuzz(toy, { ...options, out: 'out' });
+    expect(failures.map(({ strategy }) => strategy)).toEqual(expect.arrayContaining(['sweep', 'pressure', 'phases']));
+
+    const same = { events, faults, failures: failures.map(({ seed, strategy, digest }) => ({ seed, strategy, digest })) };
+    await node.fuzz(toy, { ...options, runs: 7, out: 'resumed' });
+    expect(await node.fuzz(toy, { ...options, resume: true, out: 'resumed' })).toMatchObject(same);
+    const shards = [2, 1].map((index) => node.fuzz(toy, { ...options, runs: 8, shard: { index, count: 2 } }));
+    const files = (await Promise.all(shards)).map((shard) => shard.campaign);
+    expect(await node.mergeCampaigns(files, { out: 'merged' })).toMatchObject(same);
+  });
+
   it('gives a study the same files', async () => {
     const set = '{ until: 300ms, clients.stop: 200ms, network.loss: [0, 0.2] }';
     const timeUntil = '{ stored: { mark: kept-newer } }';

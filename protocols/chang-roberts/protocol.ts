@@ -6,6 +6,8 @@ import { successor } from '../parts/topology.js';
 import { bugs } from './bugs.js';
 import type { ChangRoberts } from './shape.js';
 
+export type { ChangRobertsOptions } from './shape.js';
+
 type Process = Node<ChangRoberts>;
 
 /** The Chang–Roberts leader election on an asynchronous, unidirectional ring. */

@@ -1,20 +1,23 @@
 import type { ElectionStatus } from '../parts/election-properties.js';
 import type { Numbering } from '../parts/identities.js';
 
+/** The options of the Chang–Roberts election. */
+export interface ChangRobertsOptions extends Numbering {
+  /**
+   * The nodes that start an election. If the list is empty, all nodes do. Other nodes join when they receive a message.
+   * Default `[]`.
+   */
+  starters: readonly string[];
+  /**
+   * Each starting node begins at a random time within this many milliseconds. If it is 0, all nodes start
+   * simultaneously. Default 0.
+   */
+  startWithinMs: number;
+}
+
 /** The types of the options, state and events of the Chang–Roberts election. */
 export interface ChangRoberts {
-  options: Numbering & {
-    /**
-     * The nodes that start an election. If the list is empty, all nodes do. Other nodes join when they receive a
-     * message.
-     */
-    starters: readonly string[];
-    /**
-     * Each starting node begins at a random time within this many milliseconds. If it is 0, all nodes start
-     * simultaneously.
-     */
-    startWithinMs: number;
-  };
+  options: ChangRobertsOptions;
   durable: { identity: number | null };
   volatile: {
     status: ElectionStatus;

@@ -33,28 +33,55 @@ export interface Call {
 /** The shape of a deployment: its options, state, timers, ports and planted bugs. */
 export interface Deployment {
   options: {
+    /** The way in which traffic moves to the new version. The README compares the strategies. Default `rolling`. */
     strategy: Strategy;
+    /** The time from the controller's start to the rollout, in milliseconds. Default 1000. */
     startAfterMs: number;
+    /** The start-up time of an instance, in milliseconds. Default 500. */
     startupMs: number;
+    /** A new instance that is not ready this many milliseconds after its start-up causes a rollback. Default 3000. */
     readyTimeoutMs: number;
+    /** If false, a late instance or a failed analysis only records the mark `inconclusive`. Default true. */
     autoRollback: boolean;
+    /** The time for which the router still sends requests to a terminated instance, in milliseconds. Default 0. */
     endpointDelayMs: number;
+    /** The time for which a terminated instance still accepts requests, in milliseconds. Default 0. */
     preStopMs: number;
+    /**
+     * The time from the termination of an instance to its kill, in milliseconds, or null for no limit. It includes
+     * `preStopMs`. Default null.
+     */
     gracePeriodMs: number | null;
+    /** The request of the readiness probe, sent without arguments. Default `health`. */
     healthRequest: string;
+    /** The number of instances that a rolling update may lack. If it is 0, `maxSurge` must be positive. Default 1. */
     maxUnavailable: number;
+    /** The number of instances that a rolling update may add. Default 0. */
     maxSurge: number;
+    /** The increasing fractions of the traffic that a canary gets before it gets everything. Default `[0.1, 0.5]`. */
     canarySteps: number[];
+    /** The fraction of the clients or keys that are in the cohort of `a-b`. Default 0.5. */
     cohortFraction: number;
+    /** Whether the cohort of `a-b` consists of clients or of keys. Default `client`. */
     cohortBy: 'client' | 'key';
+    /** The requests that `shadow` mirrors, or null for all. Default null. */
     mirroredRequests: string[] | null;
+    /** The interval between analyses, in milliseconds. Default 1000. */
     analysisMs: number;
+    /** The number of answers that an analysis needs. Default 10. */
     samplesMin: number;
+    /** The tolerated increase in the fraction of bad answers, from the old version to the new one. Default 0.1. */
     errorMargin: number;
+    /** An answer that takes longer than this many milliseconds is bad. With null, there is no limit. Default null. */
     latencyMaxMs: number | null;
+    /** The number of analyses that each stage must pass. Default 1. */
     passesPerStage: number;
-    /** `weighted` is deprecated here, because instances have no weights. Use `round-robin`. */
+    /**
+     * The policy that chooses an instance, as in the protocol `load-balancer`. `weighted` is deprecated here, because
+     * instances have no weights; use `round-robin`. Default `round-robin`.
+     */
     policy: Policy;
+    /** The timeout of a forwarded request, in milliseconds. Default 1000. */
     timeoutMs: number;
   };
   durable: {

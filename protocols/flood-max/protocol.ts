@@ -7,6 +7,8 @@ import { adjacencyOf, diameterOf, TOPOLOGIES } from '../parts/topology.js';
 import { bugs } from './bugs.js';
 import type { FloodMax } from './shape.js';
 
+export type { FloodMaxOptions } from './shape.js';
+
 type Process = Node<FloodMax>;
 
 /** FloodMax leader election on any connected synchronous network (Lynch 1996, section 4.1). */

@@ -3,28 +3,34 @@ import type { Numbering } from '../parts/identities.js';
 import type { Rounds } from '../parts/rounds.js';
 import type { TopologyName } from '../parts/topology.js';
 
+/** The options of FloodMax. */
+export interface FloodMaxOptions extends Numbering {
+  /** The shape of the network (`parts/topology.ts`). Default `grid`. */
+  topology: TopologyName;
+  /** With `topology: random`, the number of edges that are added to a random spanning tree. Default 4. */
+  extraEdges: number;
+  /** With `topology: random`, the seed of the random graph. Default 1. */
+  graph: number;
+  /**
+   * The diameter that the nodes assume, or null for the true diameter. An upper bound works but costs extra rounds.
+   * Default null.
+   */
+  diameter: number | null;
+  /**
+   * `basic`: every node sends in every round. `optimised`: a node sends only if it learned a larger UID in the previous
+   * round. Default `basic`.
+   */
+  variant: 'basic' | 'optimised';
+  /**
+   * The length of a round on each node's clock, in milliseconds. It must exceed the maximum latency plus the maximum
+   * clock skew. Default 20.
+   */
+  roundMs: number;
+}
+
 /** The types of the options, state and events of FloodMax. */
 export interface FloodMax {
-  options: Numbering & {
-    topology: TopologyName;
-    /**
-     * The number of extra edges that are added to a spanning tree to form a random topology. The `graph` option is the
-     * random seed for that topology.
-     */
-    extraEdges: number;
-    graph: number;
-    /**
-     * The diameter that the nodes assume, or null for the true diameter. An upper bound works but costs extra rounds.
-     */
-    diameter: number | null;
-    /**
-     * `basic`: every node sends in every round. `optimised`: a node sends only if it learned a larger UID in the
-     * previous round.
-     */
-    variant: 'basic' | 'optimised';
-    /** The length of a round on each node's clock. It must exceed the maximum latency plus the maximum clock skew. */
-    roundMs: number;
-  };
+  options: FloodMaxOptions;
   durable: { identity: number | null };
   volatile: {
     status: ElectionStatus;

@@ -34,7 +34,14 @@ export interface Gathering {
 
 /** The shape of an API gateway: its options, state, messages, requests and port. */
 export interface Gateway {
-  options: { routes: readonly Route[]; timeoutMs: number; syncMs: number };
+  options: {
+    /** The routes that apply until the first `setRoutes`. Default `[]`. */
+    routes: readonly Route[];
+    /** The timeout of each call to a service, in milliseconds. Default 1000. */
+    timeoutMs: number;
+    /** The interval at which a node sends changed routes to the other nodes again, in milliseconds. Default 500. */
+    syncMs: number;
+  };
   /** `table` is null while the routes of the options apply. */
   durable: { table: RouteTable | null };
   volatile: { gatherings: Map<number, Gathering>; fanOuts: number; calls: Map<string, number> };

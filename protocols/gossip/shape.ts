@@ -11,10 +11,18 @@ export const STYLES = ['push', 'pull', 'push-pull'] as const;
 /** The shape of a key-value store that is replicated by gossip. */
 export interface Gossip {
   options: {
+    /** Whether a node pushes its entries, pulls its partner's newer ones, or does both. Default `push-pull`. */
     style: (typeof STYLES)[number];
+    /** The time between a node's rounds, in milliseconds. Default 100. */
     roundMs: number;
+    /** The number of partners per round, drawn independently. Default 1. */
     fanout: number;
+    /** If true, each node starts its rounds at a random time. Otherwise all start together. Default true. */
     staggered: boolean;
+    /**
+     * The time at which the scenario's last fault ends, in milliseconds. If null, `Convergence` is not checked.
+     * Default null.
+     */
     repairedAfterMs: number | null;
   };
   durable: { entries: Map<string, Entry> };

@@ -40,12 +40,22 @@ export type Execution = {
 /** The shape of a server that enforces idempotency keys. */
 export interface Idempotency {
   options: {
+    /** The time after which a key counts as new, in milliseconds on the servers' wall clocks. Default 86400000. */
     ttlMs: number;
+    /**
+     * The time after which a retry takes over a request that is in progress, in milliseconds, or null for never.
+     * Default null.
+     */
     takeoverMs: number | null;
+    /** The requests that have no effect, and so pass through. Default `[read, get, health]`. */
     safeRequests: string[];
+    /** The number of keys that a server without a store remembers. Default 1000. */
     keysMax: number;
+    /** The timeout of a call to the backend, in milliseconds. Default 1000. */
     timeoutMs: number;
+    /** The prefix of the keys in the store. Default `idempotency`. */
     keyPrefix: string;
+    /** The timeout of a call to the store, in milliseconds. Default 200. */
     storeTimeoutMs: number;
   };
   volatile: {

@@ -7,6 +7,8 @@ import { successor } from '../parts/topology.js';
 import { bugs } from './bugs.js';
 import type { Incoming, Lcr } from './shape.js';
 
+export type { LcrOptions } from './shape.js';
+
 type Process = Node<Lcr>;
 
 /** The Le Lann–Chang–Roberts leader election on a synchronous ring (Lynch 1996, section 3.3). */

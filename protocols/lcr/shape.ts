@@ -4,12 +4,18 @@ import type { Rounds } from '../parts/rounds.js';
 
 export type Incoming = { kind: 'uid' | 'report'; uid: number };
 
+/** The options of LCR. */
+export interface LcrOptions extends Numbering {
+  /**
+   * The length of a round on each node's clock, in milliseconds. It must exceed the maximum latency plus the maximum
+   * clock skew. Default 20.
+   */
+  roundMs: number;
+}
+
 /** The types of the options, state and events of LCR. */
 export interface Lcr {
-  options: Numbering & {
-    /** The length of a round on each node's clock. It must exceed the maximum latency plus the maximum clock skew. */
-    roundMs: number;
-  };
+  options: LcrOptions;
   durable: { identity: number | null };
   volatile: {
     status: ElectionStatus;

@@ -1,8 +1,13 @@
 import { ms, pow, type Micros, type Node } from '../../engine/index.js';
 
 export interface BackoffOptions {
+  /** The pause before the first retry, in milliseconds. Each further retry doubles it. With 0, there is no pause. */
   backoffMs: number;
+  /** The longest pause before a retry, in milliseconds. */
   backoffMsMax: number;
+  /**
+   * `full` draws the pause from zero to its nominal value, `equal` from half of that value, and `none` does not draw.
+   */
   jitter: 'none' | 'equal' | 'full';
 }
 

@@ -2,9 +2,9 @@ import type { Node, ValidOptions } from '../../engine/index.js';
 
 /** The options that give each node a unique numeric identity for leader election. */
 export interface Numbering {
-  /** Whether identities ascend or descend in member order, or are drawn at random by each node. */
+  /** Whether identities ascend or descend in member order, or are drawn at random by each node. Default `random`. */
   placement: 'ascending' | 'descending' | 'random';
-  /** Explicit identities, in member order. If this list is not empty, `placement` is ignored. */
+  /** Explicit identities, in member order. If this list is not empty, `placement` is ignored. Default `[]`. */
   identities: readonly number[];
 }
 

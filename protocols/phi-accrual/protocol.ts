@@ -26,11 +26,26 @@ interface Monitor {
 /** The shape of the φ accrual failure detector. */
 export interface PhiAccrual {
   options: {
+    /** The time between heartbeats, in milliseconds. Default 200. */
     heartbeatMs: number;
+    /** The value of φ at which a member is suspected, from 0.5 to 300. Default 8. */
     threshold: number;
+    /** The number of intervals that are kept for each member. Default 100. */
     windowSize: number;
+    /**
+     * The lower limit of the standard deviation, in milliseconds, so that a steady network does not make timeouts too
+     * tight. Default 20.
+     */
     deviationMinMs: number;
+    /**
+     * An interval of more than this many milliseconds counts as an outage, and is not kept. The value must be at least
+     * twice `heartbeatMs`. Default 1000.
+     */
     intervalMaxMs: number;
+    /**
+     * The time at which the scenario's last fault ends, in milliseconds. If null, `Views Converge` is not checked.
+     * Default null.
+     */
     repairedAfterMs: number | null;
   };
   volatile: { monitors: Map<NodeId, Monitor>; startedAt: Micros };

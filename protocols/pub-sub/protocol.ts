@@ -6,7 +6,7 @@ import { invariants } from './invariants.js';
 import { openQueues } from './queue.js';
 import type { Broker, PubSub } from './shape.js';
 
-export type { PubSub, QueueDeclaration } from './shape.js';
+export type { PubSub, PubSubOptions, QueueDeclaration } from './shape.js';
 
 function thenDispatch<Args extends unknown[]>(handler: (node: Broker, ...args: Args) => void) {
   return (node: Broker, ...args: Args): void => {

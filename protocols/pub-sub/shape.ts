@@ -8,24 +8,33 @@ export type ExchangeType = 'fanout' | 'direct' | 'topic';
 
 /** The settings of a queue. The broker's options of the same names are the defaults for all of its queues. */
 export interface QueueSettings extends BackoffOptions {
-  /** The request that delivers a message to the subscriber, with the arguments `key` and `value`. */
+  /**
+   * The request that delivers a message to the subscriber, such as `write`, `send` or `publish`. Its arguments are
+   * `key` and `value`. Default `work`.
+   */
   request: string;
-  /** The maximum number of deliveries that wait for their outcome. */
+  /** The maximum number of unacknowledged deliveries. Default 10. */
   prefetch: number;
-  /** The highest priority that the queue distinguishes. With 0, the queue is first in, first out. */
+  /** Higher priorities count as this one. With 0, the queue is first in, first out. Default 9. */
   priorityMax: number;
-  /** The maximum number of messages, including those that are being delivered. */
+  /** The maximum number of messages, including those that are being delivered. Default 1000. */
   lengthMax: number;
-  /** Whether a full queue discards its oldest message or refuses the new one. */
+  /** Whether a full queue gives up on its oldest message or refuses the new one. Default `drop-head`. */
   overflow: 'drop-head' | 'reject-publish';
+  /** The timeout of a delivery, in milliseconds. Default 1000. */
   timeoutMs: number;
-  /** The number of failed deliveries after which the queue gives up on a message, or null for no limit. */
+  /**
+   * The number of failed deliveries after which the queue gives up on a message, or null for no limit. Default null.
+   */
   attemptsMax: number | null;
-  /** Whether a failed delivery delays only that message, or pauses the whole queue. */
+  /**
+   * Whether a failed delivery delays only that message, or pauses the whole queue, which suits a rate limit.
+   * Default `message`.
+   */
   backoffPer: 'message' | 'queue';
 }
 
-/** A queue as declared in the option `queues`. */
+/** A queue as declared in the option `queues`. A setting that it omits has the value of the broker's option. */
 export interface QueueDeclaration extends Partial<QueueSettings> {
   name: string;
   /** The subscriber: a part, or one copy of a part. A queue without a subscriber only collects messages. */
@@ -83,9 +92,17 @@ export type Confirmation = { readonly queues: readonly string[]; readonly reject
 /** The context of a delivery or of a backoff. */
 export type MessageRef = { queue: string; id: number };
 
+/** The options of a broker. `backoffMs` defaults to 100, `backoffMsMax` to 1000, and `jitter` to `equal`. */
+export interface PubSubOptions extends QueueSettings {
+  /** The type of the exchange, which decides the keys that a binding matches. Default `topic`. */
+  exchange: ExchangeType;
+  /** The queues. If the list is empty, each subscriber has one queue. Default `[]`. */
+  queues: readonly QueueDeclaration[];
+}
+
 /** The shape of a publish–subscribe broker: a single node with one exchange and its queues. */
 export interface PubSub {
-  options: QueueSettings & { exchange: ExchangeType; queues: readonly QueueDeclaration[] };
+  options: PubSubOptions;
   durable: {
     /** A single field, so that a crash cannot leave a message in only some of its queues. */
     store: {

@@ -15,16 +15,36 @@ export type StoreCall =
 /** The shape of a rate limiter. A bucket is the name of one limit: a key, a client, or `all`. */
 export interface RateLimiter {
   options: {
+    /** The algorithm that admits requests. The README gives the bound of each one. Default `token-bucket`. */
     algorithm: Algorithm;
+    /** The number of requests that are admitted per `windowMs`. Default 100. */
     limit: number;
+    /** The length of the window, in milliseconds. Default 1000. */
     windowMs: number;
+    /** The capacity of a token bucket, or null for `limit`. Default null. */
     burst: number | null;
+    /** The number of requests that may wait in a leaky bucket. Default 10. */
     queueMax: number;
+    /**
+     * `all` has one limit, and `key` has one per `key` argument. `client` has one per session or, without sessions, per
+     * caller. Default `all`.
+     */
     per: 'all' | 'key' | 'client';
+    /** The timeout of a call to the backend, in milliseconds. Default 1000. */
     timeoutMs: number;
+    /**
+     * The prefix of the keys in the store. Limiters with the same prefix, algorithm and rate share a limit.
+     * Default `rate-limit`.
+     */
     keyPrefix: string;
+    /** The timeout of a call to the store, in milliseconds. Default 200. */
     storeTimeoutMs: number;
+    /** The number of failed compare-and-sets that a request survives. Default 5. */
     conflictsMax: number;
+    /**
+     * If the store fails, `refuse` fails closed. `admit` fails open, and those requests are outside the bound.
+     * Default `refuse`.
+     */
     onStoreFailure: 'refuse' | 'admit';
   };
   volatile: {

@@ -1,21 +1,44 @@
 import type { AnyRequest, Line, Micros, Node } from '../../engine/index.js';
 import type { BackoffOptions } from '../parts/backoff.js';
 
-/** The policies of a resilience proxy. An option that is null switches its policy off. */
+/** The options of the proxy. `backoffMs` defaults to 25, `backoffMsMax` to 1000, and `jitter` to `full`. */
 export interface ResilienceOptions extends BackoffOptions {
+  /** The time limit of one attempt, in milliseconds. Default 1000. */
   timeoutMs: number;
+  /**
+   * The time limit of the whole request, including queueing and backoff, in milliseconds, or null for none.
+   * Default null.
+   */
   deadlineMs: number | null;
+  /** The maximum number of further attempts after a failure or a timeout. Default 2. */
   retries: number;
+  /** The requests that may be hedged, or retried after an unknown outcome, or null for all. Default null. */
   repeatable: readonly string[] | null;
+  /** The tokens that a success earns, or null for no budget. A retry or a hedge costs one token. Default null. */
   retryBudget: number | null;
+  /** The initial and maximum number of tokens in the retry budget. Default 10. */
   retryBurst: number;
+  /**
+   * The time after which a slow first attempt gets a second one in parallel, in milliseconds, or null for no hedging.
+   * It must be less than `timeoutMs`. Default null.
+   */
   hedgeAfterMs: number | null;
+  /** The circuit breaker opens if this fraction of the latest calls failed. With null, it never opens. Default null. */
   breakerThreshold: number | null;
+  /** The number of latest calls to which `breakerThreshold` applies. Default 20. */
   breakerWindow: number;
+  /** The time until an open breaker allows one trial call, in milliseconds. Default 1000. */
   breakerOpenMs: number;
+  /** The number of requests that may be in progress, or null for no bulkhead. Default null. */
   concurrencyMax: number | null;
+  /** With `request` or `key`, each request name or key has its own limit and queue. Default `proxy`. */
   bulkheadPer: 'proxy' | 'request' | 'key';
+  /** The number of requests that may wait for the bulkhead. Further requests are shed. Default 100. */
   queueMax: number;
+  /**
+   * The time after which a waiting request is shed, in milliseconds, or null for never. It needs `concurrencyMax`.
+   * Default null.
+   */
   shedAfterMs: number | null;
 }
 

@@ -12,7 +12,21 @@ import { NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 
 /** The shape of a caching resolver. Its times are readings of the node's monotonic clock. */
 export interface Resolver {
-  options: { ttlMs: number; negativeTtlMs: number; serveStale: boolean; lookupTimeoutMs: number; timeoutMs: number };
+  options: {
+    /** The time for which addresses are cached, in milliseconds. Default 1000. */
+    ttlMs: number;
+    /** The time for which an empty answer is cached, in milliseconds (RFC 2308). Default 100. */
+    negativeTtlMs: number;
+    /**
+     * If true, the expired addresses are used for another TTL after a failed lookup (RFC 8767). This disables the
+     * invariant. Default false.
+     */
+    serveStale: boolean;
+    /** The timeout of a lookup, in milliseconds. Default 200. */
+    lookupTimeoutMs: number;
+    /** The timeout of a call to the backend, in milliseconds. Default 1000. */
+    timeoutMs: number;
+  };
   volatile: {
     cached: { addresses: string[]; resolvedAt: Micros; expiresAt: Micros } | null;
     /** The requests that wait for the open lookup. */

@@ -21,7 +21,21 @@ type Action = { at: Micros; service: string } & (
 
 /** The shape of a service registry. An address is the name of a node. */
 export interface ServiceRegistry {
-  options: { leaseMs: number; probeMs: number; probeTimeoutMs: number; probe: string | null; probeArgs: Plain };
+  options: {
+    /** The duration of a lease, in milliseconds. Default 600. */
+    leaseMs: number;
+    /** The time between probes, in milliseconds. Default 200. */
+    probeMs: number;
+    /** The timeout of a probe, in milliseconds. Default 200. */
+    probeTimeoutMs: number;
+    /**
+     * The request that is sent as a probe. With null, it is `health` if the part handles that request, or else a
+     * `read`. Default null.
+     */
+    probe: string | null;
+    /** The arguments of `probe`, unless that option is null. Default `{}`. */
+    probeArgs: Plain;
+  };
   volatile: {
     /** The time at which each lease expires, by service and address. */
     leases: Map<string, Map<string, Micros>>;

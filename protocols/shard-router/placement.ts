@@ -7,15 +7,23 @@ const PLACEMENTS = ['hash', 'modulo', 'range', 'directory', 'geographic'] as con
 
 /** The options that assign keys to shards before any split. */
 export interface PlacementOptions {
+  /** The rule that assigns a key to a shard. The README describes each one. Default `hash`. */
   placement: (typeof PLACEMENTS)[number];
+  /** The number of tokens that each shard has on the hash ring. Default 64. */
   virtualNodes: number;
-  /** For `range`: the first key of each shard after the first, in ascending order. */
+  /**
+   * For `range`: the first key of each shard after the first, in ascending order, such as `[g, p]` for three shards.
+   * Default `[]`.
+   */
   boundaries: readonly string[];
-  /** For `directory`: the shard of each listed key. */
+  /** For `directory`: the shard of each listed key, such as `{ x: db2 }`. Default `{}`. */
   directory: Readonly<Record<string, string>>;
-  /** For `geographic`: the shards of each region. The key `eu/alice` belongs to the region `eu`. */
+  /**
+   * For `geographic`: the shards of each region, such as `{ eu: [db1, db2], us: [db3] }`. The key `eu/alice` belongs to
+   * the region `eu`. Default `{}`.
+   */
   regions: Readonly<Record<string, readonly string[]>>;
-  /** The number of shards, at the end of the list, that start without keys. */
+  /** The number of shards, at the end of the list, that own no keys until a split. Default 0. */
   spare: number;
 }
 

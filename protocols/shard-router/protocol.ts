@@ -7,7 +7,7 @@ import type { Call, Router, ShardRouter } from './shape.js';
 import { onMapRead, refreshMap } from './shard-map.js';
 import { advance, beginTask, onTaskResult } from './tasks.js';
 
-export type { ShardRouter } from './shape.js';
+export type { ShardRouter, ShardRouterOptions } from './shape.js';
 
 /** A stateless router that divides keys among stores. It can also split a live shard, and run transactions. */
 export const shardRouter = defineProtocol<ShardRouter>({

@@ -58,17 +58,36 @@ export type Call =
   | { readonly for: 'task'; readonly ref: string; readonly storageKey: string; readonly written: KeyValueDatum }
   | { readonly for: 'refresh' };
 
+/** The options of a shard router. */
+export interface ShardRouterOptions extends PlacementOptions {
+  /** The time after which the router gives up on a request, in milliseconds. Default 1000. */
+  timeoutMs: number;
+  /** If true, shards store versioned records, which enables the requests `split` and `txn`. Default false. */
+  versioned: boolean;
+  /**
+   * With `versioned`, the timeout of one call in milliseconds, after which the router reads the record again.
+   * Default 200.
+   */
+  attemptTimeoutMs: number;
+  /** With `versioned`, the interval at which a router reads the shard map, in milliseconds. Default 1000. */
+  refreshMs: number;
+  /**
+   * With `versioned`, the time after which a router aborts a transaction whose lock it has met, in milliseconds.
+   * Default 400.
+   */
+  lockTimeoutMs: number;
+  /** With `versioned`, the number of clients that one record remembers. Default 64. */
+  sessionsMax: number;
+  /**
+   * With `versioned`, the number of requests in progress at one router. Further requests fail with `overloaded`.
+   * Default 1000.
+   */
+  tasksMax: number;
+}
+
 /** The shape of a shard router. It has no durable state: the shards store the map, the records and the locks. */
 export interface ShardRouter {
-  options: PlacementOptions & {
-    timeoutMs: number;
-    versioned: boolean;
-    attemptTimeoutMs: number;
-    refreshMs: number;
-    lockTimeoutMs: number;
-    sessionsMax: number;
-    tasksMax: number;
-  };
+  options: ShardRouterOptions;
   volatile: {
     ring: HashRing;
     map: readonly Split[];

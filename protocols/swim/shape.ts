@@ -13,15 +13,31 @@ export type Probe = { readonly prober: NodeId; readonly target: NodeId; readonly
 /** The shape of SWIM. */
 export interface Swim {
   options: {
+    /** The protocol period, in milliseconds. Default 200. */
     periodMs: number;
+    /** The wait for a direct Ack, in milliseconds. It must be less than `periodMs`. Default 50. */
     pingTimeoutMs: number;
+    /** The number of members that are asked to ping the target (k in the paper). Default 3. */
     indirectProbes: number;
+    /** A suspicion lasts this many times ⌈ln(n + 1)⌉ periods; 0 gives the basic protocol. Default 3. */
     suspicionMultiplier: number;
+    /** A node sends each update this many times ⌈ln(n + 1)⌉ (λ in the paper). Default 3. */
     retransmitMultiplier: number;
+    /** The maximum number of updates that one message spreads, besides those on its sender and receiver. Default 6. */
     piggybackMax: number;
+    /**
+     * The order in which a node pings the members. `random` has no worst case, and so disables `Views Converge`.
+     * Default `round-robin`.
+     */
     probing: 'round-robin' | 'random';
+    /** If true, each node starts its periods at a random time. Otherwise all start together. Default true. */
     staggered: boolean;
+    /** If true, a node announces itself when it first starts. A `standby` node needs this. Default false. */
     joins: boolean;
+    /**
+     * The time at which the scenario's last fault ends, in milliseconds. If null, `Views Converge` is not checked.
+     * Default null.
+     */
     repairedAfterMs: number | null;
   };
   durable: { incarnation: number };

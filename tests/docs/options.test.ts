@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { protocols } from '../../harness/index.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
@@ -7,24 +8,8 @@ const read = (path: string): string => readFileSync(new URL(`../../${path}`, imp
 /** Returns the names in code spans such as `mode` and `mode: synchronous`. */
 const namesIn = (text: string): string[] => [...text.matchAll(/`(\w+)[`:]/g)].map(([, name]) => name!);
 
-/** Parses the table that starts with `| option | default |` into option names and documented defaults. */
-function optionsIn(readme: string): Map<string, string> {
-  const [, below = ''] = readme.split(/\n\| option \| default \|.*\n\| --- .*\n/);
-  const rows = below.split('\n\n')[0]!.split('\n');
-  return new Map(
-    rows.flatMap((row) => {
-      const [names = '', defaults = ''] = row.split(' | ');
-      const values = defaults.replaceAll('`', '').split(', ');
-      return [...names.matchAll(/`(\w+)`/g)].map(([, name], i) => [name!, values[i] ?? values[0]!] as const);
-    }),
-  );
-}
-
-const isEmpty = (value: unknown): boolean =>
-  value === null || (typeof value === 'object' && Object.keys(value).length === 0);
-
-/** Returns the options that a page of the API reference describes, in their own row or in that of another option. */
-function describedIn(reference: string): string[] {
+/** Returns the name and the description of each option that has a description on a page of the API reference. */
+function optionsIn(reference: string): { name: string; description: string }[] {
   const tables = reference.split('\n### ').filter((section) => /^\w+Options\n/.test(section));
   const rows = [
     ...tables.join('\n').split('\n'),
@@ -32,34 +17,37 @@ function describedIn(reference: string): string[] {
   ];
   return rows.flatMap((row) => {
     const [, name, description] = /`(?:options\.)?(\w+)` \| .+ \| (.{2,}) \|$/.exec(row) ?? [];
-    // The description of a range is in the row of its minimum.
-    return name === undefined ? [] : [name, name.replace(/Min$/, 'Max'), ...namesIn(description!)];
+    return name === undefined ? [] : [{ name, description: description! }];
   });
 }
 
 const pages = protocols.map(({ name, options }) => ({
   name,
-  options: options as object,
-  readme: read(`protocols/${name}/README.md`),
+  options: options as Record<string, unknown>,
+  reference: `docs/reference/api/protocols.${name}.protocol.md`,
 }));
-const hasTable = ({ readme }: { readme: string }): boolean => optionsIn(readme).size > 0;
 
-it.each(pages.filter(hasTable))('the README of $name lists its options and their defaults', ({ options, readme }) => {
-  const shown = optionsIn(readme);
-  // A null or empty default is described in words, such as "all nodes".
-  const expected = Object.entries(options).map(([option, value]: [string, unknown]) => [
-    option,
-    isEmpty(value) ? shown.get(option) : String(value),
-  ]);
-  expect(Object.fromEntries(shown)).toStrictEqual(Object.fromEntries(expected));
-});
-
-it.each(pages.filter((page) => !hasTable(page)))(
+it.each(pages)(
   'the README of $name, or the API reference that it links to, describes every option',
-  ({ name, options, readme }) => {
-    const reference = `docs/reference/api/protocols.${name}.protocol.md`;
+  ({ name, options, reference }) => {
+    const readme = read(`protocols/${name}/README.md`);
     expect(readme).toContain(`(../../${reference})`);
-    const described = [...describedIn(read(reference)), ...namesIn(readme)];
+    // An option may be described in the row of another. The description of a range is in the row of its minimum.
+    const described = optionsIn(read(reference))
+      .flatMap((row) => [row.name, row.name.replace(/Min$/, 'Max'), ...namesIn(row.description)])
+      .concat(namesIn(readme));
     expect(Object.keys(options).filter((option) => !described.includes(option))).toEqual([]);
   },
 );
+
+it('the defaults that the API reference states are those of the protocols', () => {
+  const stated = pages.flatMap(({ name: protocol, options, reference }) =>
+    optionsIn(read(reference)).flatMap(({ name, description }) => {
+      const [, code, plain] = /\bDefault (?:`(.+?)`|([\w.]*\w))/.exec(description) ?? [];
+      const shown = code ?? plain;
+      return shown === undefined ? [] : [{ option: `${protocol} ${name}`, shown, actual: options[name] }];
+    }),
+  );
+  expect(stated).not.toEqual([]);
+  for (const { option, shown, actual } of stated) expect(parse(shown), option).toStrictEqual(actual);
+});

@@ -9,6 +9,6 @@ export interface DecodedMessage {
   readonly isRoutine?: true;
   /** Present on a request to a database, which can affect other clients without sending them a message. */
   readonly isStatement?: true;
-  /** The tables that a statement names, if any. The one that it writes comes first. */
+  /** The tables that a statement names, with the one that it writes first, or the key of a Redis command. */
   readonly tables?: readonly string[];
 }

@@ -17,7 +17,14 @@ import { definedFields } from '../../checkers/maps.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
 import { FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
-import type { Attempt, AttemptOptions, Conclusion, PlannedRun, SearchContext, Strategy } from '../strategies/strategy.js';
+import type {
+  Attempt,
+  AttemptOptions,
+  Conclusion,
+  PlannedRun,
+  SearchContext,
+  Strategy,
+} from '../strategies/strategy.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import { planOf } from '../strategies/plan-of.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';

@@ -301,3 +301,21 @@ test('a query that a package sends later has the line that asked for it', async 
   const define = { programs: { app: 'app.js', cache: redis() } };
   expect((await keySteps(scenarioOf(files, { nodes: ['app', 'cache'], define }))).join('\n')).toMatch(/ @3$/m);
 });
+
+test('the key steps show the commands that raced on a key of Redis, among many others', async () => {
+  const files = {
+    'app.js': `const socket = require('net').connect(6379, 'cache');
+      const send = (...words) => new Promise((resolve) => socket.once('data', resolve).write(
+        '*' + words.length + '\\r\\n' + words.map((word) => '$' + word.length + '\\r\\n' + word + '\\r\\n').join('')));
+      (async () => {
+        await send('GET', 'total');
+        await send('SET', 'total', '1');
+        for (let i = 0; i < 20; i++) await send('INCR', 'hits');
+        throw new Error('wrong');
+      })();`,
+  };
+  const define = { programs: { 'app*': 'app.js', cache: redis() } };
+  const network = { latency: { constant: '5ms' } };
+  const steps = (await keySteps(scenarioOf(files, { nodes: ['app1', 'app2', 'cache'], define, network }))).join('\n');
+  expect(steps).toMatch(/(GET total.*returns nil\n.*){2}SET total 1.*\n.*SET total 1.* races with the SET of .* @6/);
+});

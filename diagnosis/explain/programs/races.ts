@@ -1,7 +1,7 @@
-import { getOrInsert } from '../../../checkers/maps.js';
+import { getOrInsert, groupBy } from '../../../checkers/maps.js';
 import type { Plain } from '../../../engine/index.js';
 
-/** A statement that a database has run. */
+/** A statement that a database has run, or a command of Redis, whose key counts as a table. */
 export interface TableAccess {
   /** The id of its delivery. */
   readonly event: number;
@@ -26,6 +26,7 @@ type Race = readonly [first: CheckedWrite, second: CheckedWrite];
 
 const WRITE = /^(INSERT|UPDATE|DELETE|MERGE)$/;
 const BOUNDARY = /^(BEGIN|COMMIT|ROLLBACK)$/;
+const KEY_READ = /GET|EXISTS|ISMEMBER|CARD|LEN/;
 
 export function writtenTable({ command, tables }: TableAccess): string | undefined {
   return WRITE.test(command) ? tables[0] : undefined;
@@ -42,6 +43,23 @@ export function racesAmong(accesses: readonly TableAccess[]): Race[] {
   return racesOfActors(
     accesses.map((one) => ({ ...one, actor: JSON.stringify([one.actor, one.connection]), name: 'another session' })),
   );
+}
+
+/**
+ * Finds the first race on each key of Redis, such as GET, GET, SET, SET. Requests share one connection and often one
+ * packet, so only the order of the commands can show that there were two of them.
+ */
+export function racesOnKeys(commands: readonly TableAccess[]): Race[] {
+  return [...groupBy(commands, ({ tables }) => tables[0]).values()].flatMap((same) => {
+    const isPair = (i: number, isRead: boolean): boolean =>
+      same[i]!.command === same[i + 1]!.command && KEY_READ.test(same[i]!.command) === isRead;
+    const start = same.slice(3).findIndex((_, i) => isPair(i, true) && isPair(i + 2, false));
+    const checked = (i: number): CheckedWrite => ({
+      read: same[i]!,
+      write: { ...same[i + 2]!, name: 'another request' },
+    });
+    return start < 0 ? [] : [[checked(start), checked(start + 1)] as const];
+  });
 }
 
 function racesOfActors(accesses: readonly TableAccess[]): Race[] {

@@ -2,7 +2,7 @@ import type { Micros, Plain, TraceEvent, TraceLog } from '../../../engine/index.
 import type { StepSource } from '../data-flow/source-position.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 import { connectionOf } from './packet-in-words.js';
-import { racesAmong, writtenTable, type TableAccess } from './races.js';
+import { racesAmong, racesOnKeys, writtenTable, type TableAccess } from './races.js';
 
 /** The relevance of the last statement before a failure, and the factor by which it falls for each earlier one. */
 const WEIGHT = 0.95;
@@ -35,19 +35,19 @@ export class Statements {
     from: Micros,
     last: number,
   ) {
+    const { accesses, commands } = accessesIn(trace, from, last);
+    for (const [first, second] of [...racesAmong(accesses), ...racesOnKeys(commands)].slice(0, RACES_MAX)) {
+      for (const { event } of [first.read, first.write, second.read]) this.racing.set(event, '');
+      this.racing.set(second.write.event, `races with the ${first.write.command} of ${first.write.name}`);
+    }
     // A packet that causes neither a reply nor a wait has only a part of its statement.
     for (const effect of trace.events(['send', 'mark'])) {
       const step = effect.cause > 0 && effect.cause <= last ? trace.event(effect.cause) : undefined;
-      if (step?.kind !== 'deliver' || !hasStatement(trace.event(step.cause))) continue;
+      if (step?.kind !== 'deliver' || !(hasStatement(trace.event(step.cause)) || this.racing.has(step.id))) continue;
       const isReply = effect.kind === 'send' && connectionOf(effect) === connectionOf(trace.event(step.cause));
       if (isReply) this.replies.add(effect.id);
       const result = isReply ? effect.decoded?.find(({ detail }) => detail)?.detail : undefined;
       this.results.set(step.id, result ?? this.results.get(step.id) ?? '');
-    }
-    const accesses = accessesIn(trace, from, last);
-    for (const [first, second] of racesAmong(accesses).slice(0, RACES_MAX)) {
-      for (const { event } of [first.read, first.write, second.read]) this.racing.set(event, '');
-      this.racing.set(second.write.event, `races with the ${first.write.command} of ${first.write.name}`);
     }
     const written = new Set(accesses.map(writtenTable));
     for (const { event, tables } of this.racing.size > 0 ? accesses : [])
@@ -93,7 +93,7 @@ export class Statements {
   /** Adds a statement's result to its link, and the line of the program that sent it. */
   annotate(link: ChainLink, positions: ReadonlyMap<number, StepSource>): ChainLink {
     const result = this.results.get(link.event);
-    if (result === undefined) return link;
+    if (result === undefined && !this.racing.has(link.event)) return link;
     const sender = positions.get(this.trace.event(this.trace.event(link.event).cause).cause);
     const source = link.source ?? (sender && { handler: sender.handler, ...(sender.statement ?? sender) });
     const did = [result && `returns ${result}`, link.did, this.racing.get(link.event)].filter(Boolean).join('; ');
@@ -101,9 +101,11 @@ export class Statements {
   }
 }
 
-function accessesIn(trace: TraceLog, from: Micros, last: number): TableAccess[] {
+/** Lists the statements, and the commands of Redis that name a key. */
+function accessesIn(trace: TraceLog, from: Micros, last: number): Record<'accesses' | 'commands', TableAccess[]> {
   const operations = new Map<number, TraceEvent>();
   const accesses: TableAccess[] = [];
+  const commands: TableAccess[] = [];
   const latest = new Map<Plain, number>();
   for (const event of trace.events()) {
     const { id, kind, cause, time } = event;
@@ -118,7 +120,6 @@ function accessesIn(trace: TraceLog, from: Micros, last: number): TableAccess[] 
     const sent = trace.event(cause);
     const connection = connectionOf(sent);
     for (const { label: command, tables = [], isStatement, isContinued } of sent.decoded ?? []) {
-      if (isStatement !== true) continue;
       const access = {
         event: id,
         command,
@@ -127,12 +128,16 @@ function accessesIn(trace: TraceLog, from: Micros, last: number): TableAccess[] 
         actor: JSON.stringify(operation?.id ?? connection),
         name: (operation ?? sent).node!,
       };
+      if (isStatement !== true) {
+        if (tables.length > 0 && isContinued !== true) commands.push(access);
+        continue;
+      }
       // A statement runs when its last packet arrives.
       if (isContinued !== true || !latest.has(connection)) latest.set(connection, accesses.length);
       accesses[latest.get(connection)!] = access;
     }
   }
-  return accesses.sort((a, b) => a.event - b.event);
+  return { accesses: accesses.sort((a, b) => a.event - b.event), commands };
 }
 
 function hasStatement({ decoded = [] }: TraceEvent): boolean {

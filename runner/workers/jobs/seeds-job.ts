@@ -46,7 +46,14 @@ export async function executeSeeds(
     const onRun = (run: PlannedRun): void => post({ type: 'planned', seedIndex: i, run });
     const run = (): SeedOutcome =>
       job.swarm
-        ? fuzzSeed(one, seed, { settings: job.settings, host, stored, onRun, announcesSteps: job.announcesSteps, ...bug })
+        ? fuzzSeed(one, seed, {
+            settings: job.settings,
+            host,
+            stored,
+            onRun,
+            announcesSteps: job.announcesSteps,
+            ...bug,
+          })
         : plainSeed(one, seed, job, host);
     outcomes.push(await inMacrotask(run).catch((error: unknown) => rethrowWithSeed(error, seed)));
     await awaitLateHandlers();

@@ -4,6 +4,11 @@ import { bytesText, type WireFormat } from '../../system/labels/wire-format.js';
 
 const COMMAND_NAME = /^[a-z][a-z._]{0,23}$/i;
 const COMMAND_BYTES_MAX = 24;
+/** The common commands that read or write one key, which is their first argument. */
+const KEYED =
+  /^(H?(GET|EXISTS|DEL|INCRBY)|HGETALL|(H|HM)?SET|P?SETEX|INCR|DECR(BY)?|S(ISMEMBER|CARD|ADD)|LLEN|[LR]PUSH)$/;
+const KEY = /^\$\d+\r\n\w+\r\n\$\d+\r\n([^\r]*)\r\n/;
+const KEY_BYTES_MAX = 256;
 /** Script hashes, random tokens and values of several lines are cut to this length. */
 const WORD_MAX = 10;
 const TEXT_MAX = 60;
@@ -55,7 +60,8 @@ function valueReader(labelOf: (word: string | undefined) => string): TokenReader
       const word = elements > 0 ? wordAt(bytes, end) : undefined;
       if (word === INCOMPLETE) return word;
       const label = labelOf(word);
-      scanner.begin(label, (message) => valuesText(message, label));
+      const keysOf = (): string[] => KEY.exec(bytes.toString('latin1', end, end + KEY_BYTES_MAX))?.slice(1) ?? [];
+      scanner.begin(label, (message) => valuesText(message, label), KEYED.test(label) ? keysOf : undefined);
       missing = 1;
     }
     missing += elements - 1;

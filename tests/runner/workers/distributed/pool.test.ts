@@ -93,7 +93,11 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     const { events, faults, failures } = await node.fuzz(toy, { ...options, out: 'out' });
     expect(failures.map(({ strategy }) => strategy)).toEqual(expect.arrayContaining(['sweep', 'pressure', 'phases']));
 
-    const same = { events, faults, failures: failures.map(({ seed, strategy, digest }) => ({ seed, strategy, digest })) };
+    const same = {
+      events,
+      faults,
+      failures: failures.map(({ seed, strategy, digest }) => ({ seed, strategy, digest })),
+    };
     await node.fuzz(toy, { ...options, runs: 7, out: 'resumed' });
     expect(await node.fuzz(toy, { ...options, resume: true, out: 'resumed' })).toMatchObject(same);
     const shards = [2, 1].map((index) => node.fuzz(toy, { ...options, runs: 8, shard: { index, count: 2 } }));

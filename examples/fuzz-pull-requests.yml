@@ -1,0 +1,29 @@
+# A GitHub Actions workflow that fuzzes each pull request. Copy it to .github/workflows/, and name your scenario file.
+# If a seed fails, the run's artifact has the minimized repro and failure.html, which opens in any browser.
+name: Fuzz
+
+on: pull_request
+
+permissions:
+  contents: read
+
+jobs:
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm ci
+      - id: fuzz
+        run: npx splitbrain fuzz scenario.yaml --time 5m --out failure
+      - if: failure() && steps.fuzz.outcome == 'failure'
+        # The status is 1 because the failure happens again.
+        run: npx splitbrain replay --html failure/failure.html || test $? = 1
+      - if: failure() && steps.fuzz.outcome == 'failure'
+        uses: actions/upload-artifact@v4
+        with:
+          name: failure
+          path: failure

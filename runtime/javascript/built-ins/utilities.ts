@@ -33,10 +33,12 @@ function pathModule(process: SimulatedProcess): object {
 
 function urlModule(process: SimulatedProcess): object {
   return moduleCopy('url', {
+    fileURLToPath: (given: string | URL, options?: url.FileUrlToPathOptions) =>
+      url.fileURLToPath(given, { windows: options?.windows ?? false }),
     pathToFileURL: (path: string, options?: url.PathToFileUrlOptions) =>
       options?.windows === true
         ? url.pathToFileURL(path, options)
-        : url.pathToFileURL(resolvePath(process, path) + (path.endsWith('/') ? '/' : '')),
+        : url.pathToFileURL(resolvePath(process, path) + (path.endsWith('/') ? '/' : ''), { windows: false }),
   });
 }
 

@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { processTable } from '../children/process-table.js';
 import { connectStdio, redirected, stdioOf } from '../children/stdio.js';
+import { nativePath } from '../fs/native-paths.js';
 import { ProjectImage } from '../fs/project-image.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
@@ -9,7 +10,7 @@ import type { Execution } from './shell.js';
 
 /** Returns the real folder that the working directory shows to a program. */
 export function projectOf(program: string): string {
-  return ProjectImage.of(program).project ?? outsideProcess(() => dirname(resolve(program)));
+  return nativePath(ProjectImage.of(program).project ?? outsideProcess(() => dirname(resolve(program))));
 }
 
 /** Returns the context of a command that a process starts. */

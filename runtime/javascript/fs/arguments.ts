@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { constants } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { posixPath } from './native-paths.js';
 import { types } from 'node:util';
 import { abortError, invalidType, invalidValue, outOfRange } from '../globals/node-error.js';
 
@@ -55,11 +56,11 @@ export function toDescriptor(value: unknown): number {
 
 export function toPath(value: unknown, name = 'path'): string {
   let path = value;
-  if (value instanceof URL) path = fileURLToPath(value);
+  if (value instanceof URL) path = fileURLToPath(value, { windows: false });
   else if (value instanceof Uint8Array) path = Buffer.from(value).toString('latin1').replace(/[^/]+/g, decodeName);
   if (typeof path !== 'string') throw invalidType(name, 'of type string or an instance of Buffer or URL', value);
   if (path.includes('\0')) throw invalidValue(name, 'must be a string, Uint8Array, or URL without null bytes', path);
-  return path;
+  return posixPath(path);
 }
 
 function decodeName(latin1: string): string {

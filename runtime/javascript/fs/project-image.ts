@@ -1,6 +1,5 @@
 import {
   closeSync,
-  existsSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -10,10 +9,11 @@ import {
   type Stats,
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { cachedByPath } from '../loader/file-cache.js';
 import { outsideProcess } from '../process/simulated-process.js';
 import { DEVICE_NAMES, type BaseEntry, type BaseImage, type DeviceName } from '../../system/fs/inodes.js';
+import { nativePath, posixPath } from './native-paths.js';
 
 export const WORKING_DIRECTORY = '/data';
 export const SYSTEM_DIRECTORIES = [
@@ -39,6 +39,7 @@ const images = new Map<string, ProjectImage>();
  * The files of a new machine: a few empty directories and devices, and the program's project. The project appears at
  * its real path. The working directory shares most of its entries, so that `./config.json` works, but
  * does not list them. This is the only part of the file system that touches the real disk, and it only reads.
+ * All its paths have the form that `posixPath` returns.
  */
 export class ProjectImage implements BaseImage {
   /** The real files and directories that are visible. */
@@ -48,10 +49,10 @@ export class ProjectImage implements BaseImage {
 
   private constructor(private readonly file: string) {
     if (realStat(file)?.isFile() !== true) return;
-    const paths = [...new Set([file, realpathSync(file)])];
+    const paths = [...new Set([file, withoutLinks(file)])];
     const roots = paths.map(projectRoots);
     this.project = roots[0]![0];
-    const installed = paths.flatMap(ancestors).flatMap((directory) => packageFolders(join(directory, 'node_modules')));
+    const installed = paths.flatMap(ancestors).flatMap((directory) => packageFolders(posix.join(directory, 'node_modules')));
     const all = new Set([...paths, ...roots.flat(), ...installed]);
     this.mounts = [...all].filter((path) => !ancestors(path).some((outer) => all.has(outer)));
   }
@@ -59,7 +60,7 @@ export class ProjectImage implements BaseImage {
   /** @param program a path relative to the real working directory, or the name of a built-in program */
   static of(program: string): ProjectImage {
     return outsideProcess(() => {
-      const file = resolve(program);
+      const file = posixPath(resolve(nativePath(program)));
       if (!images.has(file)) images.set(file, new ProjectImage(file));
       return images.get(file)!;
     });
@@ -68,7 +69,7 @@ export class ProjectImage implements BaseImage {
   find(path: string): BaseEntry | undefined {
     if (this.isMounted(path)) return path.includes('/node_modules/') ? cachedEntry(path) : realEntry(path);
     if (SYSTEM_DIRECTORIES.includes(path)) return { kind: 'system directory' };
-    if (SYSTEM_PATHS.includes(path)) return { kind: 'device', name: basename(path) as DeviceName };
+    if (SYSTEM_PATHS.includes(path)) return { kind: 'device', name: posix.basename(path) as DeviceName };
     if (this.mounts.some((mount) => isWithin(mount, path))) return { kind: 'system directory' };
     const source = this.inProject(path);
     if (source === undefined) return undefined;
@@ -102,12 +103,12 @@ export class ProjectImage implements BaseImage {
   /** Lists a directory. The directories that only lead to the project are left out: they differ between machines. */
   list(path: string): string[] {
     // The program of a command line such as `knex migrate:latest` is its package.
-    if (path === WORKING_DIRECTORY && basename(this.file) === 'package.json' && this.project !== undefined)
+    if (path === WORKING_DIRECTORY && posix.basename(this.file) === 'package.json' && this.project !== undefined)
       return this.list(this.project).filter((name) => TOOL_CONFIGURATION.test(name));
     const source = this.isMounted(path) ? path : this.inProject(path);
     if (source !== undefined && realStat(source)?.isDirectory() === true)
-      return outsideProcess(() => readdirSync(source));
-    return SYSTEM_PATHS.filter((one) => dirname(one) === path).map((one) => basename(one));
+      return outsideProcess(() => readdirSync(nativePath(source)));
+    return SYSTEM_PATHS.filter((one) => posix.dirname(one) === path).map((one) => posix.basename(one));
   }
 
   /** @param name a path relative to the project */
@@ -128,7 +129,7 @@ export class ProjectImage implements BaseImage {
   private inProject(path: string): string | undefined {
     if (this.project === undefined || !path.startsWith(`${WORKING_DIRECTORY}/`)) return undefined;
     if (this.mounts.some((mount) => isWithin(path, mount) || isWithin(mount, path))) return undefined;
-    return join(this.project, path.slice(WORKING_DIRECTORY.length));
+    return posix.join(this.project, path.slice(WORKING_DIRECTORY.length));
   }
 }
 
@@ -138,14 +139,14 @@ function realEntry(path: string): BaseEntry | undefined {
   if (stats?.isFile() !== true) return undefined;
   const readInto = (target: Uint8Array, start: number): number =>
     outsideProcess(() => {
-      const fd = openSync(path, 'r');
+      const fd = openSync(nativePath(path), 'r');
       try {
         return readSync(fd, target, 0, target.length, start);
       } finally {
         closeSync(fd);
       }
     });
-  return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(path)), readInto };
+  return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(nativePath(path))), readInto };
 }
 
 const cachedEntry = cachedByPath(realEntry);
@@ -153,10 +154,10 @@ const cachedEntry = cachedByPath(realEntry);
 /** True for a real file that is not code, and for a real directory without any. */
 function isState(path: string, depth = 0): boolean {
   const kind = realEntry(path)?.kind;
-  if (kind !== 'directory') return kind === 'file' && !CODE.test(basename(path));
+  if (kind !== 'directory') return kind === 'file' && !CODE.test(posix.basename(path));
   return (
     depth === CODE_DEPTH_MAX ||
-    outsideProcess(() => readdirSync(path)).every((name) => isState(`${path}/${name}`, depth + 1))
+    outsideProcess(() => readdirSync(nativePath(path))).every((name) => isState(`${path}/${name}`, depth + 1))
   );
 }
 
@@ -167,36 +168,40 @@ function isWithin(path: string, directory: string): boolean {
 /** Follows symbolic links. A file that cannot be examined does not exist. */
 function realStat(path: string): Stats | undefined {
   try {
-    return outsideProcess(() => statSync(path, { throwIfNoEntry: false }));
+    return outsideProcess(() => statSync(nativePath(path), { throwIfNoEntry: false }));
   } catch {
     return undefined;
   }
 }
 
+function withoutLinks(path: string): string {
+  return posixPath(realpathSync(nativePath(path)));
+}
+
 /** Returns the directories that contain a path, innermost first. */
 function ancestors(path: string): string[] {
-  const parent = dirname(path);
+  const parent = posix.dirname(path);
   return parent === path ? [] : [parent, ...ancestors(parent)];
 }
 
 /** Returns the packages that contain a file, innermost first, or else its directory. Shared directories never count. */
 function projectRoots(file: string): string[] {
-  const shared = ['/', WORKING_DIRECTORY, '/etc', '/tmp', '/var/tmp', tmpdir()];
+  const shared = ['/', WORKING_DIRECTORY, '/etc', '/tmp', '/var/tmp', posixPath(tmpdir())];
   const directories = ancestors(file).filter((directory) => !shared.includes(directory));
-  const packages = directories.filter((one) => one !== homedir() && existsSync(join(one, 'package.json')));
+  const packages = directories.filter((one) => one !== posixPath(homedir()) && realStat(posix.join(one, 'package.json')));
   // A Go module is a project of its own, even inside an npm package.
-  return packages.length > 0 && basename(file) !== 'go.mod'
+  return packages.length > 0 && posix.basename(file) !== 'go.mod'
     ? packages
-    : directories.filter((one) => one === dirname(file));
+    : directories.filter((one) => one === posix.dirname(file));
 }
 
 /** Returns a `node_modules` folder and the targets of its links, because `__dirname` is a real path. */
 function packageFolders(folder: string): string[] {
   if (realStat(folder)?.isDirectory() !== true) return [];
-  const linked = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(folder, entry.name);
+  const linked = readdirSync(nativePath(folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = posix.join(folder, entry.name);
     if (entry.name.startsWith('@')) return packageFolders(path);
-    return entry.isSymbolicLink() && existsSync(path) ? [realpathSync(path)] : [];
+    return entry.isSymbolicLink() && realStat(path) ? [withoutLinks(path)] : [];
   });
-  return [...(basename(folder) === 'node_modules' ? [folder, realpathSync(folder)] : []), ...linked];
+  return [...(posix.basename(folder) === 'node_modules' ? [folder, withoutLinks(folder)] : []), ...linked];
 }

@@ -1,5 +1,5 @@
 import { isBuiltin } from 'node:module';
-import { dirname } from 'node:path';
+import { locationOf } from '../fs/native-paths.js';
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import type { Addons } from '../addons/addons.js';
 import { compiledFrames } from '../addons/fallbacks.js';
@@ -230,7 +230,7 @@ export class EsModuleLoader {
       }
     };
     const main = file === this.commonJs.mainFile && query === '';
-    return Object.assign(Object.create(null) as object, { dirname: dirname(file), filename: file, main, resolve, url });
+    return Object.assign(Object.create(null) as object, { ...locationOf(file), main, resolve, url });
   }
 }
 

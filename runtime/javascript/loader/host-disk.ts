@@ -1,7 +1,8 @@
-import { join, resolve } from 'node:path';
+import { join, posix, resolve, sep } from 'node:path';
 import { FileSystem } from '../../system/fs/file-system.js';
 import { Directory, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
+import { nativePath, posixPath } from '../fs/native-paths.js';
 import { ProjectImage, WORKING_DIRECTORY } from '../fs/project-image.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { kindOf, manifestIn, parseJson, realPath, type Disk, type Manifest } from './source-files.js';
@@ -37,7 +38,7 @@ export class HostDisk implements Disk {
   /** Returns the text of a file, if a program has written it. */
   writtenText(path: string): string | undefined {
     const { tree, image } = this;
-    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(path))) return undefined;
+    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(posixPath(path)))) return undefined;
     const { inode } = this.find(path);
     return isWritten(inode)
       ? inode
@@ -54,9 +55,12 @@ export class HostDisk implements Disk {
 
   private find(given: string): { inode: Inode | undefined; path: string; source: string } {
     const { tree, image } = this;
-    const { inode, path } = tree?.peek(resolve(given)) ?? { path: resolve(given) };
+    // On Windows, `join` has turned `/data/x.js` into `\data\x.js`, to which `resolve` would add a drive.
+    const rooted = /^\\(?!\\)/.test(given) ? given.replaceAll(sep, '/') : given;
+    const absolute = rooted.startsWith('/') ? posix.resolve(rooted) : posixPath(resolve(rooted));
+    const { inode, path } = tree?.peek(absolute) ?? { path: absolute };
     const alias = inode === undefined && tree ? image.aliasOf(path) : undefined;
-    return { inode: alias === undefined ? inode : tree!.peek(alias).inode, path, source: image.realPathOf(path) };
+    return { inode: alias === undefined ? inode : tree!.peek(alias).inode, path, source: nativePath(image.realPathOf(path)) };
   }
 }
 

@@ -1,6 +1,7 @@
 import { builtinModules } from 'node:module';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nativePath } from '../fs/native-paths.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { nodeError } from '../globals/node-error.js';
 import { sharedObjects } from '../globals/shared-objects.js';
@@ -166,7 +167,8 @@ function checked(request: unknown): string {
 
 function fileOf(location: string | URL): string {
   const path = String(location).startsWith('file:') ? fileURLToPath(location) : location;
-  if (typeof path === 'string' && isAbsolute(path)) return /[/\\]$/.test(path) ? join(path, 'noop.js') : path;
+  if (typeof path === 'string' && isAbsolute(path))
+    return /[/\\]$/.test(path) ? join(nativePath(path), 'noop.js') : nativePath(path);
   const message = `createRequire: expected a file URL or an absolute path, got ${String(location)}`;
   throw Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_VALUE' });
 }

@@ -1,8 +1,8 @@
-import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
 import { Addons } from '../addons/addons.js';
 import { builtIn } from '../built-ins/built-ins.js';
+import { locationOf, posixPath } from '../fs/native-paths.js';
 import { WORKING_DIRECTORY } from '../fs/project-image.js';
 import { processObject } from '../globals/process-globals.js';
 import { noteLimit } from '../process/limits.js';
@@ -79,7 +79,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   /** Returns the file's exports, or a promise of them if an ES module is involved. */
   start(path: string, { require = [], loader = [], import: imports = [], code }: Startup): unknown {
     const self = this.process.local(processObject);
-    if (code === undefined) self.argv[1] = path;
+    if (code === undefined) self.argv[1] = posixPath(path);
     Object.assign(self, { getBuiltinModule: (id: string) => (isBuiltIn(id) ? this.builtIn(id) : undefined) });
     const origin = this.files.importerIn('.');
     for (const request of require) moduleAt(this.Module, origin).require(request);
@@ -115,13 +115,15 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     if (compiled.format === 'module') return this.requireEsModule(module, compiled, file);
     const { exports } = module;
     const dynamicImport = this.esModules.dynamicImport({ file });
-    return compiled.run.call(exports, exports, createRequire(this, module), module, file, dirname(file), dynamicImport);
+    const { filename, dirname } = locationOf(file);
+    return compiled.run.call(exports, exports, createRequire(this, module), module, filename, dirname, dynamicImport);
   }
 
   scopeOf(file: string): unknown[] {
     const module = this.noteMain(moduleAt(this.Module, file));
     this.typeScriptModules.set(file, module);
-    return [module.exports, createRequire(this, module), module, file, dirname(file)];
+    const { filename, dirname } = locationOf(file);
+    return [module.exports, createRequire(this, module), module, filename, dirname];
   }
 
   private statics(): LoaderStatics {

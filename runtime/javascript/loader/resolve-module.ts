@@ -1,6 +1,7 @@
 import { builtinModules } from 'node:module';
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { nativePath } from '../fs/native-paths.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure } from './load-failure.js';
 import { exportedTarget, importedTarget, type Mode } from './package-maps.js';
@@ -65,7 +66,7 @@ export function searchModule(request: ModuleSearch): string {
   }
   if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, pathOfUrl(request));
   if (isPath(specifier))
-    return found(request, resolve(dirname(importer), specifier) + (namesFolder(specifier) ? sep : ''));
+    return found(request, pathOf(request) + (namesFolder(specifier) ? sep : ''));
   for (const path of isTypeScript(importer) ? aliasedPaths(specifier, importer) : []) {
     const aliased = searchTypeScript(request, path);
     if (aliased !== undefined) return disk.realPath(aliased);
@@ -158,6 +159,11 @@ function searchFolder(request: ModuleSearch, folder: string): string | undefined
   const main = disk.manifestIn(folder)?.main;
   if (typeof main !== 'string' || main === '') return index(folder);
   return searchFile(request, resolve(folder, main)) ?? index(resolve(folder, main)) ?? index(folder);
+}
+
+/** On Windows, `resolve` would put a path of the simulated host, such as `/data/x.js`, on the importer's drive. */
+function pathOf({ specifier, importer }: ModuleSearch): string {
+  return specifier.startsWith('/') ? nativePath(posix.resolve(specifier)) : resolve(dirname(importer), specifier);
 }
 
 function pathOfUrl({ specifier, importer }: ModuleSearch): string {

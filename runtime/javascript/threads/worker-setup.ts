@@ -2,6 +2,7 @@ import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SHARE_ENV, type WorkerOptions } from 'node:worker_threads';
 import { processModule } from '../built-ins/built-ins.js';
+import { nativePath, posixPath } from '../fs/native-paths.js';
 import { ProjectImage } from '../fs/project-image.js';
 import { invalidType, invalidValue, nodeError } from '../globals/node-error.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
@@ -37,7 +38,7 @@ export function sourceOf(parent: SimulatedProcess, given: unknown, options: Work
   }
   if (given instanceof URL && given.protocol === 'data:')
     throw parent.refuse('a Worker with a data: URL', 'put the code in a file');
-  const name = given instanceof URL ? fileURLToPath(given) : given;
+  const name = given instanceof URL ? posixPath(fileURLToPath(given)) : given;
   if (typeof name !== 'string') throw invalidType('filename', 'of type string or an instance of URL', name);
   if (!/^\.{0,2}\//.test(name)) {
     const rule =
@@ -45,7 +46,7 @@ export function sourceOf(parent: SimulatedProcess, given: unknown, options: Work
     throw nodeError(TypeError, 'ERR_WORKER_PATH', `${rule} Received "${name}"`);
   }
   const path = posix.resolve(parent.local(workingDirectory).path, name);
-  return { file: ProjectImage.of(parent.program).sourceOf(path) ?? path };
+  return { file: nativePath(ProjectImage.of(parent.program).sourceOf(path) ?? path) };
 }
 
 export function checkOptions(parent: SimulatedProcess, options: WorkerOptions): void {

@@ -17,9 +17,12 @@ const COMMANDS = [
 ];
 const SEEDS_GOAL = 2;
 
+/** With these variables, Node reads certificates or more code at every start, which would inflate the baseline. */
+const { NODE_EXTRA_CA_CERTS: _, NODE_OPTIONS: __, ...env } = process.env;
+
 function cpuMsOf(args: readonly string[]): number {
   const before = childrenCpuMs();
-  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', env });
   if (status !== 0) throw new Error(`node ${args.join(' ')} exited with status ${status}: ${stderr}`);
   return childrenCpuMs() - before;
 }

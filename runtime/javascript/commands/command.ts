@@ -42,13 +42,17 @@ type Location = Pick<CommandContext, 'project' | 'cwd'>;
 /** Returns the path on the real disk that a command means. */
 export function sourcePath({ project, cwd }: Location, path = '.'): string {
   const real = (one: string): string =>
-    isWithin(one, WORKING_DIRECTORY) && !isWithin(one, project) ? project + one.slice(WORKING_DIRECTORY.length) : nativePath(one);
+    isWithin(one, WORKING_DIRECTORY) && !isWithin(one, project)
+      ? project + one.slice(WORKING_DIRECTORY.length)
+      : nativePath(one);
   return resolve(real(cwd), real(path));
 }
 
 /** Returns the path under which a process sees a real folder. */
 export function simulatedPath({ project }: Location, folder: string): string {
-  return isWithin(folder, project) ? posix.join(WORKING_DIRECTORY, ...relative(project, folder).split(sep)) : posixPath(folder);
+  return isWithin(folder, project)
+    ? posix.join(WORKING_DIRECTORY, ...relative(project, folder).split(sep))
+    : posixPath(folder);
 }
 
 function isWithin(path: string, folder: string): boolean {

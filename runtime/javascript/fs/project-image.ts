@@ -1,13 +1,4 @@
-import {
-  closeSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  realpathSync,
-  statSync,
-  type Stats,
-} from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { posix, resolve } from 'node:path';
 import { cachedByPath } from '../loader/file-cache.js';
@@ -52,7 +43,9 @@ export class ProjectImage implements BaseImage {
     const paths = [...new Set([file, withoutLinks(file)])];
     const roots = paths.map(projectRoots);
     this.project = roots[0]![0];
-    const installed = paths.flatMap(ancestors).flatMap((directory) => packageFolders(posix.join(directory, 'node_modules')));
+    const installed = paths
+      .flatMap(ancestors)
+      .flatMap((directory) => packageFolders(posix.join(directory, 'node_modules')));
     const all = new Set([...paths, ...roots.flat(), ...installed]);
     this.mounts = [...all].filter((path) => !ancestors(path).some((outer) => all.has(outer)));
   }
@@ -188,7 +181,9 @@ function ancestors(path: string): string[] {
 function projectRoots(file: string): string[] {
   const shared = ['/', WORKING_DIRECTORY, '/etc', '/tmp', '/var/tmp', posixPath(tmpdir())];
   const directories = ancestors(file).filter((directory) => !shared.includes(directory));
-  const packages = directories.filter((one) => one !== posixPath(homedir()) && realStat(posix.join(one, 'package.json')));
+  const packages = directories.filter(
+    (one) => one !== posixPath(homedir()) && realStat(posix.join(one, 'package.json')),
+  );
   // A Go module is a project of its own, even inside an npm package.
   return packages.length > 0 && posix.basename(file) !== 'go.mod'
     ? packages

@@ -38,7 +38,8 @@ export class HostDisk implements Disk {
   /** Returns the text of a file, if a program has written it. */
   writtenText(path: string): string | undefined {
     const { tree, image } = this;
-    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(posixPath(path)))) return undefined;
+    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(posixPath(path))))
+      return undefined;
     const { inode } = this.find(path);
     return isWritten(inode)
       ? inode
@@ -60,7 +61,11 @@ export class HostDisk implements Disk {
     const absolute = rooted.startsWith('/') ? posix.resolve(rooted) : posixPath(resolve(rooted));
     const { inode, path } = tree?.peek(absolute) ?? { path: absolute };
     const alias = inode === undefined && tree ? image.aliasOf(path) : undefined;
-    return { inode: alias === undefined ? inode : tree!.peek(alias).inode, path, source: nativePath(image.realPathOf(path)) };
+    return {
+      inode: alias === undefined ? inode : tree!.peek(alias).inode,
+      path,
+      source: nativePath(image.realPathOf(path)),
+    };
   }
 }
 

@@ -65,8 +65,7 @@ export function searchModule(request: ModuleSearch): string {
     throw new LoadFailure(`No such built-in module: ${specifier}`, { code: 'ERR_UNKNOWN_BUILTIN_MODULE', hint });
   }
   if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, pathOfUrl(request));
-  if (isPath(specifier))
-    return found(request, pathOf(request) + (namesFolder(specifier) ? sep : ''));
+  if (isPath(specifier)) return found(request, pathOf(request) + (namesFolder(specifier) ? sep : ''));
   for (const path of isTypeScript(importer) ? aliasedPaths(specifier, importer) : []) {
     const aliased = searchTypeScript(request, path);
     if (aliased !== undefined) return disk.realPath(aliased);

@@ -40,8 +40,12 @@ const FRAMES_MAX = 64;
 const NOT_STANDARD = /^main\.|^[\w-]+\.[\w.-]+\//;
 /** The compiler generates these functions to pass the arguments of a `go` statement. */
 const WRAPPER = /\.gowrap\d+$/;
-/** The log entry of net/http or of a middleware. The runtime prints a fatal panic in several writes. */
-const RECOVERED = /panic[^]{0,2000}?(runtime error: [^\n"]*)/i;
+/**
+ * The log entry of net/http or of a middleware. The runtime prints a fatal panic in several writes. The errors of maps,
+ * channels and type assertions lack the prefix "runtime error".
+ */
+const RECOVERED =
+  /panic[^]{0,2000}?((?:runtime error: |interface conversion: |assignment to entry in nil map|(?:send on|close of) (?:closed|nil) channel)[^\n"]*)/i;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const BOLT_COPY = 'using a value after its transaction, or writing to it, can crash on Linux but not here';

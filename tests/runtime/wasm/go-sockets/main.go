@@ -63,6 +63,9 @@ func serve() {
 			<-make(chan int) // ignores its client
 		case "nil":
 			total = int(r.TLS.Version) // dereferences nil
+		case "map":
+			var seen map[int]bool
+			seen[value] = true // writes to a nil map
 		}
 		counter.Add(Change{Value: value}, &total)
 		fmt.Fprint(w, total)

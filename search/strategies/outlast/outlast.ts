@@ -29,25 +29,46 @@ export const outlast: Strategy = {
     const at = random.integer(Math.ceil((seen.begin + seen.settled) / 2), seen.settled);
     const instant = Math.ceil(seen.roundTrip / 10);
     const lengths = lengthsOf(seen, horizonOf(scenario) - seen.settled - instant);
-    const cases = seen.tiers
-      .flatMap(({ nodes }, tier) =>
-        outagesOf(scenario, random.pick(nodes)).flatMap((action, kind) =>
+    const victims = seen.tiers.map(({ nodes, families }) => ({ node: random.pick(nodes), families }));
+    const plain = victims
+      .flatMap(({ node }, tier) =>
+        outagesOf(scenario, node).flatMap((action, kind) =>
           lengths.flatMap((length, order) => {
             const faults: Fault[] = [{ ...action, at, for: length }];
             if (action.do === 'crash') faults.push({ ...action, at, for: instant, times: 2, every: length });
-            return faults.map((fault) => ({ fault, length, rank: tier + kind + 2 * order }));
+            return faults.map((fault) => ({ faults: [fault], length, rank: tier + kind + 2 * order }));
           }),
         ),
       )
       .toSorted((a, b) => a.rank - b.rank);
-    if (cases.length === 0) return null;
-    const { fault, length } = caseAt(cases, turn);
+    const rarer = lengths.flatMap((length) =>
+      victims
+        .filter(({ families }) => families.includes('link'))
+        .flatMap(({ node }) => linkOutages(node, at, length).map((faults) => ({ faults, length }))),
+    );
+    if (plain.length === 0) return null;
+    const { faults, length } = caseAt([...plain, ...rarer], turn);
     const end = at + length + instant;
     const isLonger = end > faultPeriodOf(scenario).last;
     const think = { uniform: [0, Math.ceil((2 * length) / OPERATIONS)] } as const;
-    return runAimed(context, [fault], end, isLonger ? { think } : undefined);
+    return runAimed(context, faults, end, isLonger ? { think } : undefined);
   },
 };
+
+/**
+ * In the first outage, the node executes every retry but its answers are lost, until it has forgotten the first copy. In
+ * the second, a peer loses its connection and then uses up its attempts to reconnect.
+ */
+function linkOutages(node: string, at: Micros, length: Micros): Fault[][] {
+  const lost = { do: 'link', rule: { loss: 1 }, at, for: length } as const;
+  return [
+    [{ ...lost, from: node }],
+    [
+      { do: 'reset', to: node, at },
+      { ...lost, to: node },
+    ],
+  ];
+}
 
 function lengthsOf({ timers }: Observation, longest: Micros): Micros[] {
   const distance = (length: Micros): number => Math.max(length / TYPICAL, TYPICAL / length);

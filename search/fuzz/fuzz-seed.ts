@@ -6,7 +6,7 @@ import { mayStall } from '../../harness/check/stalls.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
 import { firstRows } from '../../harness/self/difference-text.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
-import { totalsOfRun, type CheckTotal } from './check-tally.js';
+import { addedTotals, totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
@@ -15,7 +15,7 @@ import { diagnosed } from '../../harness/warnings/warning-text.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
 import { definedFields } from '../../checkers/maps.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
-import { FOLLOW_UPS, strategyOf } from '../strategies/portfolio.js';
+import { FOLLOW_UPS, omitsTwins, strategyOf } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
 import type {
   Attempt,
@@ -105,6 +105,11 @@ const KILLED = {
   reason: 'a process outlasted its grace period and got SIGKILL, which is no violation',
   isRequired: false,
 };
+const NO_TWINS = {
+  check: 'Byzantine nodes',
+  reason: 'the protocol tolerates some, but the swarm omits the family byzantine or the strategy twins',
+  isRequired: false,
+};
 
 type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions;
 
@@ -117,7 +122,12 @@ type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions;
  * A failing run is then repeated in recorded mode. If the digests from the two modes differ, the protocol is
  * nondeterministic, and the nondeterminism is reported instead of the original failure.
  */
-export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
+export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
+  const found = runSeed(scenario, seed, options);
+  return omitsTwins(scenario) ? { ...found, checks: addedTotals(found.checks ?? [], totalsOfRun([NO_TWINS])) } : found;
+}
+
+function runSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
   const options = { ...given, host: notes.host };
   if (given.stored) given.onRun?.(given.stored);

@@ -8,6 +8,8 @@ import type { SearchContext, Strategy } from './strategy.js';
 import { getOrInsert } from '../../checkers/maps.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { seedIndex } from '../fuzz/seed-index.js';
+import { startsTwins } from '../../engine/byzantine/twin-names.js';
+import { byzantineLimits } from '../../harness/swarm/byzantine-limits.js';
 
 const { asWritten, dense, selfModel, twins, uniform } = strategies;
 /** Bundlers order a module's exports differently. Stored seeds need `spread-calls` before `end-at-crash`. */
@@ -26,7 +28,7 @@ const rounds = new WeakMap<Scenario, readonly Strategy[]>();
  * @throws UsageError if `swarm.strategies` has an unknown name
  */
 export function strategyOf(scenario: Scenario, seed: string): { strategy: Strategy } & Pick<SearchContext, 'turn'> {
-  const slots = getOrInsert(rounds, scenario, () => slotsOf(scenario));
+  const slots = roundOf(scenario);
   const index = seedIndex(seed) - openingOf(scenario, slots);
   if (index < 0) return { strategy: dense, turn: 0 };
   const [round, slot] = [Math.floor(index / slots.length), index % slots.length];
@@ -34,6 +36,16 @@ export function strategyOf(scenario: Scenario, seed: string): { strategy: Strate
   const strategy = order[slot]!;
   const countIn = (some: readonly Strategy[]): number => some.filter((one) => one === strategy).length;
   return { strategy, turn: round * countIn(order) + countIn(order.slice(0, slot)) };
+}
+
+/** True if a protocol claims to tolerate Byzantine nodes, but no seed of the scenario has any. */
+export function omitsTwins(scenario: Scenario): boolean {
+  if (roundOf(scenario).includes(twins) || startsTwins(scenario.faults)) return false;
+  return byzantineLimits(scenario).some(({ tolerated }) => tolerated > 0);
+}
+
+function roundOf(scenario: Scenario): readonly Strategy[] {
+  return getOrInsert(rounds, scenario, () => slotsOf(scenario));
 }
 
 /** Returns the number of first seeds that the portfolio leaves to `dense`, which finds shallow bugs without probes. */

@@ -48,6 +48,15 @@ describe('fuzzing with twins', { timeout: 120_000 }, () => {
     expect(failure.repro!.faults).toContainEqual(expect.objectContaining({ options: { order: 'retreat' } }));
   });
 
+  it.each([
+    [{ families: ['crash'] }, true],
+    [{ strategies: 'dense' }, true],
+    [{ strategies: 'twins' }, false],
+  ])('says whether the swarm %j leaves out Byzantine nodes', (swarm, isListed) => {
+    const { checks } = fuzzSeed(genericScenario('pbft', swarm)!, '1', { settings: {} });
+    expect(checks!.some(({ check }) => check === 'Byzantine nodes')).toBe(isListed);
+  });
+
   it("counts the scenario's own twins towards the limit", () => {
     const scenario = { ...named('byzantine-generals/intro'), swarm: {} };
     const faults = ['1', '2', '3', '4'].flatMap((seed) => twins.plan(scenario, seed).added.faults!);

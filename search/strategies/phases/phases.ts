@@ -72,7 +72,7 @@ function drawStage(context: SearchContext, random: PlanRandom): Stage {
 function notContinuable({ file }: Scenario): UsageError {
   return new UsageError(
     'not-continuable',
-    `fuzz cannot continue ${file}: it needs one protocol with handlers on 2 to 9 nodes, whose faults include the family link`,
+    `fuzz cannot continue ${file}: it needs one protocol whose handlers exchange messages on 2 to 9 nodes, and whose faults include the family link`,
     `for a protocol that assumes a reliable network, use: splitbrain explore ${file}`,
   );
 }

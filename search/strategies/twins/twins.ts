@@ -2,7 +2,7 @@ import { twinName } from '../../../engine/byzantine/twin-names.js';
 import { isEndless } from '../../../engine/faults/fault.js';
 import { selectorOf } from '../../../engine/faults/node-selector.js';
 import { targetOf, targeted } from '../../../engine/faults/target-key.js';
-import { UsageError, type Fault, type Micros } from '../../../engine/index.js';
+import { UsageError, type Fault, type Micros, type NotChecked } from '../../../engine/index.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import type { Scenario } from '../../../harness/index.js';
 import { clientsOf } from '../../../harness/run/run.js';
@@ -24,6 +24,10 @@ const LIMIT = {
   check: 'forged or malformed messages',
   reason: 'twins send only what the protocol itself can; test these with lie',
 };
+const SAME_INPUTS = {
+  check: 'twins with other inputs',
+  reason: 'there are no requests, and each twin has the options of its original; set swarm.twinOptions',
+};
 
 /**
  * Twins (Bano et al., OPODIS 2021): some nodes get twins, and each round divides the other nodes and the clients between
@@ -33,8 +37,12 @@ export const twins = {
   name: 'twins',
   plan: twinsPlan,
   weight: (scenario) => (clustersOf(scenario).length > 0 ? 15 : 0),
-  search: ({ scenario, seed, run }) => withLimits(run(twinsPlan(scenario, seed)), [LIMIT]),
+  search: ({ scenario, seed, run }) => withLimits(run(twinsPlan(scenario, seed)), limitsOf(scenario)),
 } satisfies Strategy;
+
+function limitsOf({ clients, script, swarm }: Scenario): NotChecked[] {
+  return (clients ?? script ?? swarm?.twinOptions) === undefined ? [LIMIT, SAME_INPUTS] : [LIMIT];
+}
 
 function clustersOf(scenario: Scenario): ByzantineLimit[] {
   return byzantineLimits(scenario).filter(({ fuzzed }) => fuzzed > 0);

@@ -105,7 +105,8 @@ export const broadcast = defineProtocol<Broadcast>({
 function isChat(chat: unknown): boolean {
   if (!Array.isArray(chat)) return false;
   const arePosts = chat.every(
-    (post) => typeof post?.author === 'string' && typeof post.text === 'string' && post.atMs >= 0,
+    (post) =>
+      typeof post?.author === 'string' && typeof post.text === 'string' && Number.isFinite(post.atMs) && post.atMs >= 0,
   );
   return arePosts && new Set(chat.map(({ text }) => text)).size === chat.length;
 }

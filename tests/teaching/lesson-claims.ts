@@ -107,7 +107,7 @@ export const CLAIMS: Readonly<Record<string, Readonly<Record<number, Claim>>>> =
     8: {
       after: ['n3: began-ballot {number: 2}'],
       flying: ['n2 sends Phase1b to n1'],
-      solved: ['n2: learned {val: a}'],
+      solved: ['n2: learned {val: A}'],
     },
     9: {
       later: ['learned', 'no began-ballot'],

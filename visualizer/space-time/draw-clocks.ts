@@ -2,7 +2,7 @@ import { logicalTimeAt, type LogicalClock } from '../../report/model/logical-clo
 import { sendsOf } from '../../report/model/narration-input.js';
 import { LabelSpace } from '../canvas/label-space.js';
 import { widthOf } from '../canvas/text-width.js';
-import { GUTTER, type Drawing } from './space-time-geometry.js';
+import { GUTTER, type Drawing, type Geometry } from './space-time-geometry.js';
 
 /** With more events in view, few of them would have room for a label. */
 const EVENTS_MAX = 600;
@@ -11,7 +11,7 @@ const HEIGHT = 16;
 /** With more lanes, a vector lists only the entries that are not zero, by name. */
 const ENTRIES_MAX = 12;
 
-/** Labels the send and receive events with their logical time. The current event's label is placed first. */
+/** Labels the send and receive events with their logical time. The current event always has room for its label. */
 export function drawClocks(drawing: Drawing, clock: LogicalClock, cursor: number, showsFuture: boolean): void {
   const { context, geometry, theme } = drawing;
   context.font = `650 13px ${theme.sans}`;
@@ -19,12 +19,19 @@ export function drawClocks(drawing: Drawing, clock: LogicalClock, cursor: number
   context.textAlign = 'center';
   const count = Math.min(showsFuture ? Infinity : cursor, geometry.last) - geometry.first + 1;
   const inView = Array.from({ length: count > EVENTS_MAX ? 0 : count }, (_, i) => geometry.first + i);
-  if (drawLabels(drawing, clock, new Set([cursor, ...inView])) && count <= EVENTS_MAX) return;
+  // The label of a send extends to the left, so in the near row it would cover the stem of the previous send's label.
+  const first = distancesOf(geometry).length > 1 ? [cursor - 1, cursor] : [cursor];
+  if (drawLabels(drawing, clock, new Set([...first, ...inView])) && count <= EVENTS_MAX) return;
   const width = widthOf(context, HINT) + 24;
   context.fillStyle = theme['--panel'];
   context.fillRect(0, 0, width, geometry.axisHeight - 5);
   context.fillStyle = theme['--ink-2'];
   context.fillText(HINT, width / 2, geometry.axisHeight / 2);
+}
+
+/** Returns the distance from a lane to each row of labels. */
+function distancesOf({ laneHeight }: Geometry): number[] {
+  return laneHeight > 4 * HEIGHT ? [13, 14 + HEIGHT] : [12];
 }
 
 /** Returns false if some label had no room. */
@@ -33,9 +40,8 @@ function drawLabels(
   clock: LogicalClock,
   positions: ReadonlySet<number>,
 ): boolean {
-  const { lanes, laneHeight } = geometry;
+  const { lanes } = geometry;
   const space = new LabelSpace();
-  const distances = laneHeight > 4 * HEIGHT ? [13, 14 + HEIGHT] : [12];
   let isComplete = true;
   for (const at of positions) {
     const time = logicalTimeAt(model, at);
@@ -54,7 +60,7 @@ function drawLabels(
     // Keep the label away from the event's arrow, which leaves to the right or arrives from the left.
     const side = (geometry.y(other ?? '') ?? y) > y ? -1 : 1;
     const left = Math.max(GUTTER, Math.min(kind === 'send' ? x + 7 - width : x - 7, geometry.width - width));
-    const top = distances
+    const top = distancesOf(geometry)
       .map((one) => y + side * one - HEIGHT / 2)
       .find((one) => space.claim({ left, top: one, width, height: HEIGHT }));
     isComplete &&= top !== undefined;

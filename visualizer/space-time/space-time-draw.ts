@@ -234,7 +234,7 @@ function drawPoints(drawing: Drawing, space: LabelSpace): void {
     } else flags.push({ x, y, name });
   }
   if (flags.length <= FLAGS_MAX) for (const flag of flags) drawFlag(context, theme, flag.x, flag.y);
-  if (labelled) nameFlags(context, theme, flags, space);
+  if (labelled) nameFlags(drawing, flags, space);
 }
 
 function drawTimeout(context: CanvasRenderingContext2D, theme: Theme, x: number, y: number): void {
@@ -248,17 +248,16 @@ function drawFlag(context: CanvasRenderingContext2D, theme: Theme, x: number, y:
   fillTriangle(context, [x, y - 18], [x + 9, y - 14.5], [x, y - 11]);
 }
 
-/** Labels each flag, unless the label would overlap the next flag in its lane or another label. */
+/** Labels each flag, unless the label would reach the next flag in its lane, the end of the axis or another label. */
 function nameFlags(
-  context: CanvasRenderingContext2D,
-  theme: Theme,
+  { context, axis, geometry, theme }: Drawing,
   flags: readonly { readonly x: number; readonly y: number; readonly name: string }[],
   space: LabelSpace,
 ): void {
   for (const [index, flag] of flags.entries()) {
     const next = flags.slice(index + 1, index + 40).find((other) => other.y === flag.y && other.x > flag.x + 2);
     const width = widthOf(context, flag.name);
-    if (next !== undefined && next.x < flag.x + width + 16) continue;
+    if ((next?.x ?? geometry.x(axis.to.value)) < flag.x + width + 16) continue;
     if (!space.claim({ left: flag.x, top: flag.y - 20, width: width + 16, height: 12 })) continue;
     outlinedText(context, theme, flag.name, flag.x + 12, flag.y - 10);
   }

@@ -25,9 +25,9 @@ export function drawTicks({ context, axis, geometry, theme }: Drawing): void {
     context.fillRect(x, geometry.axisHeight - 5, 1, geometry.height - geometry.axisHeight + 5);
     context.fillStyle = theme['--ink-2'];
     const label = axis.mode.value === 'time' ? axisLabel(tick, step) : `#${tick}`;
-    // Shift labels at the edges inwards so that they are not clipped.
-    const half = widthOf(context, label) / 2;
-    context.fillText(label, Math.min(Math.max(x, GUTTER + 18), geometry.width - half), geometry.axisHeight / 2);
+    // Shift labels at the edges inwards, so that neither the canvas nor a cursor at the end clips them.
+    const rightmost = geometry.x(to) - widthOf(context, label) / 2 - 8;
+    context.fillText(label, Math.min(Math.max(x, GUTTER + 18), rightmost), geometry.axisHeight / 2);
   }
 }
 

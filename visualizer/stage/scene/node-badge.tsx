@@ -109,7 +109,7 @@ export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
 }
 
 function Name({ name, term }: Readonly<Record<'name' | 'term', string>>): JSX.Element {
-  const fitted = (text: string, largest: number): number => Math.max(13, Math.min(largest, 64 / textWidth(text, 1)));
+  const fitted = (text: string, largest: number): number => Math.max(12, Math.min(largest, 64 / textWidth(text, 1)));
   const size = fitted(name, term === '' ? 30 : 25);
   return (
     <>

@@ -45,7 +45,8 @@ export type Finding =
   | { readonly kind: 'shrunk'; readonly goal: string; readonly repro: Repro }
   /** The explanation of the most informative failure. */
   | { readonly kind: 'explained'; readonly repro: Repro; readonly explanation: Explanation }
-  | { readonly kind: 'done' };
+  /** `isCutShort` is true if the CPU time for shrinking and explaining has run out. */
+  | { readonly kind: 'done'; readonly isCutShort?: boolean };
 
 /** The collected results from a grading process. */
 export interface Findings {
@@ -55,4 +56,6 @@ export interface Findings {
   /** The minimized failures, by goal. */
   readonly shrunk: ReadonlyMap<string, Repro>;
   readonly explained: Omit<Extract<Finding, { kind: 'explained' }>, 'kind'> | null;
+  /** True if the CPU time for shrinking and explaining ran out. */
+  readonly isCutShort?: boolean;
 }

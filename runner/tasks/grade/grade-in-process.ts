@@ -47,7 +47,7 @@ export function gradeInProcess(assignment: Assignment, interrupted: () => boolea
         else if (finding.kind === 'goal') found.goals.push(finding.result);
         else if (finding.kind === 'shrunk') found.shrunk.set(finding.goal, finding.repro);
         else if (finding.kind === 'explained') found.explained = finding;
-        else end(found);
+        else end({ ...found, isCutShort: finding.isCutShort === true });
       })
       .send(assignment);
   });

@@ -23,6 +23,7 @@ import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js'
 import type { Findings, GoalFile, GoalResult } from './assignment.js';
 import { gradeCsv } from './csv.js';
 import { exerciseOfFile, findExercise } from './find-exercise.js';
+import { SHRINK_RUNS_MAX } from './limits.js';
 import { writeScenario } from './scenario-file.js';
 import { studentsIn, type Student } from './students.js';
 
@@ -139,21 +140,28 @@ async function gradeStudent(
   const repro = join(folder, 'failure.json');
   const feedback = join(folder, 'feedback.txt');
   const goalRepros = exercise.goals.map((_, i) => join(folder, `failure-${i + 1}.json`));
+  const unshrunkRepros = exercise.goals.map((_, i) => join(folder, `unshrunk-${i + 1}.json`));
   // Remove the repros left by an earlier version of the submission.
-  for (const old of [repro, ...goalRepros]) removeIfExists(old);
+  for (const old of [repro, ...goalRepros, ...unshrunkRepros]) removeIfExists(old);
   const problem = file === null ? 'has no protocol.ts or index.ts' : staticProblem(file, exercise);
   const found: Findings | null =
     file === null || problem !== null
       ? { refused: problem, goals: [], shrunk: new Map(), explained: null }
       : await executor.submit({ kind: 'grade', file, goals: writeGoals(file, exercise, folder), seeds }, { signal });
   if (found === null) return undefined;
-  const { goals, shrunk, explained } = found;
+  const { goals, shrunk, explained, isCutShort = false } = found;
   if (explained !== null) writeRepro(repro, explained.repro);
   const looks = goals.map((result, i) => {
-    const small = shrunk.get(result.goal);
-    if (small === undefined) return viewCommand(result);
-    writeRepro(goalRepros[i]!, small);
-    return fileLines(goalRepros[i]!).look;
+    const [small, path, unshrunk] = [shrunk.get(result.goal), goalRepros[i]!, unshrunkRepros[i]!];
+    if (small !== undefined) {
+      writeRepro(path, small);
+      return fileLines(path).look;
+    }
+    if (!isCutShort || !result.first?.repro || result.first.property === null) return viewCommand(result);
+    // Grading has had no time for this failure, so the student's command shrinks it first.
+    writeRepro(unshrunk, result.first.repro);
+    const options = `--runs ${SHRINK_RUNS_MAX} --out ${shellWord(path)}`;
+    return `npx splitbrain shrink ${shellWord(unshrunk)} ${options} && ${fileLines(path).look}`;
   });
   const student: GradedStudent = {
     name,
@@ -164,7 +172,7 @@ async function gradeStudent(
       ...{ goal, reached: missed === 0, runs, missed },
       ...{ seed: first?.seed ?? null, message: first?.message ?? null, scenario, look: looks[i]! },
     })),
-    look: explained === null ? viewCommand(decisiveGoal(goals)) : fileLines(repro).look,
+    look: explained === null ? (looks[goals.indexOf(decisiveGoal(goals)!)] ?? null) : fileLines(repro).look,
     explanation: explained && { ...explained.explanation, file: repro },
     feedback,
   };
@@ -202,8 +210,8 @@ function writeGoals(file: string, exercise: Exercise, folder: string): readonly 
   });
 }
 
-function viewCommand(result: GoalResult | undefined): string | null {
-  if (!result?.first) return null;
+function viewCommand(result: GoalResult): string | null {
+  if (!result.first) return null;
   const { repro, seed } = result.first;
   // The visualizer cannot show a run that never finishes.
   return commandLine(repro === null ? 'run' : 'open', result.scenario, seed, {});

@@ -26,7 +26,8 @@ function send(finding: Finding): void {
 /** Abandons a submission that exceeds its CPU or memory limit. */
 function watch(): void {
   const seconds = CPU_MS_MAX / 1_000;
-  if (usedCpuMs() > Math.max(DIAGNOSIS_END_CPU_MS, gradedAtCpuMs + DIAGNOSIS_CPU_MS_MIN)) send({ kind: 'done' });
+  if (usedCpuMs() > Math.max(DIAGNOSIS_END_CPU_MS, gradedAtCpuMs + DIAGNOSIS_CPU_MS_MIN))
+    send({ kind: 'done', isCutShort: true });
   else if (usedCpuMs() > CPU_MS_MAX) giveUp(`uses more than ${seconds} s of CPU time`);
   else if (process.memoryUsage.rss() > MEMORY_MAX) giveUp(`uses more than ${MEMORY_MAX / 1e9} GB of memory`);
 }

@@ -64,7 +64,9 @@ function callLabel(type: string, { args, result, reason, to }: Fields): MessageL
 export function messageText(model: RunModel, leg: MessageLeg): string {
   if (leg.type.startsWith('reply:')) return 'a reply';
   const { name, values } = wholeLabel(model, leg);
-  if (leg.type.startsWith('request:')) return `“${`${name} ${shorten(values, 2 * VALUES_MAX)}`.trim()}”`;
+  // A label such as `INSERT` is the first word of a statement, so the two stay together.
+  const isStatement = values !== '' && /^[A-Z]+$/.test(name) && isSocketPacket(contentOf(model, leg));
+  if (isStatement || leg.type.startsWith('request:')) return `“${`${name} ${shorten(values, 2 * VALUES_MAX)}`.trim()}”`;
   const [first = ''] = values.split(', ');
   return first === '' || /^\(|[[{]/.test(first) ? name : `${name} (${shorten(first, VALUES_MAX)})`;
 }

@@ -127,7 +127,7 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
   }
 }
 
-/** The most informative failure comes first and has a whole budget for shrinking. The others share a second budget. */
+/** The most informative failure comes first, because the CPU time may run out. The others get half of its budget. */
 async function diagnose(results: readonly GoalResult[], task: Task, send: (finding: Finding) => void): Promise<void> {
   // Every submission starts a process, and only those that fail a goal need this code.
   const { shrinkOnWorkers } = await import('../campaign/shrink.js');
@@ -139,8 +139,7 @@ async function diagnose(results: readonly GoalResult[], task: Task, send: (findi
   };
   const decisive = decisiveGoal(results)!;
   const repro = await shrink(decisive, SHRINK_RUNS_MAX);
-  const others = results.filter((result) => result !== decisive && result.missed > 0);
-  for (const other of others) await shrink(other, Math.floor(SHRINK_RUNS_MAX / others.length));
+  for (const other of results) if (other !== decisive) await shrink(other, SHRINK_RUNS_MAX / 2);
 
   const explanation =
     repro && (await explainRepro('', repro, { turningEventsMax: QUICK_EVENTS }, task).catch(ignoreLostWorker));

@@ -14,6 +14,8 @@ const buildScripts = [
   'tsconfig.base.json',
   'tsconfig.declarations.json',
   'tools/bundle.js',
+  'tools/bundle-types.js',
+  'tools/inline-facades.js',
   'tools/licences.js',
   'tools/require-entries.js',
   'tools/start-up-chunks.js',

@@ -1,5 +1,8 @@
 // `npm run build` rebuilds the targets whose sources changed. `npm run build -- code` (or `page`, `types`) builds one.
 // Nothing is type-checked here; `npm run lint` does that.
+//
+// `npm ci` and an installation from a git URL run this script as `postprepare`, and `npm pack` runs it as `prepack`.
+// With a `prepare` script, npm would warn everyone who installs the tarball about an install script.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +17,7 @@ const lockWaitMsMax = 180_000;
 const scripts = /** @type {const} */ ({
   code: ['tools/bundle.js'],
   page: ['node_modules/vite/bin/vite.js', 'build', '--config', 'visualizer/vite.config.ts'],
-  types: ['node_modules/typescript-native/bin/tsc', '--project', 'tsconfig.declarations.json'],
+  types: ['tools/bundle-types.js'],
 });
 
 /**
@@ -28,8 +31,6 @@ export function build(target) {
     const stamp = takeStamp(target);
     // A build that fails has removed the old output, so undoing the edit must not make the old stamp valid again.
     rmSync(stampPath(target), { force: true });
-    // The bundlers clear their own output, but tsc would keep the declarations of deleted files.
-    if (target === 'types') rmSync(`${root}dist/types`, { recursive: true, force: true });
     const [script, ...args] = scripts[target];
     const built = node(script, ...args);
     if (built.ok) writeStamp(stamp);

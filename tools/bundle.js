@@ -7,6 +7,7 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build, rolldown } from 'rolldown';
+import { inlineFacades } from './inline-facades.js';
 import { licenceNotices } from './licences.js';
 import { writeRequireEntries } from './require-entries.js';
 import { startUpChunks } from './start-up-chunks.js';
@@ -83,10 +84,12 @@ function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} *
 /** Explanations name the lines of handlers and of the engine's helpers, so the package has only their source maps. */
 function writePublishedMaps(/** @type {import('rolldown').RolldownOutput['output']} */ files) {
   const hasHandlers = (/** @type {string} */ id) => /^(engine|protocols|scenarios)[\\/]/.test(id.slice(root.length));
-  for (const file of files.filter((one) => one.type === 'chunk' && one.moduleIds.some(hasHandlers))) {
+  const maps = files.flatMap((file) => {
     const map = `${root}dist/${file.fileName}.map`;
-    if (existsSync(map)) writeFileSync(`${map}.gz`, gzipSync(readFileSync(map)));
-  }
+    if (file.type !== 'chunk' || !file.moduleIds.some(hasHandlers) || !existsSync(map)) return [];
+    return [[basename(file.fileName), gzipSync(readFileSync(map)).toString('base64')]];
+  });
+  writeFileSync(`${root}dist/chunks/source-maps.json`, JSON.stringify(Object.fromEntries(maps)));
 }
 
 const sqliteBinary = fileURLToPath(import.meta.resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm'));
@@ -114,11 +117,15 @@ const { output } = await bundler.write({
   dir: 'dist',
   chunkFileNames: `${bench ? 'bench' : 'chunks'}/[name]-[hash].js`,
   sourcemap: true,
+  plugins: [inlineFacades],
   // The declarations have the doc comments. Here they would only slow down loading.
   comments: { jsdoc: false },
   codeSplitting: {
     includeDependenciesRecursively: false,
-    groups: [{ debugName: 'start-up', name: (id) => names?.get(id) }],
+    groups: [
+      { debugName: 'start-up', name: (id) => names?.get(id) },
+      { name: 'parts', test: /[\\/]protocols[\\/]parts[\\/]/ },
+    ],
   },
 });
 await bundler.close();

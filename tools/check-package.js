@@ -1,13 +1,16 @@
-// Checks the tarball that npm would publish: its manifest with publint, and its types with "Are the types wrong?".
+// Checks the tarball that npm would publish: its size, the links in its Markdown, its manifest with publint, and its
+// types with "Are the types wrong?".
 
 import { execSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+import { marked } from 'marked';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 
+const FILES_MAX = 999;
 /** The package has only ES modules. */
 const UNSUPPORTED_RESOLUTIONS = ['node10', 'node16-cjs'];
 /** A `.node.cjs` entry point returns the namespace of an ES module, so that module's types are the right ones. */
@@ -20,6 +23,22 @@ function pack(/** @type {string} */ folder) {
   const tarball = readFileSync(join(folder, ...readdirSync(folder)));
   execSync('tar -xzf -', { cwd: folder, input: tarball });
   return new Uint8Array(tarball);
+}
+
+function contentProblems(/** @type {string} */ pkgDir) {
+  const files = readdirSync(pkgDir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name));
+  const problems = files.length > FILES_MAX ? [`the package has ${files.length} files; the limit is ${FILES_MAX}`] : [];
+  for (const file of files.filter((one) => one.endsWith('.md'))) {
+    void marked.walkTokens(marked.lexer(readFileSync(file, 'utf8')), (token) => {
+      if (token.type !== 'link' && token.type !== 'image') return;
+      const [path = ''] = String(token.href).split('#');
+      if (URL.canParse(path) || existsSync(join(dirname(file), decodeURI(path)))) return;
+      problems.push(`${relative(pkgDir, file)} links to ${path}, which is not in the "files" of package.json`);
+    });
+  }
+  return problems;
 }
 
 async function manifestProblems(/** @type {string} */ pkgDir) {
@@ -47,6 +66,11 @@ async function typeProblems(/** @type {Uint8Array} */ tarball) {
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-package-'));
 process.on('exit', () => rmSync(folder, { recursive: true }));
 const tarball = pack(folder);
-const problems = [...(await manifestProblems(join(folder, 'package'))), ...(await typeProblems(tarball))];
+const unpacked = join(folder, 'package');
+const problems = [
+  ...contentProblems(unpacked),
+  ...(await manifestProblems(unpacked)),
+  ...(await typeProblems(tarball)),
+];
 console.log(problems.join('\n') || 'The package has no problems.');
 if (problems.length > 0) process.exitCode = 1;

@@ -14,7 +14,7 @@ const fileOf = (entry: string, kind: 'types' | 'default'): string =>
   packageExports[`./${entry}`]![kind].replace('./dist/', '');
 const MODULES: Readonly<Record<string, string[]>> = { fuzz: ['search'], scenarios: ['harness', 'scenarios'] };
 const deprecatedOf = (entry: string): string[] =>
-  (MODULES[entry] ?? [entry]).map((module) => `types/${module}/deprecated.d.ts`);
+  (MODULES[entry] ?? [entry]).map((module) => `declarations/${module}/deprecated.d.ts`);
 const paths = entries.flatMap((entry) => [fileOf(entry, 'types'), ...deprecatedOf(entry)]).map((path) => dist + path);
 const program = ts.createProgram(paths, {
   module: ts.ModuleKind.NodeNext,
@@ -77,6 +77,9 @@ describe.each(entries)('the entry point %s', (entry) => {
     const deprecated = new Map(deprecatedOf(entry).flatMap((path) => [...exportsOf(path)]));
     expect(deprecated.size).toBeGreaterThan(0);
     expect([...deprecated].filter(([, symbol]) => !advice(symbol)).map(([name]) => name)).toEqual([]);
+    // Bundling must keep the advice.
+    const published = [...exported].filter(([name]) => deprecated.has(name));
+    expect(published.filter(([, symbol]) => !advice(symbol)).map(([name]) => name)).toEqual([]);
     const current = [...exported.keys()].filter((name) => !deprecated.has(name));
     expect(current.filter((name) => advice(exported.get(name)!) !== undefined)).toEqual([]);
   });

@@ -1,5 +1,7 @@
+import { Buffer } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import type { StackFrame } from '../../../engine/stack-frames.js';
@@ -37,11 +39,16 @@ export function unbundled({ file, line, column }: StackFrame): (StackFrame & { t
   return { file: fileURLToPath(source), line: found.originalLine + 1, column: found.originalColumn + 1, text };
 }
 
-/** The published package has only compressed maps, and only for the code that handlers can run. */
+/** The published package has one file of compressed maps, and only for the code that handlers can run. */
+function publishedMap(script: string): Buffer {
+  const maps = JSON.parse(readFileSync(join(dirname(script), 'source-maps.json'), 'utf8')) as Record<string, string>;
+  return gunzipSync(Buffer.from(maps[basename(script)]!, 'base64'));
+}
+
 function readMap(script: string): BundleMap | null {
   const file = `${script}.map`;
   try {
-    const json = existsSync(file) ? readFileSync(file) : gunzipSync(readFileSync(`${file}.gz`));
+    const json = existsSync(file) ? readFileSync(file) : publishedMap(script);
     const payload = JSON.parse(json.toString()) as SourceMapPayload;
     const { sources, sourcesContent } = payload as Pick<SourceMapPayload, 'sources'> & Partial<SourceMapPayload>;
     const texts = new Map(sources.map((source, i) => [source, sourcesContent?.[i] ?? undefined]));

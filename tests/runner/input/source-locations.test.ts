@@ -32,7 +32,7 @@ it('a compressed map gives the relative name and the text of a source that is no
   const place = new Workplace();
   onTestFinished(() => place.remove());
   const map = { version: 3, sources: ['../src/a.ts'], sourcesContent: ['one\r\ntwo\r\n'], names: [], mappings: 'AACA' };
-  place.write('dist/a.js.map.gz', gzipSync(JSON.stringify(map)));
+  place.write('dist/source-maps.json', JSON.stringify({ 'a.js': gzipSync(JSON.stringify(map)).toString('base64') }));
   place.write('dist/b.js.map', 'not a map');
   const [a, b] = ['a', 'b'].map((name) => locateFrame({ file: place.path(`dist/${name}.js`), line: 1, column: 1 }));
   expect(a).toEqual({ file: relative('.', place.path('src/a.ts')), line: 2, column: 1 });

@@ -12,7 +12,10 @@ const packageExports = packageJson.exports as unknown as Readonly<
 /** Returns the file of a package export, relative to `dist/`. */
 const fileOf = (entry: string, kind: 'types' | 'default'): string =>
   packageExports[`./${entry}`]![kind].replace('./dist/', '');
-const MODULES: Readonly<Record<string, string[]>> = { fuzz: ['search'], scenarios: ['harness', 'scenarios'] };
+const MODULES: Readonly<Record<string, string[]>> = {
+  fuzz: ['search', 'diagnosis'],
+  scenarios: ['harness', 'scenarios'],
+};
 const deprecatedOf = (entry: string): string[] =>
   (MODULES[entry] ?? [entry]).map((module) => `declarations/${module}/deprecated.d.ts`);
 const paths = entries.flatMap((entry) => [fileOf(entry, 'types'), ...deprecatedOf(entry)]).map((path) => dist + path);

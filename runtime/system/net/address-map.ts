@@ -25,7 +25,7 @@ export function whyNoMapping(from: string, to: string): string | null {
 
 /** Leads the addresses in an application's configuration, such as `localhost:5432`, to nodes. */
 export class AddressMap {
-  private readonly rules: readonly { readonly from: Endpoint; readonly to: Endpoint }[];
+  private readonly rules: readonly { readonly written: string; readonly from: Endpoint; readonly to: Endpoint }[];
 
   /** @throws UsageError if an entry is invalid */
   constructor(addresses: Readonly<Record<string, string>> = {}) {
@@ -33,7 +33,7 @@ export class AddressMap {
       const problem = whyNoMapping(from, to);
       if (problem !== null) throw new UsageError('programs', `addresses: ${problem}`);
       const { name, port } = endpointIn(from, SOURCE)!;
-      return { from: { name: normalized(name), port }, to: endpointIn(to, DESTINATION)! };
+      return { written: name, from: { name: normalized(name), port }, to: endpointIn(to, DESTINATION)! };
     });
     const generality = ({ name, port }: Endpoint): number => (name[0] === '*' ? 2 : 0) + (port === undefined ? 1 : 0);
     this.rules = rules.sort((a, b) => generality(a.from) - generality(b.from));
@@ -58,11 +58,14 @@ export class AddressMap {
   /** Returns the address that a connection reaches, or undefined if no entry applies. */
   translate({ address, port }: SocketAddress, nodeAddress: NodeLookup): SocketAddress | undefined {
     const name = this.rules.find((_, index) => ownAddress(index) === address)?.from.name ?? normalized(address);
-    const rule = this.rules.find(
+    const rules = this.rules.filter(
       ({ from }) =>
         (from.port ?? port) === port &&
         (matches(from.name, name) || (isIP(from.name) === 0 && nodeAddress(from.name) === address)),
     );
+    // A cluster on one machine may give its nodes the same port on 127.0.0.2, 127.0.0.3 and so on.
+    const isAlias = name === LOOPBACK && address !== LOOPBACK && isIP(address) === 4;
+    const rule = rules.find(({ written }) => isAlias && written === address) ?? rules[0];
     return rule && { address: nodeAddress(rule.to.name) ?? address, port: rule.to.port ?? port };
   }
 }

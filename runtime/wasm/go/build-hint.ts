@@ -8,7 +8,8 @@ const MISSING_PACKAGE = /cannot find (package|module)|no required module provide
 const SYSTEM_CALL = /\b(syscall|unix)\.[A-Z]/;
 /** Nobody can port these packages, so the packages that import them have to change. */
 const SYSTEM_PACKAGE = /(^|\/)golang\.org\/x\/sys\//;
-const TAGS = 'mark the files that need Unix with //go:build !wasip1, and define what is then missing in port_wasip1.go';
+const TAGS =
+  'mark the files that need Unix or a real CPU with //go:build !wasip1, and define what is then missing in port_wasip1.go';
 
 interface Project {
   readonly tool: Tool;
@@ -32,6 +33,7 @@ export function buildHint(errors: string, { tool, packages, ownPackages }: Proje
     const cgo = cgoFile && `${cgoFile} uses cgo, which Go cannot compile to WebAssembly`;
     if (!ownPackages.includes(one)) return dependencyHint(one, packages, cgo);
     if (cgo !== '') return `${cgo}; ${REAL_TIME_ADVICE}`;
+    if (errors.includes('asm: assembly of')) return `WebAssembly cannot run this assembly code: ${TAGS}`;
     return system.length > 0 || SYSTEM_CALL.test(errors) ? `WASI lacks these system calls: ${TAGS}` : [];
   });
   return hints.length === 0 ? undefined : [...new Set(hints)].join('\n');

@@ -8,6 +8,7 @@ import { filesOf, isInside, listPackages, type GoPackage } from './go-packages.j
 import { mirrorFolder } from './mirror-folder.js';
 import type { OverlayEdit } from './overlay-edit.js';
 import { applyEdit, OVERLAY_RECIPE, overlayOf } from './overlay.js';
+import { unixPort } from './unix-port.js';
 
 /** The first version with the target wasip1 is 1.21. */
 const MINOR_VERSION_MIN = 21;
@@ -119,7 +120,7 @@ function buildModule(project: GoProject, path: string, hasSockets: boolean): Bui
   const { packages, ownPackages } = project;
   // With -trimpath, the module is the same on every machine. Without inlining, each of the user's calls has a frame.
   const flags = ['-trimpath', '-gcflags=-l', ...ownPackages.slice(0, -1).map((one) => `-gcflags=${one.ImportPath}=-l`)];
-  const ports = boltPort(packages);
+  const ports = new Map([...boltPort(packages), ...unixPort(packages)]);
   const file = project.build([...flags, ...OVERLAY_RECIPE, ...ports.values()], (folder) => {
     const [tool, goRoot] = outsideModuleCache(project);
     const unknown = (name: string): Error =>

@@ -3,9 +3,9 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runScenario, withSettings } from '../../../harness/index.js';
+import { defineScenario, runScenario, withSettings } from '../../../harness/index.js';
 import { loadScenario } from '../../../runner/index.js';
-import { inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { boltTables } from '../../../runtime/state/bolt-tables.js';
 import { FileSystem } from '../../../runtime/system/fs/file-system.js';
 import { buildGo } from '../../../runtime/wasm/go/go-project.js';
@@ -105,6 +105,17 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
       ]);
     },
   );
+
+  it('shares a port and joins a multicast group with golang.org/x/sys/unix', async () => {
+    const main = readFileSync(new URL('go-unix/main.go', import.meta.url), 'utf8');
+    const { app } = projectUsing('golang.org/x/sys', main, { 'unix/linux.go': '//go:build linux\n\npackage unix' });
+    const protocol = definePrograms({ base: `${app}/`, programs: 'go run .' });
+    const scenario = defineScenario({ name: 'test', summary: 'A test.', nodes: 1, until: '1s', protocol });
+    expect(printed(await inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events' })))).toEqual([
+      'hi',
+      'hi',
+    ]);
+  });
 
   it('names a dependency that does not compile, and the way to replace it', () => {
     const { app } = projectUsing('example.com/lock', 'package main\nimport _ "example.com/lock"\nfunc main() {}', {

@@ -46,9 +46,22 @@ function fieldOffsets<Name extends string>(
 ): Offsets<Name> | null {
   const pointer = Buffer.alloc(8);
   pointer.writeInt32LE(memory.bytes.indexOf(encodedName(uniqueField)));
-  let first = memory.bytes.indexOf(pointer);
-  if (first < 0) return null;
-  while (memory.u64(first + FIELD.offset) > 0) first -= FIELD.bytes;
+  // An unrelated constant may have the same value as the pointer.
+  for (let at = memory.bytes.indexOf(pointer); at >= 0; at = memory.bytes.indexOf(pointer, at + 1)) {
+    const offsets = offsetsAround(memory, names, at);
+    if (offsets !== null) return offsets;
+  }
+  return null;
+}
+
+/** @param member the address of any field's record in a struct's list of fields */
+function offsetsAround<Name extends string>(
+  memory: LinearMemory,
+  names: readonly Name[],
+  member: number,
+): Offsets<Name> | null {
+  let first = member;
+  while (first >= FIELD.bytes && memory.u64(first + FIELD.offset) > 0) first -= FIELD.bytes;
   const fields = Array.from({ length: FIELDS_MAX }, (_, i) => first + i * FIELD.bytes);
   const offsets = {} as Record<Name, number>;
   for (const name of names) {

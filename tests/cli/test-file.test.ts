@@ -30,7 +30,7 @@ test("raft/calm, seed it's: no failure", () => {
       nodes: 3,
       until: '2 s',
       faults: [
-        { at: '500 ms', do: 'crash', whom: 'n1' },
+        { at: '500 ms', do: 'crash', target: 'n1' },
       ],
     },
   });

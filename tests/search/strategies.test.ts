@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
@@ -191,9 +192,13 @@ describe('a saved seed', () => {
   it('keeps its plan after an edit, until the scenario rules the plan out', async () => {
     const seedsFile = place.path('sleeper.seeds');
     await expect(expectNoFailure(sleeper(100), { seeds: 1, seedsFile, keepSeeds: true })).rejects.toThrow('too late');
-    await expect(readFileSync(seedsFile, 'utf8')).toMatchFileSnapshot('../golden/with-plan.seeds');
+    const sample = fileURLToPath(new URL('../golden/with-plan.seeds', import.meta.url));
+    expect(readFileSync(seedsFile, 'utf8')).toBe(readFileSync(sample, 'utf8').replaceAll('"whom"', '"target"'));
     await expectNoFailure(sleeper(20), { seeds: 1 });
-    await expect(expectNoFailure(sleeper(20), { seeds: 1, seedsFile })).rejects.toThrow('too late');
+    for (const stored of [seedsFile, sample])
+      await expect(expectNoFailure(sleeper(20), { seeds: 1, seedsFile: stored, keepSeeds: false })).rejects.toThrow(
+        'too late',
+      );
     await expectNoFailure(sleeper(20, ['pause']), { seeds: 1, seedsFile });
   });
 });

@@ -1,4 +1,4 @@
-import { DEFAULT } from '../../engine/random/choice-override.js';
+import type { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** Describes what happens to a message for each kind of random network choice, except latency. */
 const HAPPENS: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@ import type { Added, ScenarioRun, Settings, RunPlan } from '../../harness/index.
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
-import { DEFAULT, type ChoiceOverride } from '../../engine/random/choice-override.js';
+import type { ChoiceOverride, DEFAULT } from '../../engine/random/choice-override.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the

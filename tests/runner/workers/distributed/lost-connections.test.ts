@@ -1,7 +1,14 @@
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { redis } from '../../../../runtime/index.js';
 import { runPrograms, type Setup } from '../../../runtime/programs.js';
+import { programFiles } from '../../../../runtime/javascript/process/call-site.js';
+
+// These programs import splitbrain's own sources, whose frames would count as program code in later tests.
+const earlierFiles = new Set(programFiles);
+afterAll(() => {
+  for (const file of programFiles) if (!earlierFiles.has(file)) programFiles.delete(file);
+});
 
 const source = (path: string): string => JSON.stringify(fileURLToPath(new URL(`../../../../${path}`, import.meta.url)));
 

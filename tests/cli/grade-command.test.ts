@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { gradeShape, type GradedStudent, type GradeReport } from '../../report/json/grade-report.js';
 import { decisiveGoal } from '../../report/decisive-goal.js';
 import type { Repro } from '../../diagnosis/index.js';
+import { grade } from '../../runner/tasks/grade/grade.js';
 import { exactlyOnce } from '../../teaching/exercises/labs/exactly-once.js';
 import { sharedPool } from './shared-pool.js';
 import { Workplace, type Done } from './workplace.js';
@@ -149,6 +150,20 @@ it.each(['register', 'two-phase-commit'])('grades %s.ts as the exercise of that 
   await place.run(['new', 'exercise', name]);
   const { exercise, students } = JSON.parse((await place.run(['grade', `${name}.ts`, '--json'])).stdout) as GradeReport;
   expect([exercise, students[0]!.problem]).toEqual([name, 'is the unchanged starter file']);
+});
+
+it('gives the student a command that shrinks a failure for which grading had no time', async () => {
+  const pool = await sharedPool(() => {});
+  const submit = async (job, options) => {
+    const result = await pool.submit(job, options);
+    return job.kind === 'grade' ? { ...result, shrunk: new Map(), explained: null, isCutShort: true } : result;
+  };
+  const options = { exercise: place.path('greet.ts'), seeds: 1, out: place.path('late') };
+  const { students } = await grade(place.path('class/=1+1.ts'), { ...options, executor: { concurrency: 1, submit } });
+  const [shrink, open] = students[0]!.look!.split(' && ').map((line) => line.replaceAll("'", '').split(' ').slice(2));
+  expect([shrink![0], open![0]]).toEqual(['shrink', 'open']);
+  expect((await place.run(shrink!)).stderr).toBe('');
+  expect((await place.run(['replay', open![1]!])).stdout).toContain('a "word"');
 });
 
 it('gives each failed goal of a lab a shrunk run', async () => {

@@ -57,6 +57,15 @@ describe('fuzzing with twins', { timeout: 120_000 }, () => {
     expect(checks!.some(({ check }) => check === 'Byzantine nodes')).toBe(isListed);
   });
 
+  it.each([
+    [{}, true],
+    [{ 'swarm.twinOptions.order': '["retreat"]' }, false],
+  ])('says whether twins have no inputs of their own with %j', (more, isListed) => {
+    const settings = { 'swarm.strategies': 'twins', ...more };
+    const { checks } = fuzzSeed(withSettings(named('byzantine-generals/stormy'), settings), '1', { settings });
+    expect(checks!.some(({ check }) => check === 'twins with other inputs')).toBe(isListed);
+  });
+
   it("counts the scenario's own twins towards the limit", () => {
     const scenario = { ...named('byzantine-generals/intro'), swarm: {} };
     const faults = ['1', '2', '3', '4'].flatMap((seed) => twins.plan(scenario, seed).added.faults!);

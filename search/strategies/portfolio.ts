@@ -20,6 +20,7 @@ export const STRATEGIES = ALL.filter((strategy) => strategy.weight !== undefined
 export const FOLLOW_UPS = ALL.filter((strategy) => strategy.weight === undefined);
 
 const rounds = new WeakMap<Scenario, readonly Strategy[]>();
+const tolerance = new WeakMap<Scenario, boolean>();
 
 /**
  * Assigns a seed to a strategy. Consecutive seeds form rounds, in which each strategy has as many seeds as its weight.
@@ -41,7 +42,7 @@ export function strategyOf(scenario: Scenario, seed: string): { strategy: Strate
 /** True if a protocol claims to tolerate Byzantine nodes, but no seed of the scenario has any. */
 export function omitsTwins(scenario: Scenario): boolean {
   if (roundOf(scenario).includes(twins) || startsTwins(scenario.faults)) return false;
-  return byzantineLimits(scenario).some(({ tolerated }) => tolerated > 0);
+  return getOrInsert(tolerance, scenario, () => byzantineLimits(scenario).some(({ tolerated }) => tolerated > 0));
 }
 
 function roundOf(scenario: Scenario): readonly Strategy[] {

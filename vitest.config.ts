@@ -28,6 +28,9 @@ const REPORT_FILE = process.env['SPLITBRAIN_TEST_REPORT'];
 // Some tests start vitest themselves, and must not write to that file.
 delete process.env['SPLITBRAIN_TEST_REPORT'];
 
+// No test contacts another host, and with this variable Node 20 parses every certificate in each process that it starts.
+delete process.env['NODE_EXTRA_CA_CERTS'];
+
 // The launcher enables Node's compile cache, but most tests start their worker threads without the launcher.
 process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache/node', import.meta.url));
 

@@ -1,5 +1,17 @@
+const MEASURED_ON_NODE_24 = [
+  // The slowest compiler would optimize many functions that are about to be left.
+  '--invocation-count-for-turbofan=30000',
+  // Functions that have not run for a while would lose their code, and start again in the interpreter.
+  '--no-flush-bytecode',
+  // These spend memory to collect garbage less often, and without helper threads, for which no core is free.
+  '--min-semi-space-size=32',
+  '--heap-growing-percent=200',
+  '--no-memory-reducer',
+  '--single-threaded-gc',
+];
+
 /**
- * Tests and build tools run much code briefly, so V8's slowest compiler would optimize many functions that are about to
- * be left. Node rejects V8 flags that it does not know, so the flag is limited to the version on which it was measured.
+ * Tests and build tools keep every core busy, and run much code briefly. Node rejects V8 flags that it does not know, so
+ * the flags are limited to the version on which they save time.
  */
-export const V8_FLAGS = parseInt(process.versions.node) === 24 ? ['--invocation-count-for-turbofan=30000'] : [];
+export const V8_FLAGS = parseInt(process.versions.node) === 24 ? MEASURED_ON_NODE_24 : [];

@@ -29,7 +29,7 @@ const DISABLED_FEATURES = [
 
 /** Flags that let Chromium run as root, without a GPU and without using the network. */
 export const CHROMIUM_FLAGS: readonly string[] = [
-  '--no-sandbox',
+  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
   '--disable-gpu',
   '--disable-quic',
   '--no-first-run',

@@ -79,7 +79,8 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     const pool = await node.RedisPool.connect(redis.url);
     onTestFinished(() => pool.close().then(() => void vi.unstubAllEnvs()));
     const settings = { until: '300ms', 'clients.stop': '200ms' };
-    const job = { kind: 'seeds', target: 'abd/happy-path', settings, seeds: ['1', '2'], swarm: true } as const;
+    // With the default limit, a slow thread would return after the first seed.
+    const job = { kind: 'seeds', target: 'abd/happy-path', settings, seeds: ['1', '2'], swarm: true, limitMs: 60_000 };
     const result = pool.submit(job);
     const addedAt = async () => {
       await until(async () => (await redis.client.keys('*:job-0')).length === 1);

@@ -18,6 +18,7 @@ const SEEDS = {
   settings: SHORT,
   seeds: ['1', '2', '3'],
   swarm: true,
+  limitMs: 60_000,
 } as const;
 
 describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {

@@ -56,6 +56,7 @@ function outcomeOf(report: FuzzReport): JunitProblem | null {
     return { element: 'skipped', message: `interrupted after ${counted(report.runs, 'run')}`, lines: [] };
   if (report.verdict === 'ok') return null;
   const lines = [
+    ...(report.runs === 0 ? ['no run finished'] : []),
     ...report.undecidedFor.map(
       ({ reason, runs, first: seed }) => `${reason} (${counted(runs, 'run')}, first seed ${seed})`,
     ),

@@ -46,7 +46,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} stalled`);
   if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
   const isUnchecked = report.verdict === 'undecided' && undecided === 0;
-  if (isUnchecked) parts.push('undecided: a check had no input');
+  if (isUnchecked) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check had no input'}`);
   if (interrupted) parts.push('interrupted');
   const rate = rateText(runs / Math.max(0.001, seconds));
   const lines = [

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ShrinkReport } from '../../report/json/reports.js';
 import { Workplace } from './workplace.js';
@@ -17,6 +18,11 @@ describe('fuzz', () => {
       outputs.push({ ...(JSON.parse(stdout) as object), seconds: 0 });
     }
     expect(outputs[0]).toEqual(outputs[1]);
+  });
+  it('is undecided if the time runs out before the first run', async () => {
+    const { status, stdout } = await place.run('fuzz raft/leader-crash --time 1us --junit none.xml'.split(' '));
+    expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .* 0 runs .*undecided: no run finished/)]);
+    expect(readFileSync(place.path('none.xml'), 'utf8')).toMatch(/<error [^>]*no run finished/);
   });
   it('shuts down gracefully when interrupted', async () => {
     const argv = ['fuzz', 'raft/leader-crash', '--time', '60s', '--out', 'cut', '--json'];

@@ -23,7 +23,7 @@ export function fuzzReport(
   const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
   const decided = runs - undecided;
   const { checks = [] } = tally;
-  const isUnchecked = whyCampaignUndecided(checks) !== null;
+  const isUnchecked = runs === 0 || whyCampaignUndecided(checks) !== null;
   return {
     scenario,
     ...(bug === undefined ? {} : { bug }),

@@ -1,5 +1,6 @@
 import { RunawayHandler } from '../runner/workers/pool/executor.js';
 import type { RunawayReport } from '../report/json/reports.js';
+import type { Terminal } from '../report/text/terminal.js';
 import type { Settings } from '../harness/index.js';
 
 /**
@@ -23,4 +24,10 @@ export function runawayReport(
     violations: [{ property: error.property, message: error.message }],
     reproduce,
   };
+}
+
+/** Names the output files of a run whose thread was terminated before it could write them. */
+export function warnOfUnwritten(files: readonly (string | undefined)[], terminal: Terminal): void {
+  for (const file of files)
+    if (file !== undefined) terminal.err(`splitbrain: cannot write ${file}: the run was stopped inside a handler`);
 }

@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
+import type { Repro } from '../../diagnosis/index.js';
 import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../harness/index.js';
 import { checkOutputs } from '../../runner/input/files/files.js';
@@ -15,7 +16,7 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
 import { COMMON_OPTIONS, countOption, LOGS_HELP, MORE_OPTIONS, settingOption } from '../options.js';
-import { runawayReport } from '../runaway-report.js';
+import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { publicReport } from './run.js';
 
 /** The number of runs for `--real`. */
@@ -167,24 +168,22 @@ async function replayRunaway(
   error: RunawayHandler,
   { terminal }: CommandContext,
 ): Promise<ExitCode> {
-  const run = runawayReport(error, { scenario: file, seed: '?', settings: {} }, fileLines(file).reproduce);
-  const shown = await propertyOf(file);
+  const { seed = '?', property: shown } = (await reproIn(file)) ?? {};
+  const run = runawayReport(error, { scenario: file, seed, settings: {} }, fileLines(file).reproduce);
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
   const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };
   terminal.settle();
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : runawayScreen(run, terminal));
+  warnOfUnwritten([flags.trace, flags.history, flags.html], terminal);
   return EXIT.violation;
 }
 
-/**
- * Returns the property that a repro is expected to violate. The file must be read again, because the worker that first
- * read it has been terminated.
- */
-async function propertyOf(file: string): Promise<string | undefined> {
+/** Reads a repro again, because the worker that first read it has been terminated. */
+async function reproIn(file: string): Promise<Repro | undefined> {
   if (file === '-') return undefined;
   const { looksLikeRepro } = await import('../../runner/workers/jobs/replay-job.js');
   const { readRepro } = await import('../../diagnosis/index.js');
   const text = new TextPieces(file);
   const [beginning = ''] = text;
-  return looksLikeRepro(beginning) ? readRepro([...text].join(''), file).property : undefined;
+  return looksLikeRepro(beginning) ? readRepro([...text].join(''), file) : undefined;
 }

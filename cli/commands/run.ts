@@ -28,7 +28,7 @@ import {
   settingOption,
 } from '../options.js';
 import { RunProgress } from '../run-progress.js';
-import { runawayReport } from '../runaway-report.js';
+import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { uncheckedLines } from '../../report/text/coverage-lines.js';
 import { addedTotals } from '../../search/fuzz/check-tally.js';
 
@@ -148,6 +148,7 @@ async function runOne(
     terminal.out(
       report.kind === 'experiment' ? experimentScreen(report, terminal) : runScreen(report, terminal, flags.logs),
     );
+  if (report.kind === 'stray') warnOfUnwritten([trace, history, evidence, html], terminal);
   return exitOf(report);
 }
 

@@ -218,6 +218,10 @@ describe('misbehaving protocols', () => {
       1,
       expect.stringMatching(/onMessage\.Ping at n\d .*reproduce: npx splitbrain replay hung\/toy-ts-1\.json/),
     ]);
-    expect((await place.run(['replay', 'hung/toy-ts-1.json'])).status).toBe(1);
+    expect(await place.run(['replay', 'hung/toy-ts-1.json', '--html', 'hung.html'])).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('seed 1 '),
+      stderr: expect.stringContaining('cannot write hung.html'),
+    });
   });
 });

@@ -3,6 +3,7 @@ import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
 import { UsageError } from './errors.js';
 import { kindOf, type FaultInput } from './faults/fault.js';
+import { isDefault } from './random/choice-override.js';
 import type { Distribution } from './random/distribution.js';
 import type { LinkRule } from './network/links.js';
 import { checkBug } from './protocol/runtime.js';
@@ -27,6 +28,8 @@ export function checkConfig(config: SimulationInput): void {
   checkGroups(config);
   checkTime(config.until, 'until', 'until');
   checkWindow(config);
+  checkWord(config.executionMode, 'executionMode', ['direct', 'recorded']);
+  if (!isDefault(config.choices?.missing)) checkWord(config.choices?.missing, 'choices.missing', ['usual', 'default']);
   if (typeof config.seed !== 'string') {
     throw new UsageError('seed', `seed: expected a string, got ${String(config.seed)}`);
   }
@@ -50,6 +53,11 @@ export function checkConfig(config: SimulationInput): void {
     );
   }
   checkBug(config.protocol, config.bug);
+}
+
+function checkWord(value: unknown, field: string, words: readonly string[]): void {
+  if (value === undefined || words.includes(value as string)) return;
+  throw new UsageError('option', `${field}: expected ${words.join(' or ')}, got ${JSON.stringify(value)}`);
 }
 
 function checkGroups({ groupSize, survivable }: SimulationInput): void {

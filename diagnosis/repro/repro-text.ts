@@ -1,6 +1,6 @@
 import type { ClockConfig, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { RECOVERY_SEED } from '../../harness/recovery-seed.js';
+import { RECOVERY_SEED } from '../../engine/random/recovery-seed.js';
 import type { Repro } from './repro.js';
 import { withTargetKey } from '../../engine/faults/target-key.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';

@@ -1,6 +1,6 @@
 import type { Intervention, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import { RECOVERY_SEED } from '../../harness/recovery-seed.js';
+import { RECOVERY_SEED } from '../../engine/random/recovery-seed.js';
 import type { Repro } from '../repro/repro.js';
 import type { ShrinkOutcome } from './outcome.js';
 

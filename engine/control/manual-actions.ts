@@ -1,3 +1,4 @@
+import { internalSeed } from '../random/recovery-seed.js';
 import { UsageError } from '../errors.js';
 import { familyOf } from '../faults/fault.js';
 import type { System } from '../system.js';
@@ -45,7 +46,7 @@ export class ManualActions {
         this.advance(action.node, action.by);
         return null;
       case 'reseed':
-        kernel.choices.fork(action.seed);
+        kernel.choices.fork(internalSeed(action.seed));
         // Invalidate the network's cache of random generators, which still refers to the old seed.
         kernel.network.links.changed();
         return null;

@@ -5,7 +5,7 @@ import type { WithTarget } from '../../engine/faults/target-key.js';
 import { nodeCount, plain, runtimeVersion } from './schema-parts.js';
 import { network } from './network-schema.js';
 import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
-import { RECOVERY_SEED } from '../recovery-seed.js';
+import { internalSeed } from '../../engine/random/recovery-seed.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** The value of `format` in a repro file. */
@@ -14,7 +14,7 @@ export const REPRO_FORMAT = 'splitbrain-repro';
 export const REPRO_VERSION = 1;
 
 function withInternalSeed<T extends object>(item: T): T {
-  return 'seed' in item && item.seed === RECOVERY_SEED.written ? { ...item, seed: RECOVERY_SEED.internal } : item;
+  return 'seed' in item && typeof item.seed === 'string' ? { ...item, seed: internalSeed(item.seed) } : item;
 }
 
 const SEED_MAX = 200;

@@ -97,6 +97,23 @@ describe('a run that is stepped by its caller', () => {
     );
   });
 
+  it('reseeds alike with both names of the recovery seed', () => {
+    const network = { latency: { uniform: [1_000, 9_000] } };
+    const [peace, recovery, other] = ['peace', 'recovery', 'other'].map(
+      (seed) =>
+        new Simulation({ ...calm, network, interventions: [{ do: 'reseed', seed, afterEvent: 1 }] }).run().digest,
+    );
+    expect(recovery).toBe(peace);
+    expect(other).not.toBe(peace);
+  });
+
+  it.each([
+    [{ executionMode: 'recoded' }, 'executionMode: expected direct or recorded, got "recoded"'],
+    [{ choices: { missing: 'defualt' } }, 'choices.missing: expected usual or default, got "defualt"'],
+  ])('rejects %j', (mistyped, message) => {
+    expect(() => new Simulation({ ...calm, ...mistyped })).toThrow(message);
+  });
+
   it('lists pending events with their times, causes and obstacles', () => {
     const simulation = live({ ...calm, clients: { ...clients, operations: [{ request: 'count' }] } });
     simulation.goTo({ time: ms(10) });

@@ -1,5 +1,6 @@
 # A GitHub Actions workflow that fuzzes each pull request. Copy it to .github/workflows/, and name your scenario file.
-# If a seed fails, the run's artifact has the minimized repro and failure.html, which opens in any browser.
+# If a seed fails, the run's artifact has the minimized repro and failure.html, which opens in any browser. A
+# handler that never returns has only the repro. Warnings fail the job only if the scenario has `strict: true`.
 name: Fuzz
 
 on: pull_request
@@ -17,12 +18,11 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - id: fuzz
-        run: npx splitbrain fuzz scenario.yaml --time 5m --out failure
-      - if: failure() && steps.fuzz.outcome == 'failure'
+      - run: npx splitbrain fuzz scenario.yaml --time 5m --out failure
+      - if: failure() && hashFiles('failure/*.json') != ''
         # The status is 1 because the failure happens again.
         run: npx splitbrain replay --html failure/failure.html || test $? = 1
-      - if: failure() && steps.fuzz.outcome == 'failure'
+      - if: failure() && hashFiles('failure/*.json') != ''
         uses: actions/upload-artifact@v4
         with:
           name: failure

@@ -1,6 +1,7 @@
 const MEASURED_ON_NODE_24 = [
-  // The slowest compiler would optimize many functions that are about to be left.
-  '--invocation-count-for-turbofan=30000',
+  // The slowest compiler would optimize many functions that are about to be left, so the faster one takes them.
+  '--invocation-count-for-turbofan=200000',
+  '--invocation-count-for-maglev=200',
   // Functions that have not run for a while would lose their code, and start again in the interpreter.
   '--no-flush-bytecode',
   // These spend memory to collect garbage less often, and without helper threads, for which no core is free.

@@ -4,13 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type CDPSession, type Page } from 'playwright-core';
-import { CHROMIUM_FLAGS } from '../tests/browser/chromium-flags.js';
+import { CHROMIUM_FLAGS, CHROMIUM_PATH } from '../tests/browser/chromium-flags.js';
 import { ROOT } from './contestants.js';
 import { table } from './report.js';
 
 /** Measures the time that the visualizer needs to open a long run, and to draw each frame, in both of its views. */
 
-const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium';
 const FRAMES = 100;
 const PLAYBACK_FRAMES_MAX = 600;
 /** The goal for the 95th percentile of script time per frame. */
@@ -139,12 +138,12 @@ async function measureInspect(browser: Browser, file: string): Promise<string[]>
   ];
 }
 
-if (!existsSync(CHROMIUM)) {
-  process.stderr.write(`no browser at ${CHROMIUM}: set CHROMIUM_PATH`);
+if (!existsSync(CHROMIUM_PATH)) {
+  process.stderr.write(`no browser at ${CHROMIUM_PATH}: set CHROMIUM_PATH`);
   process.exit(2);
 }
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
-const browser = await chromium.launch({ executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS] });
+const browser = await chromium.launch({ executablePath: CHROMIUM_PATH, args: [...CHROMIUM_FLAGS] });
 try {
   const rows: string[][] = [];
   for (const { says, settings } of RUNS) {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { CLIENT_PREFACE, encodeFrame, Flag, FrameType } from '../../../../runtime/system/http2/frames.js';
 import { encodeFields } from '../../../../runtime/system/http2/hpack.js';
 import { printed, runPrograms } from '../../programs.js';
+import { expectLikeNode } from '../http/like-node.js';
 
 test('a secure server answers HTTP/2, and HTTP/1 only with allowHTTP1', async () => {
   const run = await runPrograms(`
@@ -96,4 +97,10 @@ test('a peer that does not wait for a window update has its stream reset', async
     server.on('stream', (stream) => stream.resume().on('error', ({ message }) => console.log(message)));
     require('net').connect(80).write('${bytes.toString('hex')}', 'hex');`);
   expect(printed(run)).toEqual(['Stream closed with error code NGHTTP2_FLOW_CONTROL_ERROR']);
+});
+
+// RFC 9113, section 8.1.1. This is a quick test, so that CI compares with Node 20, whose nghttp2 follows that rule.
+test('a malformed message resets only its stream, as in Node', async ({ skip }) => {
+  skip(/^1\.6[78]\./.test(process.versions['nghttp2'] ?? ''), 'nghttp2 1.67 and 1.68 end the whole session instead');
+  await expectLikeNode('http2-malformed');
 });

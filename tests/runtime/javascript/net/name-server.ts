@@ -13,7 +13,8 @@ const RECORDS: readonly (readonly [number, number[]])[] = [
   [28, words(0xfd00, 0, 0, 0, 0, 0, 0, 0x1a)],
   [15, [...words(10), ...below('mail')]],
   [2, below('ns')],
-  [33, [...words(1, 5, 5432), ...below('primary')]],
+  // RFC 2782 forbids a pointer in the target of an SRV record, and c-ares 1.34.8 rejects one.
+  [33, [...words(1, 5, 5432), ...strings('primary', 'db', 'test', '')]],
   [16, strings('role=primary', 'zone=b')],
   [6, [...below('ns'), ...below('admin'), ...words(0, 7, 0, 60, 0, 30, 0, 900, 0, 15)]],
 ];

@@ -69,7 +69,7 @@ async function subjectsOf(target: string): Promise<Subject[]> {
 
 /** Each campaign has its own copy of the scenario, so that it pays for its own probes. */
 async function campaign(subject: Subject, strategy: string, prefix: string, seconds: number): Promise<number> {
-  const settings: Settings = { 'swarm.planner': '4', ...(strategy !== PORTFOLIO && { 'swarm.strategies': strategy }) };
+  const settings: Settings = { 'swarm.planner': '5', ...(strategy !== PORTFOLIO && { 'swarm.strategies': strategy }) };
   const scenario = withSettings(subject.scenario, settings);
   const credited = [strategy, ...FOLLOW_UPS.map(({ name }) => name)];
   const run: RunSeed = (index) => {

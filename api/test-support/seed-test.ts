@@ -147,8 +147,8 @@ function textOf(
       : []),
     ...(RUNTIME_SETTING in settings
       ? flowed(
-          'targets',
-          `the clients also call services, as in earlier releases; for fuzz, add --set ${RUNTIME_SETTING}=${scenario.runtimeVersion}`,
+          'rules',
+          `the programs follow the rules of an earlier release; for fuzz, add --set ${RUNTIME_SETTING}=${scenario.runtimeVersion}`,
           terminal,
         )
       : []),

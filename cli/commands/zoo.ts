@@ -68,7 +68,7 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
     .option('--no-shrink', 'do not shrink failures')
     .option('--baseline', 'with --generic: also measure planner 1, and compare')
     .addOption(
-      new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(['1', '2', '3']),
+      new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(['1', '2', '3', '4']),
     )
     .addOption(
       new Option('--behind <part>', 'with --generic: put this part in front, and compare with the bare protocol')

@@ -1,8 +1,8 @@
 /** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
-export type RuntimeVersion = 1 | 2 | 3 | 4;
+export type RuntimeVersion = 1 | 2 | 3 | 4 | 5;
 
 /** The version that new runs use. */
-export const RUNTIME_VERSION: RuntimeVersion = 4;
+export const RUNTIME_VERSION: RuntimeVersion = 5;
 
 /** The version in which each rule first applies. All other code asks for a rule, and never compares versions. */
 const INTRODUCED_IN = {

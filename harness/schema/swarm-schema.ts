@@ -9,9 +9,9 @@ const DEFAULT_FAMILIES: readonly FaultFamily[] = ['crash', 'pause', 'partition',
 export const swarm = z
   .strictObject({
     planner: z
-      .literal([1, 2, 3, 4])
+      .literal([1, 2, 3, 4, 5])
       .optional()
-      .describe('The version of the planner that turns a seed into faults. Default: 4'),
+      .describe('The version of the planner that turns a seed into faults. Default: 5'),
     strategies: z
       .union([name, z.array(name).min(1)])
       .optional()

@@ -78,7 +78,7 @@ describe('the targets of clients', () => {
 
   it('include services for stored repros and seeds', async () => {
     const scenario = scenarioOf(FILES, input());
-    const [settings] = earlierRules(seedRulesOf(scenario));
+    const settings = earlierRules(seedRulesOf(scenario)).at(-1);
     const runs = await inMacrotask(() => [
       runScenario(scenario, { seed: '1', runtimeVersion: 3 }),
       runScenario(withSettings(scenario, settings), { seed: '1' }),

@@ -53,6 +53,8 @@ until: 8s
   expect(stdout).toMatch(/a second message with body.order 22[^]*digest 9d195f6c2027126a/);
 });
 
+const RECORDED_RUNTIME = /,"runtimeVersion":5,"unrecordedRuntime":\d/;
+
 test('a campaign that records no runtime version continues to call services', async () => {
   place.write('idle.mjs', 'export const get = (_, { host }) => splitbrain.mark(host);');
   place.write(
@@ -68,7 +70,23 @@ until: 1s`,
   const fuzz = async (...flags) => (await place.run(['fuzz', 'old.yaml', '--workers', '1', '--json', ...flags])).stdout;
   const first = await fuzz('--runs', '1');
   const file = resolve(place.folder, JSON.parse(first).campaign);
-  writeFileSync(file, readFileSync(file, 'utf8').replace(',"runtimeVersion":4', ''));
+  writeFileSync(file, readFileSync(file, 'utf8').replace(RECORDED_RUNTIME, ''));
   expect(first).not.toContain('"cache"');
   expect(await fuzz('--runs', '2', '--resume')).toContain('"cache"');
+});
+
+test('a campaign of programs from release 1.0 continues with runtime version 4', async () => {
+  place.write('idle.mjs', 'export const get = () => 1;');
+  place.write(
+    'plain.yaml',
+    '{ name: plain, summary: Plain., nodes: [web], programs: { web: ./idle.mjs }, swarm: {}, until: 1s }',
+  );
+  const fuzz = (...flags) => place.run(['fuzz', 'plain.yaml', '--workers', '1', '--json', ...flags]);
+  const file = resolve(place.folder, JSON.parse((await fuzz('--runs', '1')).stdout).campaign);
+  writeFileSync(file, readFileSync(file, 'utf8').replace(RECORDED_RUNTIME, '').replace('"planner":5', '"planner":4'));
+  for (const runs of ['2', '3']) {
+    const { stdout, stderr } = await fuzz('--runs', runs, '--resume');
+    expect(JSON.parse(stdout).runs).toBe(Number(runs));
+    expect(stderr).toContain('--set runtimeVersion=4');
+  }
 });

@@ -1,5 +1,9 @@
 import { extname } from 'node:path';
-import { PLANNER_SETTING, RUNTIME_SETTING, UNRECORDED_RUNTIME } from '../../../harness/swarm/earlier-rules.js';
+import {
+  PLANNER_SETTING,
+  RUNTIME_SETTING,
+  RUNTIME_WITH_SERVICE_TARGETS,
+} from '../../../harness/swarm/earlier-rules.js';
 import { VERSION } from '../../../harness/version.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import type { Settings } from '../../../harness/index.js';
@@ -18,8 +22,10 @@ export interface CampaignKey {
    * version 1 of the campaign file, when only planner 1 existed. Both cases compare as planner 1.
    */
   readonly planner?: number;
-  /** The runtime version, if it decides which nodes the clients call. Earlier releases did not record it. */
+  /** The runtime version, if the scenario has programs. Earlier releases did not always record it. */
   readonly runtimeVersion?: number;
+  /** The runtime version that repeats a campaign of this scenario that records none. */
+  readonly unrecordedRuntime?: number;
   readonly bug?: string;
   readonly settings: Settings;
   /** The first seed. */
@@ -74,15 +80,16 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
     return `was written by splitbrain ${version}, but this is ${wanted.version}`;
   if (code !== wanted.code) return `was written before a change to ${wanted.scenario} or a file that it imports`;
   if (bug !== wanted.bug) return `has ${bugText(bug)}, but ${bugText(wanted.bug)} was expected`;
-  if (settingsText(found) !== settingsText(wanted))
-    return `has ${settingsText(found)} instead of ${settingsText(wanted)}`;
+  const [foundSettings, wantedSettings] = [settingsText(found, wanted), settingsText(wanted, found)];
+  if (foundSettings !== wantedSettings) return `has ${foundSettings} instead of ${wantedSettings}`;
   if (seed !== wanted.seed) return `starts at seed ${seed}, not ${wanted.seed}`;
   if (shardDescription(shard) !== shardDescription(wanted.shard))
     return `is ${shardDescription(shard)}, not ${shardDescription(wanted.shard)}`;
   if (plannerIn(found) !== plannerIn(wanted))
     return `ran with planner ${plannerIn(found)}, not planner ${plannerIn(wanted)}, so its seeds have different faults`;
-  if (runtimeIn(found) !== runtimeIn(wanted))
-    return `ran with --set ${RUNTIME_SETTING}=${runtimeIn(found)}, not ${runtimeIn(wanted)}, so its clients call other nodes`;
+  const [foundRuntime, wantedRuntime] = [runtimeIn(found, wanted), runtimeIn(wanted, found)];
+  if (foundRuntime !== wantedRuntime)
+    return `ran with --set ${RUNTIME_SETTING}=${foundRuntime}, not ${wantedRuntime}, so its programs follow other rules`;
   return null;
 }
 
@@ -104,13 +111,16 @@ export function plannerIn({ planner = 1 }: CampaignKey): number {
 
 /** Returns the key with a setting that selects the runtime version of another, unless it has such a setting. */
 export function withRuntimeOf(other: CampaignKey, key: CampaignKey): CampaignKey {
-  const runtimeVersion = runtimeIn(other);
-  if (runtimeIn(key) === runtimeVersion || RUNTIME_SETTING in key.settings) return key;
+  if (key.runtimeVersion === undefined) return key;
+  const runtimeVersion = runtimeIn(other, key);
+  if (key.runtimeVersion === runtimeVersion || RUNTIME_SETTING in key.settings) return key;
   return { ...key, runtimeVersion, settings: { ...key.settings, [RUNTIME_SETTING]: String(runtimeVersion) } };
 }
 
-function runtimeIn({ runtimeVersion = UNRECORDED_RUNTIME }: CampaignKey): number {
-  return runtimeVersion;
+/** Returns a key's runtime version. If the key records none, another key of the same scenario may know it. */
+function runtimeIn({ runtimeVersion, settings }: CampaignKey, other: CampaignKey): number {
+  const unrecorded = settings[RUNTIME_SETTING] ?? other.unrecordedRuntime ?? RUNTIME_WITH_SERVICE_TARGETS;
+  return runtimeVersion ?? Number(unrecorded);
 }
 
 /** Builds before the first release called themselves 0.1.0. Their keys record all that differs from 1.0.0. */
@@ -122,11 +132,11 @@ function bugText(bug: string | undefined): string {
   return bug === undefined ? 'no planted bug' : `the bug ${bug}`;
 }
 
-/** Omits the setting of a version that the key records, because it does not matter how that was selected. */
-function settingsText({ settings, planner, runtimeVersion }: CampaignKey): string {
+/** Omits the setting of a version that the keys record, because it does not matter how that was selected. */
+function settingsText({ settings, planner, runtimeVersion }: CampaignKey, other: CampaignKey): string {
   const each = Object.entries(settings)
     .filter(([key]) => planner === undefined || key !== PLANNER_SETTING)
-    .filter(([key]) => runtimeVersion === undefined || key !== RUNTIME_SETTING)
+    .filter(([key]) => (runtimeVersion ?? other.runtimeVersion) === undefined || key !== RUNTIME_SETTING)
     .map(([key, value]) => `--set ${key}=${value}`);
   return each.length === 0 ? 'the default settings' : each.sort((a, b) => (a < b ? -1 : 1)).join(' ');
 }

@@ -47,6 +47,7 @@ const campaign = z.object({
     code: z.string().optional(),
     planner: z.int().min(1).optional(),
     runtimeVersion: z.int().min(1).optional(),
+    unrecordedRuntime: z.int().min(1).optional(),
     bug: z.string().optional(),
     settings: z.record(z.string(), z.string()),
     seed: z.string(),

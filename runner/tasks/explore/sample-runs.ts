@@ -37,7 +37,7 @@ export async function sampleRuns(
 ): Promise<Samples | null> {
   const { target, settings, bug } = source;
   const hasSwarm = (await task.executor.submit({ kind: 'planner', target, settings })).planner !== undefined;
-  const added = hasSwarm ? { 'swarm.planner': '4' } : phasesWithin(search);
+  const added = hasSwarm ? { 'swarm.planner': '5' } : phasesWithin(search);
   if (added === null) return null;
   const key = campaignKey(target, { seed: '1', set: { ...added, ...settings }, ...(bug !== undefined && { bug }) });
   const counts = ({ property, stack }: SeedOutcome): boolean =>

@@ -50,7 +50,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     protocol: name,
     bug: name,
     seed: name,
-    planners: z.array(z.literal([1, 2, 3, 4])),
+    planners: z.array(z.literal([1, 2, 3, 4, 5])),
     behind: z.enum(FRONT_PARTS).optional(),
     limits: z.strictObject({ seconds: limit, failures: limit }),
   }),

@@ -2,27 +2,26 @@ import { readFileSync } from 'node:fs';
 import { UsageError } from '../engine/errors.js';
 import { shownPath } from './javascript/process/call-site.js';
 import { library } from './javascript/loader/libraries.js';
+import { interpolate } from './shell/interpolate.js';
 
-/** `${NAME}`, `${NAME-default}` or `${NAME:-default}`. A bare `$NAME` is left alone, since passwords contain `$`. */
-const REFERENCE = /\$\{(\w+)(?:(:?)-([^{}]*))?\}/g;
 /** Linux's limit for one variable. Without it, 30 lines that each double a value would fill the memory. */
 const VALUE_LENGTH_MAX = 128 * 1024;
 
 type Variables = Readonly<Record<string, string | number | boolean>>;
 
 /**
- * Parses a `.env` file as dotenv does, and expands references to earlier variables.
+ * Parses a `.env` file as dotenv does, and expands references to earlier variables. A bare `$NAME` is left alone,
+ * since passwords contain `$`.
  * @param overrides values that references prefer to those of the file
  * @throws UsageError if a value is too long
  */
 export function parseEnvFile(text: string, overrides: Variables = {}): Record<string, string> {
   const { parse } = library('dotenv');
   const values = new Map<string, string>();
+  const get = (name: string): string | undefined =>
+    Object.hasOwn(overrides, name) ? String(overrides[name]) : values.get(name);
   for (const [name, written] of Object.entries(parse(text))) {
-    const value = written.replace(REFERENCE, (whole, other: string, colon?: string, fallback?: string) => {
-      const found = Object.hasOwn(overrides, other) ? String(overrides[other]) : values.get(other);
-      return found === undefined || (found === '' && colon === ':') ? (fallback ?? whole) : found;
-    });
+    const value = interpolate(written, { get }, (_, reference) => reference, true);
     if (value.length > VALUE_LENGTH_MAX)
       throw new UsageError('programs', `${name}: expected at most ${VALUE_LENGTH_MAX} characters, got ${value.length}`);
     values.set(name, value);

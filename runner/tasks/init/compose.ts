@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import { namesIn, readText, shown } from '../../input/files/files.js';
 import { backendNamed, POSTGRES, type Backend } from './backends.js';
-import { interpolate } from './interpolate.js';
+import { interpolate } from '../../../runtime/shell/interpolate.js';
 import { madeUpValue } from './made-up-values.js';
 import type { Project } from './project.js';
 import { isSample, readSample } from './sample-env.js';

@@ -4,7 +4,7 @@ import { shown } from '../../input/files/files.js';
 import { findCompose, type ComposeService } from './compose.js';
 import { Connections, isSwitchedOff } from './connections.js';
 import { Draft } from './draft.js';
-import { interpolate } from './interpolate.js';
+import { interpolate } from '../../../runtime/shell/interpolate.js';
 import { madeUpValue } from './made-up-values.js';
 import { addGoMigrations, addMigrations } from './migrations.js';
 import type { Project } from './project.js';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { amend } from '../../../../runner/tasks/init/amend.js';
 import { parse } from 'yaml';
-import { interpolate } from '../../../../runner/tasks/init/interpolate.js';
+import { interpolate } from '../../../../runtime/shell/interpolate.js';
 import { Project } from '../../../../runner/tasks/init/project.js';
 import { readManifests } from '../../../../runner/tasks/init/read-manifests.js';
 import { findStart } from '../../../../runner/tasks/init/start-command.js';

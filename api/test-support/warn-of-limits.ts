@@ -1,5 +1,5 @@
 import type { NotChecked } from '../../engine/index.js';
-import { namesOfChecks } from '../../harness/check/coverage.js';
+import { namesOfChecks } from '../../harness/check/checks.js';
 import type { Scenario } from '../../harness/index.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 

@@ -2,7 +2,8 @@ import { getOrInsert } from '../../checkers/maps.js';
 import type { Fault, Micros, ScriptedOperation, TraceEvent } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunPlan, ScenarioRun } from '../../harness/index.js';
-import { checkRunHistory, timeOfViolation } from '../../harness/check/history-check.js';
+import { checkRunHistory, timeOfViolation } from '../../harness/check/run-history.js';
+import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import type { Warning } from '../../harness/warnings/warning.js';
 import { evidenceOf } from '../explain/data-flow/operations.js';
 
@@ -67,7 +68,7 @@ export function causalPast(plan: RunPlan, run: ScenarioRun): CausalPast {
 /** Returns the invocations that a history check blames, and the end of the last. The run has no such evidence yet. */
 function counterexampleOf(run: ScenarioRun): { evidence: ReadonlySet<number>; failure?: Micros | undefined } {
   const { scenario, result, violations } = run;
-  const check = violations[0]!.evidence === undefined ? undefined : scenario.check;
+  const check = violations[0]!.evidence === undefined ? undefined : historyCheckOf(scenario);
   const judgement = check === undefined ? null : checkRunHistory(check, result.history, result, true);
   const breach = judgement?.breaches[0];
   if (breach === undefined) return { evidence: new Set() };

@@ -5,7 +5,8 @@ import { partsOf, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
-import { checkRunHistory, divergenceOf } from '../../harness/check/history-check.js';
+import { historyCheckOf } from '../../harness/check/history/history-checks.js';
+import { checkRunHistory } from '../../harness/check/run-history.js';
 import { isAboutService } from '../../harness/check/progress.js';
 import { beforeFinalReads, finalReadsOf } from '../../harness/run/final-reads.js';
 import { nodesOf } from '../../harness/schema/scenario.js';
@@ -199,12 +200,13 @@ function finalReadsIn(run: ScenarioRun): FinalReads | false | undefined {
 }
 
 /** False if the run had already failed when its workload ended. */
-function needsFinalReads({ scenario: { check }, result, violations: [first] }: ScenarioRun): boolean {
+function needsFinalReads({ scenario, result, violations: [first] }: ScenarioRun): boolean {
   if (result.finalPhase === undefined) return false;
   if (first === undefined) return true;
   if (first.evidence === undefined) return (first.time ?? 0) > result.finalPhase.from;
+  const check = historyCheckOf(scenario);
   // Without final reads, a check of convergence would take any stale read for the failure.
-  if (check === undefined || divergenceOf(check) !== undefined) return true;
+  if (check === undefined || check.divergence !== undefined) return true;
   const workload = beforeFinalReads(result);
   return checkRunHistory(check, workload.history, workload, false)?.verdict !== 'violation';
 }

@@ -1,6 +1,6 @@
 import type { Micros, Violation } from '../../engine/index.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
-import { settleOf } from '../../harness/check/history-check.js';
+import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { loadChangesOf } from '../../harness/check/load-changes.js';
 import { isLivenessViolation } from '../../harness/check/liveness.js';
 import { isAboutService } from '../../harness/check/progress.js';
@@ -40,8 +40,8 @@ export interface ShrinkOutcome {
  * Returns the cheapest checks from which `outcomeOf` can tell a run's cause. If replicas have some time to converge,
  * the checker's evidence is needed to identify the reads that happened after that time.
  */
-export function checkOptions({ check }: Scenario): Pick<RunOptions, 'evidence' | 'warnings'> {
-  return { evidence: settleOf(check) !== undefined, warnings: false };
+export function checkOptions(scenario: Scenario): Pick<RunOptions, 'evidence' | 'warnings'> {
+  return { evidence: historyCheckOf(scenario)?.settle !== undefined, warnings: false };
 }
 
 /** Summarizes a run for the shrinker. */
@@ -81,7 +81,7 @@ function recoveryPeriod(
   // Nothing after its deadline can satisfy this property.
   if (declared?.property === 'eventually' && recoveryStart === result.quietSince)
     return { recoveryStart, at: recoveryStart + declared.within };
-  const settle = evidence === undefined ? undefined : settleOf(scenario.check);
+  const settle = evidence === undefined ? undefined : historyCheckOf(scenario)?.settle;
   const allowed = property === 'progress' ? scenario.progress : settle;
   if (allowed !== undefined && time !== undefined) return { recoveryStart: Math.max(0, time - allowed), at: time };
   return { recoveryStart, at: result.virtualTime };

@@ -5,7 +5,8 @@ import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
 import { guaranteeOf, checkGuarantee } from './guarantees.js';
-import { checkRunHistory, levelOf, timeOfViolation } from './history-check.js';
+import { historyCheckOf } from './history/history-checks.js';
+import { checkRunHistory, timeOfViolation } from './run-history.js';
 import { seesAllCalls, type SystemPart } from './part-graph.js';
 
 /** The result of checking the calls to one copy of a part. */
@@ -25,37 +26,51 @@ export interface BoundaryJudgement {
 const INCOMPLETE = 'its history is incomplete, because the parts behind it are also called around it';
 
 /**
- * Checks the calls that each copy of each part received: against the part's `check`, or else against the guarantee of
+ * Checks the calls that each copy of a part received: against the part's `check`, or else against the guarantee of
  * its protocol. A history that may lack some writes proves nothing by failing, so the result is then undecided.
  *
  * @throws UsageError if a part's history does not fit its `check`
  */
-export function checkBoundaries(scenario: Scenario, result: RunResult, evidence: boolean): BoundaryJudgement[] {
-  if (scenario.history === 'measured' || result.parts === undefined) return [];
+export function checkBoundary(
+  name: string,
+  scenario: Scenario,
+  result: RunResult,
+  evidence: boolean,
+): BoundaryJudgement[] {
+  if (result.parts === undefined) return [];
   const parts = partsOf(scenario);
-  const judged = (part: SystemPart, calls: PartResult): BoundaryJudgement[] => {
-    const { check } = scenario.parts![part.name]!;
-    if (check !== undefined)
-      return [...calls.histories()].map(([copy, history]) => {
-        const judgement = withLocation(part.name, copy, () => checkRunHistory(check, history, result, evidence));
-        return { part: part.name, copy, level: levelOf(check), isRequested: true, history, judgement };
-      });
-    // The scenario's own check takes the place of the guarantee of the part that clients call.
-    const isCovered = scenario.check !== undefined && part === entryOf(scenario);
-    const guarantee = isCovered ? null : guaranteeOf(part, scenario, result);
-    if (guarantee === null) return [];
-    return [...calls.guaranteedHistories(guarantee.sessionsMax ?? 0)].map(([copy, history]) => {
-      const judgement = checkGuarantee(guarantee, history, evidence);
-      return { part: part.name, copy, level: guarantee.consistency, isRequested: false, history, judgement };
-    });
-  };
-  return parts.flatMap((part, i) =>
-    judged(part, result.parts![i]!).map((one) =>
-      one.judgement?.verdict === 'violation' && !seesAllCalls(part, parts)
-        ? { ...one, judgement: { ...nothingCompared(one.judgement, INCOMPLETE), breaches: [] } }
-        : one,
-    ),
+  const index = parts.findIndex((part) => part.name === name);
+  const [part, calls] = [parts[index]!, result.parts[index]!];
+  const check = historyCheckOf(scenario.parts![name]!);
+  const copies =
+    check === undefined
+      ? checkGuaranteed(part, calls, scenario, result, evidence)
+      : [...calls.histories()].map(([copy, history]) => {
+          const judgement = withLocation(name, copy, () => checkRunHistory(check, history, result, evidence));
+          return { part: name, copy, level: check.name, isRequested: true, history, judgement };
+        });
+  return copies.map((one) =>
+    one.judgement?.verdict === 'violation' && !seesAllCalls(part, parts)
+      ? { ...one, judgement: { ...nothingCompared(one.judgement, INCOMPLETE), breaches: [] } }
+      : one,
   );
+}
+
+function checkGuaranteed(
+  part: SystemPart,
+  calls: PartResult,
+  scenario: Scenario,
+  result: RunResult,
+  evidence: boolean,
+): BoundaryJudgement[] {
+  // The scenario's own check takes the place of the guarantee of the part that clients call.
+  const isCovered = scenario.check !== undefined && part === entryOf(scenario);
+  const guarantee = isCovered ? null : guaranteeOf(part, scenario, result);
+  if (guarantee === null) return [];
+  return [...calls.guaranteedHistories(guarantee.sessionsMax ?? 0)].map(([copy, history]) => {
+    const judgement = checkGuarantee(guarantee, history, evidence);
+    return { part: part.name, copy, level: guarantee.consistency, isRequested: false, history, judgement };
+  });
 }
 
 function withLocation(part: string, copy: string, judge: () => Judgement | null): Judgement | null {

@@ -3,8 +3,8 @@ import { NOT_IMPLEMENTED } from '../../engine/clients/final-reads-config.js';
 import type { RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
-import { backloggedPart } from './history-check.js';
-import { readNamesOf } from './read-names.js';
+import { historyCheckOf } from './history/history-checks.js';
+import { backloggedPart } from './run-history.js';
 import type { Stall } from './stalls.js';
 
 /** The coverage of the final reads; see `CheckCoverage`. */
@@ -17,7 +17,8 @@ interface FinalReadsCoverage {
 /** Reports whether clients read everything after the faults. Unless they did, a lost write may have gone unseen. */
 export function finalReadsCoverage(scenario: Scenario, result: RunResult): FinalReadsCoverage[] {
   if (!hasEnded(result)) return [];
-  const busy = scenario.check && backloggedPart(scenario.check, result.history, result);
+  const check = historyCheckOf(scenario);
+  const busy = check && backloggedPart(check, result.history, result);
   if (busy !== undefined)
     return [{ check: 'final reads', reason: `the CPU of ${busy} was still busy when they gave up`, isRequired: true }];
   const isRequired = scenario.finalReads !== undefined && scenario.finalReads !== false;
@@ -50,7 +51,7 @@ function whyIncomplete(scenario: Scenario, result: RunResult): string | null | u
 /** True if the requests that the scenario has listed as final reads cannot show a lost write. */
 function missesUpdates({ check, finalReads }: Scenario, { history, finalPhase }: RunResult): boolean {
   if (check === undefined || typeof finalReads !== 'object' || finalReads.operations === undefined) return false;
-  const { names } = readNamesOf(check);
+  const { names } = historyCheckOf({ check })!.reads;
   const answers = history.filter(({ type }) => type === 'ok');
   const written = new Set(answers.filter(({ f }) => !names.includes(f)).map(({ key }) => key));
   const reads = answers.filter(({ f, time }) => names.includes(f) && time >= finalPhase!.readsFrom!);
@@ -61,7 +62,7 @@ function missesUpdates({ check, finalReads }: Scenario, { history, finalPhase }:
 function whyAbsent({ check, protocol }: Scenario, result: RunResult): string | undefined {
   const { history, quietSince, struckFaults } = result;
   if (check === undefined || nodeKindOf(protocol).hasFinalReads !== true || struckFaults.length === 0) return undefined;
-  const { names } = readNamesOf(check);
+  const { names } = historyCheckOf({ check })!.reads;
   // A lock or a generator of ids stores nothing that a read could miss.
   if (names.length === 0) return undefined;
   const late = new Set<unknown>();

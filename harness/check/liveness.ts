@@ -3,7 +3,7 @@ import type { JudgedRun } from '../run/scenario-run.js';
 import { nodesOf } from '../schema/scenario.js';
 import { warningKindOf } from '../warnings/warning.js';
 import { exploredProperties } from './explored-run.js';
-import { divergenceOf, settleOf } from './history-check.js';
+import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './online-properties.js';
 import { isAboutService } from './progress.js';
 
@@ -12,7 +12,7 @@ export function isLivenessViolation(
   { scenario, weaker, added, result }: JudgedRun,
   { property, node }: Violation,
 ): boolean {
-  const { protocol, check, properties = [] } = scenario;
+  const { protocol, properties = [] } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
   // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
   // run counts as a liveness failure.
@@ -27,6 +27,7 @@ export function isLivenessViolation(
   // Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads
   // cannot be undone, so they are a safety failure.
   const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
-  const isAfterFinalReads = result.finalPhase?.isOver === true && property === divergenceOf(check);
-  return (isAfterFinalReads || settleOf(check) !== undefined) && pattern === 'Diverged';
+  const { divergence, settle } = historyCheckOf(scenario) ?? {};
+  const isAfterFinalReads = result.finalPhase?.isOver === true && property === divergence;
+  return (isAfterFinalReads || settle !== undefined) && pattern === 'Diverged';
 }

@@ -1,9 +1,11 @@
-import { HistoryError, modelNamed } from '../../checkers/index.js';
+import { HistoryError } from '../../checkers/index.js';
 import { plainEquals, type History, type Plain, type RunResult, type Violation } from '../../engine/index.js';
 import { entryOf, isComposed, partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
-import { checkRunHistory, isEndToEnd, levelOf, type HistoryCheck } from './history-check.js';
+import type { HistoryCheck } from './history/history-check.js';
+import { historyCheckOf } from './history/history-checks.js';
 import { behind, seesAllCalls, type SystemPart } from './part-graph.js';
+import { checkRunHistory } from './run-history.js';
 
 /** The result of applying the clients' check to a part. `uninvolved` means that it received no relevant call. */
 type Verdict = 'passed' | 'unchecked' | 'uninvolved' | { readonly failedCopy: string };
@@ -16,8 +18,8 @@ type Verdict = 'passed' | 'unchecked' | 'uninvolved' | { readonly failedCopy: st
  * The violation gets a `part` only if no other part can be responsible.
  */
 export function withOrigin(violation: Violation, scenario: Scenario, result: RunResult): Violation {
-  const { check, protocol } = scenario;
-  if (!isComposed(protocol) || check === undefined || isEndToEnd(check)) return violation;
+  const check = historyCheckOf(scenario);
+  if (!isComposed(scenario.protocol) || check === undefined || check.isEndToEnd === true) return violation;
   const [parts, entry] = [partsOf(scenario), entryOf(scenario)];
   const { key } = violation.evidence as { readonly key?: Plain };
   const judged = (part: SystemPart, retries?: 'separate'): Verdict => {
@@ -41,7 +43,7 @@ export function withOrigin(violation: Violation, scenario: Scenario, result: Run
     return noted(
       `it appears at the boundary of ${copy}, but may begin in ${listed('unchecked')}, to which the check could not be applied`,
     );
-  const passed = listed('passed') === '' ? '' : `; the calls to ${listed('passed')} pass the ${levelOf(check)} check`;
+  const passed = listed('passed') === '' ? '' : `; the calls to ${listed('passed')} pass the ${check.name} check`;
   return { ...noted(`it first appears at the boundary of ${copy}${passed}`), part: origin.name };
 }
 
@@ -56,10 +58,10 @@ function verdictOf(
   result: RunResult,
 ): Verdict {
   // The calls that a part makes for its own purposes, such as health checks, are not operations of the model.
-  const model = 'model' in check ? modelNamed(check.model) : null;
+  const { model } = check;
   const requests = new Set(result.history.map(({ f }) => f));
   const isOperation = ({ f }: History[number]): boolean =>
-    model === null ? requests.has(f) : model.rule(f) !== undefined;
+    model === undefined ? requests.has(f) : model.rule(f) !== undefined;
   const hasKey = (event: History[number]): boolean => plainEquals(event.key, key);
   const isKeySeen = key !== undefined && [...histories.values()].some((history) => history.some(hasKey));
   let verdict: Verdict = 'uninvolved';

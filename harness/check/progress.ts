@@ -18,6 +18,10 @@ import { strictProperty } from '../warnings/warning.js';
  */
 export type Progress = { readonly unjudged: string } | { readonly unjudged: null; readonly broken: Violation | null };
 
+export function violationsOf(progress: Progress): Violation[] {
+  return progress.unjudged === null && progress.broken !== null ? [progress.broken] : [];
+}
+
 /**
  * The time limit normally starts at the beginning of the recovery period. If clients then stay idle for more than this
  * fraction of the limit, the limit is counted from their first request instead.

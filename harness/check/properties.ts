@@ -65,17 +65,15 @@ export interface JudgedProperty {
   readonly exhausted?: Exhausted;
 }
 
-/** Checks a scenario's `properties`. */
-export function checkProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
-  return properties.map((property) => {
-    const { found, at, cause } = checkProperty(property, observation);
-    const name = property.name ?? property.property;
-    const reason = whyNotChecked(property, found.verdict, observation);
-    if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
-    const shown = found.events.map(at).reduce<Micros | undefined>((last, time) => Math.max(last ?? 0, time), undefined);
-    const { verdict, says, exhausted } = found;
-    return { property: name, verdict, ...definedFields({ says, time: shown, exhausted, cause }) };
-  });
+/** Checks one of a scenario's `properties`. */
+export function judgeProperty(property: Property, observation: Observation): JudgedProperty {
+  const { found, at, cause } = checkProperty(property, observation);
+  const name = property.name ?? property.property;
+  const reason = whyNotChecked(property, found.verdict, observation);
+  if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
+  const shown = found.events.map(at).reduce<Micros | undefined>((last, time) => Math.max(last ?? 0, time), undefined);
+  const { verdict, says, exhausted } = found;
+  return { property: name, verdict, ...definedFields({ says, time: shown, exhausted, cause }) };
 }
 
 const LIVENESS: ReadonlySet<Property['property']> = new Set([

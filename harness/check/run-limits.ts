@@ -2,12 +2,12 @@ import type { Judgement } from '../../checkers/index.js';
 import type { NotChecked, RunResult } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { modelOf, type Scenario } from '../schema/scenario.js';
+import type { Scenario } from '../schema/scenario.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import { historyLimits } from './history-limits.js';
-import { readNamesOf } from './read-names.js';
+import { historyCheckOf } from './history/history-checks.js';
 
-interface RunResults {
+export interface RunResults {
   readonly result: RunResult;
   readonly judgement: Judgement | null;
   readonly boundaries: readonly BoundaryJudgement[];
@@ -15,7 +15,7 @@ interface RunResults {
 
 /** Returns the limits that a run came near, including those of its history's check. */
 export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): NotChecked[] {
-  const limits = historyLimits(judgement, result.history, modelOf(scenario));
+  const limits = historyLimits(judgement, result.history, historyCheckOf(scenario)?.model);
   // A part counts as checked if one of its copies passed.
   const passed = new Set(boundaries.filter((one) => one.judgement?.verdict === 'ok').map(({ part }) => part));
   for (const { part, judgement: own } of boundaries)
@@ -33,7 +33,7 @@ function crashLimits({ protocol, faults = [], disk, check }: Scenario, result: R
   const limits: NotChecked[] = [];
   if (protocol.onDisk !== undefined && disk === undefined && result.statistics.syncs === 0)
     limits.push({ check: 'missing syncs', reason: 'in a run without "disk", a crash keeps unsynced writes' });
-  const reads = check === undefined || result.finalPhase !== undefined ? [] : readNamesOf(check).names;
+  const reads = result.finalPhase === undefined ? (historyCheckOf({ check })?.reads.names ?? []) : [];
   const lastRead = result.history.findLast(({ type, f }) => type === 'ok' && reads.includes(f))?.time ?? Infinity;
   if (crashes.some((at) => at > lastRead && at <= result.virtualTime))
     limits.push({ check: 'lost writes', reason: 'no read followed the last crash; set finalReads: true' });

@@ -1,8 +1,9 @@
 import type { Judgement } from '../../checkers/index.js';
-import type { CheckCoverage, CheckResults } from './coverage.js';
+import type { History } from '../../engine/index.js';
+import type { CheckCoverage } from './coverage.js';
 
 /*
- * The reasons why a run without a violation is `undecided`. Each function returns null if its reason does not apply.
+ * The reasons why a run without a violation is `undecided`.
  */
 
 /** True if convergence is the only undecided level, and the reason is that no client read late enough in the run. */
@@ -13,23 +14,23 @@ function lacksLateReads(judgement: Judgement | null): boolean {
   );
 }
 
-function hasGivenUp(judgement: Judgement | null): boolean {
-  return judgement !== null && judgement.open !== null && judgement.isUnanswered !== true && !lacksLateReads(judgement);
+/** Explains why a checker stopped before reaching a result. A checker that had no input is ignored. */
+export function whyGivenUp(judgement: Judgement | null): string | undefined {
+  if (judgement === null || judgement.isUnanswered === true || lacksLateReads(judgement)) return undefined;
+  return judgement.open ?? undefined;
 }
 
-/**
- * Explains why the run or one of its checkers stopped before reaching a result. A checker that had no input is ignored.
- *
- * @param isComplete true if the run finished, or was ended because the system had recovered
- */
-export function whyUnfinished(results: CheckResults, isComplete: boolean): string | null {
-  const { result, judgement, boundaries, properties } = results;
-  if (!isComplete) return result.endingMessage;
-  if (hasGivenUp(judgement)) return judgement!.open;
-  const boundary = boundaries.find((one) => one.isRequested && hasGivenUp(one.judgement));
-  if (boundary !== undefined) return `at the boundary of ${boundary.copy}: ${boundary.judgement!.open}`;
-  const stopped = properties.find(({ exhausted }) => exhausted !== undefined);
-  return stopped === undefined ? null : `${stopped.property} could not be checked: ${stopped.says ?? ''}`;
+/** Explains why a history was not checked, or returns null if it was. */
+export function whyHistoryUnchecked(judgement: Judgement | null, history: History): string | null {
+  if (judgement === null) return 'the history has no operation to check';
+  if (judgement.verdict !== 'ok') return judgement.open;
+  // A scripted request has no arguments unless it specifies `args` or the protocol declares `requests`. If writes carry
+  // no value, the checker cannot detect a lost write.
+  const writes = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
+  const areEmpty = writes.length > 0 && writes.every(({ key, value }) => key === undefined && value === null);
+  return areEmpty
+    ? 'no write has a key or a value; give "args" in the script, or declare "requests" in the protocol'
+    : null;
 }
 
 /** Returns an explanation if a required check was skipped because it had no input. */

@@ -1,9 +1,9 @@
-import { OnlineLinearizability, OnlineReads, READ_LEVELS, type OnlineAnswer } from '../../checkers/index.js';
 import type { HistoryEvent, Micros, ObservedEvent, Observer, Violation } from '../../engine/index.js';
-import { namesOfChecks } from './coverage.js';
+import type { OnlineChecker } from './history/history-check.js';
+import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './online-properties.js';
 import { Recovery } from './recovery.js';
-import { modelOf, nodesOf, stalenessOf, type Scenario } from '../schema/scenario.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { HonestEvents } from './honest-events.js';
 
 /** The results of the checks made during a run. */
@@ -30,7 +30,7 @@ export class Watch {
   readonly events: ObservedEvent[] = [];
   private readonly keeps: boolean;
   private readonly honest = new HonestEvents();
-  private readonly check: HistoryCheck | null;
+  private readonly check: { readonly level: string; readonly online: OnlineChecker } | null;
   private readonly properties: OnlineProperties | null;
   private readonly leftOut: ReadonlySet<string>;
   private refuted: OnlineFindings['refuted'] = null;
@@ -47,9 +47,11 @@ export class Watch {
   ) {
     this.workloadEnd = scenario.until;
     this.recovery = endOnRecoveryFrom === undefined ? null : new Recovery(endOnRecoveryFrom);
-    const { check, properties } = scenario;
+    const { properties } = scenario;
+    const check = historyCheckOf(scenario);
+    const checker = online ? check?.watch?.() : undefined;
     this.keeps = properties !== undefined;
-    this.check = online ? checkOf(scenario) : null;
+    this.check = checker === undefined ? null : { level: check!.name, online: checker };
     this.properties = online && properties !== undefined ? new OnlineProperties(properties, nodesOf(scenario)) : null;
     this.leftOut = new Set(check?.leaveOut ?? []);
   }
@@ -67,12 +69,11 @@ export class Watch {
   /**
    * Returns the results of the online checks, or null if the run was not in online mode.
    *
-   * @param progress whether the `progress` check was performed
+   * @param asked the names of the scenario's checks
    */
-  findings([broken]: readonly Violation[], progress: boolean): OnlineFindings | null {
+  findings([broken]: readonly Violation[], asked: readonly string[]): OnlineFindings | null {
     if (!this.online) return null;
-    const { protocol, progress: limit } = this.scenario;
-    const asked = namesOfChecks({ ...this.scenario, progress: progress ? limit : undefined });
+    const { protocol } = this.scenario;
     const found = new Set([...(this.check === null ? [] : [this.check.level]), ...(this.properties?.names ?? [])]);
     return {
       judged: [...(protocol.invariants ?? []).map(({ name }) => name), ...found],
@@ -118,25 +119,6 @@ export class Watch {
     if (answer === 'gave-up') this.gaveUp = true;
     return answer === 'violation';
   }
-}
-
-interface HistoryCheck {
-  readonly level: string;
-  readonly online: { feed(event: HistoryEvent): OnlineAnswer };
-}
-
-/**
- * Creates the online checker for the scenario's consistency level. Returns null if that level can be checked only on
- * the complete history.
- */
-function checkOf(scenario: Scenario): HistoryCheck | null {
-  const model = modelOf(scenario);
-  const { check } = scenario;
-  if (model === null || check === undefined || !('model' in check)) return null;
-  const asked = check.consistency;
-  if (asked === 'linearizable') return { level: asked, online: new OnlineLinearizability(model) };
-  const level = READ_LEVELS.find((one) => one === asked);
-  return level === undefined ? null : { level, online: new OnlineReads(model, level, stalenessOf(scenario)) };
 }
 
 const HISTORY: ReadonlySet<ObservedEvent['kind']> = new Set(['invoke', 'ok', 'fail', 'info']);

@@ -1,28 +1,25 @@
-import type { Breach } from '../../checkers/index.js';
-import { definedFields } from '../../checkers/maps.js';
+import type { Judgement } from '../../checkers/index.js';
 import { isEndless } from '../../engine/faults/fault.js';
-import type { Micros, RunResult, Violation } from '../../engine/index.js';
+import type { RunResult, Violation } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { addedBy, type Added } from './added.js';
 import { runtimeVersionOf } from './runtime-version.js';
 import { beforeFinalReads } from './final-reads.js';
-import { checkAvailability } from '../check/availability.js';
-import { boundaryViolations, checkBoundaries } from '../check/boundaries.js';
 import type { ExploredFindings } from '../check/explored-run.js';
 import { finalReadsStalls } from '../check/final-reads-coverage.js';
-import { checkRecovery } from '../check/goodput.js';
-import { checkRunHistory, timeOfViolation } from '../check/history-check.js';
-import { withOrigin } from '../check/origin.js';
-import { coverageOf } from '../check/coverage.js';
+import type { Check, CheckResult, FinishedRun } from '../check/check.js';
+import { checksOf, namesOfChecks } from '../check/checks.js';
+import { coverageOf, optional, type CheckCoverage } from '../check/coverage.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../check/recovery.js';
-import { checkProgress, whyNoMajority } from '../check/progress.js';
-import { checkProperties, type JudgedProperty } from '../check/properties.js';
+import { whyNoMajority } from '../check/progress.js';
 import { findStalls, type Stall } from '../check/stalls.js';
-import { whyUnchecked, whyUnfinished } from '../check/undecided.js';
-import { nodesOf, NO_BUG, type Scenario } from '../schema/scenario.js';
+import { whyUnchecked } from '../check/undecided.js';
+import { NO_BUG, type Scenario } from '../schema/scenario.js';
 import type { OnlineFindings, Watch } from '../check/watch.js';
 import { asExpected, type JudgedRun, type RunOptions } from './scenario-run.js';
+
+const MEASURED = 'history is "measured", so operations and events are not kept';
 
 /** Combines the results of a run's invariants and of its scenario's checks into a verdict. */
 export function applyChecks(
@@ -33,47 +30,32 @@ export function applyChecks(
   explored?: ExploredFindings,
 ): JudgedRun {
   const scenario = withEnvironment(general, options);
-  const violations = [...result.violations];
-  if (result.ending === 'livelock')
-    violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
-  const evidence = options.evidence !== false;
-  const judgement = scenario.check ? checkRunHistory(scenario.check, result.history, result, evidence) : null;
-  const breaches = (judgement?.breaches ?? []).map((breach) => asViolation(breach, result));
-  // Finding the origin checks every boundary, so it is skipped along with the evidence, as when shrinking.
-  violations.push(...breaches.map((one, i) => (evidence && i === 0 ? withOrigin(one, scenario, result) : one)));
-  const boundaries = checkBoundaries(scenario, result, evidence);
-  violations.push(...boundaryViolations(boundaries));
-  if (violations.length === 0) violations.push(...(explored?.violations ?? []));
   const workload = beforeFinalReads(result);
-  if (result.ending === 'finished') violations.push(...checkAvailability(scenario, workload.history));
-  const recoveryFrom = recoveryStart(workload.quietSince, scenario, options);
-  const properties = checkProperties(watch === undefined ? [] : (scenario.properties ?? []), {
-    events: watch?.events ?? [],
-    nodes: nodesOf(scenario),
-    quietSince: Math.min(recoveryFrom, scenario.until),
-    // If the event queue becomes empty, the run stops before `until`. Nothing more could have happened, so treat the
-    // run as if it had been observed up to `until`.
-    end: result.ending === 'finished' ? scenario.until : workload.virtualTime,
-    finished: result.ending === 'finished',
-    marks: declaredMarks(scenario),
+  const run: FinishedRun = {
+    scenario,
+    addedFaults: options.faults ?? [],
+    result,
+    workload,
+    events: watch?.events,
+    recoveryFrom: recoveryStart(workload.quietSince, scenario, options),
+    isComplete: result.ending === 'finished' || watch?.hasRecovered === true,
     livenessWaived: explored?.cutShort ?? whyLivenessWaived(scenario, options, workload),
-  });
-  violations.push(...properties.filter(({ verdict }) => verdict === 'violation').map(brokenProperty));
-  const isComplete = result.ending === 'finished' || watch?.hasRecovered === true;
-  const progress = checkProgress(scenario, options.faults ?? [], workload, recoveryFrom, isComplete);
-  const online = watch?.findings(result.violations, progress !== null && progress.unjudged === null) ?? null;
-  violations.push(...onlineViolations(online, violations));
-  const recovery = checkRecovery(scenario, options.faults ?? [], workload, recoveryFrom);
-  if (violations.length === 0)
-    violations.push(...[recovery, progress].flatMap((one) => (one?.unjudged === null ? (one.broken ?? []) : [])));
-  const results = { result, judgement, boundaries, properties, progress, recovery };
-  const coverage = [...coverageOf(scenario, results), ...(explored?.coverage ?? [])];
-  const isAsWritten = scenario.plan === undefined && Object.keys(addedBy(options)).length === 0;
-  const { requireChecks = isAsWritten || !workload.hasMajority } = options;
+    evidence: options.evidence !== false,
+  };
+  const checks = scenario.history === 'measured' ? [] : checksOf(general);
+  const results = checks.map((check) => ({ ...check.judge(run), stage: check.stage }));
+  const { judgement, boundaries, properties, progress } = detailsOf(results);
+  const asked = namesOfChecks(general).filter((name) => name !== 'progress' || progress?.unjudged === null);
+  const online = watch?.findings(result.violations, asked) ?? null;
+  const violations = orderedViolations(result, results, online, explored);
+  const ofChecks = [...results.flatMap((one) => one.coverage), ...unmeasuredChecks(general)];
+  const coverage = [
+    ...coverageOf(scenario, { result, judgement, boundaries }, ofChecks),
+    ...(explored?.coverage ?? []),
+  ];
+  const { requireChecks = isAsWritten(scenario, options) || !workload.hasMajority } = options;
   const undecided =
-    violations.length > 0
-      ? null
-      : (whyUnfinished(results, isComplete) ?? (requireChecks ? whyUnchecked(coverage) : null));
+    violations.length > 0 ? null : (whyUnfinished(run, results) ?? (requireChecks ? whyUnchecked(coverage) : null));
   const verdict = violations.length > 0 ? 'violation' : undecided === null ? 'ok' : 'undecided';
   return {
     scenario,
@@ -85,13 +67,11 @@ export function applyChecks(
     expected: asExpected(scenario, verdict, violations),
     violations,
     undecided,
-    stalls: stallsOf(scenario, result, recoveryFrom),
+    stalls: stallsOf(run),
     coverage,
     judgement,
     ...(isComposed(scenario.protocol) && { boundaries }),
-    consistency: judgement?.kind === 'linearizability' ? judgement.result : null,
-    weaker: judgement?.kind === 'levels' ? judgement.result : null,
-    isolation: judgement?.kind === 'transactions' ? judgement.result : null,
+    ...deprecatedResults(judgement),
     properties,
     progress,
     online,
@@ -99,15 +79,62 @@ export function applyChecks(
   };
 }
 
-function stallsOf(scenario: Scenario, result: RunResult, recoveryFrom: Micros): Stall[] {
-  const ofWorkload = result.ending === 'finished' ? findStalls(scenario, beforeFinalReads(result), recoveryFrom) : [];
-  return [...ofWorkload, ...finalReadsStalls(result)];
+function isAsWritten(scenario: Scenario, options: RunOptions): boolean {
+  return scenario.plan === undefined && Object.keys(addedBy(options)).length === 0;
 }
 
-/** Returns the marks that the protocol declares, or undefined if any version does not declare them. */
-function declaredMarks({ protocol, versions }: Scenario): readonly string[] | undefined {
-  const lists = [protocol, ...Object.values(versions)].map(({ marks }) => marks);
-  return lists.every((marks) => marks !== undefined) ? lists.flat() : undefined;
+function detailsOf(results: readonly CheckResult[]): Required<NonNullable<CheckResult['details']>> {
+  const details = results.flatMap((one) => one.details ?? []);
+  return {
+    judgement: details.find((one) => one.judgement !== undefined)?.judgement ?? null,
+    boundaries: details.flatMap((one) => one.boundaries ?? []),
+    properties: details.flatMap((one) => one.properties ?? []),
+    progress: details.find((one) => one.progress !== undefined)?.progress ?? null,
+  };
+}
+
+function deprecatedResults(judgement: Judgement | null): Pick<JudgedRun, 'consistency' | 'weaker' | 'isolation'> {
+  return {
+    consistency: judgement?.kind === 'linearizability' ? judgement.result : null,
+    weaker: judgement?.kind === 'levels' ? judgement.result : null,
+    isolation: judgement?.kind === 'transactions' ? judgement.result : null,
+  };
+}
+
+/** Returns the violations of a run. The first names the failure, so repros depend on their order. */
+function orderedViolations(
+  result: RunResult,
+  results: readonly (CheckResult & Pick<Check, 'stage'>)[],
+  online: OnlineFindings | null,
+  explored: ExploredFindings | undefined,
+): Violation[] {
+  const of = (stage: Check['stage']): Violation[] =>
+    results.flatMap((one) => (one.stage === stage ? one.violations : []));
+  const violations = [...result.violations];
+  if (result.ending === 'livelock')
+    violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
+  violations.push(...of('history'));
+  if (violations.length === 0) violations.push(...(explored?.violations ?? []));
+  violations.push(...of('outcomes'), ...of('events'));
+  violations.push(...onlineViolations(online, violations));
+  return violations.length > 0 ? violations : of('service');
+}
+
+/** Explains why the run or one of its checkers stopped before reaching a result. */
+function whyUnfinished({ result, isComplete }: FinishedRun, results: readonly CheckResult[]): string | null {
+  if (!isComplete) return result.endingMessage;
+  return results.find(({ unfinished }) => unfinished !== undefined)?.unfinished ?? null;
+}
+
+/** Lists the checks that `history: measured` has removed. They remain in the input, and their names need no parsing. */
+function unmeasuredChecks(scenario: Scenario): CheckCoverage[] {
+  if (scenario.history !== 'measured') return [];
+  return namesOfChecks({ ...scenario, ...scenario.input } as Scenario).map((name) => optional(name, MEASURED));
+}
+
+function stallsOf({ scenario, result, workload, recoveryFrom }: FinishedRun): Stall[] {
+  const ofWorkload = result.ending === 'finished' ? findStalls(scenario, workload, recoveryFrom) : [];
+  return [...ofWorkload, ...finalReadsStalls(result)];
 }
 
 /**
@@ -130,16 +157,6 @@ function onlineViolations(online: OnlineFindings | null, found: readonly Violati
   if (refuted === null || found.some(({ property }) => property === refuted.property)) return [];
   const { property, event, time } = refuted;
   return [{ property, message: `not ${property}: the violation was detected during the run`, time, event }];
-}
-
-function brokenProperty({ property, says, time, cause }: JudgedProperty): Violation {
-  return { property, message: `${property}: ${says ?? 'violated'}`, ...definedFields({ time, cause }) };
-}
-
-function asViolation(breach: Breach, { history }: RunResult): Violation {
-  const { property, message, evidence } = breach;
-  const time = timeOfViolation(breach, history);
-  return { property, message, ...(time !== undefined && { time }), evidence };
 }
 
 /** Returns the planted bug requested in the options, falling back to the scenario's. */

@@ -5,8 +5,9 @@ import { rulesOf, type RuntimeVersion } from '../../engine/programs/runtime-vers
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { withFields } from '../../engine/run-result.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { divergenceOf, hasConverged, isEndToEnd, settleOf, type HistoryCheck } from '../check/history-check.js';
-import { readNamesOf } from '../check/read-names.js';
+import type { HistoryCheck } from '../check/history/history-check.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
+import { hasConverged, waitsForConvergence } from '../check/run-history.js';
 import { entryProtocol } from '../schema/parts.js';
 import type { Scenario } from '../schema/scenario.js';
 
@@ -20,7 +21,8 @@ export function finalReadsOf(
   runtimeVersion: RuntimeVersion | undefined = scenario.runtimeVersion,
 ): FinalReads | undefined {
   const isDefault = rulesOf(runtimeVersion).finalReads && nodeKindOf(scenario.protocol).hasFinalReads === true;
-  const { check, finalReads = isDefault || isEndToEnd(check) } = scenario;
+  const check = historyCheckOf(scenario);
+  const { finalReads = isDefault || check?.isEndToEnd === true } = scenario;
   if (finalReads === false) return undefined;
   const asked = (finalReads === true ? {} : finalReads) as Partial<FinalReads>;
   const { operations = check === undefined ? [] : readsOf(check, scenario), target = targetOf(scenario) } = asked;
@@ -29,11 +31,11 @@ export function finalReadsOf(
 
 /** Returns the read of a check, if it has one, in the form in which the scenario's clients send it. */
 function readsOf(check: HistoryCheck, scenario: Scenario): FinalRead[] {
-  const { names, removals } = readNamesOf(check);
+  const { names, removals } = check.reads;
   if (names.length === 0) return [];
   const workload = scenario.clients?.operations.flatMap((first) => [first, ...(first.then ?? [])]) ?? [];
   const sent: FinalRead[] = [...workload, ...(scenario.script ?? [])].filter(
-    ({ request }) => !check.leaveOut?.includes(request),
+    ({ request }) => !check.leaveOut.includes(request),
   );
   const own = names.map((name) => sent.find(({ request }) => request === name)).find((one) => one !== undefined);
   const transaction = sent.find(({ args }) => Array.isArray(args) && Array.isArray(args[0]));
@@ -41,7 +43,7 @@ function readsOf(check: HistoryCheck, scenario: Scenario): FinalRead[] {
     return [{ request: (transaction ?? own)?.request ?? 'txn', args: [['r', '$key', null]] }];
   const served = names.find((name) => Object.hasOwn(entryProtocol(scenario, scenario.protocol).onRequest, name));
   const request = own?.request ?? served ?? names[0]!;
-  if ('model' in check && check.model === 'multi-register') return [{ request, args: ['$key'] }];
+  if (check.reads.args !== undefined) return [{ request, args: check.reads.args }];
   // A variable may refer to the result of an earlier request, so only the constant arguments are kept.
   const isConstant = ([, value]: [string, Plain]): boolean => typeof value !== 'string' || !value.startsWith('$');
   const constants = Object.entries(isRecord(own?.args) ? own.args : {}).filter(isConstant);
@@ -56,24 +58,21 @@ function targetOf({ clients, script = [] }: Scenario): FinalReads['target'] {
 }
 
 /** Returns the engine's settings for the final reads. */
-export function finalPhaseOf({ check, until }: Scenario, finalReads: FinalReads): FinalPhaseConfig {
+export function finalPhaseOf(scenario: Scenario, finalReads: FinalReads): FinalPhaseConfig {
+  const check = historyCheckOf(scenario);
   // A transaction both reads and writes.
-  const reads = (check === undefined ? [] : readNamesOf(check).names).filter(
-    (name) => !/^(txn|transaction)$/.test(name),
-  );
-  const settle = settleOf(check);
-  const pauses = [settle ?? 0];
-  if (settle === undefined && divergenceOf(check) !== undefined) {
+  const reads = (check?.reads.names ?? []).filter((name) => !/^(txn|transaction)$/.test(name));
+  const pauses = [check?.settle ?? 0];
+  if (check !== undefined && waitsForConvergence(check)) {
     // After an outage, TCP may wait about as long again before it retransmits, and no outage is longer than the run.
-    for (let total = 0; total < Math.max(CONVERGENCE_MIN, until); total += pauses.at(-1)!)
+    for (let total = 0; total < Math.max(CONVERGENCE_MIN, scenario.until); total += pauses.at(-1)!)
       pauses.push(total + FIRST_PAUSE);
   }
   return {
     ...finalReads,
     pauses,
-    // Under a weaker level, only the clients that have written or seen a value are sure to read it.
-    needsEveryClient: check !== undefined && 'model' in check && check.consistency !== 'linearizable',
-    isUpdate: (request) => !reads.includes(request) && !check?.leaveOut?.includes(request),
+    needsEveryClient: check?.reads.needsEveryClient === true,
+    isUpdate: (request) => !reads.includes(request) && !check?.leaveOut.includes(request),
     hasConverged: (history, since) => hasConverged(check!, history, since),
   };
 }

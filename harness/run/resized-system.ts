@@ -1,6 +1,6 @@
 import { getOrInsert } from '../../checkers/maps.js';
 import type { AnyProtocol } from '../../engine/index.js';
-import { unknownName } from '../schema/known-names.js';
+import { unknownName } from '../schema/unknown-name.js';
 import { composeParts } from '../schema/parts.js';
 import type { Problem } from '../schema/problems.js';
 import type { Scenario } from '../schema/scenario.js';

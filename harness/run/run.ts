@@ -12,7 +12,9 @@ import { workloadClients } from '../../engine/clients/client-phase.js';
 import type { Added } from './added.js';
 import { beforeFinalReads, finalPhaseOf, finalReadsOf } from './final-reads.js';
 import { checkExplored, withoutUnchecked, type ExploredFindings } from '../check/explored-run.js';
-import { levelOf } from '../check/history-check.js';
+import type { DeferredCheck } from '../check/check.js';
+import { checksOf } from '../check/checks.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
 import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -21,8 +23,7 @@ import { Watch } from '../check/watch.js';
 import { account, applyStrict, withStallWarnings, type Repeat } from '../warnings/account.js';
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import { applyChecks, bugOf } from './apply-checks.js';
-import type { Observation } from '../../engine/control/aftermath.js';
-import { withOutcomeCheck } from '../self/check-run.js';
+import type { Aftermath } from '../../engine/control/aftermath.js';
 import { hasExperiments, plainRun } from '../self/experiment.js';
 
 /**
@@ -147,7 +148,7 @@ export function watched(
   const config = simulationConfig(scenario, options);
   const watch = new Watch(
     withEnvironment(scenario, options),
-    options.online ?? onlineOf(scenario),
+    options.online ?? historyCheckOf(scenario)?.isOnline === true,
     options.endOnRecoveryFrom,
     config.finalPhase !== undefined,
   );
@@ -162,18 +163,14 @@ function bothObservers(first: Observer | undefined, second: Observer | undefined
 }
 
 /** Builds the error for a history with operations or arguments that the check's model does not support. */
-export function inapplicableCheckError({ check }: Scenario, { problems }: HistoryError): UsageError {
-  const asked = check && ('model' in check ? check.model : levelOf(check));
+export function inapplicableCheckError(scenario: Scenario, { problems }: HistoryError): UsageError {
+  const asked = historyCheckOf(scenario)?.specification;
   const [{ message, expected, hint }] = problems as [(typeof problems)[0]];
   return new UsageError(
     'unfit-check',
     `check "${asked}" does not apply to this history: ${message} (expected: ${expected})`,
     hint,
   );
-}
-
-function onlineOf({ check }: Scenario): boolean {
-  return check !== undefined && 'model' in check && check.online === true;
 }
 
 /**
@@ -187,7 +184,8 @@ export function judge(
   watch?: Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>,
   explored?: ExploredFindings,
 ): ScenarioRun {
-  return conclude(withStallWarnings(applyChecks(scenario, options, result, watch, explored)), scenario, options);
+  const run = withStallWarnings(applyChecks(scenario, options, result, watch, explored));
+  return conclude(run, scenario, options, deferredChecks(scenario, undefined));
 }
 
 /**
@@ -201,20 +199,21 @@ export function finishRun(
   watchOf?: (result: RunResult) => Parameters<typeof judge>[3],
   explored?: ExploredFindings,
 ): ScenarioRun {
-  const [run, seen] = simulation.runAndExamine(!explored?.cutShort, (aftermath) => {
-    const observed = scenario.selfCheck && aftermath.observe();
+  const [run, deferred] = simulation.runAndExamine(!explored?.cutShort, (aftermath) => {
+    const later = deferredChecks(scenario, aftermath);
     const judged = applyChecks(scenario, options, aftermath.result, watchOf?.(aftermath.result), explored);
-    return [account(judged, options, aftermath, repeater(scenario, options)), observed] as const;
+    return [account(judged, options, aftermath, repeater(scenario, options)), later] as const;
   });
-  return conclude(run, scenario, options, seen);
+  return conclude(run, scenario, options, deferred);
 }
 
-/** The serial runs of `model: self` come after the run has released its real servers. */
-function conclude(run: ScenarioRun, scenario: Scenario, options: RunOptions, seen?: Observation): ScenarioRun {
-  return applyStrict(
-    scenario.selfCheck ? withOutcomeCheck(run, seen, simulationConfig(scenario, options), options) : run,
-    options,
-  );
+function deferredChecks(scenario: Scenario, aftermath: Aftermath | undefined): DeferredCheck[] {
+  return checksOf(scenario).flatMap((check) => check.defer?.(aftermath) ?? []);
+}
+
+function conclude(run: ScenarioRun, scenario: Scenario, options: RunOptions, deferred: DeferredCheck[]): ScenarioRun {
+  const checked = deferred.reduce((before, check) => check(before, simulationConfig(scenario, options), options), run);
+  return applyStrict(checked, options);
 }
 
 /** Returns the names of all clients, including those that appear only in a script or an intervention. */

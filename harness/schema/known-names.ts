@@ -9,29 +9,8 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified, splitQualified } from '../../engine/protocol/system-layout.js';
 import type { Path, Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
-import { didYouMean } from '../nearest.js';
 import { identityOf } from '../../engine/byzantine/twin-names.js';
-
-/**
- * A set of valid names. For error messages, `what` is the kind of name (such as `role`), and `owner` says where the
- * names are defined (such as `raft`).
- */
-export interface Names {
-  readonly what: string;
-  readonly owner: string;
-  readonly known: readonly string[];
-}
-
-/** Returns a problem if the name is unknown, and an empty list otherwise. */
-export function unknownName(name: string, path: Path, { what, owner, known }: Names): Problem[] {
-  if (known.includes(name)) return [];
-  return [
-    {
-      path,
-      message: `unknown ${what} "${name}" (${owner} has: ${known.join(', ') || 'none'})${didYouMean(name, known)}`,
-    },
-  ];
-}
+import { unknownName, type Names } from './unknown-name.js';
 
 const NO_WAY_IN =
   'next to programs, add "client" with a file for the clients, or "requests" with the names that the programs pass to splitbrain.serve';

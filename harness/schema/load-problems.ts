@@ -1,7 +1,7 @@
 import type { AnyProtocol, ClientsConfig, LoadShape } from '../../engine/index.js';
 import { partNamed } from '../../engine/parts/parts-of.js';
 import { formatDuration } from '../../engine/time.js';
-import { unknownName } from './known-names.js';
+import { unknownName } from './unknown-name.js';
 import type { Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 

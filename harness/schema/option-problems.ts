@@ -4,7 +4,7 @@ import type { AnyProtocol, NodeSelector } from '../../engine/index.js';
 import { partNamed, protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { describeRule, isValueList, optionRuleOf, satisfiesRule } from '../../engine/protocol/valid-options.js';
-import { unknownName } from './known-names.js';
+import { unknownName } from './unknown-name.js';
 import { excerpt, type Path, type Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 import { didYouMean } from '../nearest.js';

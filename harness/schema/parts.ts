@@ -4,7 +4,7 @@ import { layOut, unusedParts, type PartConfig } from '../../engine/parts/lay-out
 import { systemProtocol } from '../../engine/parts/system-protocol.js';
 import { ANY_PORT } from '../../engine/programs/operating-system.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { unknownName } from './known-names.js';
+import { unknownName } from './unknown-name.js';
 import { optionProblems } from './option-problems.js';
 import type { Problem } from './problems.js';
 import { NODES_MAX } from './schema-parts.js';

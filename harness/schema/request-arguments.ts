@@ -2,7 +2,7 @@ import type { AnyProtocol, Plain } from '../../engine/index.js';
 import { usualArguments, ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { kindsOf, type ArgumentKind, type ArgumentKinds } from '../../engine/protocol/request-kinds.js';
-import { unknownName } from './known-names.js';
+import { unknownName } from './unknown-name.js';
 import { excerpt, typeWord, type Path, type Problem } from './problems.js';
 import { didYouMean } from '../nearest.js';
 

@@ -1,11 +1,11 @@
 import { plainEquals, UsageError, type AnyProtocol, type NotChecked, type Plain } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
-import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
-import { workloadNamed, workloads } from '../../checkers/workloads/registry.js';
+import type { AnyModel } from '../../checkers/index.js';
 import { STORED_TARGET_KEY, withStoredKey } from '../../engine/faults/target-key.js';
-import { readNamesOf } from '../check/read-names.js';
-import { unknownNames, unknownName, unknownRequest } from './known-names.js';
+import { historyCheckOf, historyCheckProblems } from '../check/history/history-checks.js';
+import { unknownNames, unknownRequest } from './known-names.js';
+import { unknownName } from './unknown-name.js';
 import { loadProblems } from './load-problems.js';
 import { failoverProblems } from './failover-problems.js';
 import { missingNodes } from './missing-nodes.js';
@@ -280,32 +280,18 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   for (const node of new Set(protocolsOf(protocol).flatMap((one) => nodeKindOf(one).addressedNodes ?? [])))
     problems.push(...unknownName(node, ['addresses'], { what: 'node', owner: 'the scenario', known: nodesOf(data) }));
   problems.push(...failoverProblems(data, protocol, nodesOf(data)));
-  const ofParts = Object.entries(data.parts ?? {}).flatMap(([name, part]) => checkProblems(part, ['parts', name]));
-  const ofCheck = checkProblems(data, []);
+  const ofParts = Object.entries(data.parts ?? {}).flatMap(([name, part]) =>
+    historyCheckProblems(part, ['parts', name]),
+  );
+  const ofCheck = historyCheckProblems(data, []);
   return [...problems, ...(ofCheck.length > 0 ? ofCheck : finalReadsProblems(data)), ...ofParts];
 }
 
 function finalReadsProblems({ finalReads = false, check }: ScenarioData): Problem[] {
   if (finalReads === false || (finalReads !== true && finalReads.operations !== undefined)) return [];
-  if (check !== undefined && readNamesOf(check).names.length > 0) return [];
+  if (check !== undefined && historyCheckOf({ check })!.reads.names.length > 0) return [];
   const why = check === undefined ? 'the scenario has no check' : 'the check has no request that reads everything';
   return [{ path: ['finalReads'], message: `${why}; list the requests to send in finalReads.operations` }];
-}
-
-/** Finds an unknown model or workload in the `check` of a scenario or of a part. */
-function checkProblems({ check }: Pick<ScenarioData, 'check'>, owner: Problem['path']): Problem[] {
-  if (check === undefined || 'isolation' in check) return [];
-  const path = [...owner, 'check', 'model' in check ? 'model' : 'workload'];
-  try {
-    if ('model' in check) modelNamed(check.model);
-    else if (workloadNamed(check.workload) === undefined) {
-      const known = workloads.map(({ name }) => name);
-      return unknownName(check.workload, path, { what: 'workload', owner: 'splitbrain', known });
-    }
-    return [];
-  } catch (error) {
-    return [{ path, message: (error as Error).message }];
-  }
 }
 
 /** Returns the names of a scenario's nodes. */
@@ -313,13 +299,7 @@ export function nodesOf({ nodes }: Pick<Scenario, 'nodes'>): readonly string[] {
   return nodeNames(nodes);
 }
 
-/** Returns the staleness bound of a `bounded-staleness` check. */
-export function stalenessOf({ check }: Pick<Scenario, 'check'>): StalenessBound {
-  const { versions, time } = (check !== undefined && 'model' in check ? check.staleness : undefined) ?? {};
-  return { ...(versions === undefined ? {} : { versions }), ...(time === undefined ? {} : { us: time }) };
-}
-
 /** Returns the model that the history is checked against; null if there is no check, or the check has no model. */
 export function modelOf(scenario: Scenario): AnyModel | null {
-  return scenario.check !== undefined && 'model' in scenario.check ? modelNamed(scenario.check.model) : null;
+  return historyCheckOf(scenario)?.model ?? null;
 }

@@ -1,10 +1,4 @@
 import { z } from 'zod';
-import {
-  CONSISTENCY_LEVELS,
-  ISOLATION_LEVELS,
-  type ConsistencyLevel,
-  type IsolationLevel,
-} from '../../checkers/index.js';
 import type {
   Budget,
   ClientsConfig,
@@ -16,6 +10,7 @@ import type {
   ScriptedOperation,
 } from '../../engine/index.js';
 import type { WithTarget } from '../../engine/faults/target-key.js';
+import { historyCheckSchema } from '../check/history/history-checks.js';
 import { clients, finalReads, scripted } from './clients-schema.js';
 import { fault } from './fault-schema.js';
 import { cpu, recovery } from './load-schema.js';
@@ -35,7 +30,7 @@ import {
 } from './schema-parts.js';
 import { swarm } from './swarm-schema.js';
 import { WARNING_KINDS } from '../warnings/warning.js';
-import { selfCheckFields, type SelfCheck } from './self-check-schema.js';
+import type { SelfCheck } from './self-check-schema.js';
 
 /*
  * The scenario schema, used for both TypeScript and YAML. Durations are strings such as `'150ms'` or integer
@@ -86,67 +81,6 @@ const budget = z.strictObject({
   wallMs: z.number().positive().optional(),
 });
 
-const leaveOut = z
-  .array(name)
-  .optional()
-  .describe('Requests to exclude from the check because they do not touch data, such as membership changes');
-
-const requireInput = z
-  .boolean()
-  .optional()
-  .describe(
-    'If false, a history with nothing to check is reported as not checked but does not make the run undecided. Default: true',
-  );
-
-/** A consistency check for a history of single-key operations. */
-const operationsCheck = z.strictObject({
-  consistency: z
-    .enum(CONSISTENCY_LEVELS as readonly [ConsistencyLevel, ...ConsistencyLevel[]])
-    .describe('The consistency level to check; `splitbrain list --json` describes each level'),
-  model: name,
-  ...selfCheckFields,
-  staleness: z
-    .strictObject({ versions: z.int().min(0).optional(), time: duration.optional() })
-    .optional()
-    .describe('For bounded-staleness: the maximum staleness of a read'),
-  settle: duration
-    .optional()
-    .describe(
-      'For eventual consistency: how soon after the last write to a key all reads must agree. For the model self: the time that background work needs',
-    ),
-  online: z
-    .boolean()
-    .optional()
-    .describe(
-      'Stops the run as soon as the history (linearizable, regular, safe, bounded-staleness) or a property is violated. Fuzzing always does this',
-    ),
-  leaveOut,
-  requireInput,
-});
-
-/** An isolation check for a history of transactions. */
-const transactionsCheck = z.strictObject({
-  isolation: z
-    .enum(ISOLATION_LEVELS as readonly [IsolationLevel, ...IsolationLevel[]])
-    .describe('The isolation level to check'),
-  leaveOut,
-  requireInput,
-});
-
-/** A check for the history of one of the Jepsen and Maelstrom workloads. */
-const workloadCheck = z.strictObject({
-  workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
-  settle: duration
-    .optional()
-    .describe(
-      'For set-full, pn-counter and pipeline: how soon after the last update and the last fault all reads must agree',
-    ),
-  leaveOut,
-  requireInput,
-});
-
-const historyCheck = z.union([operationsCheck, transactionsCheck, workloadCheck]);
-
 const part = z.strictObject({
   protocol: z.string().min(1).describe('The protocol that the nodes of this part run'),
   nodes: z
@@ -169,7 +103,7 @@ const part = z.strictObject({
     .optional()
     .describe("The part or parts that each of the protocol's ports calls"),
   cpu: cpu.optional().describe('The CPU of each node, and the cost of requests. Default: unlimited'),
-  check: historyCheck.optional().describe('A check for the history of the calls to each copy of this part'),
+  check: historyCheckSchema.optional().describe('A check for the history of the calls to each copy of this part'),
 });
 
 /** The named parts of a composed system. */
@@ -240,7 +174,7 @@ export const scenarioSchema = z.strictObject({
   survivable: z.boolean().optional().describe('Skips any fault that would leave no healthy, connected majority'),
   until: duration.describe('The length of the run in virtual time'),
   budget: budget.optional().describe('Resource limits. A run that exceeds one stops and is undecided'),
-  check: historyCheck
+  check: historyCheckSchema
     .optional()
     .describe(
       'The consistency, isolation or workload check for the client history. Default: the history is not checked',

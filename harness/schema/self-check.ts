@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { unknownName } from './known-names.js';
+import { unknownName } from './unknown-name.js';
 import type { Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 import { selfCheckFields } from './self-check-schema.js';

@@ -32,6 +32,7 @@ import { drawEnvironment, withEnvironment } from './swarm-environment.js';
 import type { Swarm } from './swarm-plan.js';
 import { callDepth, familiesOfParts, outageOfBackend, systemFaults } from './system-faults.js';
 import { workTimeAmong } from './time-scales.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
 
 /**
  * From planner 3 on, the fraction of the short and long runs that use `asynchronousFaults`. A protocol with a leader
@@ -125,8 +126,7 @@ function shortestWorkTime(scenario: Scenario): Micros {
 export function checksFinalState({ properties = [], check, protocol, recovery }: Scenario): boolean {
   if (recovery !== undefined) return true;
   if (protocol.invariants?.some(({ needsFullRun }) => needsFullRun) === true) return true;
-  const level = check !== undefined && 'model' in check ? check.consistency : '';
-  return properties.length > 0 || level.endsWith('eventual') || (check !== undefined && 'settle' in check);
+  return properties.length > 0 || historyCheckOf({ check })?.needsFullRun === true;
 }
 
 /** True if nothing in the scenario depends on its number of nodes, as far as can be told without running it. */

@@ -1,47 +1,41 @@
-import {
-  HistoryError,
-  modelNamed,
-  operationsOf,
-  type AnyModel,
-  type Judgement,
-  type Operation,
-} from '../../checkers/index.js';
+import { HistoryError, operationsOf, type AnyModel, type Judgement, type Operation } from '../../checkers/index.js';
 import { canonical, isList } from '../../checkers/values.js';
-import { checkSingleOperations, checkTransactions } from '../../checkers/verdict/check.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import { UsageError, type History, type Value } from '../../engine/index.js';
 import { inapplicableCheckError } from '../../harness/run/run.js';
 import type { Scenario } from '../../harness/schema/scenario.js';
+import { checkedPart, type HistoryCheck } from '../../harness/check/history/history-check.js';
+import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 
 /** A scenario's `check`, raised to the consistency of the CAP theorem: linearizability or strict serializability. */
 export class ScenarioCheck {
   /** Undefined for transactions. */
   readonly model: AnyModel | undefined;
+  private readonly check: HistoryCheck;
 
   /** @throws UsageError if the check has no sequential specification */
   constructor(private readonly scenario: Scenario) {
-    const { name, check, selfCheck } = scenario;
-    if (check === undefined || 'workload' in check) {
-      const got = selfCheck ? 'the model self' : check ? `the workload ${check.workload}` : 'no check of its history';
+    const { name, selfCheck } = scenario;
+    const check = historyCheckOf(scenario);
+    if (check?.judgeAtomicity === undefined) {
+      const got = selfCheck ? 'the model self' : check ? `the workload ${check.name}` : 'no check of its history';
       throw new UsageError(
         'cap',
         `${name}: cap needs a check with the model of a data type or an isolation level, but the scenario has ${got}`,
         `name the model of its requests, as in --set 'check={"consistency":"linearizable","model":"kv"}'`,
       );
     }
-    this.model = 'model' in check ? modelNamed(check.model) : undefined;
+    this.check = check;
+    this.model = check.model;
   }
 
   covers(request: string): boolean {
-    return this.scenario.check!.leaveOut?.includes(request) !== true;
+    return !this.check.leaveOut.includes(request);
   }
 
   apply(whole: History, evidence: boolean): Judgement {
-    const history = whole.filter(({ f }) => this.covers(f));
     try {
-      return this.model === undefined
-        ? checkTransactions(history, { consistency: 'strict-serializable' })
-        : checkSingleOperations(history, this.model, 'linearizable', { evidence });
+      return this.check.judgeAtomicity!(checkedPart(this.check, whole), evidence);
     } catch (error) {
       throw error instanceof HistoryError ? inapplicableCheckError(this.scenario, error) : error;
     }

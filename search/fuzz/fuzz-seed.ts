@@ -1,6 +1,7 @@
 import { Simulation, type HostServices, type StackFrame } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
+import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { areCheckedOnline } from '../../harness/check/online-properties.js';
 import { mayStall } from '../../harness/check/stalls.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
@@ -262,7 +263,8 @@ function runOnce(
  * because a different check could stop the run first.
  */
 function canCheckOnline({ expects, protocol, properties = [], check }: Scenario, bug: string | undefined): boolean {
-  const level = check !== undefined && 'model' in check ? check.consistency : undefined;
+  const { name, watch } = historyCheckOf({ check }) ?? {};
+  const level = watch && name;
   const sought = [typeof expects === 'object' ? expects.violation : undefined, bug && protocol.bugs[bug]?.property];
   return sought.every((property) => property === undefined || (property === level && !areCheckedOnline(properties)));
 }

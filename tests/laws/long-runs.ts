@@ -1,6 +1,6 @@
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { AnyProtocol, ClientsConfig, Fault, Micros, SimulationConfig } from '../../engine/index.js';
-import { isEndToEnd } from '../../harness/check/history-check.js';
+import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { simulationConfig, type Scenario } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
 
@@ -40,7 +40,7 @@ export const storms: readonly Scenario[] = catalogue.filter(
 
 function isBusy({ clients, protocol, check }: Scenario): boolean {
   // A pipeline's database keeps every message, so it has no steady state.
-  if (isEndToEnd(check)) return false;
+  if (historyCheckOf({ check })?.isEndToEnd === true) return false;
   return clients !== undefined || protocol.name === 'bully';
 }
 

@@ -92,7 +92,7 @@ function shortestCycle(start: string, imports: ReadonlyMap<string, readonly stri
   return null;
 }
 
-/** Questions about the identity of a protocol. Each has the files that may ask it, and the replacement. */
+/** Questions about the identity of a protocol or a check. Each has the files that may ask it, and the replacement. */
 const identityTests = [
   {
     pattern: /protocol[!?]?\.(programs|nodeKind)\b|(kind|nodeKindOf\(.*\))\.name [!=]== '(programs|handlers)'/i,
@@ -106,6 +106,12 @@ const identityTests = [
     allowed:
       /^(engine\/(parts\/.*|system|kernel\/kernel|nodes\/(node-setup|invariants))|harness\/(schema\/(parts|scenario)|run\/resized-system))\.ts$/,
     advice: 'use engine/parts/parts-of.ts, where a single protocol is a system with one part',
+  },
+  {
+    pattern: /'(model|consistency|isolation|workload|settle)' in \(?[\w.!]*check\b/i,
+    // This file recognizes `model: self` while the scenario is parsed.
+    allowed: /^harness\/schema\/self-check\.ts$/,
+    advice: 'ask historyCheckOf(scenario) for a capability',
   },
 ];
 

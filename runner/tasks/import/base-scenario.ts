@@ -5,6 +5,7 @@ import { onOneLine } from '../../../report/text/record-screen.js';
 import type { Experiment, Scenario, ScenarioInput } from '../../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
 import { withTargetKey } from '../../../engine/faults/target-key.js';
+import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 
 /** @throws UsageError if there is no such scenario in the catalogue, or it is an experiment */
 export function baseScenario(name: string): Scenario {
@@ -52,7 +53,9 @@ export function adapted(base: Scenario, count: number, length: Micros): Adaptati
     ...(dropsProperties && { properties: undefined }),
   };
   const quiet =
-    source === undefined || !needsQuietEnd(base, kept) ? 0 : source.until - (source.clients?.stop ?? source.until);
+    source === undefined || !needsQuietEnd(base, kept, source)
+      ? 0
+      : source.until - (source.clients?.stop ?? source.until);
   const changes = {
     ...{ script: kept.script, check: kept.check, properties: kept.properties },
     nodes: typeof input.nodes === 'number' ? Math.max(count, highestNode(kept)) : input.nodes,
@@ -84,11 +87,15 @@ function unlimited({ stop: _, operationsMax: __, ...clients }: Clients): Clients
 }
 
 /** True if a check may fail on work that is still in progress when the run ends. */
-function needsQuietEnd({ protocol }: Scenario, { options, properties, check }: Partial<ScenarioInput>): boolean {
+function needsQuietEnd(
+  { protocol }: Scenario,
+  { options, properties }: Partial<ScenarioInput>,
+  workload: Scenario,
+): boolean {
   const allOptions = { ...(protocol.options as object), ...options };
   return (
     properties !== undefined ||
-    (check !== undefined && 'consistency' in check && check.consistency.includes('eventual')) ||
+    historyCheckOf(workload)?.isEventual === true ||
     (protocol.invariants ?? []).some((invariant) => invariant.atEnd !== undefined && !invariant.disabled?.(allOptions))
   );
 }

@@ -1,9 +1,9 @@
 import { completed, invoked, type Operation } from '../../../checkers/history/operation.js';
-import { modelNamed, type AnyModel } from '../../../checkers/index.js';
+import type { AnyModel } from '../../../checkers/index.js';
 import { assertKnownOperations, describe } from '../../../checkers/models/model.js';
 import { canonical } from '../../../checkers/values.js';
 import type { HistoryEvent } from '../../../engine/index.js';
-import { levelOf } from '../../../harness/check/history-check.js';
+import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
 import type { ModelViolation } from './violation.js';
 import { afterCompletion, afterInvocation, emptyHistory, type Linearizations } from './linearizations.js';
@@ -21,15 +21,16 @@ export class HistoryMonitor {
   private readonly model: AnyModel | null = null;
   private readonly leftOut: readonly string[];
 
-  constructor({ check }: Scenario) {
+  constructor(scenario: Scenario) {
+    const check = historyCheckOf(scenario);
     this.leftOut = check?.leaveOut ?? [];
     if (check === undefined) return;
-    const name = levelOf(check);
+    const { name, model, specification } = check;
     this.check = { name, skipped: 'exploration checks histories only for linearizability', hasInput: false };
-    if (!('model' in check) || name !== 'linearizable') return;
-    this.model = modelNamed(check.model);
+    if (model === undefined || name !== 'linearizable') return;
+    this.model = model;
     const hasIntervals = Object.values(this.model.operations).some((rule) => rule.begin !== undefined);
-    this.check.skipped = hasIntervals ? `the operations of the model ${check.model} take effect in two steps` : null;
+    this.check.skipped = hasIntervals ? `the operations of the model ${specification} take effect in two steps` : null;
   }
 
   /** @throws HistoryError if the model does not know the operation */

@@ -1,5 +1,5 @@
 import { familyOf } from '../../../engine/faults/fault.js';
-import { readNamesOf } from '../../../harness/check/read-names.js';
+import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
 import { atFullLength, type Swarm } from '../../../harness/swarm/swarm-plan.js';
@@ -27,7 +27,7 @@ function endingAtCrash({ scenario, result }: ScenarioRun, plan: Swarm): Swarm | 
   const crash = result.struckFaults.findLast((fault) => ['crash', 'shutdown'].includes(familyOf(fault)));
   if (result.finalPhase === undefined || scenario.check === undefined || crash?.at === undefined) return null;
   const until = crash.at;
-  const { names } = readNamesOf(scenario.check);
+  const { names } = historyCheckOf(scenario)!.reads;
   const acknowledged = beforeFinalReads(result).history.filter(({ type }) => type === 'ok');
   const keysOf = (isRead: boolean, isLate: boolean): Set<unknown> =>
     new Set(

@@ -1,16 +1,15 @@
-import { modelNamed, type Judgement } from '../../../checkers/index.js';
-import { checkSingleOperations, checkTransactions, checkWorkload } from '../../../checkers/verdict/check.js';
-import { workloadNamed } from '../../../checkers/workloads/registry.js';
+import type { Judgement } from '../../../checkers/index.js';
 import { HeldRun, type WaitingMessage } from '../../../engine/control/held-run.js';
 import type { HandAction, History, Micros } from '../../../engine/index.js';
-import { divergenceOf, levelOf, type HistoryCheck } from '../../../harness/check/history-check.js';
+import { checkedPart, type HistoryCheck } from '../../../harness/check/history/history-check.js';
+import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import type { Watch } from '../../../harness/check/watch.js';
 import type { RunOptions } from '../../../harness/index.js';
 import { watched } from '../../../harness/run/run.js';
-import { stalenessOf } from '../../../harness/schema/scenario.js';
 import type { PlannedRun } from '../strategy.js';
 import type { Stage } from './stage.js';
-import { whyHistoryUnchecked, type CheckCoverage } from '../../../harness/check/coverage.js';
+import type { CheckCoverage } from '../../../harness/check/coverage.js';
+import { whyHistoryUnchecked } from '../../../harness/check/undecided.js';
 import { areCheckedOnline } from '../../../harness/check/online-properties.js';
 import { missingInput } from '../../../harness/check/property-input.js';
 
@@ -109,7 +108,8 @@ export class Schedule {
 
   /** Lists the safety checks, after `violated` has made them. */
   coverage(): CheckCoverage[] {
-    const { protocol, check, properties = [] } = this.stage.scenario;
+    const { protocol, properties = [] } = this.stage.scenario;
+    const check = historyCheckOf(this.stage.scenario);
     const idle = this.run.system.invariants.notChecked(false);
     const entry = (name: string, reason: string | null): CheckCoverage => ({ check: name, reason, isRequired: false });
     return [
@@ -120,7 +120,7 @@ export class Schedule {
         ? []
         : [
             entry(
-              levelOf(check),
+              check.name,
               this.judgement?.verdict === 'ok'
                 ? whyHistoryUnchecked(this.judgement, this.run.system.clients.history)
                 : TOO_SHORT,
@@ -138,8 +138,8 @@ export class Schedule {
   /** Returns the safety property that the run has violated, if any. */
   violated(): string | undefined {
     const { kernel, clients } = this.run.system;
-    const { check } = this.stage.scenario;
-    if (this.run.isOver) return this.watch.findings(kernel.recorder.violations, false)!.refuted?.property;
+    const check = historyCheckOf(this.stage.scenario);
+    if (this.run.isOver) return this.watch.findings(kernel.recorder.violations, [])!.refuted?.property;
     this.judgement = check && checkSafety(check, clients.history);
     return this.judgement?.breaches[0]?.property;
   }
@@ -165,13 +165,7 @@ function isAlike(a: WaitingMessage, b: Pick<WaitingMessage, 'from' | 'to' | 'typ
 
 /** Checks a history that was cut short, so convergence is not required. */
 function checkSafety(check: HistoryCheck, whole: History): Judgement | undefined {
-  const history = whole.filter(({ f }) => !check.leaveOut?.includes(f));
-  if (divergenceOf(check) !== undefined || !history.some(({ type }) => type === 'ok')) return undefined;
-  if ('isolation' in check) return checkTransactions(history, { consistency: check.isolation });
-  if ('workload' in check) return checkWorkload(history, workloadNamed(check.workload)!, { settledAtUs: Infinity });
-  return checkSingleOperations(history, modelNamed(check.model), check.consistency, {
-    evidence: false,
-    budget: { steps: CHECK_STEPS_MAX },
-    staleness: stalenessOf({ check }),
-  });
+  const history = checkedPart(check, whole);
+  if (check.divergence !== undefined || !history.some(({ type }) => type === 'ok')) return undefined;
+  return check.judge(history, { evidence: false, stepsMax: CHECK_STEPS_MAX, settledAt: Infinity })!;
 }

@@ -1,0 +1,58 @@
+import type { Aftermath } from '../../engine/control/aftermath.js';
+import type { Fault, Micros, ObservedEvent, RunResult, SimulationConfig, Violation } from '../../engine/index.js';
+import type { JudgedRun, RunOptions, ScenarioRun } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import type { CheckCoverage } from './coverage.js';
+
+/** Returns the checks of one kind that a scenario has. `checks.ts` lists the kinds. */
+export type CheckKind = (scenario: Scenario) => readonly Check[];
+
+/** One thing that a scenario requires of every run, apart from the invariants, which the engine checks. */
+export interface Check {
+  /** The name in reports. Absent if `judge` examines nothing that the scenario asks for. */
+  readonly name?: string | undefined;
+  /**
+   * Orders the violations of a run, of which the first names the failure. Those of the stage `service` are reported only
+   * if there are no others.
+   */
+  readonly stage: 'history' | 'outcomes' | 'events' | 'service';
+  judge(run: FinishedRun): CheckResult;
+  /**
+   * For a check that makes runs of its own. It is called while the nodes still exist, unless the caller has only a
+   * result. The function that it returns is called after the run has released its real servers.
+   */
+  defer?(aftermath: Aftermath | undefined): DeferredCheck;
+}
+
+export type DeferredCheck = (run: ScenarioRun, config: SimulationConfig, options: RunOptions) => ScenarioRun;
+
+/** The facts about a run that checks examine. */
+export interface FinishedRun {
+  /** The scenario, with the size, options and length of this run. */
+  readonly scenario: Scenario;
+  /** The faults that were added to the scenario's own. */
+  readonly addedFaults: readonly Fault[];
+  readonly result: RunResult;
+  /** The result as it was before the final reads. */
+  readonly workload: RunResult;
+  /** The marks and other events of the workload; undefined if they were not collected. */
+  readonly events: readonly ObservedEvent[] | undefined;
+  /** The start of the recovery period; Infinity if there is none. */
+  readonly recoveryFrom: Micros;
+  /** True if the run finished, or was ended because the system had recovered. */
+  readonly isComplete: boolean;
+  /** If set, the reason why liveness is not required in this run. */
+  readonly livenessWaived: string | undefined;
+  /** Whether to search for minimal counterexamples. */
+  readonly evidence: boolean;
+}
+
+export interface CheckResult {
+  readonly violations: readonly Violation[];
+  /** The check's own entry, followed by those of its limits. */
+  readonly coverage: readonly CheckCoverage[];
+  /** If set, the reason why the checker gave up. The run is then undecided, even in a campaign. */
+  readonly unfinished?: string | undefined;
+  /** The check's contribution to the public result of the run. The lists of all checks are concatenated. */
+  readonly details?: Partial<Pick<JudgedRun, 'judgement' | 'boundaries' | 'properties' | 'progress'>>;
+}

@@ -1,0 +1,36 @@
+import type { Scenario } from '../schema/scenario.js';
+import type { Check, CheckKind } from './check.js';
+import { availabilityChecks } from './kinds/availability-checks.js';
+import { clientHistoryChecks } from './kinds/client-history-checks.js';
+import { partChecks } from './kinds/part-checks.js';
+import { progressChecks } from './kinds/progress-checks.js';
+import { propertyChecks } from './kinds/property-checks.js';
+import { recoveryChecks } from './kinds/recovery-checks.js';
+import { selfChecks } from './kinds/self-checks.js';
+
+/** Every kind of check, in the order of reports. */
+const KINDS: readonly CheckKind[] = [
+  clientHistoryChecks,
+  partChecks,
+  propertyChecks,
+  availabilityChecks,
+  recoveryChecks,
+  progressChecks,
+  selfChecks,
+];
+
+const parsed = new WeakMap<Scenario, readonly Check[]>();
+
+/** Returns the checks of a scenario. */
+export function checksOf(scenario: Scenario): readonly Check[] {
+  if (!parsed.has(scenario)) {
+    const checks = KINDS.flatMap((kind) => kind(scenario));
+    parsed.set(scenario, checks);
+  }
+  return parsed.get(scenario)!;
+}
+
+/** Returns the names of the checks that a scenario requests, in addition to its protocol's invariants. */
+export function namesOfChecks(scenario: Scenario): string[] {
+  return checksOf(scenario).flatMap(({ name }) => name ?? []);
+}

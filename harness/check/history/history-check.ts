@@ -1,0 +1,103 @@
+import { z } from 'zod';
+import type { AnyModel, Judgement, OnlineAnswer } from '../../../checkers/index.js';
+import type { History, HistoryEvent, Micros, Plain, RunResult } from '../../../engine/index.js';
+import type { Path, Problem } from '../../schema/problems.js';
+import { name } from '../../schema/schema-parts.js';
+
+/** A scenario's or a part's `check`, parsed. Other code asks it for a capability, and never looks at its settings. */
+export interface HistoryCheck {
+  /** The level or the workload, such as `linearizable` or `bank`. */
+  readonly name: string;
+  /** The name of the specification that the operations must fit, such as `kv` or `bank`. */
+  readonly specification: string;
+  /** The sequential specification, if the check has one. */
+  readonly model?: AnyModel;
+  /** False with `requireInput: false`. */
+  readonly isRequired: boolean;
+  /** The requests that the check ignores. */
+  readonly leaveOut: readonly string[];
+  readonly reads: Reads;
+  /** If reads may be stale: the property that is violated if replicas never agree. */
+  readonly divergence?: string | undefined;
+  /** The time that replicas have to converge. */
+  readonly settle?: Micros | undefined;
+  /** True if the check may need the end of the run, so that a passing run must not end early. */
+  readonly needsFullRun?: boolean;
+  /** True for a level of eventual consistency, which fails on updates that are still spreading when the run ends. */
+  readonly isEventual?: boolean;
+  /** See `Workload.isEndToEnd`. */
+  readonly isEndToEnd?: boolean;
+  /** True if the scenario asks to stop every run at the first violation. */
+  readonly isOnline?: boolean;
+  /**
+   * Checks a history without the requests in `leaveOut`.
+   *
+   * @returns null if there is no operation to examine
+   * @throws HistoryError if the history does not fit the check
+   */
+  judge(history: History, options: JudgeOptions): Judgement | null;
+  /** Checks linearizability or strict serializability, whatever the level is. Absent if neither is defined. */
+  judgeAtomicity?(history: History, evidence: boolean): Judgement;
+  /** Returns a checker that can stop a run early, unless the level needs the complete history. */
+  watch?(): OnlineChecker | undefined;
+}
+
+export interface JudgeOptions {
+  /** Whether to search for a minimal counterexample. */
+  readonly evidence: boolean;
+  /** The budget of a search for an order of the operations. */
+  readonly stepsMax?: number | undefined;
+  /** The time from which reads are final. If it is set, `settle` does not apply. */
+  readonly settledAt?: Micros;
+  /** The finished run, from whose faults `settle` is counted. */
+  readonly result?: RunResult;
+}
+
+export interface OnlineChecker {
+  feed(event: HistoryEvent): OnlineAnswer;
+}
+
+/** The requests that read a whole object. */
+export interface Reads {
+  /** Best first. Empty if there is no such request, as for a lock. */
+  readonly names: readonly string[];
+  /** The names that stand for the removal of one element. */
+  readonly removals: readonly string[];
+  /** The arguments of a final read, if they are not a record with a `key`. */
+  readonly args?: Plain;
+  /** True if only the clients that have written or seen a value are sure to read it. */
+  readonly needsEveryClient?: boolean;
+}
+
+/** One form of a scenario's `check`. */
+export interface HistoryCheckKind<Schema extends z.ZodType = z.ZodType> {
+  /** The field that only this form has. */
+  readonly field: string;
+  readonly schema: Schema;
+  /** Finds the mistakes that the schema cannot express. `path` leads to the check. */
+  problems?(settings: z.output<Schema>, path: Path): Problem[];
+  /** Called only for settings without problems. */
+  create(settings: z.output<Schema>): Omit<HistoryCheck, 'isRequired' | 'leaveOut'>;
+}
+
+/** The fields that every form of `check` has. */
+export const commonFields = {
+  leaveOut: z
+    .array(name)
+    .optional()
+    .describe('Requests to exclude from the check because they do not touch data, such as membership changes'),
+  requireInput: z
+    .boolean()
+    .optional()
+    .describe(
+      'If false, a history with nothing to check is reported as not checked but does not make the run undecided. Default: true',
+    ),
+};
+
+/** The operations of a container that remove one element. A container can be read only by emptying it. */
+export const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
+
+/** Returns the operations that a check examines. */
+export function checkedPart({ leaveOut }: HistoryCheck, whole: History): History {
+  return leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f));
+}

@@ -1,0 +1,24 @@
+import { z } from 'zod';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/index.js';
+import { checkTransactions } from '../../../checkers/verdict/check.js';
+import { commonFields, type HistoryCheckKind } from './history-check.js';
+
+const schema = z.strictObject({
+  isolation: z
+    .enum(ISOLATION_LEVELS as readonly [IsolationLevel, ...IsolationLevel[]])
+    .describe('The isolation level to check'),
+  ...commonFields,
+});
+
+/** An isolation level for a history of transactions. */
+export const isolationCheck: HistoryCheckKind<typeof schema> = {
+  field: 'isolation',
+  schema,
+  create: ({ isolation }) => ({
+    name: isolation,
+    specification: isolation,
+    reads: { names: ['txn'], removals: [] },
+    judge: (history) => checkTransactions(history, { consistency: isolation }),
+    judgeAtomicity: (history) => checkTransactions(history, { consistency: 'strict-serializable' }),
+  }),
+};

@@ -1,0 +1,66 @@
+import { z } from 'zod';
+import { definedFields } from '../../../checkers/maps.js';
+import { checkWorkload } from '../../../checkers/verdict/check.js';
+import { workloadNamed, workloads } from '../../../checkers/workloads/registry.js';
+import { isEndless } from '../../../engine/faults/fault.js';
+import type { History, Micros, RunResult } from '../../../engine/index.js';
+import { duration, name } from '../../schema/schema-parts.js';
+import { unknownName } from '../../schema/unknown-name.js';
+import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
+
+const schema = z.strictObject({
+  workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
+  settle: duration
+    .optional()
+    .describe(
+      'For set-full, pn-counter and pipeline: how soon after the last update and the last fault all reads must agree',
+    ),
+  ...commonFields,
+});
+
+/** A check for the history of one of the Jepsen and Maelstrom workloads. */
+export const workloadCheck: HistoryCheckKind<typeof schema> = {
+  field: 'workload',
+  schema,
+
+  problems({ workload }, owner) {
+    const path = [...owner, 'workload'];
+    try {
+      if (workloadNamed(workload) !== undefined) return [];
+    } catch (error) {
+      return [{ path, message: (error as Error).message }];
+    }
+    const known = workloads.map((one) => one.name);
+    return unknownName(workload, path, { what: 'workload', owner: 'splitbrain', known });
+  },
+
+  create({ workload: specification, settle }) {
+    const workload = workloadNamed(specification)!;
+    return {
+      name: specification,
+      specification,
+      reads: { names: workload.reads ?? [], removals: REMOVALS },
+      divergence: workload.divergence,
+      settle,
+      needsFullRun: settle !== undefined,
+      isEndToEnd: workload.isEndToEnd === true,
+      judge(history, { settledAt, result }) {
+        const deadline =
+          settle === undefined || result === undefined ? undefined : quietSince(history, result) + settle;
+        return checkWorkload(history, workload, definedFields({ settledAtUs: settledAt ?? deadline }));
+      },
+    };
+  },
+};
+
+/** Returns the time after which no update begins and no fault is active; Infinity if a fault has no duration. */
+function quietSince(history: History, result: RunResult): Micros {
+  // A final phase ends every fault, whatever its duration.
+  const struckFaults = result.finalPhase === undefined ? result.struckFaults : [];
+  if (struckFaults.some(isEndless)) return Infinity;
+  const lastUpdate = history.findLast(({ type, f }) => type === 'invoke' && f !== 'read')?.time ?? 0;
+  return struckFaults.reduce(
+    (last, { at = 0, for: lasts = 0 }) => Math.max(last, at + lasts),
+    Math.max(lastUpdate, result.quietSince),
+  );
+}

@@ -1,0 +1,34 @@
+import type { Breach } from '../../../checkers/index.js';
+import type { History, Violation } from '../../../engine/index.js';
+import type { Scenario } from '../../schema/scenario.js';
+import type { Check, CheckResult, FinishedRun } from '../check.js';
+import type { HistoryCheck } from '../history/history-check.js';
+import { historyCheckOf } from '../history/history-checks.js';
+import { withOrigin } from '../origin.js';
+import { checkRunHistory, timeOfViolation } from '../run-history.js';
+import { whyGivenUp, whyHistoryUnchecked } from '../undecided.js';
+
+/** The scenario's `check`, applied to the history of the clients. */
+export function clientHistoryChecks(scenario: Scenario): Check[] {
+  const check = historyCheckOf(scenario);
+  return check === undefined ? [] : [{ name: check.name, stage: 'history', judge: (run) => judge(check, run) }];
+}
+
+function judge(check: HistoryCheck, { scenario, result, evidence }: FinishedRun): CheckResult {
+  const judgement = checkRunHistory(check, result.history, result, evidence);
+  const violations = (judgement?.breaches ?? []).map((breach) => asViolation(breach, result.history));
+  const reason = whyHistoryUnchecked(judgement, result.history);
+  return {
+    // Finding the origin checks every boundary, so it is skipped along with the evidence, as when shrinking.
+    violations: violations.map((one, i) => (evidence && i === 0 ? withOrigin(one, scenario, result) : one)),
+    coverage: [{ check: check.name, reason, isRequired: check.isRequired }],
+    unfinished: whyGivenUp(judgement),
+    details: { judgement },
+  };
+}
+
+function asViolation(breach: Breach, history: History): Violation {
+  const { property, message, evidence } = breach;
+  const time = timeOfViolation(breach, history);
+  return { property, message, ...(time !== undefined && { time }), evidence };
+}

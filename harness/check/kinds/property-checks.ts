@@ -1,0 +1,54 @@
+import { definedFields } from '../../../checkers/maps.js';
+import type { ObservedEvent, Violation } from '../../../engine/index.js';
+import type { Property } from '../../schema/property-schema.js';
+import { nodesOf, type Scenario } from '../../schema/scenario.js';
+import type { Check, CheckResult, FinishedRun } from '../check.js';
+import { optional, required } from '../coverage.js';
+import { judgeProperty, type JudgedProperty, type Observation } from '../properties.js';
+
+/** The scenario's `properties`. */
+export function propertyChecks({ properties = [] }: Scenario): Check[] {
+  return properties.map((property) => {
+    const name = property.name ?? property.property;
+    return { name, stage: 'events', judge: (run) => judge(name, property, run) };
+  });
+}
+
+function judge(name: string, property: Property, run: FinishedRun): CheckResult {
+  if (run.events === undefined)
+    return { violations: [], coverage: [optional(name, 'the events of the run were not collected')] };
+  const judged = judgeProperty(property, observationOf(run, run.events));
+  const { verdict, says, exhausted } = judged;
+  return {
+    violations: verdict === 'violation' ? [asViolation(judged)] : [],
+    coverage: [required(name, verdict === 'undecided' ? (says ?? 'undecided') : null)],
+    unfinished: exhausted && `${name} could not be checked: ${says ?? ''}`,
+    details: { properties: [judged] },
+  };
+}
+
+function observationOf(run: FinishedRun, events: readonly ObservedEvent[]): Observation {
+  const { scenario, result, workload, recoveryFrom, livenessWaived } = run;
+  const finished = result.ending === 'finished';
+  return {
+    events,
+    nodes: nodesOf(scenario),
+    quietSince: Math.min(recoveryFrom, scenario.until),
+    // If the event queue becomes empty, the run stops before `until`. Nothing more could have happened, so treat the
+    // run as if it had been observed up to `until`.
+    end: finished ? scenario.until : workload.virtualTime,
+    finished,
+    marks: declaredMarks(scenario),
+    livenessWaived,
+  };
+}
+
+/** Returns the marks that the protocol declares, or undefined if any version does not declare them. */
+function declaredMarks({ protocol, versions }: Scenario): readonly string[] | undefined {
+  const lists = [protocol, ...Object.values(versions)].map(({ marks }) => marks);
+  return lists.every((marks) => marks !== undefined) ? lists.flat() : undefined;
+}
+
+function asViolation({ property, says, time, cause }: JudgedProperty): Violation {
+  return { property, message: `${property}: ${says ?? 'violated'}`, ...definedFields({ time, cause }) };
+}

@@ -1,0 +1,48 @@
+import type { RunResult } from '../../../engine/index.js';
+import { US_PER_SECOND } from '../../../engine/time.js';
+import type { Scenario } from '../../schema/scenario.js';
+import type { Check, CheckResult, FinishedRun } from '../check.js';
+import { optional, required, type CheckCoverage } from '../coverage.js';
+import { checkRecovery } from '../goodput.js';
+import { violationsOf } from '../progress.js';
+
+/** With fewer requests than this, a queue that is loaded to 110 % sometimes empties by chance. */
+const ARRIVALS_MIN = 2000;
+
+/** The scenario's `recovery`. */
+export function recoveryChecks({ recovery }: Scenario): Check[] {
+  return recovery === undefined ? [] : [{ name: 'recovery', stage: 'service', judge }];
+}
+
+function judge({ scenario, addedFaults, result, workload, recoveryFrom }: FinishedRun): CheckResult {
+  const recovery = checkRecovery(scenario, addedFaults, workload, recoveryFrom)!;
+  return {
+    violations: violationsOf(recovery),
+    coverage: [required('recovery', recovery.unjudged), ...unmeasuredLoad(scenario, result)],
+  };
+}
+
+/** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */
+function unmeasuredLoad(
+  { protocol, clients, until, parts: declared = {} }: Scenario,
+  { parts }: RunResult,
+): CheckCoverage[] {
+  if (parts === undefined)
+    return protocol.queueLength === undefined
+      ? []
+      : [optional('queues inside nodes', 'they are measured only in a scenario with parts')];
+  return parts.flatMap(({ name, isQueueKnown, total, cpuRequests }) => [
+    ...(isQueueKnown ? [] : [optional(`queue of ${name}`, 'its nodes cannot tell the length in this configuration')]),
+    ...(declared[name]?.cpu !== undefined && total.goodput > 0 && cpuRequests().length === 0
+      ? [optional(`CPU load of ${name}`, 'the traffic on sockets costs no CPU time')]
+      : []),
+    ...(clients?.rate !== undefined && total.queueMean >= 1 && total.offered * until < ARRIVALS_MIN * US_PER_SECOND
+      ? [
+          optional(
+            `slight overload of ${name}`,
+            `it has a queue, and got fewer than ${ARRIVALS_MIN} requests; raise until`,
+          ),
+        ]
+      : []),
+  ]);
+}

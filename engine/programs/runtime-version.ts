@@ -32,6 +32,12 @@ const INTRODUCED_IN = {
   fixedSalts: 4,
   /** PostgreSQL's databases are separate, and have their real names. */
   separateDatabases: 4,
+  /** Redis refuses the commands and options of later versions. Otherwise, they get the error reply of 7.0. */
+  newerRedisFeatures: 5,
+  /** Redis's INFO describes its snapshots. */
+  redisSnapshotInfo: 5,
+  /** A standby that restarts opens at its minimum recovery point, and forgets the position that it has received. */
+  standbyRestarts: 5,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

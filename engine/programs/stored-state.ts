@@ -31,3 +31,6 @@ export interface StateAccess {
    */
   save(): () => boolean;
 }
+
+/** The name under which a service lists the data that its own settings made it lose. A failure shows it as a note. */
+export const LOST_DATA = 'data after a restart';

@@ -404,6 +404,8 @@ export interface SimulationConfig {
   readonly latencyWindow?: Micros;
   /** Stores the digest after each event, so that `TraceLog.firstDifference` can find where two runs diverge. */
   readonly compare?: boolean;
+  /** Records when the faults leave a quorum, in `RunResult.quorum`. Default: true if the run is traced. */
+  readonly recordsQuorum?: boolean;
   /** Records, replays or overrides random choices. */
   readonly choices?: ChoicesOptions;
   /** Reseeds all random streams after `afterEvent` events, to explore a different continuation of the same run. */

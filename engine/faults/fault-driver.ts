@@ -18,6 +18,7 @@ import { isEndless, kindOf, type Fault, type FaultDetails, type Trigger } from '
 import { MissingRoles, type IdleFault } from './idle-fault.js';
 import { selectorOf, type NodeSelector } from './node-selector.js';
 import { openConnections } from './open-connections.js';
+import { QuorumLog } from './quorum-log.js';
 import { ascending, resolveTarget, type TargetContext } from './resolve-target.js';
 import { Survival } from './survival.js';
 import { hasTarget, targetOf, targeted, type Targeted } from './target-key.js';
@@ -76,6 +77,7 @@ export class FaultDriver {
    */
   readonly injectedFaults: Fault[] = [];
   readonly periods = new FaultPeriods();
+  readonly quorum: QuorumLog | null;
   private readonly missing = new MissingRoles();
   /** The number of things that each prolonged injection waits for before it ends, by its id. */
   private readonly prolonged = new Map<number, number>();
@@ -97,6 +99,7 @@ export class FaultDriver {
     private readonly options: FaultDriverOptions,
   ) {
     this.survival = new Survival(kernel, world, lifecycle.shutdowns);
+    this.quorum = QuorumLog.of(kernel, world);
     const { nodes, clocks, network } = kernel;
     this.controls = {
       lifecycle,
@@ -127,6 +130,24 @@ export class FaultDriver {
     this.triggers.arm(fault, number);
     this.plan(fault, number);
     return () => this.triggers.of(number)?.seen ?? 0;
+  }
+
+  /**
+   * Injects a fault of the plan at an earlier time than its own.
+   * @returns a function that makes it end at a time, if its duration has not passed by then
+   */
+  bringForward(number: number, at: Micros): (endsAt: Micros) => void {
+    let id = NONE;
+    this.begins(at, 0, () => {
+      id = this.injections + 1;
+      this.inject({ fault: this.options.faults[number]!, number, event: 0, subject: NONE, peer: NONE });
+    });
+    return (endsAt) =>
+      this.kernel.call(endsAt, 0, CALL.faultEnds, NONE, () => {
+        const release = this.healers.get(id);
+        this.healers.delete(id);
+        release?.();
+      });
   }
 
   /** The time at which the last fault began or ended. While a fault is prolonged, this is the current time. */
@@ -278,11 +299,14 @@ export class FaultDriver {
       const ended = this.record('end', injection, prepared, event);
       this.periods.end(id, kernel.now);
       end?.(ended);
+      this.quorum?.update();
       onEnd?.();
     };
     const later = (delay: Micros, action: () => void): void =>
       kernel.call(kernel.now + delay, event, CALL.faultEnds, NONE, action);
+    this.quorum?.update();
     const end = prepared.begin(event, this.controls, () => (waitFor(1), () => later(0, release)));
+    this.quorum?.update();
     const isActive = fault.for !== undefined || (end !== null && isEndless(fault));
     this.periods.begin(id, fault, prepared.endpoints, kernel.now);
     if (fault.for === undefined && !isEndless(fault) && !prolonged.has(id)) this.periods.end(id, kernel.now);

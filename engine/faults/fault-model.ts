@@ -46,6 +46,21 @@ export interface FaultModel<Options = unknown> {
    * this many nodes. Default: none.
    */
   byzantine?(nodes: number, options: Options): number;
+  /**
+   * The fewest nodes that must be up and connected for any request to be served: a majority, or the result of a
+   * function. Reports then compare the time in service with the time for which the faults left such a quorum.
+   */
+  readonly quorum?: 'majority' | { size(nodes: number, options: Options): number }['size'];
+}
+
+/** @throws UsageError if the model's declaration is invalid */
+export function quorumSize(model: FaultModel | undefined, nodes: number, options: object): number {
+  const { quorum = 'majority' } = model ?? {};
+  if (quorum === 'majority') return Math.floor(nodes / 2) + 1;
+  const size = typeof quorum === 'function' ? quorum(nodes, options) : Number.NaN;
+  if (size >= 1) return size;
+  const expected = '"majority", or a function that returns a number ≥ 1';
+  throw new UsageError('fault-model', `faultModel.quorum: expected ${expected}, got ${String(quorum)}`);
 }
 
 /** @throws UsageError if the model's declaration is invalid */

@@ -1,7 +1,7 @@
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint } from '../kernel/numbers.js';
 import { STATUS } from '../nodes/nodes.js';
-import { byzantineTolerance } from './fault-model.js';
+import { byzantineTolerance, quorumSize } from './fault-model.js';
 
 /**
  * True if the active faults leave a majority that clients can reach. In a system with several groups, it is enough for
@@ -12,13 +12,27 @@ import { byzantineTolerance } from './fault-model.js';
  * liveness failures as possible are blamed on the faults.
  */
 export function hasReachableMajority(kernel: Kernel): boolean {
-  const { groups } = kernel.nodes;
-  const all = Array.from({ length: groups.count }, (_, group) => group);
-  const hasMajority = (group: number): boolean => hasMajorityIn(kernel, ...groups.range(group));
-  return kernel.boundaries === null ? all.some(hasMajority) : all.every(hasMajority);
+  // Byzantine quorums must overlap in f + 1 nodes.
+  return canReach(kernel, (model, members, options) => {
+    return Math.floor((members + byzantineTolerance(model, members, options)) / 2) + 1;
+  });
 }
 
-function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
+/** Like `hasReachableMajority`, for the quorum that the protocol declares. */
+export function hasReachableQuorum(kernel: Kernel): boolean {
+  return canReach(kernel, quorumSize);
+}
+
+type QuorumSize = typeof quorumSize;
+
+function canReach(kernel: Kernel, sizeOf: QuorumSize): boolean {
+  const { groups } = kernel.nodes;
+  const all = Array.from({ length: groups.count }, (_, group) => group);
+  const hasQuorum = (group: number): boolean => hasQuorumIn(kernel, sizeOf, ...groups.range(group));
+  return kernel.boundaries === null ? all.some(hasQuorum) : all.every(hasQuorum);
+}
+
+function hasQuorumIn(kernel: Kernel, sizeOf: QuorumSize, from: Endpoint, to: Endpoint): boolean {
   const { nodes, network, clientNames, config } = kernel;
   const all = Array.from({ length: to - from }, (_, i) => from + i);
   const standby = new Set(config.standby);
@@ -26,17 +40,16 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
   const present = all.filter((node) => nodes.status[node] === STATUS.up || nodes.status[node] === STATUS.down);
   // A stopped node still counts as a member, unless a standby node has replaced it.
   const members = Math.max(initialMembers.length, present.length);
-  // Byzantine quorums must overlap in f + 1 nodes, and cannot count on a Byzantine node.
-  const f = byzantineTolerance(nodes.runtimes[from]!.protocol.faultModel, members, nodes.options[from]!);
-  const majority = Math.floor((members + f) / 2) + 1;
+  const size = sizeOf(nodes.runtimes[from]!.protocol.faultModel, members, nodes.options[from]!);
+  // A quorum cannot count on a Byzantine node.
   const running = present.filter((node) => nodes.byzantine[node] === 0 && isSparedByFaults(kernel, node));
-  if (running.length < majority) return false;
+  if (running.length < size) return false;
   const connected = (a: Endpoint, b: Endpoint): boolean => network.links.delivers(a, b) && network.links.delivers(b, a);
   const hasClient = (node: Endpoint): boolean =>
     clientNames.length === 0 || clientNames.some((_, client) => connected(nodes.count + client, node));
   return running.some((hub) => {
     const neighbours = running.filter((node) => connected(hub, node));
-    return neighbours.length >= majority && neighbours.some(hasClient);
+    return neighbours.length >= size && neighbours.some(hasClient);
   });
 }
 

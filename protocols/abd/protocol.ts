@@ -15,7 +15,7 @@ export type { Abd, AbdBug, AbdOptions } from './shape.js';
  */
 export const abd = defineProtocol<Abd>({
   name: 'abd',
-  faultModel: { disk: true },
+  faultModel: { disk: true, quorum: 'majority' },
   source: 'Attiya, Bar-Noy, Dolev, JACM 1995; Lynch and Shvartsman, FTCS 1997',
   summary: 'Leaderless atomic registers replicated on a majority, with two round trips per read or write.',
   options: { writer: null, retransmitMs: 60, giveUpMs: 2_000, pendingMax: 1_000 },

@@ -1,7 +1,7 @@
 import { defineProtocol, ms } from '../../engine/index.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_1, POSITIVE } from '../parts/option-rules.js';
-import { faultyMax, primaryOf } from './certificates.js';
+import { faultyMax, primaryOf, quorumOf } from './certificates.js';
 import { invariants } from './invariants.js';
 import { receivePrePrepare, receiveRequest, receiveVote } from './normal-case.js';
 import { catchUp, receiveStatus, sendStatus } from './retransmission.js';
@@ -35,7 +35,7 @@ export const pbft = defineProtocol<Pbft>({
     statusMs: POSITIVE,
   },
   optionsToTry: [{ checkpointEvery: [1, 3] }],
-  faultModel: { byzantine: faultyMax },
+  faultModel: { byzantine: faultyMax, quorum: quorumOf },
   // Section 4.1: at least one of f + 1 replicas is honest.
   replyQuorum: (replicas) => faultyMax(replicas) + 1,
   guarantee: () => ({ consistency: 'linearizable', model: 'kv' }),

@@ -52,7 +52,7 @@ const LEVELS = ['ONE', 'QUORUM', 'ALL'] as const;
 export const quorum = defineProtocol<Quorum>({
   name: 'quorum',
   // A minority of the nodes can be a majority of one key's replicas.
-  faultModel: { permanent: false, disk: true },
+  faultModel: { permanent: false, disk: true, quorum: (_, { r, w }) => Math.min(r, w) },
   source:
     'DeCandia et al., Dynamo, SOSP 2007; Preguiça et al., Dotted Version Vectors, 2010; Bailis et al., PBS, VLDB 2012',
   summary:

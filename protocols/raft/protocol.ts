@@ -20,7 +20,7 @@ export type * from './shape.js';
 /** The Raft protocol: its options and the handler for each event. See the README in this folder for a reading order. */
 export const raft = defineProtocol<Raft>({
   name: 'raft',
-  faultModel: { disk: true },
+  faultModel: { disk: true, quorum: 'majority' },
   source:
     'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (extended version), 2014; Ongaro, Consensus: Bridging Theory and Practice, 2014',
   summary:

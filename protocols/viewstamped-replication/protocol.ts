@@ -51,7 +51,7 @@ function inEpoch<M extends { readonly e: number }>(handle: Handler<M>): Handler<
 /** Viewstamped Replication Revisited: a diskless replicated log, with a key-value store on top. */
 export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
   name: 'viewstamped-replication',
-  faultModel: { disk: true, survivable: true },
+  faultModel: { disk: true, survivable: true, quorum: 'majority' },
   source:
     'Liskov, Cowling, Viewstamped Replication Revisited, MIT-CSAIL-TR-2012-021, 2012; Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017',
   summary:

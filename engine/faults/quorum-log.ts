@@ -1,0 +1,90 @@
+import { ProtocolFault } from '../errors.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { Endpoint } from '../kernel/numbers.js';
+import { STATUS } from '../nodes/nodes.js';
+import type { World } from '../protocol/node.js';
+import type { Micros } from '../time.js';
+import { hasReachableQuorum, isSparedByFaults } from './reachable-majority.js';
+
+/** A period in which the faults left no quorum up and connected. `to` is Infinity if it has not ended. */
+export interface QuorumLoss {
+  readonly from: Micros;
+  readonly to: Micros;
+  /** The nodes that were down or paused when the period began. */
+  readonly down: readonly string[];
+}
+
+/** The effect of a run's faults on the quorum that its protocol declares. */
+export interface QuorumRecord {
+  readonly losses: readonly QuorumLoss[];
+  /** The nodes whose `recovered` hook returned false when they were last running. */
+  readonly unrecovered: readonly string[];
+}
+
+/** Records when a quorum was available. It only observes, so it has no effect on the digest. */
+export class QuorumLog {
+  private readonly losses: QuorumLoss[] = [];
+  private readonly unrecovered = new Set<Endpoint>();
+
+  private constructor(
+    private readonly kernel: Kernel,
+    private readonly world: World<object>,
+  ) {}
+
+  /** Returns null if the run is not recorded, or has no fixed quorum: standby nodes mean that the members change. */
+  static of(kernel: Kernel, world: World<object>): QuorumLog | null {
+    const { protocol, standby = [], recordsQuorum = kernel.trace !== null } = kernel.config;
+    const hasFixedQuorum = protocol.faultModel?.quorum !== undefined && standby.length === 0;
+    return recordsQuorum && hasFixedQuorum ? new QuorumLog(kernel, world) : null;
+  }
+
+  get hasQuorum(): boolean {
+    return this.losses.at(-1)?.to !== Infinity;
+  }
+
+  /** Call this before and after each fault begins or ends. */
+  update(): void {
+    const { kernel, losses } = this;
+    const { nodes, now } = kernel;
+    // A few kinds of fault precede the start of the nodes.
+    if (nodes.status[0] === STATUS.unborn) return;
+    this.noteRecoveries();
+    if (hasReachableQuorum(kernel) === this.hasQuorum) return;
+    if (this.hasQuorum) {
+      const down = nodes.ids.filter((_, node) => !nodes.isTwin(node) && !isSparedByFaults(kernel, node));
+      losses.push({ from: now, to: Infinity, down });
+    } else {
+      const loss = losses.pop()!;
+      if (loss.from < now) losses.push({ ...loss, to: now });
+    }
+  }
+
+  record(): QuorumRecord {
+    this.noteRecoveries();
+    const unrecovered = this.kernel.nodes.ids.filter((_, node) => this.unrecovered.has(node));
+    return { losses: [...this.losses], unrecovered };
+  }
+
+  private noteRecoveries(): void {
+    const { nodes } = this.kernel;
+    for (let node = 0; node < nodes.count; node++) {
+      if (!nodes.isUp(node)) continue;
+      if (this.isRecovering(node)) this.unrecovered.add(node);
+      else this.unrecovered.delete(node);
+    }
+  }
+
+  private isRecovering(node: Endpoint): boolean {
+    const { nodes } = this.kernel;
+    const { protocol } = nodes.runtimes[node]!;
+    if (protocol.recovered === undefined) return false;
+    const says = (): boolean => protocol.recovered!(nodes.view(node), this.world) !== true;
+    try {
+      return nodes.code.call(`${protocol.name}'s recovered`, says, ` of ${nodes.ids[node]}`);
+    } catch (error) {
+      // A run must not fail only because it is recorded.
+      if (error instanceof ProtocolFault) return false;
+      throw error;
+    }
+  }
+}

@@ -38,6 +38,12 @@ const INTRODUCED_IN = {
   redisSnapshotInfo: 5,
   /** A standby that restarts opens at its minimum recovery point, and forgets the position that it has received. */
   standbyRestarts: 5,
+  /** The shell and psql give the results of the real ones, or refuse. */
+  exactShell: 5,
+  /** `model: self` judges the requests that follow a recovery, races between background jobs, and bursts. */
+  laterWorkIsJudged: 5,
+  /** `model: self` finds the fields that hold numbers from a sequence by experiment, and not only by their names. */
+  tracedSequences: 5,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

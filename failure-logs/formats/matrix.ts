@@ -1,5 +1,5 @@
 import { isStateWord, StateColumn } from '../columns/states.js';
-import { isMissing, quoted, type Cells } from '../table/cells.js';
+import { isMissing, numberIn, quoted, type Cells } from '../table/cells.js';
 import { hasNamed, headingOf, isMostly, REMAINING, type RowParser, type Table } from '../table/table.js';
 import { isDate, isTime, TimeColumns } from '../time/time-columns.js';
 import type { TraceBuilder } from '../trace-builder.js';
@@ -25,7 +25,7 @@ export const matrix: TraceFormat = {
     const hasHeader =
       !isSample(first) && first.length === next.length && isSample(next) && !first.some((cell) => /^[01]$/.test(cell));
     if (hasNamed(preview) || (!hasHeader && !isSample(first))) return null;
-    return { roles: { hosts: [REMAINING] }, hasHeader, open: sampleRows };
+    return { roles: { hosts: [REMAINING] }, hasHeader, hasNumberedColumns: areIdentifiers(first), open: sampleRows };
   },
 };
 
@@ -45,9 +45,16 @@ export const timedMatrix: TraceFormat = {
     const isState = (cell: string): boolean => /^[01](\.0)?$/.test(cell) || isStateWord(cell) || isMissing(cell);
     const isRow = ([time, ...cells]: Cells): boolean => isTime(time) && cells.every(isState) && !cells.every(isMissing);
     if (!isMostly(rows, isRow)) return null;
-    return { roles: { time: [0], hosts: [REMAINING] }, hasHeader: true, open: timedRows };
+    const roles = { time: [0], hosts: [REMAINING] };
+    return { roles, hasHeader: true, hasNumberedColumns: areIdentifiers(header.slice(1)), open: timedRows };
   },
 };
+
+/** True for distinct whole numbers, such as `101, 102, 107`, which cannot be mistaken for samples. */
+function areIdentifiers(cells: Cells): boolean {
+  const names = withoutTrailing(cells);
+  return new Set(names).size === names.length && names.every((name) => /^\d+$/.test(name) || numberIn(name) === null);
+}
 
 export function isSample(cells: Cells): boolean {
   const samples = withoutTrailing(cells);

@@ -1,4 +1,4 @@
-import { numberIn, quoted } from '../table/cells.js';
+import { isMissing, numberIn, quoted, type Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import {
   columnText,
@@ -94,9 +94,26 @@ const labelledMatrix: LatencyFormat = {
     if (columns.length < 2 || new Set(columns.map((column) => headings[column])).size < columns.length) return null;
     const hasOthers = headings.some((heading, column) => heading !== '' && column !== label && !isSite(column));
     const roles = { from: [label], to: hasOthers ? columns : [REMAINING] };
-    return { roles, hasHeader: true, headings, open: (table, into) => matrixRows(table, label, columns, into) };
+    const hasNumberedColumns = label === 0 && namesSitesByNumber(headings);
+    return {
+      roles,
+      hasHeader: true,
+      hasNumberedColumns,
+      headings,
+      open: (table, into) => matrixRows(table, label, columns, into),
+    };
   },
 };
+
+/**
+ * In a symmetric matrix, the first row of data repeats the first column, just as a header repeats the row labels. For
+ * example, `,150,92` may be the latencies from the first site. Numbers therefore name sites only after a heading, as in
+ * `from,17,42`, or if they count the columns, as in `,1,2,3`.
+ */
+function namesSitesByNumber([corner = '', ...sites]: Cells): boolean {
+  const first = Number(sites[0]);
+  return !isMissing(corner) || (first <= 1 && sites.every((site, index) => site === String(first + index)));
+}
 
 function matrixRows(table: Table, label: number, columns: readonly number[], into: LatencyBuilder): RowParser {
   const { log } = into;
@@ -121,17 +138,21 @@ function matrixRows(table: Table, label: number, columns: readonly number[], int
   };
 }
 
-/** A square of numbers with zeros on the diagonal and no row labels, as in the King and PlanetLab data sets. */
+/** A square of numbers with a zero or empty diagonal and no row labels, as in the King and PlanetLab data sets. */
 const bareMatrix: LatencyFormat = {
   name: 'latencies',
   description: 'a latency matrix without row labels',
   match(preview) {
     const { rows } = preview;
-    const size = rows[0]!.filter((cell) => cell !== '').length;
+    const size = rows[0]!.findLastIndex((cell) => cell !== '') + 1;
     if (hasNamed(preview) || size < 3 || rows.length > size || rows.length < Math.min(size, 20)) return null;
     const first = rows.slice(0, 20);
-    if (!isMostly([...first.keys()], (index) => numberIn(first[index]![index]) === 0)) return null;
-    const isSquare = first.every((cells) => cells.length === rows[0]!.length && cells.slice(0, size).every(isLatency));
+    const diagonal = first.map((cells, index) => cells[index] ?? '');
+    if (!isMostly(diagonal, (cell) => isMissing(cell) || numberIn(cell) === 0)) return null;
+    const isRow = (cells: Cells, index: number): boolean =>
+      cells.length === rows[0]!.length &&
+      cells.slice(0, size).every((cell, column) => isLatency(cell) || (column === index && isMissing(cell)));
+    const isSquare = first.every(isRow);
     if (!isSquare || first.every((cells) => cells.every((cell) => /^[01]?$/.test(cell)))) return null;
     return {
       roles: { to: [REMAINING] },

@@ -74,6 +74,12 @@ export function isMissing(cell: string): boolean {
   return MISSING.test(cell);
 }
 
+/** True if most of the values in a row are numbers. Such a row is data, although it may also have a label. */
+export function isRowOfNumbers(cells: Cells): boolean {
+  const values = cells.filter((cell) => !isMissing(cell));
+  return 2 * values.filter((cell) => numberIn(cell) !== null).length > values.length;
+}
+
 const SHOWN_CHARS_MAX = 80;
 
 /** Quotes a cell for use in a message. */

@@ -1,5 +1,6 @@
 import { closingQuote } from './cells.js';
 import type { InputLog } from './input-log.js';
+import { isMarkdownRow, MARKDOWN } from './markdown.js';
 import type { Row } from './row.js';
 
 /** The maximum line length. A file with a longer line is assumed not to be a table. */
@@ -12,7 +13,7 @@ const NOT_A_COMMENT = /^#(\d|REF!|N\/A|VALUE!|DIV\/0!|NAME\?|NUM!|NULL!)/;
 
 export interface RowSink {
   row(row: Row, line: number): void;
-  /** Receives the lines that start with `#`. */
+  /** Receives the lines that start with `#`, and the rules and prose around the rows of a Markdown table. */
   comment(text: string, line: number): void;
   /** If present, it is called instead of `row` for a line that is identical to the previous one. */
   readonly again?: (() => boolean) | undefined;
@@ -71,7 +72,8 @@ export class DelimitedRows {
     const { row, sink, line } = this;
     if (this.open.length > 0) return this.readOpen(text.slice(from, to));
     if (from === to) return;
-    if (text.charCodeAt(from) === HASH && !NOT_A_COMMENT.test(text.slice(from, to)))
+    const isComment = text.charCodeAt(from) === HASH && !NOT_A_COMMENT.test(text.slice(from, to));
+    if (isComment || (row.separator === MARKDOWN && !isMarkdownRow(text.slice(from, to))))
       return sink.comment(text.slice(from, to), line);
     if (sink.again !== undefined) {
       const whole = text.slice(from, to);

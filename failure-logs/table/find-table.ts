@@ -1,8 +1,9 @@
 import { UsageError } from '../../engine/index.js';
 import { dateIn } from '../time/dates.js';
-import { numberIn, type Cells } from './cells.js';
+import { isRowOfNumbers, numberIn, type Cells } from './cells.js';
 import { DelimitedRows } from './delimited-rows.js';
 import type { InputLog } from './input-log.js';
+import { isMarkdown, MARKDOWN } from './markdown.js';
 import { Row } from './row.js';
 import type { Layout, NamedColumns, Preview, TableFormat } from './table.js';
 
@@ -46,7 +47,9 @@ export class DelimitedPreview {
 
   /** @param text complete lines only */
   constructor(text: string, log: InputLog, linesBefore: number) {
-    const separators = SEPARATORS.filter((separator) => text.includes(separator));
+    const separators = SEPARATORS.filter((separator) => text.includes(separator)).map((separator) =>
+      separator === '|' && isMarkdown(text) ? MARKDOWN : separator,
+    );
     const splits = separators.map((separator) => split(text, separator, log, linesBefore));
     const ranked = splits.filter((one) => regularity(one) > 0).sort((a, b) => regularity(b) - regularity(a));
     this.splits = [...ranked, split(text, null, log, linesBefore)];
@@ -125,6 +128,7 @@ function findIn<Into>(
     for (const [start, preview] of previews.entries()) {
       const layout = format.isWide === true || rows[start]!.length <= NARROW_CELLS_MAX ? format.match(preview) : null;
       if (layout === null) continue;
+      if (layout.hasHeader && layout.hasNumberedColumns !== true && isRowOfNumbers(rows[start]!)) continue;
       const first = layout.hasHeader ? start + 1 : firstDataRow(rows, start);
       const headings = layout.headings ?? (layout.hasHeader || preview.hasHeaderAbove ? rows[first - 1]! : []);
       const firstLine = numbered[first]?.line ?? numbered[start]!.line + headings.join().split('\n').length;

@@ -1,5 +1,6 @@
 import { numberIn, splitLine, splitWords, type Cells } from './cells.js';
 import { withoutGroups } from './digit-groups.js';
+import { MARKDOWN, markdownCells } from './markdown.js';
 
 const QUOTE = 34;
 const BLANK = 32;
@@ -26,11 +27,11 @@ export class Row {
   private readonly code: number;
 
   /**
-   * @param separator null for whitespace
+   * @param separator a character, `MARKDOWN`, or null for whitespace
    * @param thousands the thousands separator in numbers such as 1,200, if they have one
    */
   constructor(
-    private readonly separator: string | null,
+    readonly separator: string | null,
     private readonly thousands: string | null = null,
   ) {
     this.code = separator === null ? -1 : separator.charCodeAt(0);
@@ -43,6 +44,7 @@ export class Row {
     this.isOpen = false;
     this.isMalformed = false;
     if (this.separator === null) return this.takeWords(text, from, to);
+    if (this.separator === MARKDOWN) return this.takeCells(markdownCells(text.slice(from, to)));
     const { begins, ends, code: separator } = this;
     let count = 0;
     let begin = from;

@@ -6,6 +6,7 @@ import { JsonPreview } from './find-records.js';
 import { DelimitedPreview, TITLE_ROWS_MAX } from './find-table.js';
 import type { InputLog } from './input-log.js';
 import { cellsOfRecord, isJson, jsonRecords } from './json-rows.js';
+import { MARKDOWN } from './markdown.js';
 import { OpenTable, type RowOptions, type TableTarget } from './open-table.js';
 import type { Reading } from './reading.js';
 import { rowFilter } from './row-filter.js';
@@ -29,7 +30,13 @@ const PREVIEW_CHARS = 1 << 16;
 /** The limit for long lines, and for JSON, in which the records may follow other data. */
 const PREVIEW_CHARS_MAX = 1 << 22;
 
-const SYNTAX_NAMES: Readonly<Record<string, string>> = { '\t': 'tab', ';': 'semicolon', ',': 'comma', '|': 'pipe' };
+const SYNTAX_NAMES: Readonly<Record<string, string>> = {
+  '\t': 'tab-separated',
+  ';': 'semicolon-separated',
+  ',': 'comma-separated',
+  '|': 'pipe-separated',
+  [MARKDOWN]: 'Markdown table',
+};
 
 /** Collects the first chunks of a file, until there is enough text to detect its format. */
 export class FileStart {
@@ -116,7 +123,7 @@ export class TableReader<Into extends TableTarget> {
     const found = preview.find(this.formats, options.columns ?? {}) ?? this.reject(preview.firstRow()?.cells ?? []);
     const { separator, firstLine, titleRows } = found;
     const syntax = separator === null ? 'whitespace' : 'delimited';
-    const syntaxText = `${separator === null ? 'space' : SYNTAX_NAMES[separator]!}-separated`;
+    const syntaxText = separator === null ? 'space-separated' : SYNTAX_NAMES[separator]!;
     this.table = new OpenTable({ ...found, syntax, syntaxText }, into, options, titleRows);
     const groups = digitGroupsOf(found.sample, separator);
     if (groups.note !== null) into.log.note(groups.note, 'digit groups');

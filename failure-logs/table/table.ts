@@ -41,6 +41,11 @@ export interface TableFormat<Into> {
 
 export interface Layout<Into> {
   readonly hasHeader: boolean;
+  /**
+   * True if the format has verified that any numbers in the header identify hosts or sites. Otherwise a row of numbers
+   * is never accepted as a header.
+   */
+  readonly hasNumberedColumns?: boolean;
   /** The headings, if they differ from the first row. */
   readonly headings?: Cells;
   /** A role with the single index `REMAINING` stands for all columns that have no other role. */

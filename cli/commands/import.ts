@@ -98,7 +98,7 @@ function addScenarioOptions(command: Command): void {
     .option('--for <time>', 'use only this much of the log, e.g. 7d', instantOption)
     .option(
       '--speed <times>',
-      'speed-up factor, in log seconds per simulated second (default: fit the log into one minute)',
+      'speed-up factor, in log seconds per simulated second (default: fit a failure log into one minute; 1 for a history)',
       countOption,
     )
     .option(

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { Workplace } from './workplace.js';
@@ -17,4 +17,22 @@ it("importing a run's history gives the same faults at the same times", async ()
   });
   expect(first!.length).toBeGreaterThan(2);
   expect(second).toEqual(first);
+});
+
+it('a long history keeps its times', async () => {
+  const event = (seconds: number, type: string) =>
+    `{:time ${seconds}000000000, :type :${type}, :f :write, :value 1, :process 0}\n`;
+  writeFileSync(
+    join(place.folder, 'long.edn'),
+    event(1, 'invoke') + event(2, 'ok') + event(300, 'invoke') + event(301, 'ok'),
+  );
+  expect((await place.run(['import', 'long.edn', '--out', 'long.yaml'])).stdout).not.toContain('note');
+  expect(readFileSync(join(place.folder, 'long.yaml'), 'utf8')).toContain('at: 300000 ms');
+});
+
+it('a history without times is reported as such', async () => {
+  writeFileSync(join(place.folder, 'history.txt'), '0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n');
+  const { stdout } = await place.run(['import', 'history.txt', '--out', 'untimed.yaml']);
+  expect(stdout).toContain('the history has no times, so its events are placed 10 ms apart');
+  expect(stdout).not.toContain(', over ');
 });

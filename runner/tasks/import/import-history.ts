@@ -22,8 +22,6 @@ export function isHistory(text: string, { as, columns, records }: ImportOptions)
     .some((line) => BEGINNING.test(line) && !OUTAGE_FIELD.test(line));
 }
 
-/** Unless a speed is given, a history is sped up to fit into this much virtual time. */
-const RUN_US = 60 * US_PER_SECOND;
 /** Extra time at the end, so that the last operations can complete. */
 const GRACE_US = US_PER_SECOND;
 /** The spacing of events in a history that has no timestamps. */
@@ -44,13 +42,15 @@ export async function importHistory(
   const pieces: string[] = [];
   for await (const piece of text) pieces.push(piece);
   const read = readHistory(pieces, { file: shown(file) });
-  const history = withTimes(read.history);
+  // The readers give an event without a timestamp its index as the time.
+  const hasTimes = read.history.some(({ time }) => time > read.history.length);
+  const history = hasTimes ? fromStart(read.history) : evenlySpaced(read.history);
   const { protocol, input } = baseScenario(flags.scenario);
-  const whole = history.at(-1)!.time;
+  const whole = history.reduce((latest, { time }) => Math.max(latest, time), 0);
   const from = flags.from ?? 0;
   if (from > whole) throw new UsageError('option', 'the history ends before --from');
   const length = Math.min(whole - from, flags.for ?? Infinity);
-  const speed = flags.speed ?? Math.max(1, length / RUN_US);
+  const { speed = 1 } = flags;
   const { nodes: wanted = DEFAULT_NODES } = flags;
   const named = /^\d+$/.test(wanted) ? undefined : wanted.split(',');
   const asks = input.clients;
@@ -60,17 +60,26 @@ export async function importHistory(
   const until = Math.round(length / speed) + GRACE_US;
   const clients = new Set(script.map(({ client }) => client)).size;
   const description = `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`;
+  const notes = timeNotes(hasTimes, speed);
   return {
-    summary: { format: read.format, events: history.length, faults: faults.length, operations: script.length, untold },
+    summary: {
+      format: read.format,
+      events: history.length,
+      faults: faults.length,
+      operations: script.length,
+      hasTimes,
+      untold,
+    },
     screen: () =>
       [
         `${shown(file)}   ${read.format}`,
-        `  operations   ${script.length} from ${clients} clients, over ${formatDuration(length)}`,
+        `  operations   ${script.length} from ${clients} clients${hasTimes ? `, over ${formatDuration(length)}` : ''}`,
+        ...(hasTimes ? [] : ['  times        none: the file has only the order of the events']),
         `  faults       ${kindsOf(faults)}`,
         ...skippedLines(untold),
       ].join('\n'),
     toScenario: () => ({
-      comment: nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`),
+      comment: [...nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`), ...notes],
       changes: {
         summary: `Replays the faults and operations in ${basename(file)}.`,
         nodes: named?.length ?? Math.max(Number(wanted), nodes.length),
@@ -81,21 +90,29 @@ export async function importHistory(
         faults,
       },
       description,
-      notes: [],
+      notes,
     }),
   };
 }
 
-/**
- * Normalizes timestamps so that they start near zero. Jepsen measures time from the start of the test, while other
- * tools use the Unix epoch. A history without timestamps has event indices in place of times, so its events are spaced
- * evenly.
- */
-function withTimes(history: History): History {
+/** Moves absolute timestamps to zero. Jepsen measures time from the start of the test, other tools from 1970. */
+function fromStart(history: History): History {
   const [first] = history as readonly [History[number]];
-  if (history.at(-1)!.time <= history.length)
-    return history.map((event, place) => ({ ...event, time: place * SPACING_US }));
   return first.time < LATE_US ? history : history.map((event) => ({ ...event, time: event.time - first.time }));
+}
+
+function evenlySpaced(history: History): History {
+  return history.map((event, index) => ({ ...event, time: index * SPACING_US }));
+}
+
+/** Says so if the times in the scenario are not those of the history. */
+function timeNotes(hasTimes: boolean, speed: number): string[] {
+  if (hasTimes)
+    return speed === 1 ? [] : [`the history is replayed ${speed} times faster, but the protocol's timeouts are not`];
+  const spacing = formatDuration(Math.round(SPACING_US / speed));
+  return [
+    `the history has no times, so its events are placed ${spacing} apart; for the real times, import history.edn or jepsen.log`,
+  ];
 }
 
 function kindsOf(faults: RelivedHistory['faults']): string {

@@ -92,6 +92,7 @@ const history = z
     events: count,
     faults: count,
     operations: count,
+    hasTimes: z.boolean().describe('False if the file has only the order of the events'),
     untold: z
       .array(z.object({ line: z.int(), why: z.string() }))
       .readonly()

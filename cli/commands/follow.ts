@@ -4,6 +4,7 @@ import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
+import { someOf } from '../../runner/tasks/study/measured.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 
@@ -22,7 +23,7 @@ export function addFollow(program: Command, { terminal, pool }: CommandContext, 
     )
     .argument(
       '<trace>',
-      'an ITF trace from Apalache or Quint, TLC output (with or without -tool), or a list with one action per line',
+      'an ITF trace from Apalache or Quint, TLC output (with or without -tool) or its trace module, or a list with one action per line',
     )
     .requiredOption('--map <file>', "YAML file that maps the model's actions and variables to the protocol")
     .option('--bug <name>', 'enable a planted bug')
@@ -41,7 +42,7 @@ Example:
 }
 
 function screen(report: FollowReport, terminal: Terminal): string {
-  const { trace, steps, departure, undecided, checked, notChecked } = legibleReport(report);
+  const { trace, steps, departure, undecided, checked, notChecked, inferred = [] } = legibleReport(report);
   const { paint } = terminal;
   const name = paint('bold', trace);
   if (departure === null) {
@@ -52,15 +53,27 @@ function screen(report: FollowReport, terminal: Terminal): string {
         : `${paint('magenta', '?')} ${name}   ${paint('magenta', `undecided: ${undecided}`)}`;
     return [
       heading,
+      ...inferredLines(inferred),
       ...(checked.length + notChecked.length === 0 ? [] : coverageLines(checked, notChecked, terminal)),
     ].join('\n');
   }
   const { step, action, did, differences } = departure;
-  const under = (title: string, lines: readonly string[]): string[] =>
-    lines.map((line, i) => `  ${(i === 0 ? title : '').padEnd(9)}${line}`);
   return [
     `${paint('red', '✗')} ${name}   diverges from the model at step ${step} of ${steps}: ${action}`,
+    ...inferredLines(inferred),
     ...under('did', did),
     ...under('but', differences),
   ].join('\n');
+}
+
+function inferredLines(inferred: NonNullable<FollowReport['inferred']>): string[] {
+  const lines = inferred.map(({ step, action, alternatives }) => {
+    const others = alternatives.length === 0 ? '' : `; ambiguous, as it could also be ${someOf(alternatives)}`;
+    return `step ${step}: ${action}${others}`;
+  });
+  return under('inferred', lines);
+}
+
+function under(title: string, lines: readonly string[]): string[] {
+  return lines.map((line, i) => `  ${(i === 0 ? title : '').padEnd(9)}${line}`);
 }

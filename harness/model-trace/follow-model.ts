@@ -1,15 +1,11 @@
-import { UsageError, type AnyProtocol, type HostServices, type NotChecked, type Plain } from '../../engine/index.js';
-import { ActionLine, type ScriptContext } from '../script/action-line.js';
-import { readCommand } from '../script/commands.js';
-import { partOf } from '../script/show.js';
+import type { AnyProtocol, HostServices, NotChecked } from '../../engine/index.js';
 import { StillRun } from '../script/scripted-run.js';
-import { valueText } from '../script/value-text.js';
-import { ScenarioFileError } from '../schema/yaml.js';
+import { inferSteps, type InferredStep } from './infer-steps.js';
 import { readMapping, type Mapping } from './mapping.js';
 import { ModelNames } from './model-names.js';
 import { isAboutAction, readModelSteps, type ModelStep } from './model-steps.js';
-import { renamed } from './model-value.js';
 import { StateComparison } from './state-comparison.js';
+import { actionText, executeLine, linesOf } from './step-lines.js';
 
 export interface FollowOptions {
   /** The file names to use in error messages. */
@@ -44,10 +40,13 @@ export interface Followed {
   /** The variables of the model that were compared at least once. */
   readonly checked: readonly string[];
   readonly notChecked: readonly NotChecked[];
+  /** The steps whose action or arguments the trace does not name. Absent if there are none. */
+  readonly inferred?: readonly InferredStep[];
 }
 
 /**
- * Drives a protocol through the steps of a model trace, and compares the two states after each step.
+ * Drives a protocol through the steps of a model trace, and compares the two states after each step. If the trace does
+ * not name the action of a step, the mapped actions are tried until one leads to the model's state.
  *
  * @param trace an ITF trace from Apalache or Quint, the output of TLC, or a list of actions
  * @param mapping YAML that maps the model's actions to script lines and its variables to node state
@@ -57,41 +56,42 @@ export interface Followed {
 export function followModel(trace: string, mapping: string, options: FollowOptions = {}): Followed {
   const { traceFile = 'trace', mappingFile = 'mapping', protocolNamed, host } = options;
   const how = readMapping(mapping, mappingFile, protocolNamed);
-  const steps = readModelSteps(trace, traceFile, how.action);
+  const written = readModelSteps(trace, traceFile, how.action);
   const bug = options.bug ?? how.bug;
-  const run = new StillRun(how.scenario, { seed: how.seed, ...(bug !== undefined && { bug }), ...(host && { host }) });
+  const start = (): StillRun =>
+    new StillRun(how.scenario, { seed: how.seed, ...(bug !== undefined && { bug }), ...(host && { host }) });
+  const { steps, inferred, unmatched, gaveUp } = inferSteps(written, how, start);
+  const run = start();
   const names = new ModelNames(run.nodes, how.names);
   const comparison = new StateComparison(run, how, names);
   // A list of actions has no initial state.
   const first = (steps[0]?.state ?? null) === null ? 1 : 0;
-  const count = steps.length - 1 + first;
+  const count = written.length - 1 + first;
   const outcome = (departure: Departure | null, undecided: string | null): Followed => {
     const notChecked = [
       ...comparison.neverCompared(),
       ...comparison.entriesLeftOut(),
       ...unmapped(steps, how),
-      ...(steps.at(-1)?.leftOut ?? []),
+      ...(written.at(-1)?.leftOut ?? []),
     ];
-    return { steps: count, departure, undecided, checked: [...comparison.compared], notChecked };
+    const checked = [...comparison.compared];
+    return { steps: count, departure, undecided, checked, notChecked, ...(inferred.length > 0 && { inferred }) };
   };
   let executed = 0;
-  let state: ModelStep['state'] = null;
   for (const [place, step] of steps.entries()) {
     if (run.simulation.ending !== null) return outcome(null, `the run ended before step ${place + first} of ${count}`);
-    // With `-difftrace`, TLC prints only the variables that changed.
-    state = step.state && { ...(state as ModelStep['state']), ...step.state };
-    const did = linesOf({ ...step, state }, place, how, names);
+    const did = linesOf(step, place, how, names);
     executed += did.length;
-    const differences = did.flatMap(({ text, line }) => executeLine(run, text, line, how));
-    if (state !== null) differences.push(...comparison.differences(state));
-    if (run.simulation.ending !== null || (place === steps.length - 1 && run.hasFinalChecks))
+    const differences = did.flatMap((line) => executeLine(run, line, how));
+    if (step.state !== null) differences.push(...comparison.differences(step.state));
+    if (run.simulation.ending !== null || (place === written.length - 1 && run.hasFinalChecks))
       differences.push(...run.judge().filter((line) => line.startsWith('BROKEN')));
     if (differences.length === 0) continue;
-    const picks = Object.entries(step.picks).filter(([, value]) => value !== null);
-    const chosen = picks.map(([name, value]) => `${name}: ${valueText(value)}`).join(', ');
-    const action = chosen === '' ? step.action : `${step.action} (${chosen})`;
+    const action =
+      place === unmatched ? `no mapped action matches; the closest is ${actionText(step)}` : actionText(step);
     return outcome({ step: place + first, action, did: did.map(({ text }) => text), differences }, null);
   }
+  if (gaveUp !== null) return outcome(null, gaveUp);
   if (run.judged?.verdict === 'undecided') return outcome(null, run.judged.undecided);
   const missing = comparison.neverCompared().map(({ check }) => check);
   if (steps.length === 0) return outcome(null, `${traceFile} has no steps`);
@@ -108,63 +108,4 @@ function unmapped([initial]: readonly ModelStep[], { state, action, file }: Mapp
   return Object.keys(initial?.state ?? {})
     .filter((variable) => !mapped.includes(variable) && !isAboutAction(variable, action))
     .map((check) => ({ check, reason: `not listed under "state" in ${file}` }));
-}
-
-interface ScriptLine {
-  readonly text: string;
-  readonly line: number;
-}
-
-/**
- * Returns the script lines for a step. The first state of a trace is the initial state, so it needs no mapped action
- * even if it is labelled with one.
- */
-function linesOf(
-  step: ModelStep,
-  place: number,
-  { actions, file, names }: Mapping,
-  servers: ModelNames,
-): readonly ScriptLine[] {
-  const how = actions.get(step.action);
-  if (how === undefined) {
-    if (place === 0 && step.state !== null) return [];
-    const known = [...actions.keys()].join(', ');
-    throw new UsageError('mapping', `${file} has no mapping for the action ${step.action} (mapped actions: ${known})`);
-  }
-  return how.lines.flatMap((template, i) => {
-    const line = how.line + i;
-    const text = template.replaceAll(/\{([\w:.]+)\}/g, (_, path: string) => {
-      const value = partOf({ ...step.state, ...step.picks } as Plain, path.split('.'));
-      if (value !== undefined && value !== null) return valueText(renamed(value, names));
-      const chosen = Object.keys(step.picks).join(', ');
-      const message = `${step.action} has no argument or variable ${path} (its arguments: ${chosen === '' ? 'none' : chosen})`;
-      throw new ScenarioFileError(file, [{ line, column: 1, message }]);
-    });
-    return text.trim() === '' ? [] : [{ text: withNodeNames(text.trim(), servers), line }];
-  });
-}
-
-/**
- * Replaces the model's server numbers with node names: `deliver 1>2` becomes `deliver n1>n2`. In `ask` and `fault`
- * lines, numbers can also be ordinary values, so only the node argument of `ask` is replaced.
- */
-function withNodeNames(text: string, servers: ModelNames): string {
-  const numbers = /^(?:ask|fault)\s/.test(text) ? /(?<=^ask\s+)\d+(?=\s)/g : /(?<=[\s>])\d+(?=[\s>]|$)/g;
-  return text.replaceAll(numbers, (number) => String(servers.ofNumber(Number(number))));
-}
-
-/** Executes a script line. Returns a message for each part of it that could not be performed. */
-function executeLine(run: StillRun, text: string, line: number, { file, scenario }: Mapping): readonly string[] {
-  if (run.simulation.ending !== null) return [];
-  const cast: ScriptContext = { file, nodes: run.nodes, protocol: scenario.protocol };
-  const command = readCommand(new ActionLine(text, line, cast));
-  try {
-    const { lines } = command(run);
-    // The caller reports the verdict of a run that has ended.
-    return /^(?:show|judge)\b/.test(text) ? [] : lines;
-  } catch (error) {
-    if (!(error instanceof UsageError) || error instanceof ScenarioFileError) throw error;
-    if (error.code === 'no-effect') return [`nothing happens: ${error.message}`];
-    throw new ScenarioFileError(file, [{ line, column: 1, message: error.message }]);
-  }
 }

@@ -1,13 +1,14 @@
 import { UsageError, type NotChecked, type Plain } from '../../engine/index.js';
 import { readItfValue } from './model-value.js';
 import { TlaSyntaxError, TlaReader } from './tla-value.js';
-import { readTlcOutput } from './tlc-output.js';
+import { readTlcOutput, readTraceModule } from './tlc-output.js';
 
 type Named = Readonly<Record<string, Plain>>;
 
 /** One step of a model trace: the action, its arguments, and the resulting state. */
 export interface ModelStep {
-  readonly action: string;
+  /** Null if the trace does not name the action. */
+  readonly action: string | null;
   readonly picks: Named;
   /** Null if the trace is only a list of actions. */
   readonly state: Named | null;
@@ -28,7 +29,7 @@ export function isAboutAction(variable: string, actionVariable?: string): boolea
 }
 
 /**
- * Parses an ITF trace from Apalache or Quint, the output of TLC, or a list with one action per line, such as
+ * Parses an ITF trace from Apalache or Quint, the output or trace module of TLC, or a list with one action per line, such as
  * `Stand(n1)`.
  *
  * @param actionVariable the variable that contains the action. Default: a conventional name for ITF, and the state's
@@ -36,13 +37,18 @@ export function isAboutAction(variable: string, actionVariable?: string): boolea
  */
 export function readModelSteps(text: string, file: string, actionVariable?: string): readonly ModelStep[] {
   if (/^\s*\{/.test(text)) return itfSteps(text, file, actionVariable);
+  const records = readTraceModule(text, file);
+  if (records !== null) return records.map((state) => stepOf(state, file, actionVariable));
   const tlc = readTlcOutput(text, file);
   if (tlc === null) return listedSteps(text, file);
-  const steps = tlc.states.map(({ action, line, variables: state }) =>
-    actionVariable === undefined
+  let state: Named = {};
+  const steps = tlc.states.map(({ action, line, variables }) => {
+    // With `-difftrace`, TLC prints only the variables that changed.
+    state = { ...state, ...variables };
+    return actionVariable === undefined
       ? { ...(listed(action, `${file}:${line}`) ?? { action, picks: {} }), state }
-      : stepOf(state, file, actionVariable),
-  );
+      : stepOf(state, file, actionVariable);
+  });
   const loop = { check: 'the step back to an earlier state', reason: 'a loop is replayed only up to its last state' };
   const later = {
     check: `${tlc.laterTraces} of ${tlc.laterTraces + 1} error traces`,
@@ -71,10 +77,11 @@ function itfSteps(text: string, file: string, actionVariable?: string): readonly
 
 function stepOf(state: Named, file: string, actionVariable?: string): ModelStep {
   const variable = actionVariable ?? ACTION_VARIABLES.find((name) => name in state);
-  if (variable === undefined || state[variable] === undefined)
+  if (variable === undefined) return { action: null, picks: {}, state };
+  if (state[variable] === undefined)
     throw new UsageError(
       'trace',
-      `${file} does not record which action was taken; its variables are ${Object.keys(state).join(', ')}`,
+      `${file} has no variable ${variable} to record which action was taken; its variables are ${Object.keys(state).join(', ')}`,
       'in the mapping, name the variable that contains the action, as in `action: lastStep`',
     );
   const { name, picks } = actionOf(state[variable]);

@@ -81,5 +81,9 @@ export function renamed(value: Plain, names: ReadonlyMap<string, Plain>): Plain 
     return new Map(
       [...value].map(([key, item]) => [renamed(key as Plain, names), renamed(item as Plain, names)]),
     ) as Plain;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, renamed(item as Plain, names)]));
+  // TLC prints a function on strings as a record, such as `[s1 |-> 0, s2 |-> 0]`. Other records keep their field names.
+  const isFunction = Object.keys(value).every((key) => names.has(key));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [isFunction ? names.get(key) : key, renamed(item as Plain, names)]),
+  ) as Plain;
 }

@@ -48,7 +48,10 @@ export class TlaReader {
     if (token === '<<') return this.items('>>', () => this.value());
     if (token === '[') return Object.fromEntries(this.items(']', () => this.pair('|->'))) as Plain;
     if (token === '(') {
-      const pairs = [this.pair(':>')];
+      const first = this.value();
+      if (this.takes(')')) return first;
+      this.needs(':>');
+      const pairs: [Plain, Plain][] = [[first, this.value()]];
       while (this.takes('@@')) pairs.push(this.pair(':>'));
       this.needs(')');
       return new Map(pairs) as unknown as Plain;

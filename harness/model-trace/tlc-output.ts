@@ -25,7 +25,7 @@ const MARKER = /@!@!@(?:START|END)MSG [\d:]+ @!@!@/g;
  * Matches a heading such as `State 2: <Stand(n1) line 12, col 3 to line 14, col 9 of module M>`. With `-tool`, TLC
  * omits the word `State`.
  */
-const HEADING = /^(?:State )?(\d+): <(.*?)(?: ?line \d+, .*)?>$/;
+const HEADING = /^(?:State |STATE )?(\d+): <(.*?)(?: ?line \d+, .*)?>$/;
 /** Matches the message that TLC prints instead of a state heading if the initial state violates an invariant. */
 const INITIAL = /is violated by the initial state:$/;
 const LOOP = /^(?:(?:State )?\d+: )?Back to state\b/;
@@ -57,19 +57,37 @@ export function readTlcOutput(text: string, file: string): TlcOutput | null {
     .map(({ at, action }, i) => {
       const below = lines.slice(at + 1, headings[i + 1]?.at);
       const blank = below.indexOf('');
-      const variables = variablesIn(blank === -1 ? below : below.slice(0, blank), file, at + 1);
+      const written = (blank === -1 ? below : below.slice(0, blank)).join('\n');
+      const variables = read(written, file, at + 1, (reader) => reader.state());
       return { action, line: at + 1, variables };
     });
   return { states, laterTraces: later.length, loops: lines.slice(0, end).some((line) => LOOP.test(line)) };
 }
 
-function variablesIn(lines: readonly string[], file: string, headingLine: number): Record<string, Plain> {
-  const written = lines.join('\n');
+/** Matches the definition of the states in a module that TLC generates for an error trace, `M_TTrace_….tla`. */
+const TRACE_DEFINITION = /^trace ==\s*(?=<<)/m;
+
+/**
+ * Extracts the states from a trace module. They have no actions.
+ *
+ * @returns null if the text is not such a module
+ */
+export function readTraceModule(text: string, file: string): readonly TlcState['variables'][] | null {
+  const definition = TRACE_DEFINITION.exec(text);
+  if (definition === null) return null;
+  const from = definition.index + definition[0].length;
+  const linesBefore = text.slice(0, from).split('\n').length - 1;
+  const states = read(text.slice(from), file, linesBefore, (reader) => reader.value()) as Plain[];
+  if (states.every((state) => state?.constructor === Object)) return states as TlcState['variables'][];
+  throw new UsageError('trace', `${file}:${linesBefore + 1}: expected a sequence of records, one for each state`);
+}
+
+function read<T>(written: string, file: string, linesBefore: number, parse: (reader: TlaReader) => T): T {
   try {
-    return new TlaReader(written).state();
+    return parse(new TlaReader(written));
   } catch (error) {
     if (!(error instanceof TlaSyntaxError)) throw error;
-    const line = headingLine + written.slice(0, error.at).split('\n').length;
+    const line = linesBefore + written.slice(0, error.at).split('\n').length;
     throw new UsageError('trace', `${file}:${line}: expected ${error.expected} in the TLC output`);
   }
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { notChecked, strings } from './fields.js';
+import { notChecked, objects, strings } from './fields.js';
 
 /** The output of `follow --json`, which reports whether a protocol conforms to a trace of its formal model. */
 export const followShape = z.object({
@@ -18,6 +18,15 @@ export const followShape = z.object({
   undecided: z.string().nullable().describe('Why the verdict is undecided; null for other verdicts'),
   checked: strings.describe('The variables of the model that were compared at least once'),
   notChecked: notChecked.describe('The variables and other parts of the trace that were not compared'),
+  inferred: objects({
+    step: z.int().min(1),
+    action: z.string().describe("The mapped action that leads to the model's state, with its parameters"),
+    alternatives: strings.describe(
+      'Other actions that lead to that state too; if there are any, the step is ambiguous',
+    ),
+  })
+    .optional()
+    .describe('The steps whose action or parameters the trace does not name; absent if there are none'),
 });
 
 export type FollowReport = z.infer<typeof followShape>;

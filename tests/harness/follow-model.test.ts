@@ -55,8 +55,8 @@ describe('traces', () => {
     expect(stepOf({ tag: 'Stand', value: { node: 'n1' } })).toMatchObject({ action: 'Stand', picks: { node: 'n1' } });
     expect(stepOf({ name: 'Stand', node: 'n1' })).toMatchObject({ action: 'Stand', picks: { node: 'n1' } });
     expect(stepOf({ '#tup': ['Stand', 'n1'] })).toMatchObject({ action: 'Stand', picks: { 1: 'n1' } });
-    expect(() => readModelSteps('{"states": [{"x": 1}]}', 'x')).toThrow(
-      'does not record which action was taken; its variables are x',
+    expect(() => readModelSteps('{"states": [{"x": 1}]}', 'x', 'last')).toThrow(
+      'has no variable last to record which action was taken; its variables are x',
     );
   });
 
@@ -83,7 +83,7 @@ describe('traces', () => {
       ]),
       sent: new Set([['n1', 'n2', true], [-1]]),
     };
-    expect(second).toEqual({ action: 'Stand', picks: { 1: 'n1' }, state });
+    expect(second).toEqual({ action: 'Stand', picks: { 1: 'n1' }, state: { ...first!.state, ...state } });
     const how = 'protocol: raft\nactions:\n  Stand: tick {1} until candidate\nstate:\n  term: currentTerm\n';
     expect(followModel(printed, how)).toMatchObject({ steps: 1, departure: null, undecided: null });
     expect(followModel(printed.replace('n1 :> 1', 'n1 :> 2'), how).departure!.differences).toEqual([

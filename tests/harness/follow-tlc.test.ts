@@ -153,3 +153,72 @@ describe('the output of TLC', () => {
     ['Stand(n1 n2)', 'x:1: expected , in the arguments of Stand(n1 n2)'],
   ])('is rejected with the line of the error: %#', (text, why) => expect(() => readModelSteps(text, 'x')).toThrow(why));
 });
+
+describe('a step without a named action', () => {
+  const roles = (...names: string[]) => `role = <<${names.map((name) => `"${name}"`).join(', ')}>>`;
+  const FOLLOWERS = roles('follower', 'follower', 'follower');
+  const N2_STANDS = roles('follower', 'candidate', 'follower');
+  const actions = ({ inferred = [] }: Followed) => inferred.map(({ action }) => action);
+
+  it.each([
+    ['the heading Action', tlc('term = <<0, 0, 0>>', ['Action', 'term = <<0, 1, 0>>'])],
+    ['the heading Next', tlc('term = <<0, 0, 0>>', ['Next', 'term = <<0, 1, 0>>'])],
+    ['a name without arguments', tlc('term = <<0, 0, 0>>', ['Stand', 'term = <<0, 1, 0>>'])],
+    ['ITF', JSON.stringify({ states: [{ term: [0, 0, 0] }, { term: [0, 1, 0] }] })],
+    ['a trace module', 'trace == \n <<\n ([term |-> <<0, 0, 0>>]),\n ([term |-> <<0, 1, 0>>])\n >>\n----'],
+  ])('is inferred from its state, with %s', (_, trace) => {
+    expect(follow(trace)).toMatchObject({
+      ...AGREES,
+      inferred: [{ step: 1, action: 'Stand (1: n2)', alternatives: [] }],
+    });
+  });
+
+  it('is inferred if the servers are strings, which TLC prints as the fields of a record', () => {
+    const trace = tlc('term = [s1 |-> 0, s2 |-> 0]', ['Action', 'term = [s1 |-> 1, s2 |-> 0]']);
+    expect(actions(follow(trace, 'names: { s1: n1, s2: n2 }\nstate: { term: currentTerm }'))).toEqual([
+      'Stand (1: n1)',
+    ]);
+  });
+
+  it('is reported as ambiguous if several actions match', () => {
+    const trace = tlc(FOLLOWERS, ['Action', N2_STANDS], ['Action', roles('follower', 'leader', 'follower')]);
+    expect(follow(trace, 'state: { role: role }').inferred![1]).toEqual({
+      step: 2,
+      action: 'Vote (1: n2, 2: n1)',
+      alternatives: ['Vote (1: n2, 2: n3)'],
+    });
+  });
+
+  it('is revised if a later step needs another choice', () => {
+    // Nothing visible changes in step 2. Only if n3 got the request then can its reply elect n2 in step 3.
+    const mapping = `protocol: raft
+actions: { Stand: "tick {1} until candidate", Ask: "deliver {1}>{2} RequestVote", Count: "deliver {1}>{2} RequestVoteReply" }
+state: { role: role }`;
+    const elected = roles('follower', 'leader', 'follower');
+    const trace = tlc(FOLLOWERS, ['Action', N2_STANDS], ['Action', N2_STANDS], ['Count(3, 2)', elected]);
+    const followed = followModel(trace, mapping);
+    expect(followed).toMatchObject(AGREES);
+    expect(actions(followed)).toEqual(['Stand (1: n2)', 'Ask (1: n2, 2: n3)']);
+  });
+
+  it('may change only variables that are not compared', () => {
+    expect(actions(follow(tlc('term = <<0, 0, 0>>', ['Action', 'other = 1'])))).toEqual(['no action']);
+  });
+
+  it('diverges if no action matches, and names the closest', () => {
+    expect(follow(tlc('term = <<0, 0, 0>>', ['Action', 'term = <<0, 1, 7>>'])).departure).toEqual({
+      step: 1,
+      action: 'no mapped action matches; the closest is Stand (1: n2)',
+      did: ['tick n2 until candidate'],
+      differences: ['currentTerm of n3 is 0; in the model: 7'],
+    });
+  });
+
+  it('needs variables to compare, and valid script lines', () => {
+    const trace = tlc('term = <<0, 0, 0>>', ['Action', 'term = <<0, 1, 0>>']);
+    expect(() => follow(trace, '')).toThrow('has no variables to infer them from');
+    expect(() => followModel(trace, 'protocol: raft\nactions: { A: "tik {1}" }\nstate: { term: currentTerm }')).toThrow(
+      'unknown action tik',
+    );
+  });
+});

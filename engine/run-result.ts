@@ -5,6 +5,7 @@ import type { ScriptedOperation } from './config.js';
 import type { UnusedIntervention } from './control/driver.js';
 import type { Fault } from './faults/fault.js';
 import type { IdleFault } from './faults/idle-fault.js';
+import type { QuorumRecord } from './faults/quorum-log.js';
 import type { HistoryEvent } from './history.js';
 import type { Statistics } from './kernel/kernel.js';
 import type { PartResult } from './parts/boundaries.js';
@@ -56,6 +57,8 @@ export interface RunResult {
    * by clients.
    */
   readonly hasMajority: boolean;
+  /** Present if the protocol declares a quorum, and the run was traced or had `recordsQuorum`. */
+  readonly quorum?: QuorumRecord;
   /** The nodes that had a twin or lied, followed by the twins that ran, such as `n1'`. Absent if there are none. */
   readonly byzantine?: readonly string[];
   /** With `clients.warmUp`, the number of its requests, and of those that were served before the workload started. */
@@ -75,6 +78,8 @@ export interface RunResult {
   readonly struckFaults: readonly Fault[];
   /** The faults in the plan that were never injected. */
   readonly idleFaults: readonly IdleFault[];
+  /** @internal */
+  readonly activity?: Activity;
   /** The recorded events, or null if tracing was off. */
   readonly trace: TraceLog | null;
   /** The choice log, or null unless `choices.record` was set. */
@@ -83,6 +88,27 @@ export interface RunResult {
   readonly unusedOverrides: readonly string[];
   /** The configured interventions that had no effect. */
   readonly unusedInterventions: readonly UnusedIntervention[];
+}
+
+/** Facts about the reach of a run that neither its history nor its faults show. */
+export interface Activity {
+  /** The nodes that started again after a crash or an exit. */
+  readonly restartedNodes: readonly string[];
+  /** The requests that a client sent again after an attempt with an unknown outcome. */
+  readonly retriedRequests: readonly string[];
+  /** The functions of the clients' program. */
+  readonly offeredRequests: readonly string[];
+}
+
+export function activityOf({ nodes, clients }: System): Activity {
+  const { retried, offered } = clients.seen.ledger;
+  // An incarnation ends with a crash, so a node that is down has one more than it has restarts.
+  const hasRestarted = (node: number): boolean => nodes.incarnation[node]! > (nodes.isUp(node) ? 0 : 1);
+  return {
+    restartedNodes: nodes.ids.filter((_, node) => hasRestarted(node)),
+    retriedRequests: [...retried],
+    offeredRequests: [...offered],
+  };
 }
 
 /** Copies a result so that it is unaffected when a live run is rewound or continued. */

@@ -24,7 +24,7 @@ import type { HistoryEvent } from './history.js';
 import type { NodeView, World } from './protocol/node.js';
 import type { Role } from './protocol/protocol.js';
 import { nodeId } from './protocol/shape.js';
-import { detachedCopy, type RunResult } from './run-result.js';
+import { activityOf, detachedCopy, type RunResult } from './run-result.js';
 import { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
@@ -332,6 +332,7 @@ export class Simulation {
       operations: clients.seen.asked,
       quietSince: faults.quietSince,
       hasMajority: hasReachableMajority(kernel),
+      ...(faults.quorum && { quorum: faults.quorum.record() }),
       ...(byzantine.length > 0 && { byzantine }),
       ...(clients.warmUp && { warmUp: { ...clients.warmUp.progress } }),
       ...(finalPhase?.result && { finalPhase: { ...finalPhase.result } }),
@@ -342,6 +343,7 @@ export class Simulation {
       strikes: faults.injectionCounts,
       struckFaults: faults.injectedFaults,
       idleFaults: faults.idle(),
+      activity: activityOf(this.system),
       trace: kernel.trace,
       choices: kernel.choices.log,
       unusedOverrides: kernel.choices.unusedOverrides(),

@@ -29,6 +29,8 @@ import {
 } from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
+import { runGaps } from '../../harness/reach/gaps.js';
+import { addedReach } from '../../harness/reach/reach.js';
 import { uncheckedLines } from '../../report/text/coverage-lines.js';
 import { addedTotals } from '../../search/fuzz/check-tally.js';
 
@@ -187,7 +189,10 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
   if (repro) await rememberRun(repro);
   const totals = outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []);
-  const notChecked = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
+  const idle = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
+  const reaches = outcomes.flatMap(({ reach }) => reach ?? []);
+  const hasGaps = failures.length === 0 && reaches.length > 0;
+  const notChecked = hasGaps ? [...idle, ...runGaps(reaches.reduce(addedReach), idle)] : idle;
 
   const report: SeedsReport = {
     kind: 'seeds',

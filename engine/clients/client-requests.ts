@@ -58,6 +58,8 @@ export class ClientRequests {
       targets.length === 0 ? this.target(open, client.leader) : targets[Math.min(open.attempt, targets.length) - 1]!;
     const { args, operation } = open;
     const { request } = operation;
+    const { ledger } = this.seen;
+    if (open.unknownAttempts > 0) ledger.retried.add(request);
     const session = this.operations.session(open, client);
     const ref = formatRef(client.name, open.sequence, open.attempt);
     const taped = kernel.walker.tape?.length ?? NONE;
@@ -77,11 +79,9 @@ export class ClientRequests {
     } else {
       const complete = (outcome: CallOutcome): void => this.completeLater(open, ref, outcome);
       const target = kernel.endpointName(open.asked);
-      kernel.os.call(
-        endpoint,
-        { request, args, target, session, setup: this.setup?.result, complete, isOptional: operation.isFinal === true },
-        cause,
-      );
+      const offer = (requests: readonly string[]): void => requests.forEach((one) => ledger.offered.add(one));
+      const call = { request, args, target, session, setup: this.setup?.result, complete, offer };
+      kernel.os.call(endpoint, { ...call, isOptional: operation.isFinal === true }, cause);
     }
     if (this.config.retry === true) {
       const attempt = open.attempt;

@@ -57,6 +57,10 @@ export class OperationLedger {
   readonly unknown: UnknownOutcome[] = [];
   /** For a client program's call that outlived its timeout, the time at which it settled, by the timeout's event. */
   readonly settledAt = new Map<EventId, Micros>();
+  /** The requests that were sent again after an attempt with an unknown outcome. */
+  readonly retried = new Set<string>();
+  /** The requests for which a client's program has a function, whether or not the workload sends them. */
+  readonly offered = new Set<string>();
   private readonly firstServedAt: Micros[] = [];
   private readonly parties = new Map<string, Map<Endpoint, PartyRecord>>();
 

@@ -66,6 +66,8 @@ interface CommonKind<Fields> {
   undoes?(fault: Fields, earlier: { readonly do: string; readonly name?: string }): boolean;
   /** Set if the kind only brings nodes or links into service, so that it does not count as a fault. */
   readonly repairs?: true;
+  /** Set if the kind has no effect on nodes that exchange datagrams. */
+  readonly needsConnections?: true;
   /** Set if a fault at time 0 begins before the nodes' `onStart`, and so also affects the messages that it sends. */
   readonly precedesStart?: true;
   /**

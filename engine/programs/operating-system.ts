@@ -65,6 +65,8 @@ export interface ClientCall {
   readonly setup?: Plain;
   /** True if the client need not have a function for the request. The call then fails with `NOT_IMPLEMENTED`. */
   readonly isOptional?: boolean;
+  /** Receives the names of all requests for which the client's program has a function. */
+  offer?(requests: readonly string[]): void;
   /** Records the outcome. It is ignored if the operation has already timed out. */
   complete(outcome: CallOutcome): void;
 }

@@ -1,5 +1,16 @@
 import { z } from 'zod';
-import { count, marks, notChecked, objects, requestMatrix, stack, stalledRuns, strings, warnedRuns } from './fields.js';
+import {
+  count,
+  marks,
+  notChecked,
+  objects,
+  reach,
+  requestMatrix,
+  stack,
+  stalledRuns,
+  strings,
+  warnedRuns,
+} from './fields.js';
 import { added, small } from './reports.js';
 
 export const fuzzShape = z.object({
@@ -58,7 +69,10 @@ export const fuzzShape = z.object({
   stalled: stalledRuns,
   warnings: warnedRuns,
   matrix: requestMatrix,
-  notChecked: notChecked.describe('Checks that were disabled or had no data to examine in any run'),
+  notChecked: notChecked.describe(
+    'Checks that were disabled or had no data to examine in any run, followed by the gaps in the reach',
+  ),
+  reach,
   marks,
   missed: z
     .object({

@@ -1,5 +1,7 @@
 import { levelCoverage, notCheckedIn } from '../../harness/check/coverage.js';
 import { isRequestCoverage } from '../../harness/check/request-coverage.js';
+import { runGaps } from '../../harness/reach/gaps.js';
+import { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { ScenarioRun } from '../../harness/index.js';
 import type { RunReport } from './reports.js';
 import { groupBy } from '../../checkers/maps.js';
@@ -16,9 +18,11 @@ export function checksReport(
   run: ScenarioRun,
 ): Pick<RunReport, 'checked' | 'notChecked' | 'warnings' | 'errors' | 'stalls' | 'online'> {
   const errors = commonErrors(run);
+  const idle = notCheckedIn(run.coverage);
+  const gaps = run.verdict === 'violation' ? [] : runGaps(new ReachRecord(run.scenario).takeRun(run).reach(), idle);
   return {
     checked: checkedBy(run),
-    notChecked: notCheckedIn(run.coverage),
+    notChecked: [...idle, ...gaps],
     ...(run.warnings.length > 0 && { warnings: run.warnings }),
     ...(errors.length > 0 && { errors }),
     ...(run.stalls.length > 0 && { stalls: run.stalls }),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { REACH_DIMENSIONS, SCALE_METRICS } from '../../harness/reach/reach.js';
 import { CELL_STATUSES } from '../../harness/self/finding-kinds.js';
 import { WARNING_KINDS } from '../../harness/warnings/warning.js';
 
@@ -104,3 +105,15 @@ export const stalledRuns = objects({
 export const notChecked = objects({ check: z.string(), reason: z.string() }).describe(
   'Checks that were disabled or had no data to examine',
 );
+
+const reachSets = z.partialRecord(z.enum(REACH_DIMENSIONS), strings);
+
+export const reach = z
+  .object({
+    runs: count.describe('The number of runs that recorded their reach'),
+    possible: reachSets.describe('The requests, faults and nodes that the scenario has or its fault model allows'),
+    done: reachSets.describe('The values that occurred in at least one run'),
+    scale: z.partialRecord(z.enum(SCALE_METRICS), count).describe('The highest value of each metric in one run'),
+  })
+  .optional()
+  .describe('The data from which the gaps in notChecked are computed. Absent if no run recorded it');

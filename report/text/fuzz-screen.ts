@@ -73,13 +73,10 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   const marks = tallies(report.marks);
   if (marks.length > 0) lines.push(...wrapped('reached', marks, terminal));
   else lines.push(label('reached', 'no marks: the protocol has none, or no run reached one', terminal));
-  lines.push(...faultLines(report, terminal));
-  // Gaps in coverage matter only if the campaign found no failure.
-  if (failures.length === 0)
-    lines.push(
-      ...missedLines(report, terminal),
-      ...(isUnchecked || isIdle || isSweep ? [] : failureBoundLines(report, terminal)),
-    );
+  const faults = tallies(report.faults.struck);
+  if (faults.length > 0) lines.push(...wrapped('faults', faults, terminal));
+  else lines.push(label('faults', 'none injected in any run', terminal));
+  if (failures.length === 0 && !isUnchecked && !isIdle && !isSweep) lines.push(...failureBoundLines(report, terminal));
   return lines.join('\n');
 }
 
@@ -125,22 +122,6 @@ function causeLines({ causes }: Pick<FuzzReport, 'causes'>, terminal: Terminal):
     ]);
   const more = causes.length - CAUSES_SHOWN_MAX;
   return more <= 0 ? lines : [...lines, label('', `and ${more} more, in the same folder`, terminal)];
-}
-
-/** Lists the marks and handlers that no run reached, to show which code the campaign did not test. */
-function missedLines({ missed }: Pick<FuzzReport, 'missed'>, terminal: Terminal): string[] {
-  return [
-    ...wrapped('not reached', missed?.marks ?? [], terminal),
-    ...wrapped('never ran', missed?.handlers ?? [], terminal),
-  ];
-}
-
-/** Lists the number of injected faults by family, followed by the faults that were never injected. */
-function faultLines({ faults: { struck, neverStruck } }: Pick<FuzzReport, 'faults'>, terminal: Terminal): string[] {
-  const counts = tallies(struck);
-  const lines =
-    counts.length > 0 ? wrapped('faults', counts, terminal) : [label('faults', 'none injected in any run', terminal)];
-  return [...lines, ...neverStruck.flatMap((what, i) => prose(i === 0 ? 'not injected' : '', what, terminal))];
 }
 
 function failureBoundLines(

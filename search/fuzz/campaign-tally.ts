@@ -1,3 +1,4 @@
+import { addedReach, type Reach } from '../../harness/reach/reach.js';
 import { addedTotals, type CheckTotal } from './check-tally.js';
 import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
@@ -33,6 +34,8 @@ export interface CampaignTally {
   readonly missed: Missed | null;
   /** The coverage of each check. Absent in campaign files written by earlier versions, which did not record it. */
   readonly checks?: readonly CheckTotal[];
+  /** Absent if no run has recorded its reach, as in campaign files written by earlier versions. */
+  readonly reach?: Reach;
   /** Present only with `model: self`. */
   readonly matrix?: RequestMatrix;
 }
@@ -82,6 +85,7 @@ export class TallySum {
   private readonly faults = new FaultTally();
   private missed: Missed | null = null;
   private checks: readonly CheckTotal[] = [];
+  private reach: Reach | undefined;
   private matrix: RequestMatrix | undefined;
 
   constructor(from: CampaignTally = NO_RUNS) {
@@ -127,6 +131,7 @@ export class TallySum {
     this.faults.take(faults);
     this.missed = missedByBoth(this.missed, missed);
     this.checks = addedTotals(this.checks, checks);
+    if (tally.reach !== undefined) this.reach = addedReach(this.reach, tally.reach);
     if (tally.matrix !== undefined) this.matrix = addedMatrices(this.matrix, tally.matrix);
   }
 
@@ -143,6 +148,7 @@ export class TallySum {
       faults: this.faults.sum(),
       missed: this.missed,
       checks: this.checks,
+      ...(this.reach && { reach: this.reach }),
       ...(this.matrix && { matrix: this.matrix }),
     };
   }

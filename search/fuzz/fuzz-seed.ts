@@ -5,6 +5,8 @@ import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { areCheckedOnline } from '../../harness/check/online-properties.js';
 import { mayStall } from '../../harness/check/stalls.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
+import { ReachRecord } from '../../harness/reach/reach-record.js';
+import type { Reach } from '../../harness/reach/reach.js';
 import { firstRows } from '../../harness/self/difference-text.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { addedTotals, totalsOfRun, type CheckTotal } from './check-tally.js';
@@ -65,6 +67,8 @@ export interface SeedOutcome {
   readonly missed?: Missed;
   /** The coverage of each check. Absent if the run did not finish. */
   readonly checks?: readonly CheckTotal[];
+  /** The faults and requests that the seed tried. Absent if the run did not finish. */
+  readonly reach?: Reach;
   /** With `model: self`, the seed's part of the campaign's matrix. */
   readonly matrix?: RequestMatrix;
   /** A repro of the failure, or null if the run did not fail. */
@@ -124,13 +128,14 @@ type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions;
  * nondeterministic, and the nondeterminism is reported instead of the original failure.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
-  const found = runSeed(scenario, seed, options);
+  const reach = new ReachRecord(scenario);
+  const found = { ...runSeed(scenario, seed, options, reach), reach: reach.reach() };
   return omitsTwins(scenario) ? { ...found, checks: addedTotals(found.checks ?? [], totalsOfRun([NO_TWINS])) } : found;
 }
 
-function runSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
+function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: ReachRecord): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
-  const options = { ...given, host: notes.host };
+  const options = { ...given, host: notes.host, reach };
   if (given.stored) given.onRun?.(given.stored);
   const stored = given.stored && storedFailure(scenario, given.stored, notes.host);
   if (stored)
@@ -157,17 +162,22 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutc
 function search(
   scenario: Scenario,
   seed: string,
-  options: FuzzOptions & Pick<SearchContext, 'host'>,
+  options: FuzzOptions & Pick<SearchContext, 'host' | 'reach'>,
   online: boolean,
   probeHost: HostServices | undefined,
 ): readonly [Strategy, Attempt | Conclusion] {
   const { strategy, turn } = strategyOf(scenario, seed);
   const announce = strategy.plan === undefined ? options.onRun : undefined;
+  const attempt: SearchContext['run'] = (plan, more) => {
+    announce?.({ ...plan.added, seed });
+    return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more }, 'direct', online) };
+  };
   const context: SearchContext = {
-    ...{ scenario, seed, turn, bug: options.bug, host: options.host },
+    ...{ scenario, seed, turn, bug: options.bug, host: options.host, reach: options.reach },
     run(plan, more) {
-      announce?.({ ...plan.added, seed });
-      return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more }, 'direct', online) };
+      const made = attempt(plan, more);
+      options.reach.takeRun(made.run);
+      return made;
     },
     probe({ added }, hooks) {
       const planned = { ...added, seed: PROBE_SEED };
@@ -186,7 +196,8 @@ function search(
   const first = own ?? dense.search(context);
   if (!('coverage' in first) && first.run.verdict === 'ok')
     for (const followUp of FOLLOW_UPS) {
-      const found = followUp.search({ ...context, passed: first });
+      // A follow-up heeds only some of the checks, so its runs do not count towards the reach.
+      const found = followUp.search({ ...context, run: attempt, passed: first });
       if (found !== null) return [followUp, found];
     }
   return [own === null ? dense : strategy, first];

@@ -1,6 +1,7 @@
 import type { HostServices, RunResult, TraceLog } from '../../engine/index.js';
 import type { CheckCoverage } from '../../harness/check/coverage.js';
 import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../harness/index.js';
+import type { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { Swarm } from '../../harness/swarm/swarm-plan.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
@@ -37,6 +38,8 @@ export interface SearchContext {
   /** The planted bug. It is part of the code, so a cache of probe runs needs it in its key. */
   readonly bug: string | undefined;
   readonly host: HostServices;
+  /** The seed's reach. A strategy adds the runs that it makes without `run`. */
+  readonly reach: ReachRecord;
   /** For a follow-up, the attempt that passed. */
   readonly passed?: Attempt;
   /** Runs and checks a plan. */

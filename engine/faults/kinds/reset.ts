@@ -12,6 +12,7 @@ type ResetFault = {
 /** Resets one connection, as a proxy or a firewall does. Both ends keep running, and may connect again at once. */
 export const reset: NetworkFaultKind<ResetFault> = {
   family: 'link',
+  needsConnections: true,
   fields: {
     from: { type: 'selector' },
     to: { type: 'selector' },

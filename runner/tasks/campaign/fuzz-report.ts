@@ -1,3 +1,4 @@
+import { campaignGaps } from '../../../search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../search/fuzz/causes.js';
 import { whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
 import type { CampaignState } from '../../../search/index.js';
@@ -24,6 +25,7 @@ export function fuzzReport(
   const decided = runs - undecided;
   const { checks = [] } = tally;
   const isUnchecked = runs === 0 || whyCampaignUndecided(checks) !== null;
+  const idle = notCheckedIn(checks.filter((one) => one.runs === 0));
   return {
     scenario,
     ...(bug === undefined ? {} : { bug }),
@@ -67,7 +69,9 @@ export function fuzzReport(
     checked: checks
       .filter((one) => one.runs > 0 && !isRequestCoverage(one))
       .map(({ check, runs }) => ({ check, runs })),
-    notChecked: notCheckedIn(checks.filter((one) => one.runs === 0)),
+    // Gaps matter only if the campaign found no failure.
+    notChecked: failures.length > 0 ? idle : [...idle, ...campaignGaps(tally, idle)],
+    ...(tally.reach && { reach: tally.reach }),
     ...{ marks, missed: tally.missed, faults, seconds },
   };
 }

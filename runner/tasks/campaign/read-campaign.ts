@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
-import { requestMatrix, stack, stalledRuns, storedRepro, warnedRuns } from '../../../report/json/fields.js';
+import { reach, requestMatrix, stack, stalledRuns, storedRepro, warnedRuns } from '../../../report/json/fields.js';
 import { parseWith } from '../../../harness/schema/problems.js';
 import { readText } from '../../input/files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
@@ -34,6 +34,7 @@ export const failureShape = z.object({
   marks,
   missed: missed.optional(),
   checks: checks.optional(),
+  reach,
   matrix: requestMatrix,
   repro: storedRepro,
 });
@@ -69,6 +70,7 @@ const campaign = z.object({
     faults,
     missed: missed.nullable(),
     checks: checks.optional(),
+    reach,
   }),
 });
 

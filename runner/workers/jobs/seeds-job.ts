@@ -4,6 +4,7 @@ import { fuzzSeed, type SeedOutcome } from '../../../search/index.js';
 import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
 import { makeRepro } from '../../../diagnosis/repro/repro.js';
 import { runScenario, type Scenario } from '../../../harness/index.js';
+import { ReachRecord } from '../../../harness/reach/reach-record.js';
 import { SHARED, type Job, type WorkerMessage } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';
 import type { LoadScenario } from '../../input/loading/load.js';
@@ -77,6 +78,7 @@ function plainSeed(one: Scenario, seed: string, { bug, online, settings }: Seeds
     faults: NO_FAULTS,
     marks: Object.fromEntries(run.result.marks),
     checks: totalsOfRun(run.coverage),
+    reach: new ReachRecord(one).takeRun(run).reach(),
     ...warningsOfSeed(run, settings),
     repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
   };

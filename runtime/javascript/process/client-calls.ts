@@ -27,6 +27,7 @@ export async function callClient(
     const hint = `its functions: ${functionsOf(exported).join(', ') || 'none'}`;
     throw process.abort(new UsageError('unknown-request', `${process.program} exports no function "${request}"`, hint));
   }
+  call.offer?.(functionsOf(owner));
   await runFunction(process, owner, call, process.host.name);
 }
 

@@ -1,6 +1,8 @@
 import { definedFields, getOrInsert } from '../../../checkers/maps.js';
 import { familyOf, isFaultKind, kindOf } from '../../../engine/faults/fault.js';
 import { UsageError, type Fault, type FaultFamily } from '../../../engine/index.js';
+import { activityOf } from '../../../engine/run-result.js';
+import type { RunFacts } from '../../../harness/reach/reach-record.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { withPlan } from '../../../harness/run/plan.js';
 import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
@@ -41,6 +43,7 @@ export const phases: Strategy = {
       const schedule = new Schedule(stage, { seed, ...definedFields(context, ['bug', 'host']) }, announce);
       new PhaseWalk(schedule, random, drawHabits(random, scenario.protocol)).walk();
       const property = schedule.violated();
+      context.reach.take(factsOf(schedule));
       if (property !== undefined) {
         const run = confirmed(trimmed(schedule, property), property);
         if (run !== null) return { plan, run, coverage: run.coverage, totals: totalsOf([...passed, schedule]) };
@@ -104,6 +107,24 @@ function coverageOf(schedules: readonly Schedule[]): Conclusion['coverage'] {
     .reduce((best, next) => best.map((entry, i) => (entry.reason === null ? entry : next[i]!)));
 }
 
+/** Holding the messages of a schedule counts as one fault of the links. */
+function faultsOf({ interventions }: Schedule['run']): Fault[] {
+  const faults = interventions.filter((one) => isFaultKind(one.do)) as Fault[];
+  return [{ do: 'link', rule: { hold: true } }, ...faults.filter((one) => kindOf(one).repairs !== true)];
+}
+
+/** A schedule has no final checks, so a fault that is still active at its end does not count as permanent. */
+function factsOf({ run }: Schedule): RunFacts {
+  const { clients } = run.system;
+  return {
+    history: clients.history,
+    operations: clients.seen.asked,
+    struckFaults: faultsOf(run).map((fault) => ({ ...fault, at: 0, for: 0 })),
+    virtualTime: run.now,
+    activity: activityOf(run.system),
+  };
+}
+
 function totalsOf(schedules: readonly Schedule[]): NonNullable<Conclusion['totals']> {
   const marks = new Map<string, number>();
   const swarm: Partial<Record<FaultFamily, FamilyCount>> = {};
@@ -112,11 +133,7 @@ function totalsOf(schedules: readonly Schedule[]): NonNullable<Conclusion['total
     const { recorder } = run.system.kernel;
     events += recorder.events;
     for (const [name, count] of recorder.marks) marks.set(name, (marks.get(name) ?? 0) + count);
-    const faults = (run.interventions.filter((one) => isFaultKind(one.do)) as Fault[]).filter(
-      (one) => kindOf(one).repairs !== true,
-    );
-    // Holding the messages of a schedule counts as one fault of the links.
-    for (const family of ['link' as const, ...faults.map(familyOf)]) {
+    for (const family of faultsOf(run).map(familyOf)) {
       const count = (swarm[family]?.struck ?? 0) + 1;
       swarm[family] = { planned: count, struck: count };
     }

@@ -1,0 +1,72 @@
+import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
+import type { AnyProtocol } from '../../engine/index.js';
+import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { entryProtocol } from '../schema/parts.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { swarmFamilies } from '../schema/swarm-schema.js';
+import { allowedFaults } from '../swarm/allowed-faults.js';
+import { trafficOf } from '../swarm/plan-frame.js';
+import { reachSets, type ReachSets } from './reach.js';
+
+/**
+ * Returns everything that runs of a scenario could try. Faults count if the protocol's fault model allows them, even
+ * if the scenario does not, because a scenario without `swarm` is the most common reason why nothing ever crashes.
+ *
+ * @param offered the functions of the clients' program, which include the requests that `init` could not drive
+ */
+export function possibleReach(scenario: Scenario, offered: Iterable<string> = []): ReachSets {
+  const { protocol, clients, script = [], swarm } = scenario;
+  const workload = clients?.operations.flatMap((first) => [first, ...(first.then ?? [])]) ?? [];
+  const requests = [...workload, ...script, ...(swarm?.requests ?? [])].map(({ request }) => request);
+  const declared = [...Object.keys(entryProtocol(scenario, protocol).onRequest), ...offered];
+  const faults = possibleFaults(scenario);
+  const mayCrash = faults.includes('crash');
+  const mayStayDown = swarm?.permanent === true || protocol.faultModel?.permanent !== false;
+  const sets: ReachSets = {
+    sent: [...requests, ...declared.filter((name) => name !== clients?.setup)],
+    succeeded: requests,
+    succeededAfterFault: requests,
+    failed: requests,
+    retried: requests,
+    faults,
+    temporaryFaults: faults,
+    permanentFaults: mayCrash && mayStayDown && serversOf(scenario).length > 1 ? ['crash'] : [],
+    restarted: mayCrash ? fallibleNodes(scenario).map((node) => unitOf(protocol, node)) : [],
+  };
+  return reachSets((dimension) => sets[dimension] ?? []);
+}
+
+/** Returns the nodes that run the system under test, without services such as its database. */
+export function serversOf(scenario: Scenario): string[] {
+  const isService = (node: string): boolean =>
+    nodeKindOf(protocolOfNode(scenario.protocol, node)).isService?.(node) === true;
+  return fallibleNodes(scenario).filter((node) => !isService(node));
+}
+
+/** A seed may resize the parts of a composed system, so a restart counts for the node's part. */
+export function unitOf(protocol: AnyProtocol, node: string): string {
+  return partOfNode(protocol, node)?.name ?? node;
+}
+
+/** A kind that the fuzzer cannot draw is a variant within its family, as `restart` is of `crash`. */
+export function faultName(fault: { readonly do: string }): string {
+  const { draw, family } = kindOf(fault);
+  return draw === undefined ? family : fault.do;
+}
+
+function possibleFaults(scenario: Scenario): string[] {
+  const { protocol, swarm } = scenario;
+  const tolerated = swarmFamilies({ families: protocol.faultModel?.families });
+  const families = [...tolerated, ...(swarm === undefined ? [] : allowedFaults(scenario).families)];
+  const hasConnections = !trafficOf(scenario).isDatagram || nodeKindOf(protocol).boot !== undefined;
+  return FAULT_KIND_NAMES.filter((name) => {
+    const { draw, family, needsConnections = false } = kindOf({ do: name });
+    return draw !== undefined && families.includes(family) && (hasConnections || !needsConnections);
+  });
+}
+
+function fallibleNodes(scenario: Scenario): string[] {
+  const { reliableNodes = [] } = nodeKindOf(scenario.protocol);
+  return nodesOf(scenario).filter((node) => !reliableNodes.includes(node));
+}

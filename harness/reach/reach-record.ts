@@ -1,0 +1,175 @@
+import { getOrInsert } from '../../checkers/maps.js';
+import type { Reply } from '../../engine/clients/clients.js';
+import { isServed } from '../../engine/clients/is-served.js';
+import { plainEquals } from '../../engine/content/plain.js';
+import { isEndless, kindOf } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
+import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOperation } from '../../engine/index.js';
+import type { ScenarioRun } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import type { Experiment } from '../self/experiment.js';
+import { isSuccess } from '../self/requests.js';
+import { faultName, possibleReach, serversOf, unitOf } from './possible-reach.js';
+import { reachSets, type Reach, type ReachDimension, type ReachSets, type ScaleMetric } from './reach.js';
+
+/** The parts of a result from which its reach follows. */
+export type RunFacts = Pick<RunResult, 'history' | 'operations' | 'struckFaults' | 'virtualTime' | 'activity'>;
+
+const known = new WeakMap<Scenario, { readonly possible: ReachSets; readonly servers: number }>();
+
+/** Collects the reach of the runs of one seed. */
+export class ReachRecord {
+  private readonly done = new Map<ReachDimension, Set<string>>();
+  private readonly offered = new Set<string>();
+  private readonly scale: Partial<Record<ScaleMetric, number>> = {};
+
+  constructor(private readonly scenario: Scenario) {}
+
+  takeRun({ result, added }: Pick<ScenarioRun, 'result' | 'added'>): this {
+    this.take(result);
+    this.takeRepeats([...(this.scenario.script ?? []), ...(added.script ?? [])], result);
+    if (this.scenario.history === 'measured')
+      for (const { request, served } of result.latencies.requests) {
+        this.set('sent').add(request);
+        if (served > 0) this.set('succeeded').add(request);
+      }
+    return this;
+  }
+
+  take({ history, operations, struckFaults, virtualTime, activity }: RunFacts): void {
+    this.takeHistory(history, operations, this.takeFaults(struckFaults, virtualTime));
+    for (const node of activity?.restartedNodes ?? []) this.set('restarted').add(unitOf(this.scenario.protocol, node));
+    for (const request of activity?.retriedRequests ?? []) this.set('retried').add(request);
+    for (const request of activity?.offeredRequests ?? []) this.offered.add(request);
+  }
+
+  /**
+   * Adds an experiment of `model: self` that passed its screening, and so has no run of its own.
+   * @param replies the replies that the round's requests got when they ran one at a time
+   */
+  takeScreened({ script, faults }: Experiment, replies: readonly Reply[]): void {
+    for (const reply of replies) {
+      this.set('sent').add(reply.operation.request);
+      this.set(isSuccess(reply) ? 'succeeded' : 'failed').add(reply.operation.request);
+    }
+    for (const fault of faults) {
+      this.set('faults').add(faultName(fault));
+      this.set('temporaryFaults').add(faultName(fault));
+    }
+    const clients = new Set(script.map(({ client }) => client)).size;
+    this.raise('clients', clients);
+    this.raise('overlappingRequests', clients);
+    this.raise('answeringServers', new Set(script.map(({ target }) => target)).size);
+  }
+
+  reach(): Reach {
+    const { scenario, offered } = this;
+    const { possible, servers } = getOrInsert(known, scenario, () => ({
+      possible: possibleReach(scenario),
+      servers: serversOf(scenario).length,
+    }));
+    return {
+      runs: 1,
+      possible: offered.size === 0 ? possible : possibleReach(scenario, offered),
+      done: reachSets((dimension) => this.done.get(dimension) ?? []),
+      scale: { servers, ...this.scale },
+    };
+  }
+
+  private set(dimension: ReachDimension): Set<string> {
+    return getOrInsert(this.done, dimension, () => new Set());
+  }
+
+  private raise(metric: ScaleMetric, value: number): void {
+    if (value > (this.scale[metric] ?? 0)) this.scale[metric] = value;
+  }
+
+  /** Returns the time from which a request counts as sent after a fault: the first end, or a permanent fault's start. */
+  private takeFaults(faults: readonly Fault[], end: Micros): Micros {
+    const [injected, temporary] = [this.set('faults'), this.set('temporaryFaults')];
+    let first = Infinity;
+    for (const fault of faults) {
+      if (kindOf(fault).repairs === true) continue;
+      const name = faultName(fault);
+      const start = fault.at ?? 0;
+      const stop = isEndless(fault) ? undoneAt(fault, faults) : start + (fault.for ?? 0);
+      injected.add(name);
+      if (stop === undefined) this.set('permanentFaults').add(name);
+      else if (stop <= end) temporary.add(name);
+      first = Math.min(first, stop ?? start);
+    }
+    return first;
+  }
+
+  private takeHistory(history: History, operations: readonly ScriptedOperation[], faultsFrom: Micros): void {
+    const [sent, succeeded, failed] = [this.set('sent'), this.set('succeeded'), this.set('failed')];
+    const recovered = this.set('succeededAfterFault');
+    const keys = new Set<unknown>();
+    const answering = new Set<unknown>();
+    const startedAt = new Map<HistoryEvent['process'], Micros>();
+    let [open, overlapping] = [0, 0];
+    for (const event of history) {
+      const { type, f: request, process, key, node } = event;
+      if (type === 'invoke') {
+        sent.add(request);
+        if (key !== undefined) keys.add(typeof key === 'object' ? JSON.stringify(key) : key);
+        if (!recovered.has(request)) startedAt.set(process, event.time);
+        overlapping = Math.max(overlapping, ++open);
+        continue;
+      }
+      open--;
+      if (type === 'ok' && node !== undefined) answering.add(node);
+      const isGood = hasSucceeded(event);
+      if (type !== 'ok' || !isGood) failed.add(request);
+      if (!isGood || recovered.has(request)) continue;
+      succeeded.add(request);
+      if (startedAt.get(process)! >= faultsFrom) recovered.add(request);
+    }
+    // The history of programs does not name the server, because a client's function could call any of them.
+    if (answering.size === 0) for (const { target } of operations) if (target !== undefined) answering.add(target);
+    const clients = new Set<string>();
+    for (const { client } of operations) clients.add(client);
+    this.raise('answeringServers', answering.size);
+    this.raise('clients', clients.size);
+    this.raise('overlappingRequests', overlapping);
+    this.raise('keys', keys.size);
+  }
+
+  /** A script retries a request by sending it again after a fault, with arguments that identify it. */
+  private takeRepeats(script: readonly ScriptedOperation[], { struckFaults }: RunFacts): void {
+    const { selfCheck } = this.scenario;
+    const isIdentified = ({ request, args }: ScriptedOperation): boolean =>
+      selfCheck === undefined ? isLiteral(args) : selfCheck.idempotent?.includes(request) === true;
+    for (const { at: faultAt = 0 } of struckFaults) {
+      const interrupted = script.findLast(({ at }) => at <= faultAt);
+      if (interrupted === undefined || !isIdentified(interrupted)) continue;
+      if (script.some((later) => later.at > faultAt && isSameRequest(later, interrupted)))
+        this.set('retried').add(interrupted.request);
+    }
+  }
+}
+
+/** A client program may return an HTTP error as its result. */
+function hasSucceeded(event: HistoryEvent): boolean {
+  const { type, value, error } = event;
+  const mayHaveStatus = type === 'ok' && typeof value === 'object';
+  return mayHaveStatus ? isSuccess({ type, result: value, error } as Reply) : isServed(event);
+}
+
+/** Returns the time of the later fault that ends an endless one, as a restart ends a crash. */
+function undoneAt(fault: Fault, faults: readonly Fault[]): Micros | undefined {
+  const targetsOf = (one: Fault): unknown[] => (hasTarget(one) ? [targetOf(one)].flat() : []);
+  const sharesTarget = (other: Fault): boolean =>
+    !hasTarget(other) || targetsOf(fault).every((node) => targetsOf(other).includes(node));
+  const later = faults.slice(faults.indexOf(fault) + 1);
+  return later.find((other) => kindOf(other).undoes?.(other, fault) === true && sharesTarget(other))?.at;
+}
+
+/** False for arguments that are absent or have a variable such as `$unique`, which gets a new value each time. */
+function isLiteral(args: Plain): boolean {
+  return args !== undefined && !JSON.stringify(args).includes('"$');
+}
+
+function isSameRequest(one: ScriptedOperation, other: ScriptedOperation): boolean {
+  return one.client === other.client && one.request === other.request && plainEquals(one.args, other.args);
+}

@@ -1,0 +1,42 @@
+import type { NotChecked } from '../../engine/index.js';
+import { nameList, reachGaps, scaleGap } from '../../harness/reach/gaps.js';
+import type { CampaignTally } from './campaign-tally.js';
+
+/**
+ * Lists what a campaign never tried, with the most important gap first.
+ *
+ * @param listed the checks that had no input in any run
+ */
+export function campaignGaps(tally: CampaignTally, listed: readonly NotChecked[]): NotChecked[] {
+  const { runs, reach, missed, faults } = tally;
+  const unrecorded = runs - (reach?.runs ?? 0);
+  const unsent = (reach?.possible.sent ?? []).filter((request) => reach?.done.sent?.includes(request) !== true);
+  const handlers = (missed?.handlers ?? []).filter((name) => !unsent.some((one) => name === `onRequest.${one}`));
+  const idleFaults = faults.own.flatMap(({ family, struck, why }, i) =>
+    struck > 0 ? [] : { check: `fault ${i + 1} of the scenario (${family})`, reason: why ?? 'never injected' },
+  );
+  const reason = `${unrecorded} of ${runs} runs did not record it, because an earlier release made them or they did not end`;
+  return [
+    ...idleFaults,
+    ...(reach === undefined ? [] : reachGaps(reach, listed)),
+    ...gap('fault families', idleFamilies(tally), (names) => `no ${names} fault was injected`),
+    ...gap('handlers', handlers, (names) => `no run called ${names}`),
+    ...gap('marks', missed?.marks ?? [], (names) => `no run reached ${names}`),
+    ...(reach === undefined ? [] : [scaleGap(reach)]),
+    ...(unrecorded > 0 ? [{ check: 'reach', reason }] : []),
+  ];
+}
+
+/** Returns the families that the swarm allows and no run injected, unless the reach already names their kinds. */
+function idleFamilies({ faults: { own, swarm }, reach }: CampaignTally): string[] {
+  const isInjected = (family: string): boolean => own.some((one) => one.family === family && one.struck > 0);
+  const isNamed = (family: string): boolean => reach?.possible.faults?.includes(family) === true;
+  return Object.entries(swarm)
+    .filter(([family, { struck }]) => struck === 0 && !isInjected(family) && !isNamed(family))
+    .map(([family]) => family)
+    .sort((a, b) => (a < b ? -1 : 1));
+}
+
+function gap(check: string, names: readonly string[], sentence: (names: string) => string): NotChecked[] {
+  return names.length === 0 ? [] : [{ check, reason: sentence(nameList(names, 'or')) }];
+}

@@ -96,8 +96,8 @@ export function densePlan(written: Scenario, seed: string): Swarm {
   const faults = [...planned, ...optional.faults];
   // Only the `membership` family generates `restart` faults.
   const drawn = faults.map((fault) => (fault.do === 'restart' ? 'membership' : familyOf(fault)));
-  // With a permanent outage, checks of the final state would blame the protocol for the nodes that are down.
-  const isComplete = !isPermanent && (window.kind === 'long' || checksFinalState(scenario));
+  // With a permanent outage, checks of the final state could blame the protocol for the nodes that are down.
+  const isComplete = isPermanent ? expectsLostNodes(scenario) : window.kind === 'long' || checksFinalState(scenario);
   const endsEarly = clients !== undefined && !hasOwnTimeline(scenario) && !isComplete;
   return {
     allowed: families,
@@ -138,13 +138,26 @@ export function mayUseFewerNodes(scenario: Scenario): boolean {
   return !mayBeQuorumSize(options, nodes) && !namesNodeAbove([input, protocol.options], FEW_NODES);
 }
 
-/** True if the scenario checks progress, and its clients could still be served without a minority of the nodes. */
+/**
+ * True if a minority of the nodes may stay down. Clients whose progress is checked must be able to do without them.
+ * Before planner 5, only a scenario with such clients got a permanent outage.
+ */
 function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults): boolean {
   const { progress, clients, groupSize, swarm } = scenario;
-  if (!permanent || !families.includes('crash') || progress === undefined || clients === undefined) return false;
+  if (!permanent || !families.includes('crash')) return false;
   if (groupSize !== undefined || (hasOwnTimeline(scenario) && swarm?.permanent !== true)) return false;
   const minority = minorityOf(nodesOf(scenario));
-  return minority > 0 && (choosesFreely(clients) || (typeof clients.target === 'string' && clients.count > minority));
+  if (minority === 0) return false;
+  if (progress === undefined || clients === undefined) return plannerOf(scenario) >= 5;
+  return choosesFreely(clients) || (typeof clients.target === 'string' && clients.count > minority);
+}
+
+/** True if the scenario asks for permanent outages and has final checks, which must then hold while nodes are down. */
+function expectsLostNodes(scenario: Scenario): boolean {
+  const { swarm, protocol, properties = [] } = scenario;
+  const isAsked = (swarm?.permanent ?? protocol.faultModel?.permanent) === true;
+  const hasFinalChecks = properties.length > 0 || protocol.invariants?.some((one) => 'atEnd' in one) === true;
+  return plannerOf(scenario) >= 5 && isAsked && hasFinalChecks;
 }
 
 function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {

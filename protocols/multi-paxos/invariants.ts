@@ -1,5 +1,5 @@
 import { invariant, plainEquals, type Invariant, type NodeView } from '../../engine/index.js';
-import { compareBallots, showBallot, type Ballot } from '../parts/ballot.js';
+import { compareBallots, sameBallot, showBallot, type Ballot } from '../parts/ballot.js';
 import { showCommand } from '../parts/key-value.js';
 import { getOrInsert } from '../parts/maps.js';
 import { sameStateAtPosition } from '../parts/same-state.js';
@@ -21,8 +21,8 @@ interface Learned {
 
 interface AgreementMemory {
   learned: Map<number, Learned>;
-  /** The last slot examined for each node. */
-  upTo: Map<string, number>;
+  /** For each node, the last executed slot and the number of chosen entries at the last check. */
+  upTo: Map<string, { readonly executed: number; readonly chosen: number }>;
 }
 
 export const agreement: Invariant<MultiPaxos> = invariant({
@@ -31,13 +31,14 @@ export const agreement: Invariant<MultiPaxos> = invariant({
   source: 'Paxos Made Simple, sections 2.1 and 3',
   memory: (): AgreementMemory => ({ learned: new Map(), upTo: new Map() }),
   vacuous: ({ learned }) => (learned.size > 0 ? null : 'no command was chosen'),
-  afterStep({ learned, upTo }, { id, volatile }) {
-    const before = upTo.get(id) ?? 0;
-    if (before === volatile.executed) return null;
-    upTo.set(id, volatile.executed);
-    for (let slot = Math.min(before, volatile.executed) + 1; slot <= volatile.executed; slot += 1) {
-      const entry = volatile.chosen.get(slot);
-      if (entry === undefined) continue; // The slot came in a snapshot, which the Same State invariant checks.
+  afterStep({ learned, upTo }, { id, volatile: { executed, chosen } }) {
+    const before = upTo.get(id) ?? { executed: 0, chosen: 0 };
+    if (before.executed === executed && before.chosen === chosen.size) return null;
+    upTo.set(id, { executed, chosen: chosen.size });
+    // This includes the slots that were learned out of order, and cannot be executed yet. A slot that came in a snapshot
+    // has no entry, and the Same State invariant checks it.
+    for (const [slot, entry] of chosen) {
+      if (slot <= Math.min(before.executed, executed)) continue;
       const known = getOrInsert(learned, slot, () => ({ entry: copyOfEntry(entry), at: id }), REMEMBERED_SLOTS_MAX);
       if (!sameEntry(known.entry, entry)) {
         const [first, second] = showDistinctly(known.entry, entry);
@@ -82,7 +83,7 @@ export const sameState = sameStateAtPosition<MultiPaxos>({
 
 export const oneValuePerBallot: Invariant<MultiPaxos> = invariant({
   name: 'One Value Per Ballot',
-  says: 'At most one command is proposed for each slot in a ballot.',
+  says: 'Acceptors vote for at most one command for each slot in a ballot.',
   source: 'Paxos Made Simple, section 2.2: different proposals have different numbers',
   memory: () => ({ voted: new Map<string, Learned>(), latest: new Map<string, unknown>() }),
   vacuous: ({ voted }) => (voted.size > 0 ? null : 'no acceptor voted'),
@@ -109,6 +110,8 @@ interface Observed {
   readonly maxBal: Ballot | null;
   readonly promised: number;
   readonly lastVoted: number;
+  /** The ballot of the vote in the slot `lastVoted`. */
+  readonly votedIn: Ballot | null;
 }
 
 /**
@@ -127,24 +130,23 @@ export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
     const { maxBal } = durable;
     const before = observed.get(id);
     const { promised, lastVoted } = volatile;
-    if (
-      before === undefined ||
-      before.maxBal !== maxBal ||
-      before.promised !== promised ||
-      before.lastVoted !== lastVoted
-    ) {
-      observed.set(id, { maxBal, promised, lastVoted });
+    const votedIn = durable.votes.get(lastVoted)?.bal ?? null;
+    const hasSameVote = before?.lastVoted === lastVoted && sameBallot(before.votedIn, votedIn);
+    if (!hasSameVote || before.maxBal !== maxBal || before.promised !== promised) {
+      observed.set(id, { maxBal, promised, lastVoted, votedIn });
     }
-    const vote = durable.votes.get(lastVoted);
-    if (vote !== undefined && compareBallots(vote.bal, maxBal) > 0) {
-      return `${id} voted in ballot ${showBallot(vote.bal)} but has promised only ballot ${showBallot(maxBal)}`;
+    if (compareBallots(votedIn, maxBal) > 0) {
+      return `${id} voted in ballot ${showBallot(votedIn)} but has promised only ballot ${showBallot(maxBal)}`;
+    }
+    if (before === undefined) return null;
+    if (!hasSameVote && votedIn !== null && compareBallots(votedIn, before.maxBal) < 0) {
+      return `${id} voted in ballot ${showBallot(votedIn)}, below its promise of ballot ${showBallot(before.maxBal)}`;
     }
     const { following } = volatile;
-    if (before !== undefined && before.maxBal !== maxBal && compareBallots(following, maxBal) > 0) {
+    if (before.maxBal !== maxBal && compareBallots(following, maxBal) > 0) {
       return `${id} followed the leader of ballot ${showBallot(following)} and then promised the lower ballot ${showBallot(maxBal)}`;
     }
-    if (before === undefined || !isSameIncarnation(before, node) || compareBallots(maxBal, before.maxBal) >= 0)
-      return null;
+    if (!isSameIncarnation(before, node) || compareBallots(maxBal, before.maxBal) >= 0) return null;
     return `the promised ballot of ${id} decreased from ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
   },
 });

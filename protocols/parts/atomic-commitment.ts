@@ -205,7 +205,7 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
     }),
     property({
       name: 'AC4 non-triviality',
-      says: 'If there are no failures and every node votes Yes, the transaction commits.',
+      says: 'If there are no failures and every node votes Yes, no node aborts before a timeout can have expired.',
       source: `${SOURCE}, AC4`,
       vacuous: ({ hasDecidedWithoutCrash }) =>
         hasDecidedWithoutCrash ? null : 'no transaction was decided before the first crash',
@@ -220,7 +220,7 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
     }),
     property({
       name: 'AC5 termination',
-      says: 'If all failures stay repaired for long enough, every node decides.',
+      says: 'If all failures stay repaired for long enough, every node that voted Yes decides.',
       source: `${SOURCE}, AC5`,
       disabled: (options) =>
         of.patience(options).repairedAfterMs === null ? 'options.repairedAfterMs is not set' : null,

@@ -1,7 +1,7 @@
 import { invariant, type Invariant, type NodeView } from '../../engine/index.js';
 import { compareBallots, sameBallot, showBallot, type Ballot } from '../parts/ballot.js';
 import { sameValue, showValue } from '../parts/values.js';
-import { majority, type Paxos, type Value } from './shape.js';
+import { majority, type Paxos, type Value, type Vote } from './shape.js';
 
 const SOURCE = 'Paxos Made Simple, section 2.1';
 
@@ -18,14 +18,14 @@ interface Chosen {
 }
 
 interface AgreementMemory {
-  /** All votes received by any learner, by ballot, with one tally for each value. */
+  /** All votes, by ballot, with one tally for each value. */
   tallies: Map<string, Tally[]>;
   chosen: Chosen | null;
 }
 
 /**
- * The invariant counts a vote only once a learner has received it. Until then, the vote may exist only in the
- * acceptor's memory, where a crash can erase it before any other node sees it.
+ * A vote counts once it is on the acceptor's disk, whether or not any learner hears of it. Until then, a crash can erase
+ * it before any other node sees it. One sync may cover two votes, so the votes that learners receive count as well.
  */
 export const agreement: Invariant<Paxos> = invariant({
   name: 'Agreement',
@@ -34,21 +34,28 @@ export const agreement: Invariant<Paxos> = invariant({
   memory: (): AgreementMemory => ({ tallies: new Map(), chosen: null }),
   vacuous: ({ chosen }) => (chosen !== null ? null : 'no value was chosen'),
   afterStep(memory, node) {
-    for (const [voter, { bal, val }] of node.volatile.votes) {
-      const tally = tallyOf(memory, bal, val);
-      if (tally.voters.has(voter)) continue;
-      tally.voters.add(voter);
-      if (tally.voters.size < majority(node)) continue;
-      const clash = choose(memory, {
-        val,
-        how: `chosen in ballot ${showBallot(bal)} by ${[...tally.voters].join(', ')}`,
-      });
+    const { maxVBal, maxVal } = node.synced.acceptor;
+    if (maxVBal !== null && maxVal !== null && node.options.countedVotes === 'stored') {
+      const clash = countVote(memory, node.id, { bal: maxVBal, val: maxVal }, majority(node));
+      if (clash !== null) return clash;
+    }
+    for (const [voter, vote] of node.volatile.votes) {
+      const clash = countVote(memory, voter, vote, majority(node));
       if (clash !== null) return clash;
     }
     const { outcome } = node.durable;
     return outcome === null ? null : choose(memory, { val: outcome, how: `learned by ${node.id}` });
   },
 });
+
+/** Returns a violation message if the vote completes a majority for a second value. */
+function countVote(memory: AgreementMemory, voter: string, { bal, val }: Vote, quorum: number): string | null {
+  const { voters } = tallyOf(memory, bal, val);
+  if (voters.has(voter)) return null;
+  voters.add(voter);
+  if (voters.size < quorum) return null;
+  return choose(memory, { val, how: `chosen in ballot ${showBallot(bal)} by ${[...voters].join(', ')}` });
+}
 
 function tallyOf({ tallies }: AgreementMemory, bal: Ballot, val: Value): Tally {
   const key = showBallot(bal);
@@ -112,6 +119,8 @@ interface Observed {
   maxBal: Ballot | null;
   maxVBal: Ballot | null;
   promised: number;
+  /** The promise that was on disk. */
+  stored: Ballot | null;
 }
 
 /**
@@ -125,25 +134,32 @@ export const ballotMonotonicity: Invariant<Paxos> = invariant({
   memory: () => new Map<string, Observed>(),
   vacuous: (_, { nodes }) =>
     nodes.some(({ durable }) => durable.acceptor.maxBal !== null) ? null : 'no acceptor made a promise',
+  whileDown: true,
   afterStep(observed, node) {
+    if (!node.up) return void observed.delete(node.id);
     const { maxBal, maxVBal } = node.durable.acceptor;
     const { promised } = node.volatile;
     const before = observed.get(node.id);
-    const alive = before !== undefined && isSameIncarnation(before, node);
-    observed.set(node.id, { maxBal, maxVBal, promised });
+    observed.set(node.id, { maxBal, maxVBal, promised, stored: node.synced.acceptor.maxBal });
     if (compareBallots(maxVBal, maxBal) > 0) {
       return `${node.id} voted in ballot ${showBallot(maxVBal)} but has promised only ballot ${showBallot(maxBal)}`;
     }
-    if (!alive) return null;
-    if (compareBallots(maxBal, before.maxBal) < 0) {
-      return `the promised ballot of ${node.id} decreased from ${showBallot(before.maxBal)} to ${showBallot(maxBal)}`;
+    if (before === undefined) return null;
+    const isAlive = isSameIncarnation(before, node);
+    const promise = isAlive ? before.maxBal : before.stored;
+    if (compareBallots(maxBal, promise) < 0) {
+      return `the promised ballot of ${node.id} decreased from ${showBallot(promise)} to ${showBallot(maxBal)}`;
+    }
+    if (isAlive && !sameBallot(maxVBal, before.maxVBal) && compareBallots(maxVBal, promise) < 0) {
+      return `${node.id} voted in ballot ${showBallot(maxVBal)}, below its promise of ballot ${showBallot(promise)}`;
     }
     return null;
   },
 });
 
 /**
- * False if the node has restarted since `before`. A restart is detected from a volatile counter, which a crash resets.
+ * False if an upgrade may have restarted the node since `before`, which invariants do not see as a crash. A restart is
+ * detected from a volatile counter, which it resets.
  */
 function isSameIncarnation(before: Observed, { volatile, durable }: NodeView<Paxos>): boolean {
   if (volatile.promised < before.promised) return false;
@@ -151,7 +167,7 @@ function isSameIncarnation(before: Observed, { volatile, durable }: NodeView<Pax
 }
 
 /**
- * Invariants are checked in this order, so a step that violates several of them is reported as a violation of
- * Agreement.
+ * Invariants are checked in this order, and a step that violates several of them is reported under the first. A vote
+ * below a promise can choose a second value in the same step, so that cause comes before Agreement.
  */
-export const paxosInvariants: readonly Invariant<Paxos>[] = [agreement, validity, integrity, ballotMonotonicity];
+export const paxosInvariants: readonly Invariant<Paxos>[] = [ballotMonotonicity, agreement, validity, integrity];

@@ -1,5 +1,6 @@
 import { invariant, type Invariant, type NodeView, type World } from '../../engine/index.js';
 import { getOrInsert } from '../parts/maps.js';
+import { electionSafety, isVoteSynced, oneVotePerTerm } from './election-invariants.js';
 import { copyOfEntry, sameEntry, showEntry } from './entry.js';
 import {
   appliesWhatIsCommitted,
@@ -10,76 +11,20 @@ import {
   stateFitsRole,
 } from './role-invariants.js';
 import { entryIn, lastOf, logEnd, logStart, snapshotEnd, termIn } from './seen-log.js';
-import type { Entry, Raft, Vote } from './shape.js';
+import type { Entry, Raft } from './shape.js';
 
 /*
- * The safety properties of Figure 3, plus one vote per term. Each is checked incrementally after every step against a
+ * The safety properties of Figure 3 that concern logs. Each is checked incrementally after every step against a
  * record of earlier steps, so the cost is proportional to what the step changed.
  */
 
 type View = NodeView<Raft>;
 
 /**
- * The number of recent indexes (or terms) that an invariant remembers. Older entries have been compacted on all
+ * The number of recent indexes that an invariant remembers. Older entries have been compacted on all
  * servers.
  */
 export const REMEMBERED_ENTRIES_MAX = 20_000;
-
-// -- Election Safety --
-
-export const electionSafety: Invariant<Raft> = invariant({
-  name: 'Election Safety',
-  says: 'At most one leader is elected in a term.',
-  source: 'Raft paper, Figure 3',
-  memory: () => ({ leaders: new Map<number, string>() }),
-  vacuous: ({ leaders }) => (leaders.size > 0 ? null : 'no leader was elected'),
-  afterStep({ leaders }, node) {
-    if (node.volatile.role !== 'leader' || !isVoteSynced(node)) return;
-    const term = node.durable.currentTerm;
-    const leader = getOrInsert(leaders, term, () => node.id, REMEMBERED_ENTRIES_MAX);
-    return leader === node.id ? null : `${leader} and ${node.id} are both leaders of term ${term}`;
-  },
-});
-
-/**
- * True if the leader's vote for itself is on disk. A server that is the only voter becomes leader in the same step in
- * which it votes, before the vote is synced. It sends nothing until the sync completes, so if it crashes before then,
- * it may legitimately vote for another server in the same term.
- */
-function isVoteSynced({ durable, synced }: View): boolean {
-  return synced === durable || synced.currentTerm >= durable.currentTerm;
-}
-
-// -- One Vote Per Term --
-
-export const oneVotePerTerm: Invariant<Raft> = invariant({
-  name: 'One Vote Per Term',
-  says: 'A server votes for at most one candidate in a term.',
-  source: 'Raft paper, section 5.2',
-  memory: () => ({ votes: new Map<string, Vote>() }),
-  vacuous: ({ votes }) => (votes.size > 0 ? null : 'no server voted'),
-  afterStep({ votes }, { id, durable, volatile }) {
-    const { term, candidate } = durable.votedFor ?? NO_VOTE;
-    const vote = votes.get(id);
-    if (vote === undefined || term > vote.term) {
-      if (candidate !== null) votes.set(id, { term, candidate });
-      return;
-    }
-    if (term === vote.term && candidate === vote.candidate) return;
-    if (term === vote.term && candidate !== null) {
-      return `${id} voted for ${vote.candidate} and then for ${candidate} in term ${term}`;
-    }
-    // The recorded vote has disappeared or has reverted to an older one. This is allowed right after a restart: the
-    // crash lost a vote that was not yet on disk, and the server never sends a vote before it is on disk.
-    if (volatile.role === 'follower' && volatile.leader === null) {
-      if (candidate === null) votes.delete(id);
-      else votes.set(id, { term, candidate });
-    }
-    return;
-  },
-});
-
-const NO_VOTE = { term: 0, candidate: null };
 
 // -- Detecting changes to a log --
 
@@ -118,8 +63,11 @@ interface Leading {
   term: number;
   lastIndex: number;
   lastTerm: number;
+  /** Undefined if the entry is in the snapshot. */
+  last: Entry | undefined;
 }
 
+/** Only the end of the log is compared. Log Matching reports a change to an earlier entry at the end of the run. */
 export const leaderAppendOnly: Invariant<Raft> = invariant({
   name: 'Leader Append-Only',
   says: 'A leader never overwrites or deletes entries in its log.',
@@ -135,13 +83,17 @@ export const leaderAppendOnly: Invariant<Raft> = invariant({
     const { currentTerm: term, log } = node.durable;
     const before = leading.get(node.id);
     const last = lastOf(log);
+    const held = before?.term === term ? entryIn(node.durable, before.lastIndex) : undefined;
+    if (held !== undefined && before?.last?.term === held.term && !sameEntry(before.last, held)) {
+      return `${node.id}, the leader of term ${term}, overwrote entry ${held.index} (${showEntry(before.last)}) with ${showEntry(held)}`;
+    }
     // Most steps append nothing.
     if (before?.term === term && before.lastIndex === last?.index && before.lastTerm === last.term) return;
     const lastIndex = logEnd(node.durable);
     const lastTerm = termIn(node.durable, lastIndex) ?? 0;
     if (before === undefined || before.term !== term) {
       memory.hasLed = true;
-      leading.set(node.id, { term, lastIndex, lastTerm });
+      leading.set(node.id, { term, lastIndex, lastTerm, last: last && copyOfEntry(last) });
       return;
     }
     if (lastIndex < before.lastIndex) {
@@ -153,6 +105,7 @@ export const leaderAppendOnly: Invariant<Raft> = invariant({
     }
     before.lastIndex = lastIndex;
     before.lastTerm = lastTerm;
+    before.last = last && copyOfEntry(last);
     return;
   },
 });
@@ -291,8 +244,9 @@ export const leaderCompleteness: Invariant<Raft> = invariant({
     if (node.volatile.role !== 'leader') return;
     const { commits, newest } = memory;
     const { currentTerm: term } = node.durable;
-    if (term > newest.term || (term === newest.term && newest.leader !== node.id)) {
-      memory.newest = { term, leader: node.id };
+    // Votes can be delayed, so a server may win a term after a later term already has its leader.
+    if (term !== newest.term || newest.leader !== node.id) {
+      if (term >= newest.term) memory.newest = { term, leader: node.id };
       const missing = missingEntry(node, lastCommitBefore(commits, term));
       if (missing !== null) return missing;
     }
@@ -352,7 +306,9 @@ function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit |
 
 /** The first entry applied at an index, and the server that applied it. */
 interface Applied {
-  entry: Entry;
+  term: number;
+  /** Null if a snapshot replaced the entry in the step that applied it. By Log Matching, its term identifies it. */
+  entry: Entry | null;
   at: string;
 }
 
@@ -367,15 +323,14 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
   says: 'No two servers apply different entries at the same index.',
   source: 'Raft paper, Figure 3',
   memory: (): AppliedMemory => ({ applied: new Map(), upTo: new Map() }),
-  vacuous: ({ applied }) =>
-    applied.size > 0 ? null : 'every applied entry was immediately covered by a snapshot, or none was applied',
+  vacuous: ({ applied }) => (applied.size > 0 ? null : 'no entry was applied'),
   afterStep({ applied, upTo }, node, world) {
     const before = upTo.get(node.id) ?? 0;
     if (node.volatile.lastApplied === before) return;
     const lastApplied = lastDurableCommit(node, world, node.volatile.lastApplied);
     upTo.set(node.id, lastApplied);
     const included = snapshotEnd(node.durable);
-    if (included > before) {
+    if (included > before && included <= lastApplied) {
       const difference = compareSnapshot(applied, node);
       if (difference !== null) return difference;
     }
@@ -390,10 +345,11 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
 function compareApplied(applied: AppliedMemory['applied'], node: View, index: number): string | null {
   const entry = entryIn(node.durable, index);
   if (entry === undefined) return null;
-  const known = getOrInsert(applied, index, () => ({ entry: copyOfEntry(entry), at: node.id }), REMEMBERED_ENTRIES_MAX);
-  if (sameEntry(known.entry, entry)) return null;
+  const first = (): Applied => ({ term: entry.term, entry: copyOfEntry(entry), at: node.id });
+  const known = getOrInsert(applied, index, first, REMEMBERED_ENTRIES_MAX);
+  if (known.entry === null ? known.term === entry.term : sameEntry(known.entry, entry)) return null;
   return (
-    `at index ${index}, ${known.at} applied ${showEntry(known.entry)} (term ${known.entry.term})` +
+    `at index ${index}, ${known.at} applied ${known.entry === null ? 'an entry' : showEntry(known.entry)} (term ${known.term})` +
     ` but ${node.id} applied ${showEntry(entry)} (term ${entry.term})`
   );
 }
@@ -401,10 +357,11 @@ function compareApplied(applied: AppliedMemory['applied'], node: View, index: nu
 function compareSnapshot(applied: AppliedMemory['applied'], node: View): string | null {
   const { snapshot } = node.durable;
   if (snapshot === null) return null;
-  const known = applied.get(snapshot.lastIncludedIndex);
-  if (known === undefined || known.entry.term === snapshot.lastIncludedTerm) return null;
+  const first = (): Applied => ({ term: snapshot.lastIncludedTerm, entry: null, at: node.id });
+  const known = getOrInsert(applied, snapshot.lastIncludedIndex, first, REMEMBERED_ENTRIES_MAX);
+  if (known.term === snapshot.lastIncludedTerm) return null;
   return (
-    `at index ${snapshot.lastIncludedIndex}, ${known.at} applied an entry from term ${known.entry.term}` +
+    `at index ${snapshot.lastIncludedIndex}, ${known.at} applied an entry from term ${known.term}` +
     ` but the snapshot of ${node.id} ends with an entry from term ${snapshot.lastIncludedTerm}`
   );
 }

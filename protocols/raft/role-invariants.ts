@@ -119,6 +119,12 @@ export const latestConfigurationInForce: Invariant<Raft> = invariant({
     if (inForce === undefined) return;
     if (snapshot !== null && snapshot.configuration.index > snapshot.lastIncludedIndex)
       return `the snapshot of ${id} ends at entry ${snapshot.lastIncludedIndex} but holds the configuration from entry ${snapshot.configuration.index}`;
+    if (
+      snapshot !== null &&
+      snapshot.configuration.index < inForce.index &&
+      inForce.index <= snapshot.lastIncludedIndex
+    )
+      return `the snapshot of ${id} covers the configuration from entry ${inForce.index} but holds the one from entry ${snapshot.configuration.index}`;
     const last = logEnd(durable);
     const configuration = latestConfigurationIn(durable, known);
     servers.set(id, { lastEntry, snapshot, inForce, last, term: termIn(durable, last), configuration });
@@ -146,7 +152,7 @@ function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined
  */
 export const machinesAgree: Invariant<Raft> = invariant({
   name: 'Machines Agree',
-  says: 'Servers that have applied the same entries have the same data.',
+  says: 'At the end of the run, servers that have applied the same entries have the same data.',
   source: 'Raft paper, Figure 3, State Machine Safety',
   memory: () => null,
   vacuous(_, { nodes }) {

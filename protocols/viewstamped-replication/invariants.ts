@@ -73,16 +73,17 @@ export const onePrimaryAView: Invariant<ViewstampedReplication> = invariant({
   source: 'Viewstamped Replication Revisited, sections 4 and 4.3',
   memory: () => ({ views: new Map<string, Leading>(), leads: new Map<string, InView>() }),
   vacuous: ({ views }) => (views.size > 0 ? null : 'no replica became primary'),
+  whileDown: true,
   afterStep({ views, leads }, node) {
     const { id, volatile } = node;
     const led = leads.get(id);
-    if (volatile.status === 'recovering' && led !== undefined) {
+    if ((!node.up || volatile.status === 'recovering') && led !== undefined) {
       leads.delete(id);
       const leading = views.get(nameOf(led));
       if (leading !== undefined) leading.over = true;
       return null;
     }
-    if (!isPrimary(node)) return null;
+    if (!node.up || !isPrimary(node)) return null;
     if (isIn(led, node)) return null;
     leads.set(id, viewOf(node));
     const view = nameOf(node.volatile);
@@ -238,14 +239,18 @@ export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
       : getOrInsert(prepared, nameOf(volatile), () => new Map(), REMEMBERED_VIEWS_MAX);
     const { epochNumber, viewNumber } = volatile;
     latest.set(id, { epochNumber, viewNumber, opNumber: entry.opNumber, operations });
-    const known = operations.get(entry.opNumber);
-    if (known === undefined) {
-      remember(operations, entry.opNumber, note(entry, id), REMEMBERED_OPERATIONS_MAX);
-      return null;
+    // A view change or a state transfer adds several operations in one step. State Machine Safety checks those that
+    // were committed before the view began.
+    const firstNew = (inSameView ? before.opNumber : volatile.commitNumber) + 1;
+    for (let n = Math.min(firstNew, entry.opNumber); n <= entry.opNumber; n += 1) {
+      const added = entryAt(volatile, n);
+      if (added === undefined) continue;
+      memory.compared ||= operations.has(n);
+      const known = getOrInsert(operations, n, () => note(added, id), REMEMBERED_OPERATIONS_MAX);
+      if (isSame(known, added)) continue;
+      return `in view ${nameOf(volatile)}, operation ${n} is ${showEntry(known)} on ${known.at} but ${showEntry(added)} on ${id}`;
     }
-    memory.compared = true;
-    if (isSame(known, entry)) return null;
-    return `in view ${nameOf(volatile)}, operation ${entry.opNumber} is ${showEntry(known)} on ${known.at} but ${showEntry(entry)} on ${id}`;
+    return null;
   },
 });
 

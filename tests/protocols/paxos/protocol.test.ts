@@ -118,7 +118,12 @@ class States {
     this.memory = invariant.memory();
   }
 
-  step(id: string, durable: Partial<Paxos['durable']>, volatile: Partial<Paxos['volatile']> = {}): string | null {
+  step(
+    id: string,
+    durable: Partial<Paxos['durable']>,
+    volatile: Partial<Paxos['volatile']> = {},
+    synced = {},
+  ): string | null {
     const before = this.views.get(id);
     const now = { ...(before?.durable ?? paxos.durable()), ...durable };
     const view = {
@@ -126,7 +131,7 @@ class States {
       members: ['n1', 'n2', 'n3'].map(nodeId),
       options: paxos.options,
       durable: now,
-      synced: now,
+      synced: { ...now, ...synced },
       volatile: { ...(before?.volatile ?? paxos.volatile()), ...volatile },
       up: true,
     } as NodeView<Paxos>;
@@ -178,7 +183,7 @@ describe('each invariant can fail', () => {
   it('Ballot Monotonicity, within one incarnation', () => {
     const states = new States(ballotMonotonicity);
     const promised = (number: number) => ({ acceptor: { maxBal: bal(number), maxVBal: null, maxVal: null } });
-    expect(states.step('n1', promised(3), { promised: 1 })).toBeNull();
+    expect(states.step('n1', promised(3), { promised: 1 }, promised(2))).toBeNull();
     // A crash has lost the unsynced promise.
     expect(states.step('n1', promised(2), { promised: 0 })).toBeNull();
     expect(states.step('n1', promised(4), { promised: 1 })).toBeNull();

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, type Invariant, type NodeView, type World } from '../../../engine/index.js';
+import { electionSafety, oneVotePerTerm } from '../../../protocols/raft/election-invariants.js';
 import {
-  electionSafety,
   leaderAppendOnly,
   leaderCompleteness,
   logMatching,
-  oneVotePerTerm,
   raftInvariants,
   REMEMBERED_ENTRIES_MAX,
   stateMachineSafety,
@@ -101,10 +100,17 @@ describe('One Vote Per Term', () => {
     expect(cleared.step('n1', votes(3, 'n2'))).toContain('n1 voted for n3 and then for n2');
   });
 
+  it('is violated if a running follower without a leader clears its vote and votes again', () => {
+    const states = new States(oneVotePerTerm);
+    states.step('n1', votes(3, 'n3'));
+    states.step('n1', { durable: { votedFor: null } });
+    expect(states.step('n1', votes(3, 'n2'))).toContain('n1 voted for n3 and then for n2');
+  });
+
   it('holds if a crash lost an unsynced vote', () => {
     const states = new States(oneVotePerTerm);
     states.step('n1', votes(2, 'n2'));
-    states.step('n1', votes(3, 'n3'));
+    states.step('n1', { ...votes(3, 'n3'), synced: votes(2, 'n2').durable });
     expect(states.step('n1', votes(2, 'n2'))).toBeNull();
     expect(states.step('n1', votes(3, 'n2'))).toBeNull();
   });
@@ -425,4 +431,33 @@ it('invariants remember only the newest REMEMBERED_ENTRIES_MAX entries', () => {
 it('every invariant states its rule and its source', () => {
   expect(raftInvariants).toHaveLength(12);
   for (const { source, says } of raftInvariants) expect([source, says]).not.toContain('');
+});
+
+describe('each invariant is as strong as its sentence', () => {
+  it('Leader Append-Only: a leader replaces its last entry within its term', () => {
+    const states = new States(leaderAppendOnly);
+    states.step('n1', leads(1, [entry(1, 1)]));
+    const replaced = { ...entry(1, 1), command: { op: 'write', key: 'other', value: 7 } } as const;
+    expect(states.step('n1', leads(1, [replaced]))).toContain('overwrote entry 1');
+  });
+
+  it('Leader Completeness: term 2 gets its leader after term 3', () => {
+    const states = new States(leaderCompleteness);
+    states.step('n1', leads(1, [entry(1, 1)], 1));
+    expect(states.step('n3', leads(3, [entry(1, 1)]))).toBeNull();
+    expect(states.step('n2', leads(2))).toContain('n2 is the leader of term 2 but is missing entry 1');
+  });
+
+  it('State Machine Safety: both servers take a snapshot in the step that applies the entry', () => {
+    const states = new States(stateMachineSafety);
+    states.step('n1', { durable: snapshotTo(1, 1), volatile: { lastApplied: 1 } });
+    expect(states.step('n2', { durable: snapshotTo(1, 2), volatile: { lastApplied: 1 } })).toContain('at index 1');
+  });
+
+  it('Latest Configuration In Force: a snapshot keeps an older configuration', () => {
+    const states = new States(latestConfigurationInForce);
+    const durable = snapshotTo(5, 1);
+    const configurations = [{ ...durable.snapshot!.configuration, index: 3 }];
+    expect(states.step('n1', { durable, volatile: { configurations } })).toContain('holds the one from entry 0');
+  });
 });

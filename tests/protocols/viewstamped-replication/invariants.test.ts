@@ -25,10 +25,10 @@ class States {
     this.memory = invariant.memory();
   }
 
-  step(id: string, volatile: Partial<ViewstampedReplicationVolatile>): string | null {
+  step(id: string, volatile: Partial<ViewstampedReplicationVolatile>, up = true): string | null {
     const configuration = ['n1', 'n2', 'n3'].map(nodeId);
     const before = this.views.get(id)?.volatile ?? { ...viewstampedReplication.volatile(), configuration };
-    const view = { id: nodeId(id), volatile: { ...before, ...volatile } } as NodeView<ViewstampedReplication>;
+    const view = { id: nodeId(id), up, volatile: { ...before, ...volatile } } as NodeView<ViewstampedReplication>;
     this.views.set(id, view);
     return this.invariant.afterStep(this.memory, view, {} as World<ViewstampedReplication>) ?? null;
   }
@@ -55,6 +55,19 @@ describe('each invariant can fail', () => {
     expect(states.step('n3', { ...inView(1), configuration: ['n1', 'n3', 'n2'].map(nodeId) })).toBe(
       'n2 and n3 are both primary of view 0/1',
     );
+  });
+
+  it('One Primary A View: a primary that skips recovery after a crash', () => {
+    const states = new States(onePrimaryAView);
+    states.step('n2', inView(1));
+    states.step('n2', {}, false);
+    expect(states.step('n2', inView(1))).toContain('n2 crashed as primary');
+  });
+
+  it('One Log A View: logs that differ before their last operation', () => {
+    const states = new States(oneLogAView);
+    states.step('n2', { ...inView(1), ...log([1, 2, 3], 0) });
+    expect(states.step('n3', { ...inView(1), ...log([1, 7, 3], 0) })).toContain('operation 2 is');
   });
 
   it('One Primary A View: the same primary after a crash', () => {

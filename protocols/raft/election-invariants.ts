@@ -1,0 +1,76 @@
+import { invariant, type Invariant, type NodeView } from '../../engine/index.js';
+import { getOrInsert } from '../parts/maps.js';
+import type { Raft, Vote } from './shape.js';
+
+const REMEMBERED_TERMS_MAX = 20_000;
+
+// -- Election Safety --
+
+export const electionSafety: Invariant<Raft> = invariant({
+  name: 'Election Safety',
+  says: 'At most one leader is elected in a term.',
+  source: 'Raft paper, Figure 3',
+  memory: () => ({ leaders: new Map<number, string>() }),
+  vacuous: ({ leaders }) => (leaders.size > 0 ? null : 'no leader was elected'),
+  afterStep({ leaders }, node) {
+    if (node.volatile.role !== 'leader' || !isVoteSynced(node)) return;
+    const term = node.durable.currentTerm;
+    const leader = getOrInsert(leaders, term, () => node.id, REMEMBERED_TERMS_MAX);
+    return leader === node.id ? null : `${leader} and ${node.id} are both leaders of term ${term}`;
+  },
+});
+
+/**
+ * True if the leader's vote for itself is on disk. A server that is the only voter becomes leader in the same step in
+ * which it votes, before the vote is synced. It sends nothing until the sync completes, so if it crashes before then,
+ * it may legitimately vote for another server in the same term.
+ */
+export function isVoteSynced({ durable, synced }: NodeView<Raft>): boolean {
+  return synced === durable || synced.currentTerm >= durable.currentTerm;
+}
+
+// -- One Vote Per Term --
+
+interface SeenVote extends Vote {
+  isSynced: boolean;
+}
+
+/**
+ * The invariant is checked separately for each incarnation of a server. If a crash erases a vote that was sent, Election
+ * Safety reports the second leader that this allows.
+ */
+export const oneVotePerTerm: Invariant<Raft> = invariant({
+  name: 'One Vote Per Term',
+  says: 'While a server is up, it votes for at most one candidate in a term.',
+  source: 'Raft paper, section 5.2',
+  memory: () => ({ votes: new Map<string, SeenVote>(), hasVoted: false }),
+  vacuous: ({ hasVoted }) => (hasVoted ? null : 'no server voted'),
+  whileDown: true,
+  afterStep(memory, { id, up, durable, synced, volatile }) {
+    const { votes } = memory;
+    if (!up) return void votes.delete(id);
+    const { term, candidate } = durable.votedFor ?? NO_VOTE;
+    const vote = votes.get(id);
+    if (vote === undefined || term > vote.term) {
+      if (candidate === null) return;
+      memory.hasVoted = true;
+      return void votes.set(id, { term, candidate, isSynced: synced.votedFor?.term === term });
+    }
+    if (term === vote.term && candidate === vote.candidate) {
+      vote.isSynced ||= synced.votedFor?.term === term;
+      return;
+    }
+    if (term === vote.term && candidate !== null) {
+      return `${id} voted for ${vote.candidate} and then for ${candidate} in term ${term}`;
+    }
+    // The recorded vote has disappeared or has reverted to an older one. This is allowed right after an upgrade: the
+    // restart lost a vote that was not yet on disk, and the server never sends a vote before it is on disk.
+    if (!vote.isSynced && volatile.role === 'follower' && volatile.leader === null) {
+      if (candidate === null) votes.delete(id);
+      else votes.set(id, { term, candidate, isSynced: true });
+    }
+    return;
+  },
+});
+
+const NO_VOTE = { term: 0, candidate: null };

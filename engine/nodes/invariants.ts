@@ -270,10 +270,20 @@ export class Invariants implements Restorable {
       }
       family.reads |= nodes.reads;
       if (checked.usesNode) allReads |= nodes.reads;
-      if (typeof message === 'string') this.broke(checked, node, event, message);
+      if (typeof message === 'string') this.broke(checked, node, event, message + this.startUpNote(node));
     }
     code.leave(before);
     return (allReads & READS.world) !== 0;
+  }
+
+  /** Warns if the invariant that has just failed may have mistaken a node's initial state for the result of `onStart`. */
+  private startUpNote(node: Endpoint): string {
+    const { nodes, now } = this.kernel;
+    if (now > 0 || (nodes.reads & READS.world) === 0) return '';
+    const [, to] = this.groupOf(node).range;
+    const waiting = nodes.ids.slice(0, to).filter((_, other) => other > this.lastStarted && nodes.isUp(other));
+    const hasOnStart = nodes.runtimes[node]!.protocol.onStart !== undefined;
+    return hasOnStart && waiting.length > 0 ? ` (\`world\` includes ${waiting[0]}, whose onStart has not run yet)` : '';
   }
 
   /**

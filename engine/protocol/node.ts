@@ -239,12 +239,17 @@ export interface NodeView<P = Shape> {
   readonly up: boolean;
 }
 
-/** A read-only view of all nodes that have started, for invariants that compare nodes. */
+/**
+ * A read-only view of all nodes, for invariants that compare nodes. A standby node appears when it is started.
+ *
+ * All other nodes are up from time 0, and then run `onStart` in order. While n1 is checked after its `onStart`, n2
+ * therefore still has its initial state. An invariant that needs every `onStart` should return if `now` is 0.
+ */
 export interface World<P = Shape> {
   /** The true virtual time, unaffected by any node's clock error. */
   readonly now: Micros;
   /** The honest nodes: a node leaves this list when it gets a twin or lies. */
   readonly nodes: readonly NodeView<P>[];
-  /** Returns a node by name, or undefined if it does not exist or has never started. */
+  /** Returns a node by name, or undefined if it does not exist or is a standby that has never started. */
   node(id: NodeId): NodeView<P> | undefined;
 }

@@ -253,11 +253,20 @@ export class StillRun {
     for (let fired = 0; fired < TIMERS_MAX; fired++) {
       const next = this.timers(node)[0];
       if (next === undefined) return false;
+      const before = this.simulation.trace!.length;
       this.tick(node, next.in);
-      const isThere = isTimer
-        ? next.name.split(' ')[0] === roleOrTimer
-        : this.simulation.role(node)?.name === roleOrTimer;
+      const isThere = isTimer ? this.hasFired(roleOrTimer, before) : this.simulation.role(node)?.name === roleOrTimer;
       if (isThere) return true;
+    }
+    return false;
+  }
+
+  /** One tick fires all timers that are due at its end, unless one of them cancels another. */
+  private hasFired(timer: string, afterEvent: number): boolean {
+    const trace = this.simulation.trace!;
+    for (let id = afterEvent + 1; id <= trace.length; id++) {
+      const { kind, name } = trace.event(id);
+      if (kind === 'timer' && name === timer) return true;
     }
     return false;
   }

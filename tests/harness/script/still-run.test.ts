@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { ms } from '../../../engine/index.js';
+import { defineProtocol, ms } from '../../../engine/index.js';
 import { defineScenario, StillRun } from '../../../harness/index.js';
 
 const scenario = defineScenario({ protocol: raft, name: 'still', summary: 'Still.', nodes: 3, until: '1s' });
@@ -42,6 +42,19 @@ it("advances one node's clock until a timer fires", () => {
   expect(run.simulation.clock('n2')?.monotonic).toBe(election!.in);
   expect(run.simulation.clock('n1')?.monotonic).toBe(0);
   expect(run.tickUntil('n3', 'heartbeat')).toBe(false);
+});
+
+it('sees a timer that is due at the same instant as another, unless that one cancels it', () => {
+  const ticking = (first) => {
+    const protocol = defineProtocol({
+      name: 'timers',
+      onStart: (node) => void ['first', 'second'].map((name) => node.setTimer(name, ms(50))),
+      onTimer: { first, second() {} },
+    });
+    return new StillRun({ ...scenario, protocol }, { seed: '1' });
+  };
+  expect(ticking(() => {}).tickUntil('n1', 'second')).toBe(true);
+  expect(ticking((node) => node.cancelTimer('second')).tickUntil('n1', 'second')).toBe(false);
 });
 
 it('sends client requests and delivers the replies immediately', () => {

@@ -54,6 +54,7 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
     .option('--keep-going', 'continue after a violation, and list each distinct one once')
+    .option('--no-deadlock', 'allow a request to remain unanswered, and search past it')
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
     .option('--memory <size>', 'memory limit, e.g. 512MB (default: 1GB)', memoryOption)

@@ -1,3 +1,4 @@
+import { DEADLOCK } from '../../harness/check/explored-run.js';
 import { KNOWN_VIOLATIONS } from '../../search/explore/known-violations.js';
 import type { SearchProgress } from '../../search/explore/search/search-types.js';
 import { boundsText } from '../explore-summary.js';
@@ -13,6 +14,8 @@ const RESUME_ADVICE = {
   ok: 'repeat the command with --resume to continue the unfinished search',
   undecided: 'repeat the command with --resume, or start again with a lower --bound',
 };
+const DEADLOCK_ADVICE =
+  'if the protocol may give up on a request and let its client time out, add --no-deadlock to search past such states';
 
 /** Formats the result of an exploration: its summary, then the counterexample or what was covered. */
 export function exploreScreen(explored: ExploreReport, terminal: Terminal): string {
@@ -89,7 +92,15 @@ function unreachedLines({ stopped, unreached: { handlers, messages, timers, goal
 }
 
 function counterexampleLines(
-  { message, steps, cycle, earlyTimer, repro, small: file = repro }: NonNullable<ExploreReport['counterexample']>,
+  {
+    property,
+    message,
+    steps,
+    cycle,
+    earlyTimer,
+    repro,
+    small: file = repro,
+  }: NonNullable<ExploreReport['counterexample']>,
   terminal: Terminal,
 ): string[] {
   const numbered = (name: string, list: readonly string[], first: number): string[] =>
@@ -100,6 +111,7 @@ function counterexampleLines(
     ...numbered('steps', steps, 1),
     ...numbered('then forever', cycle, steps.length + 1),
     ...(earlyTimer === undefined ? [] : flowed('timing', early, terminal)),
+    ...(property === DEADLOCK ? flowed('if intended', DEADLOCK_ADVICE, terminal) : []),
     ...(file === undefined ? [] : copyLines(fileLines(file).reproduce, fileLines(file).look, terminal)),
   ];
 }

@@ -268,3 +268,22 @@ describe('expectNoCounterexample', () => {
     expect(() => expectNoCounterexample(commit, { statesMax: 10 })).toThrow(ScenarioFailure);
   });
 });
+
+it('says how to search past a request that is never answered, and then lists deadlocks as not checked', async () => {
+  const file = place.write(
+    'silent.mjs',
+    `import { defineProtocol } from 'splitbrain';
+     import { defineScenario } from 'splitbrain/scenarios';
+     const protocol = defineProtocol({
+       name: 'silent',
+       onRequest: { ask() {} },
+       invariants: [{ name: 'holds', says: '', memory: () => null, afterStep: () => null }],
+     });
+     const clients = { count: 1, operations: [{ request: 'ask' }] };
+     export default defineScenario({ name: 'silent', summary: 'Silent.', protocol, nodes: 1, clients, until: '1s' });`,
+  );
+  const { stdout } = await place.run(['explore', file, '--bound', 'requests=1', '--workers', '1']);
+  expect(stdout).toMatch(/violation: deadlock[^]*add --no-deadlock/);
+  const { notChecked } = await explored(`${file} --bound requests=1 --no-deadlock`, 0);
+  expect(notChecked).toContainEqual({ check: 'deadlock', reason: '--no-deadlock allows unanswered requests' });
+});

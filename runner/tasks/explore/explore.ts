@@ -35,6 +35,8 @@ export interface ExploreOptions extends TaskOptions {
   readonly symmetry?: boolean;
   /** Whether to use partial-order reduction. Default: true. */
   readonly partialOrder?: boolean;
+  /** Whether a request that is never answered is a violation. Default: true. */
+  readonly deadlock?: boolean;
   /** Treats the target as a repro file, and searches all continuations of its run after this event. */
   readonly at?: number;
   /** Overrides for scenario fields, as with `--set`. */
@@ -62,6 +64,7 @@ const RULES = {
   depthFirst: rules.boolean,
   symmetry: rules.boolean,
   partialOrder: rules.boolean,
+  deadlock: rules.boolean,
   at: rules.count,
   set: rules.settings,
   bug: rules.string,
@@ -88,7 +91,7 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
   return runTask(options, RULES, async (task) => {
     checkArgument('target', target, rules.string);
     const { out = CAMPAIGN_FOLDER, timeMs = EXPLORE_MS, at, bounds, states, resume = false } = options;
-    const source = await sourceOf(target, options, task);
+    const source = { ...(await sourceOf(target, options, task)), allowsDeadlock: options.deadlock === false };
     checkFolder(out);
     mkdirSync(out, { recursive: true });
     const name = join(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);

@@ -1,4 +1,5 @@
 import { UsageError, type Simulation } from '../../../engine/index.js';
+import { DEADLOCK } from '../../../harness/check/explored-run.js';
 import type { Scenario, Settings } from '../../../harness/index.js';
 import { openRun } from '../../../harness/run/live-run.js';
 import { withoutKnown, type KnownViolation } from '../../../search/explore/known-violations.js';
@@ -21,6 +22,8 @@ export interface ModelSource {
   readonly settings: Settings;
   readonly bug?: string;
   readonly bounds: Partial<Bounds>;
+  /** True if a request may remain unanswered. */
+  readonly allowsDeadlock?: boolean;
   /** The violations that are not to be reported again. */
   readonly known?: readonly KnownViolation[];
   /** Starts from the state that a repro reaches after `at` events. */
@@ -55,11 +58,13 @@ export async function loadModel({
   settings,
   bug,
   bounds,
+  allowsDeadlock = false,
   known = [],
   from,
 }: ModelSource): Promise<ProtocolModel> {
   const scenario = await loadOnce(target, settings, loadScenario);
-  const model = buildModel(scenario, { bounds, bug, from: from && pausedRun(scenario, from.repro, from.at) });
+  const explored = allowsDeadlock ? withoutDeadlockCheck(scenario) : scenario;
+  const model = buildModel(explored, { bounds, bug, from: from && pausedRun(scenario, from.repro, from.at) });
   return withoutKnown(model, known);
 }
 
@@ -91,6 +96,12 @@ export function diagnosticsOf(model: ProtocolModel, withGrowth: boolean, ambient
     growingFields: withGrowth ? model.growingFields() : [],
     endViolation: model.endViolation(),
   };
+}
+
+function withoutDeadlockCheck(scenario: Scenario): Scenario {
+  const { protocol } = scenario;
+  const unchecked = { ...protocol.exploration?.unchecked, [DEADLOCK]: '--no-deadlock allows unanswered requests' };
+  return { ...scenario, protocol: { ...protocol, exploration: { ...protocol.exploration, unchecked } } };
 }
 
 function pausedRun(scenario: Scenario, repro: Repro, event: number): Simulation {

@@ -289,6 +289,7 @@ function checkpointKey(source: ModelSource, { bounds }: ModelOutline, options: S
     'search order': options.order ?? 'breadth-first',
     'symmetry reduction': onOrOff(options.symmetry),
     'partial-order reduction': onOrOff(options.partialOrder),
+    'check for deadlocks': onOrOff(source.allowsDeadlock !== true),
     'version of the source files': codeVersion(source.target) ?? 'built-in',
     [BUILD_KEY]: buildId(),
   };

@@ -1,6 +1,7 @@
 import { formatDuration, type Fault, type ScriptedOperation } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { unansweredRequests } from '../check/progress.js';
+import { LOST_DATA } from '../../engine/programs/stored-state.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './scenario-run.js';
 import type { ScenarioInput } from '../schema/schema.js';
@@ -65,13 +66,15 @@ function postponed(scenario: ScenarioRun['scenario']): string[] {
     : [`${early.length} of the faults and scripted operations waited for the end of the set-up phase; ${advice}`];
 }
 
-function programNotes({ scenario, result, judgement }: ScenarioRun): string[] {
+function programNotes({ scenario, result, judgement, verdict }: ScenarioRun): string[] {
   const unmatched = (scenario.faults ?? []).flatMap((fault, i) => {
     const why = whyNoPacketMatched(fault, result);
     return why === null ? [] : [`fault ${i + 1} (${fault.do}) had no effect: ${why}`];
   });
   const mistyped = judgement?.verdict === 'violation' ? stringResultNote(result.history) : null;
-  return mistyped === null ? unmatched : [...unmatched, mistyped];
+  const lostData =
+    verdict === 'violation' ? result.reportedNotChecked?.find(({ check }) => check === LOST_DATA) : undefined;
+  return [...unmatched, mistyped ?? [], lostData?.reason ?? []].flat();
 }
 
 function dueAt({ at, after, when }: Fault): number {

@@ -28,6 +28,8 @@ export const LIMITS = {
   'SQLite encoding': 'text is stored and compared as UTF-8, although the program asks for UTF-16',
   'Redis eviction': 'an eviction policy is set, but memory is unlimited and no key is evicted',
   'Redis scans': 'a scan of several pages never returns an element twice, but Redis may',
+  'Redis redirects': 'a client announced capabilities, but a replica never redirects it to the primary',
+  'Redis shutdown': 'a primary shut down at once, whereas Redis waits up to 10 s for a replica that is behind',
   'Redis everysec': 'the process was killed during a sync, when Redis can lose the writes that it has postponed',
 } as const;
 

@@ -4,19 +4,17 @@ import { US_PER_MS } from '../../../engine/time.js';
 import { builtIn } from '../../javascript/built-ins/built-ins.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import { FileSystem } from '../../system/fs/file-system.js';
+import { DATA_FOLDER, exitWithError, logUnlessEnded, reasonOf, syncDataFolder } from './data-folder.js';
 import type { Persistence } from './environment.js';
 import { encode } from './reply.js';
 import { RequestParser } from './request-parser.js';
 import { noteLimitAtCrash } from '../../javascript/process/limits.js';
 
-const DIRECTORY = '/data';
 const NAME = 'appendonly.aof';
-export const APPEND_ONLY_PATH = `${DIRECTORY}/${NAME}`;
-const TEMPORARY_PATH = `${DIRECTORY}/temp-rewriteaof.aof`;
+export const APPEND_ONLY_PATH = `${DATA_FOLDER}/${NAME}`;
+const TEMPORARY_PATH = `${DATA_FOLDER}/temp-rewriteaof.aof`;
 /** The interval of syncs with `everysec`, and of further attempts after a failed write. */
 const INTERVAL = 1000 * US_PER_MS;
-/** The texts of `strerror` for the errors that the simulated disk can cause. */
-const DISK_ERRORS: Readonly<Record<string, string>> = { ENOSPC: 'No space left on device', EIO: 'Input/output error' };
 
 /** The append-only file on the host's simulated disk. Its messages and its handling of errors follow aof.c in Redis 7.0. */
 export class AppendOnlyFile implements Persistence {
@@ -72,7 +70,6 @@ export class AppendOnlyFile implements Persistence {
     done();
   }
 
-  /** Writes and syncs everything at once, as Redis does before it shuts down. */
   sync(): void {
     if (this.unwritten !== '') this.write();
     this.fs.fdatasyncSync(this.fd);
@@ -93,17 +90,13 @@ export class AppendOnlyFile implements Persistence {
   }
 
   exit(message: string): never {
-    this.log(message);
-    this.process.end ??= { kind: 'exit', code: 1, isExpected: true };
-    throw new Error(message);
+    exitWithError(this.process, message);
   }
 
   private open(): void {
     const { fs } = this;
     this.fd = fs.openSync(APPEND_ONLY_PATH, 'a');
-    const directory = fs.openSync(DIRECTORY, 'r');
-    fs.fsyncSync(directory);
-    fs.closeSync(directory);
+    syncDataFolder(fs);
   }
 
   private write(): void {
@@ -152,7 +145,7 @@ export class AppendOnlyFile implements Persistence {
   }
 
   private log(line: string): void {
-    if (this.process.end === null) this.process.host.machine.print(`${line}\n`);
+    logUnlessEnded(this.process, line);
   }
 }
 
@@ -186,11 +179,4 @@ export function snapshotRecord(snapshot: string[]): string {
 
 function checksumOf(record: string[]): string {
   return createHash('sha1').update(encode(record), 'latin1').digest('hex');
-}
-
-/** Rethrows any error that does not come from the disk, such as the one that unwinds a killed process. */
-function reasonOf(error: unknown): string {
-  const reason = DISK_ERRORS[(error as { code?: string }).code ?? ''];
-  if (reason === undefined) throw error;
-  return reason;
 }

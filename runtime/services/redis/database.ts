@@ -12,6 +12,8 @@ export interface DatabaseOwner {
   readonly nowMs: number;
   /** The number of changes so far. A write command is replicated only if it has raised this number. */
   changes: number;
+  /** The number of changes since the last snapshot, as Redis counts them for its save points: mostly one per element. */
+  dirty: number;
   /**
    * The treatment of keys whose time has passed. Only a primary deletes them. A replica hides them from its clients,
    * but keeps them for the primary's commands, which were executed while the keys still existed.
@@ -45,7 +47,7 @@ export class Database {
     if (deadline === undefined || deadline >= owner.nowMs || owner.expiryPolicy === 'keep') return this.values.get(key);
     if (owner.expiryPolicy === 'hide') return undefined;
     this.delete(key);
-    this.changed(key, 'x', 'expired');
+    this.changed(key, 'x', 'expired', 0);
     owner.propagate(this, ['del', key]);
     return undefined;
   }
@@ -96,10 +98,10 @@ export class Database {
   }
 
   /** Deletes a key as DEL does, and returns whether it existed. */
-  remove(key: string): boolean {
+  remove(key: string, dirty = 1): boolean {
     if (!this.has(key)) return false;
     this.delete(key);
-    this.changed(key, 'g', 'del');
+    this.changed(key, 'g', 'del', dirty);
     return true;
   }
 
@@ -110,12 +112,16 @@ export class Database {
     this.changed(key, eventClass, event);
   }
 
-  /** Reports a change to watchers, waiters and subscribers, and deletes a collection that has become empty. */
-  changed(key: string, eventClass: EventClass, event: string): void {
+  /**
+   * Reports a change to watchers, waiters and subscribers, and deletes a collection that has become empty.
+   * @param dirty the amount that counts towards the save points
+   */
+  changed(key: string, eventClass: EventClass, event: string, dirty = 1): void {
+    this.owner.dirty += dirty;
     this.touch(key);
     this.owner.notify(this, key, eventClass, event);
     const value = this.values.get(key);
-    if (value !== undefined && isEmptyCollection(value)) this.remove(key);
+    if (value !== undefined && isEmptyCollection(value)) this.remove(key, 0);
   }
 
   /** Replaces all data, by default with nothing, and returns the old data. */

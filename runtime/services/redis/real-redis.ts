@@ -5,7 +5,8 @@ import type { Settings } from './config.js';
 const NO_CONNECTIONS = ['-migrate', '-failover', '-replicaof', '+replicaof|no', '-slaveof', '+slaveof|no'];
 
 /** Describes the `redis-server` that has the same settings as a simulated one. */
-export function realRedis({ port, password, replicaOf, promoteAfterMs, appendFsync }: Settings): RealServer {
+export function realRedis(settings: Settings): RealServer {
+  const { port, password, replicaOf, promoteAfterMs, appendFsync, hasSnapshots, parameters = {} } = settings;
   const login = password === undefined ? 'nopass' : `>${password}`;
   return {
     command: 'redis-server',
@@ -13,11 +14,15 @@ export function realRedis({ port, password, replicaOf, promoteAfterMs, appendFsy
     upstream: replicaOf,
     args: (socket, upstreamPort) => [
       ...['--port', '0', '--bind', '127.0.0.1', '--unixsocket', socket],
-      ...['--save', '', '--repl-diskless-sync-delay', '0'],
+      ...['--repl-diskless-sync-delay', '0'],
+      ...Object.entries({ ...(!hasSnapshots && { save: '' }), ...parameters }).flatMap(([name, value]) => [
+        `--${name}`,
+        value,
+      ]),
       // Without these, a full resynchronization leaves a snapshot that a restarted server would load.
-      ...['--repl-diskless-load', 'swapdb', '--rdb-del-sync-files', 'yes'],
+      ...(hasSnapshots ? [] : ['--repl-diskless-load', 'swapdb', '--rdb-del-sync-files', 'yes']),
       ...['--user', 'default', 'on', login, '~*', '&*', '+@all', ...NO_CONNECTIONS],
-      ...(password === undefined ? [] : ['--masterauth', password]),
+      ...(password === undefined || 'masterauth' in parameters ? [] : ['--masterauth', password]),
       ...(appendFsync === undefined ? [] : ['--appendonly', 'yes', '--appendfsync', appendFsync]),
       ...(upstreamPort === undefined ? [] : ['--replicaof', '127.0.0.1', String(upstreamPort)]),
     ],

@@ -1,13 +1,13 @@
 import type { StoredRow } from '../../../engine/programs/stored-state.js';
 import { US_PER_MS } from '../../../engine/time.js';
-import { FileSystem } from '../../system/fs/file-system.js';
-import { RegularFile } from '../../system/fs/regular-file.js';
+import type { RegularFile } from '../../system/fs/regular-file.js';
 import type { Device, Host } from '../../system/host.js';
 import { EPOCH_MS } from '../../system/process.js';
 import { hexText, isText, type Store, type StoreTable, type UnreadData } from '../../system/store.js';
 import { APPEND_ONLY_PATH, snapshotRecord } from './append-only-file.js';
 import { formatId } from './commands/stream.js';
 import type { Contents } from './database.js';
+import { DUMP_PATH, peekFile } from './dump-file.js';
 import type { RedisServer } from './server.js';
 import { deserialize, serialize, type Value } from './values.js';
 
@@ -24,8 +24,11 @@ export class RedisStore implements Device, Store {
   }
 
   private get file(): RegularFile | undefined {
-    const inode = this.host.usedDevice(FileSystem)?.tree?.peek(APPEND_ONLY_PATH).inode;
-    return inode instanceof RegularFile ? inode : undefined;
+    return peekFile(this.host, APPEND_ONLY_PATH);
+  }
+
+  private get dump(): RegularFile | undefined {
+    return peekFile(this.host, DUMP_PATH);
   }
 
   crashed(): void {
@@ -34,7 +37,7 @@ export class RedisStore implements Device, Store {
 
   read(): (StoreTable | UnreadData)[] {
     const { server, nowMs } = this;
-    if (server === undefined) return this.file ? [{ name: 'keys', reason: 'Redis is down' }] : [];
+    if (server === undefined) return (this.file ?? this.dump) ? [{ name: 'keys', reason: 'Redis is down' }] : [];
     const tables = new Map<string, StoredRow[]>();
     for (const [index, { values, deadlines }] of server.databases) {
       for (const [bytes, value] of values) {
@@ -50,8 +53,10 @@ export class RedisStore implements Device, Store {
 
   /** A restored key has the time to live that it had when it was saved. */
   save(): () => boolean {
-    if (this.server === undefined && this.file !== undefined) return () => false;
+    if (this.server === undefined && (this.file ?? this.dump) !== undefined) return () => false;
     const savedAtMs = this.nowMs;
+    const savedDump = this.dump && Buffer.from(this.dump.content());
+    const dirty = this.server?.dirty ?? 0;
     const saved = serialize(
       Array.from(this.server?.databases ?? [], ([index, db]) => [index, [db.values, db.deadlines]]),
     );
@@ -61,13 +66,16 @@ export class RedisStore implements Device, Store {
       const elapsedMs = BigInt(this.nowMs - savedAtMs);
       for (const [, [, deadlines]] of contents)
         for (const [key, deadline] of deadlines) deadlines.set(key, deadline + elapsedMs);
-      file?.replace(
-        Buffer.from(snapshotRecord(['FULLRESYNC', String(server?.offset ?? 0), serialize(contents)]), 'latin1'),
-      );
-      server?.restore(new Map(contents));
+      file?.replace(fileWith(contents, server?.offset));
+      this.dump?.replace(savedDump ?? fileWith([]));
+      server?.restore(new Map(contents), dirty);
       return server !== undefined || file !== undefined || contents.every(([, [values]]) => values.size === 0);
     };
   }
+}
+
+function fileWith(contents: readonly [number, Contents][], offset = 0): Buffer {
+  return Buffer.from(snapshotRecord(['FULLRESYNC', String(offset), serialize(contents)]), 'latin1');
 }
 
 function partsOf(value: Value): StoredRow[] {

@@ -9,10 +9,12 @@ import type { SimulatedProcess } from '../../javascript/process/simulated-proces
 import { defineService } from '../service.js';
 import { AppendOnlyFile } from './append-only-file.js';
 import { allCommands } from './commands/all-commands.js';
-import type { Settings } from './config.js';
+import { whyNoSetting, type Settings } from './config.js';
+import { DumpFile } from './dump-file.js';
 import type { Environment, Link, Receiver } from './environment.js';
 import { keyView } from './key-view.js';
 import { RESP } from './labels.js';
+import { LostKeys } from './lost-keys.js';
 import { realRedis } from './real-redis.js';
 import { RedisStore } from './redis-store.js';
 import { RedisServer } from './server.js';
@@ -32,16 +34,33 @@ export interface RedisOptions {
    */
   readonly promoteAfterMs?: number;
   /**
-   * With `none`, the default, a restarted server is empty. The other values enable an append-only file on the node's
-   * simulated disk, and say when it is synced. With `everysec`, the loss of the machine can lose a second of writes.
+   * With `none`, the default, the server saves only when a client asks. `snapshots` is the default of Redis: it also
+   * saves at its save points and when it shuts down. The other values enable an append-only file, and say when it is
+   * synced. With `everysec`, the loss of the machine can lose a second of writes.
    */
-  readonly persistence?: 'none' | 'everysec' | 'always';
+  readonly persistence?: 'none' | 'snapshots' | 'everysec' | 'always';
+  /** Parameters of redis.conf that `CONFIG SET` can change here, as in `{ save: '60 1', 'min-replicas-to-write': 1 }`. */
+  readonly settings?: Readonly<Record<string, string | number>>;
+  /**
+   * The effect of a command or option that is newer than Redis 7.0. `refuse`, the default, ends the run. `error` gives
+   * the error reply of 7.0, for a program that runs on that version or falls back.
+   */
+  readonly newerFeatures?: 'refuse' | 'error';
 }
 
 const DEFAULT_PORT = 6379;
 const HOST_AND_PORT = /^([\w.-]+)(?::(\d+))?$/;
 
 const port = z.int('expected an integer from 1 to 65535').min(1).max(65_535);
+
+const parameters = z
+  .record(z.string(), z.union([z.string(), z.number()], 'expected a string or a number'), 'expected an object')
+  .check(({ value: all, issues }) => {
+    for (const [name, input] of Object.entries(all)) {
+      const message = whyNoSetting(name, String(input));
+      if (message !== null) issues.push({ code: 'custom', path: [name], message, input });
+    }
+  });
 
 const options = z
   .strictObject({
@@ -58,9 +77,16 @@ const options = z
       .optional()
       .describe('A replica promotes itself when it has not heard from its primary for this long'),
     persistence: z
-      .enum(['none', 'everysec', 'always'], 'expected none, everysec or always')
+      .enum(['none', 'snapshots', 'everysec', 'always'], 'expected none, snapshots, everysec or always')
       .optional()
-      .describe('When the append-only file is synced. Default: none, so a restarted server is empty'),
+      .describe(
+        'Snapshots, as Redis makes them by default, or when the append-only file is synced. Default: none, so a restarted server is empty',
+      ),
+    settings: parameters.optional().describe('Parameters of redis.conf, such as save and min-replicas-to-write'),
+    newerFeatures: z
+      .enum(['refuse', 'error'], 'expected refuse or error')
+      .optional()
+      .describe('Whether a feature that is newer than Redis 7.0 ends the run, or gets an error reply. Default: refuse'),
   })
   .refine(
     ({ promoteAfterMs, replicaOf }) => promoteAfterMs === undefined || replicaOf !== undefined,
@@ -79,17 +105,20 @@ export const redis = defineService<RedisOptions>({
   name: 'redis',
   options,
   wireFormat: RESP,
-  start: (process, given) => start(process, settingsOf(given)),
+  start: (process, given) => start(process, given),
   realServer: (given) => realRedis(settingsOf(given)),
 });
 
-function settingsOf({ port = DEFAULT_PORT, password, replicaOf, promoteAfterMs, persistence }: RedisOptions): Settings {
+function settingsOf(given: RedisOptions): Settings {
+  const { port = DEFAULT_PORT, password, replicaOf, promoteAfterMs, persistence, settings = {} } = given;
   return {
     port,
     password,
     promoteAfterMs,
     replicaOf: replicaOf === undefined ? undefined : addressOf(replicaOf),
-    appendFsync: persistence === 'none' ? undefined : persistence,
+    appendFsync: persistence === 'everysec' || persistence === 'always' ? persistence : undefined,
+    hasSnapshots: persistence === 'snapshots',
+    parameters: Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)])),
   };
 }
 
@@ -112,13 +141,17 @@ function checkPrimary(process: SimulatedProcess, name: string): void {
   );
 }
 
-function start(process: SimulatedProcess, settings: Settings): void {
+function start(process: SimulatedProcess, given: RedisOptions): void {
   const { host } = process;
+  const settings = settingsOf(given);
   if (settings.replicaOf) checkPrimary(process, settings.replicaOf.host);
   const net = builtIn(process, 'net') as typeof Net;
   const file = settings.appendFsync && new AppendOnlyFile(process, settings.appendFsync);
   const env: Environment = {
     file,
+    dump: new DumpFile(process),
+    refusesNewerFeatures: host.cluster.rules.newerRedisFeatures && given.newerFeatures !== 'error',
+    hasSnapshotInfo: host.cluster.rules.redisSnapshotInfo,
     wallMs: () => process.wallMs(),
     uptimeMs: () => process.uptime() / US_PER_MS,
     random: () => process.random(),
@@ -128,21 +161,20 @@ function start(process: SimulatedProcess, settings: Settings): void {
     },
     connect: (name, port, receiver) => attach(net.connect(port, name), () => receiver),
     log: (line) => host.machine.print(`${line}\n`),
+    exit: () => process.local(processObject).exit(0),
     noteLimit: (limit) => noteLimit(process, limit),
+    reportNotChecked: (check, reason) => host.machine.reportNotChecked(check, reason),
     refuse: (what, advice) => process.refuse(what, advice),
   };
   const server = new RedisServer(env, settings, allCommands());
   host.device(RedisStore).server = server;
+  host.device(LostKeys).started(server);
   // A client that closes its side still gets the replies that wait for a sync.
   net
     .createServer({ allowHalfOpen: true }, (socket) => attach(socket, (link) => server.accept(link, peerOf(socket))))
     .listen(settings.port);
   programHooks(process).expose(keyView(server));
-  const self = process.local(processObject);
-  self.on('SIGTERM', () => {
-    file?.sync();
-    self.exit(0);
-  });
+  process.local(processObject).on('SIGTERM', () => server.shutDown());
 }
 
 function peerOf({ remoteAddress = '', remotePort }: Net.Socket): string {

@@ -4,9 +4,11 @@ import type { Args, CommandInfo, CommandTable } from './command.js';
 import { DATABASE_COUNT, initialConfig, type Settings } from './config.js';
 import { Database, type Contents, type DatabaseOwner, type EventClass } from './database.js';
 import type { Environment, Link, Receiver } from './environment.js';
+import { examineFailure, handshakeCommand } from './newer-features.js';
 import { ReplicaLink, type Address, type Follower } from './replica-link.js';
 import { encode, fail, orError, RedisError, status, type Reply } from './reply.js';
 import { RequestParser } from './request-parser.js';
+import { Snapshots, type SnapshotOwner } from './snapshots.js';
 import { deserialize, serialize } from './values.js';
 
 /** One execution of a command. */
@@ -38,12 +40,18 @@ const EXPIRY_CYCLE_MS = 100;
 const EXPIRY_DELAY_MAX_MS = 10_000;
 
 const NEVER_QUEUED = ['exec', 'discard', 'multi', 'watch', 'quit', 'reset'];
+const NOT_IN_TRANSACTIONS = ['save', 'shutdown'];
 const WITHOUT_LOGIN = ['auth', 'hello', 'quit', 'reset'];
 const WHILE_SUBSCRIBED = /^([ps]?(un)?subscribe|ping|quit|reset)$/;
+const SAVE_FAILURE =
+  "Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify " +
+  'the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting ' +
+  'fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.';
 
 /** A Redis server without I/O of its own: bytes arrive through `accept`, and all else comes from its environment. */
-export class RedisServer implements DatabaseOwner, Follower {
+export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
   readonly config: Map<string, string>;
+  readonly snapshots: Snapshots;
   readonly broker = new Broker();
   readonly clients = new Set<Client>();
   /** The databases that have been used, by index. */
@@ -61,6 +69,9 @@ export class RedisServer implements DatabaseOwner, Follower {
   offset = 0;
   nowMs: number;
   changes = 0;
+  dirty = 0;
+  /** True while the server reads its files. */
+  isLoading = true;
   private lastClientId = 0;
   private readonly unflushed = new Set<Client>();
   private readonly ready: (readonly [Database, string])[] = [];
@@ -80,8 +91,35 @@ export class RedisServer implements DatabaseOwner, Follower {
   ) {
     this.config = initialConfig(settings);
     this.nowMs = env.wallMs();
-    env.file?.load((record) => this.replay(record));
+    this.snapshots = new Snapshots(this);
+    this.configure(this.config);
+    if (env.file) env.file.load((record) => this.replay(record));
+    else this.loadSnapshot();
+    this.isLoading = false;
+    this.dirty = 0;
     if (settings.replicaOf) this.follow(settings.replicaOf);
+    this.snapshots.schedule();
+  }
+
+  /** @param parameters values that have passed `parseParameter` */
+  configure(parameters: Iterable<readonly [name: string, value: string]>): void {
+    for (const [name, value] of parameters) this.config.set(name, value);
+    if (this.config.get('maxmemory-policy')!.toLowerCase() !== 'noeviction') this.env.noteLimit('Redis eviction');
+  }
+
+  /** Ends the process, as SHUTDOWN and SIGTERM do. If the snapshot cannot be saved, it returns false instead. */
+  shutDown({ saves = this.snapshots.hasSavePoints, isForced = false, waitsForReplicas = true } = {}): boolean {
+    const { env, snapshots } = this;
+    const isReplicaBehind = [...this.replicas.values()].some(({ offset }) => offset < this.offset);
+    if (waitsForReplicas && isReplicaBehind) env.noteLimit('Redis shutdown');
+    snapshots.stopBackground();
+    env.file?.sync();
+    if (saves && !snapshots.save() && !isForced) {
+      env.log("Error trying to save the DB, can't exit.");
+      return false;
+    }
+    env.exit();
+    return true;
   }
 
   get expiryPolicy(): DatabaseOwner['expiryPolicy'] {
@@ -150,6 +188,7 @@ export class RedisServer implements DatabaseOwner, Follower {
         this.readCommands(client);
       }
     }
+    this.snapshots.schedule();
     const { file } = this.env;
     this.isFlushing = true;
     if (file === undefined) this.reply();
@@ -167,11 +206,23 @@ export class RedisServer implements DatabaseOwner, Follower {
 
   // Commands.
 
+  /** @throws RedisError if the command is unknown, or has the wrong number of arguments */
+  resolve(words: readonly string[]): Command {
+    const command = orError(() => this.commands.resolve(words));
+    if (!(command instanceof RedisError)) return command;
+    examineFailure(this.env, words);
+    const accepted = handshakeCommand(this.env, words);
+    if (accepted === undefined) throw command;
+    return accepted;
+  }
+
   /** Executes a command that has passed all checks. */
   execute(client: Client, command: Command, words: string[], mayBlock = false): Reply {
     const call = { server: this, client, db: this.database(client.dbIndex), command, mayBlock, effect: words };
     const args = words.slice(command.name.includes('|') ? 2 : 1) as unknown as Args;
-    return this.recordEffect(call, () => command.run(call, args));
+    const reply = this.recordEffect(call, () => command.run(call, args));
+    if (reply instanceof RedisError) examineFailure(this.env, words);
+    return reply;
   }
 
   /** Runs part of a command, and propagates the command if that part has changed anything. */
@@ -194,6 +245,7 @@ export class RedisServer implements DatabaseOwner, Follower {
   }
 
   private requireWorkingDisk(): void {
+    if (this.snapshots.hasFailed && this.snapshots.hasSavePoints) fail(SAVE_FAILURE, 'MISCONF');
     const error = this.env.file?.writeError ?? null;
     if (error !== null) fail(`Errors writing to the AOF file: ${error}`, 'MISCONF');
   }
@@ -231,14 +283,16 @@ export class RedisServer implements DatabaseOwner, Follower {
   }
 
   private admit(client: Client, words: string[]): Command {
-    const command = this.commands.resolve(words);
+    const command = this.resolve(words);
     const { name } = command;
     client.lastCommand = name;
     if (!client.isAuthenticated && this.config.get('requirepass') !== '' && !WITHOUT_LOGIN.includes(name))
       fail('Authentication required.', 'NOAUTH');
+    if (client.transaction !== null && NOT_IN_TRANSACTIONS.includes(name))
+      fail('Command not allowed inside a transaction');
     // Health checks use PING, so Redis lets it fail together with the writes.
     if (name === 'ping') this.requireWorkingDisk();
-    const writes = (queued: string[]): boolean => this.commands.resolve(queued).isWrite;
+    const writes = (queued: string[]): boolean => this.resolve(queued).isWrite;
     if (command.isWrite || (name === 'exec' && client.transaction?.queued.some(writes))) this.requireWritable();
     if (client.resp === 2 && client.isSubscribed && !WHILE_SUBSCRIBED.test(name)) {
       const allowed = '(P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET';
@@ -305,14 +359,15 @@ export class RedisServer implements DatabaseOwner, Follower {
   }
 
   /** Returns a FULLRESYNC record. */
-  snapshot(): string {
-    this.commit();
+  snapshot(): string[] {
     const contents = [...this.databases].map(([index, db]) => [index, [db.values, db.deadlines]]);
-    return encode(['FULLRESYNC', String(this.offset), serialize(contents)]);
+    return ['FULLRESYNC', String(this.offset), serialize(contents)];
   }
 
   /** Replaces all data between steps. Watchers, waiters and the expiry cycle learn of it in the next turn. */
-  restore(contents: ReadonlyMap<number, Contents>): void {
+  restore(contents: ReadonlyMap<number, Contents>, dirty: number): void {
+    this.snapshots.stopBackground();
+    this.dirty = dirty;
     for (const index of new Set([...this.databases.keys(), ...contents.keys()])) {
       const db = this.database(index);
       [db.values, db.deadlines] = contents.get(index) ?? [new Map<string, never>(), new Map<string, never>()];
@@ -327,6 +382,8 @@ export class RedisServer implements DatabaseOwner, Follower {
     this.replay(record);
     if (record[0] === 'REPLICATE') return this.distribute(encode(record));
     file?.rewrite(record);
+    // A replica loads a snapshot by way of its dump file, which then stays on the disk.
+    if (this.settings.hasSnapshots) this.snapshots.save();
     for (const replica of this.replicas.keys()) this.disconnect(replica);
   }
 
@@ -345,7 +402,8 @@ export class RedisServer implements DatabaseOwner, Follower {
     }
   }
 
-  private commit(): void {
+  /** Sends the effects so far to the append-only file and the replicas, as one record. */
+  commit(): void {
     const { effects } = this;
     if (effects === '') return;
     this.effects = '';
@@ -357,6 +415,16 @@ export class RedisServer implements DatabaseOwner, Follower {
   private distribute(record: string): void {
     this.env.file?.append(record);
     for (const replica of this.replicas.keys()) replica.write(record);
+  }
+
+  /** A primary skips the keys that have expired, and a replica waits for its primary to delete them. */
+  private loadSnapshot(): void {
+    const snapshot = this.env.dump.load();
+    if (snapshot === undefined) return;
+    this.replay(snapshot);
+    if (this.settings.replicaOf) return;
+    for (const db of this.databases.values())
+      for (const [key, deadline] of db.deadlines) if (deadline < this.nowMs) db.delete(key);
   }
 
   private replay([kind, number, payload]: string[]): void {

@@ -1,10 +1,12 @@
-import { VERSION } from '../config.js';
+import { parseParameter, VERSION } from '../config.js';
 import { matchesGlob } from '../glob.js';
-import { parseInt64 } from '../numbers.js';
+import { noteProbe, refuseNewer } from '../newer-features.js';
 import { fail, failArity, mapOf, OK, setOf, status, verbatim, type Reply } from '../reply.js';
 import type { Command, RedisServer } from '../server.js';
 import { control, count, inPairs, read, type Definitions, type Handler } from './define.js';
 import { replicasOf } from './replication.js';
+
+const SIMULATED_ONLY = 'lists only the values that the simulation has';
 
 type Section = Record<string, string | number | undefined>;
 
@@ -32,7 +34,7 @@ function replicationSection(server: RedisServer): Section {
 }
 
 function sectionsOf(server: RedisServer): Record<string, Section> {
-  const { config, clients, settings, databases, broker } = server;
+  const { config, clients, settings, databases, broker, snapshots } = server;
   const keyspace = [...databases.values()]
     .filter(({ values }) => values.size > 0)
     .sort((a, b) => a.index - b.index)
@@ -52,6 +54,12 @@ function sectionsOf(server: RedisServer): Record<string, Section> {
     Memory: { maxmemory: config.get('maxmemory'), maxmemory_policy: config.get('maxmemory-policy') },
     Persistence: {
       loading: 0,
+      ...(server.env.hasSnapshotInfo && {
+        rdb_changes_since_last_save: server.dirty,
+        rdb_bgsave_in_progress: Number(snapshots.isSaving),
+        rdb_last_save_time: snapshots.lastSave,
+        rdb_last_bgsave_status: snapshots.hasFailed ? 'err' : 'ok',
+      }),
       aof_enabled: Number(settings.appendFsync !== undefined),
       aof_last_write_status: server.env.file?.writeError ? 'err' : 'ok',
     },
@@ -66,39 +74,34 @@ const info: Handler = ({ server }, args) => {
   const wanted = args.map((name) => name.toLowerCase());
   const isAll = wanted.length === 0 || wanted.some((name) => ['all', 'default', 'everything'].includes(name));
   const sections = Object.entries(sectionsOf(server)).filter(([name]) => isAll || wanted.includes(name.toLowerCase()));
+  if (!isAll && sections.length < new Set(wanted).size)
+    server.env.reportNotChecked('Redis statistics', `INFO ${wanted.join(' ')} ${SIMULATED_ONLY}`);
   const lines = (section: Section): string[] => Object.entries(section).map(([name, value]) => `${name}:${value}\r\n`);
   return verbatim(sections.map(([name, section]) => `# ${name}\r\n${lines(section).join('')}`).join('\r\n'));
 };
 
-const EVENT_CLASSES = [...'g$lshzxetd'];
-
-function canonicalEvents(flags: string, reject: (problem: string) => never): string {
-  if (/[^Ag$lshzxeKEtmdn]/.test(flags)) reject("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
-  const present = (letters: Iterable<string>): string => [...letters].filter((one) => flags.includes(one)).join('');
-  const isAll = flags.includes('A') || present(EVENT_CLASSES).length === EVENT_CLASSES.length;
-  return (isAll ? 'A' : present([...EVENT_CLASSES, 'n'])) + present('KEm');
-}
-
 /** Validates a parameter's new value, and returns it in the form that CONFIG GET reports. */
 function checkParameter({ env, config }: RedisServer, name: string, value: string): string {
-  const reject = (problem: string): never =>
-    fail(`CONFIG SET failed (possibly related to argument '${name}') - ${problem}`);
-  if (name === 'notify-keyspace-events' && !value.includes('m')) return canonicalEvents(value, reject);
-  if (name.startsWith('min-replicas-') && config.has(name)) {
-    const number = parseInt64(value) ?? reject("argument couldn't be parsed into an integer");
-    return number >= 0 && number < 2 ** 31 ? value : reject('argument must be between 0 and 2147483647 inclusive');
-  }
-  // Without a memory limit, the eviction policy has no effect.
-  if (name === 'maxmemory-policy' && value.toLowerCase() !== 'noeviction') env.noteLimit('Redis eviction');
-  if (['requirepass', 'masterauth', 'maxmemory-policy'].includes(name) || value === config.get(name)) return value;
-  throw env.refuse(`the Redis command CONFIG SET ${name} ${value}`, 'leave this parameter at its default');
+  const what = `the Redis command CONFIG SET ${name} ${value}`;
+  const parsed = parseParameter(name, value, config);
+  if (parsed === undefined) throw env.refuse(what, 'leave this parameter at its default');
+  if (typeof parsed === 'string') return parsed;
+  if (parsed.isValidInNewerVersions) refuseNewer(env, what);
+  return fail(`CONFIG SET failed (possibly related to argument '${name}') - ${parsed.problem}`);
 }
+
+const getConfig: Handler = ({ server: { config, env } }, args) => {
+  const patterns = args.map((pattern) => pattern.toLowerCase());
+  const other = patterns.find((pattern) => !config.has(pattern));
+  if (other !== undefined) env.reportNotChecked('Redis parameters', `CONFIG GET ${other} ${SIMULATED_ONLY}`);
+  return mapOf([...config].filter(([name]) => patterns.some((pattern) => matchesGlob(pattern, name))).flat());
+};
 
 const setConfig: Handler = ({ server }, args) => {
   if (args.length % 2 !== 0) failArity('config|set');
   const entries = inPairs(args).map(([name, value]) => [name.toLowerCase(), value] as const);
   const checked = entries.map(([name, value]) => [name, checkParameter(server, name, value)] as const);
-  for (const [name, value] of checked) server.config.set(name, value);
+  server.configure(checked);
   return OK;
 };
 
@@ -113,6 +116,7 @@ function topLevel({ commands }: RedisServer): Command[] {
 }
 
 const commandInfo: Handler = ({ server }, names) => {
+  for (const name of names) noteProbe(server.env, name.toLowerCase());
   const found = names.map((name) => server.commands.byName.get(name.toLowerCase()));
   return (names.length === 0 ? topLevel(server) : found).map((command) => (command ? describe(command) : null));
 };
@@ -122,14 +126,15 @@ const noCluster = read(1, () => fail('This instance has cluster support disabled
 export const ADMINISTRATION_COMMANDS: Definitions = {
   info: read(-1, info),
   time: read(1, ({ server: { nowMs } }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]),
-  'config|get': control(-3, ({ server }, patterns) =>
-    mapOf([...server.config].filter(([name]) => patterns.some((one) => matchesGlob(one.toLowerCase(), name))).flat()),
-  ),
+  'config|get': control(-3, getConfig),
   'config|set': control(-4, setConfig),
   command: read(-1, commandInfo),
   'command|info': read(-2, commandInfo),
   'command|count': read(2, ({ server }) => topLevel(server).length),
-  'command|docs': read(-2, () => mapOf([])),
+  'command|docs': read(-2, ({ server }, names) => {
+    for (const name of names) noteProbe(server.env, name.toLowerCase());
+    return mapOf([]);
+  }),
   cluster: { ...noCluster, arity: -2 },
   asking: noCluster,
   readonly: noCluster,

@@ -7,6 +7,7 @@ import { read, type Definitions } from './define.js';
 import { HASH_COMMANDS } from './hashes.js';
 import { KEY_COMMANDS } from './keys.js';
 import { LIST_COMMANDS } from './lists.js';
+import { PERSISTENCE_COMMANDS } from './persistence.js';
 import { PUB_SUB_COMMANDS } from './pub-sub.js';
 import { REPLICATION_COMMANDS } from './replication.js';
 import { SCRIPT_COMMANDS } from './scripts.js';
@@ -19,10 +20,10 @@ import { TRANSACTION_COMMANDS } from './transactions.js';
 
 /** The commands of Redis 7.0 that are not implemented. */
 const MISSING = `
-  acl bgrewriteaof bgsave bitfield bitfield_ro bitop bitpos debug dump failover fcall fcall_ro function geoadd geodist
-  geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore lastsave latency
-  lcs lolwut memory migrate module monitor object pfadd pfcount pfdebug pfmerge pfselftest restore restore-asking save
-  shutdown slowlog sort sort_ro sync xsetid client|caching client|getredir client|help client|no-evict client|pause
+  acl bgrewriteaof bitfield bitfield_ro bitop bitpos debug dump failover fcall fcall_ro function geoadd geodist
+  geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore latency
+  lcs lolwut memory migrate module monitor object pfadd pfcount pfdebug pfmerge pfselftest restore restore-asking
+  slowlog sort sort_ro sync xsetid client|caching client|getredir client|help client|no-evict client|pause
   client|reply client|tracking client|trackinginfo client|unpause command|getkeys command|getkeysandflags command|help
   command|list config|help config|resetstat config|rewrite pubsub|help script|debug script|help xgroup|help xinfo|help`;
 
@@ -45,6 +46,7 @@ export function allCommands(): CommandTable<Command> {
       KEY_COMMANDS,
       LIST_COMMANDS,
       MISSING_COMMANDS,
+      PERSISTENCE_COMMANDS,
       PUB_SUB_COMMANDS,
       REPLICATION_COMMANDS,
       SCRIPT_COMMANDS,

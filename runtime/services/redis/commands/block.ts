@@ -69,11 +69,19 @@ export function popFirst(
   timeoutMs: number | undefined,
   pop: (key: string) => Reply,
 ): Reply {
-  const { db } = call;
+  const { db, server } = call;
   const found = keys.find((key) => db.get(key, type) !== undefined);
   if (found !== undefined) return pop(found);
   if (timeoutMs === undefined) return NULL_ARRAY;
-  return block(call, { keys, timeoutMs, attempt: (key) => (db.find(key)?.type === type ? pop(key) : undefined) });
+  const attempt = (key: string): Reply | undefined => {
+    if (db.find(key)?.type !== type) return undefined;
+    const { dirty } = server;
+    const reply = pop(key);
+    // Redis 7.0 does not count the pop of a client that has waited for a list, except in BLMPOP.
+    if (type === 'list' && call.command.name !== 'blmpop') server.dirty = dirty;
+    return reply;
+  };
+  return block(call, { keys, timeoutMs, attempt });
 }
 
 /** Parses `numkeys key… side [COUNT n]`, the arguments of LMPOP and ZMPOP. */

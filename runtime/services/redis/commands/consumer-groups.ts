@@ -45,6 +45,7 @@ export function touchConsumer({ db, server }: Call, key: string, group: Consumer
 /** Unlike a change to the entries, a change to a group does not abort the transactions that watch the key. */
 function groupChanged({ db, server }: Pick<Call, 'db' | 'server'>, key: string, event: string): void {
   server.changes++;
+  server.dirty++;
   server.notify(db, key, 't', event);
 }
 
@@ -144,10 +145,11 @@ const claim: Handler = (call, [key, name, consumer, idleText, ...rest]) => {
   server.changes++;
   return ids.flatMap((id) => {
     const [entry, old] = [findEntry(stream, id), findDelivery(group, id)];
-    if (entry === undefined) acknowledge(group, id);
+    if (entry === undefined && acknowledge(group, id)) server.dirty++;
     if (entry === undefined || (old ? idleMinMs > 0 && server.nowMs - old.atMs < idleMinMs : !isForced)) return [];
     touchConsumer(call, key, group, consumer);
     deliver(group, { id, consumer, atMs, count: retryCount >= 0 ? retryCount : (old?.count ?? 1) + Number(!isIdOnly) });
+    server.dirty++;
     return [isIdOnly ? formatId(id) : entryReply(entry)];
   });
 };
@@ -183,6 +185,7 @@ const autoClaim: Handler = (call, [key, name, consumer, idleText, startText, ...
     }
   }
   server.changes += claimed.length + deleted.length;
+  server.dirty += claimed.length + deleted.length;
   return [formatId(queue[index]?.id ?? 0n), claimed, deleted];
 };
 
@@ -256,6 +259,7 @@ export const CONSUMER_GROUP_COMMANDS: Definitions = {
     const ids = texts.map((text) => parseId(text));
     const acknowledged = count(ids, (id) => acknowledge(group, id));
     server.changes += acknowledged;
+    server.dirty += acknowledged;
     return acknowledged;
   }),
   xpending: read(-3, pending),

@@ -12,7 +12,7 @@ function setFields({ db, command }: Call, key: string, words: string[], event = 
   const { fields } = db.obtain(key, 'hash');
   const before = fields.size;
   for (const [field, value] of inPairs(words)) fields.set(field, value);
-  db.changed(key, 'h', event);
+  db.changed(key, 'h', event, words.length / 2);
   return fields.size - before;
 }
 
@@ -44,7 +44,7 @@ export const HASH_COMMANDS: Definitions = {
   hstrlen: read(3, (call, [key, field]) => fieldsOf(call, key).get(field)?.length ?? 0),
   hdel: write(-3, (call, [key, ...names]) => {
     const removed = count(names, (field) => fieldsOf(call, key).delete(field));
-    if (removed > 0) call.db.changed(key, 'h', 'hdel');
+    if (removed > 0) call.db.changed(key, 'h', 'hdel', removed);
     return removed;
   }),
   hincrby: write(4, increment),

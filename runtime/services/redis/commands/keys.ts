@@ -69,7 +69,7 @@ function rename({ db }: Call, from: string, to: string, mayReplace: boolean): bo
   db.delete(to);
   db.set(to, value, db.deadlines.get(from));
   db.delete(from);
-  db.changed(from, 'g', 'rename_from');
+  db.changed(from, 'g', 'rename_from', 0);
   db.changed(to, 'g', 'rename_to');
   return true;
 }
@@ -105,18 +105,23 @@ const move: Handler = ({ db, server }, [key, index]) => {
   if (value === undefined || target.has(key)) return 0;
   target.set(key, value, db.deadlines.get(key));
   db.delete(key);
-  db.changed(key, 'g', 'move_from');
+  db.changed(key, 'g', 'move_from', 0);
   target.changed(key, 'g', 'move_to');
   return 1;
 };
 
-function flush(databases: (call: Call) => Iterable<Database>): Handler {
-  return (call, args) => {
-    if (args.length > 0) keyword(args.join(' '), 'sync', 'async');
-    for (const db of databases(call)) db.replace();
-    return OK;
-  };
+function flush({ server }: Call, args: readonly string[], databases: Iterable<Database>): void {
+  if (args.length > 0) keyword(args.join(' '), 'sync', 'async');
+  for (const db of databases) server.dirty += db.replace()[0].size;
 }
+
+const flushAll: Handler = (call, args) => {
+  const { databases, snapshots, isLoading } = call.server;
+  flush(call, args, databases.values());
+  snapshots.stopBackground();
+  if (snapshots.hasSavePoints && !isLoading) snapshots.save();
+  return OK;
+};
 
 const del = write(-2, ({ db }, keys) => count(keys, (key) => db.remove(key)));
 const exists = read(-2, ({ db }, keys) => count(keys, (key) => db.has(key)));
@@ -146,18 +151,13 @@ export const KEY_COMMANDS: Definitions = {
   expiretime: read(2, timeToLive('exat')),
   pexpiretime: read(2, timeToLive('pxat')),
   persist: write(2, ({ db }, [key]) => Number(persist(db, key))),
-  flushdb: write(
-    -1,
-    flush(({ db }) => [db]),
-  ),
-  flushall: write(
-    -1,
-    flush(({ server }) => server.databases.values()),
-  ),
+  flushdb: write(-1, (call, args) => (flush(call, args, [call.db]), OK)),
+  flushall: write(-1, flushAll),
   swapdb: write(3, ({ server }, [first, second]) => {
     const indexes = [databaseIndex(first, 'invalid first DB index'), databaseIndex(second, 'invalid second DB index')];
     const [a, b] = indexes.map((index) => server.database(index)) as [Database, Database];
     if (a !== b) a.replace(b.replace([a.values, a.deadlines]));
+    server.dirty++;
     return OK;
   }),
 };

@@ -12,7 +12,7 @@ const sideOf = (arg: string): Side => keyword(arg, 'left', 'right');
 function push({ db }: Call, key: string, side: Side, added: readonly string[]): number {
   const { items } = db.obtain(key, 'list');
   for (const item of added) items.splice(side === 'left' ? 0 : items.length, 0, item);
-  db.changed(key, 'l', `${side[0]}push`);
+  db.changed(key, 'l', `${side[0]}push`, added.length);
   return items.length;
 }
 
@@ -21,7 +21,7 @@ function pop(call: Call, key: string, side: Side, count: number): string[] {
   if (count === 0) return [];
   const popped = side === 'left' ? items.splice(0, count) : items.splice(-count).reverse();
   call.effect = [`${side[0]}pop`, key, String(popped.length)];
-  call.db.changed(key, 'l', `${side[0]}pop`);
+  call.db.changed(key, 'l', `${side[0]}pop`, popped.length);
   return popped;
 }
 
@@ -58,7 +58,7 @@ function move(call: Call, source: string, target: string, from: Side, to: Side, 
     const { items } = db.view(source, 'list');
     const item = from === 'left' ? items.shift()! : items.pop()!;
     push(call, target, to, [item]);
-    db.changed(source, 'l', `${from[0]}pop`);
+    db.changed(source, 'l', `${from[0]}pop`, 0);
     return item;
   });
 }
@@ -90,7 +90,7 @@ const remove: Handler = ({ db }, [key, countText, item]) => {
   const matches = [...list.items.keys()].filter((index) => list.items[index] === item);
   const removed = new Set(count > 0 ? matches.slice(0, count) : matches.slice(count));
   list.items = list.items.filter((_, index) => !removed.has(index));
-  if (removed.size > 0) db.changed(key, 'l', 'lrem');
+  if (removed.size > 0) db.changed(key, 'l', 'lrem', removed.size);
   return removed.size;
 };
 
@@ -144,8 +144,9 @@ export const LIST_COMMANDS: Definitions = {
     const kept = range(call, args) as string[];
     const list = call.db.get(args[0], 'list');
     if (list === undefined) return OK;
+    const removed = list.items.length - kept.length;
     list.items = kept;
-    call.db.changed(args[0], 'l', 'ltrim');
+    call.db.changed(args[0], 'l', 'ltrim', removed);
     return OK;
   }),
 };

@@ -1,5 +1,5 @@
 import { integer } from '../numbers.js';
-import { fail, NO_REPLY, OK, status, type Reply } from '../reply.js';
+import { encode, fail, NO_REPLY, OK, status, type Reply } from '../reply.js';
 import type { RedisServer } from '../server.js';
 import { block, timeoutInMs } from './block.js';
 import { control, count, type Definitions, type Handler } from './define.js';
@@ -34,7 +34,8 @@ const startReplication: Handler = ({ server, client }, [, port]) => {
   if (server.upstream?.isSynced === false) fail("Can't SYNC while not connected with my master", 'NOMASTERLINK');
   // A replica that has lost its machine could not close its previous connection.
   for (const old of server.replicas.keys()) if (hostOf(old.address) === hostOf(client.address)) server.disconnect(old);
-  client.write(server.snapshot());
+  server.commit();
+  client.write(encode(server.snapshot()));
   server.replicas.set(client, { port, offset: -1, ackedAtMs: server.env.uptimeMs() });
   return NO_REPLY;
 };

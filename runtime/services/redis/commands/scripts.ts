@@ -1,6 +1,7 @@
 import { Client } from '../client.js';
 import { interpreter } from '../lua/interpreter.js';
 import { sha1, type ScriptContext } from '../lua/redis-library.js';
+import { NEWLY_SCRIPTABLE, refuseNewer } from '../newer-features.js';
 import { integer } from '../numbers.js';
 import { fail, OK, orError, RedisError, type Reply } from '../reply.js';
 import type { Call, RedisServer } from '../server.js';
@@ -39,11 +40,13 @@ function contextOf({ server, db }: Call, isReadOnly: boolean): ScriptContext {
     env: server.env,
     resp: 2,
     call(words) {
-      const command = orError(() => server.commands.resolve(words));
+      const command = orError(() => server.resolve(words));
       if (command instanceof RedisError) {
         if (command.message.startsWith('ERR unknown')) fail('Unknown Redis command called from script');
         fail('Wrong number of args calling Redis command from script');
       }
+      if (NEWLY_SCRIPTABLE.has(command.name))
+        refuseNewer(server.env, `${command.name.toUpperCase()} in a Redis script`);
       if (!command.isScriptable) fail('This Redis command is not allowed from script');
       if (isReadOnly && (command.isWrite || command.name.endsWith('publish')))
         fail('Write commands are not allowed from read-only scripts.');

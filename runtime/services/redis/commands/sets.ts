@@ -44,14 +44,14 @@ function combineKeys(call: Call, operation: SetOperation, keys: readonly string[
 function add({ db }: Call, key: string, added: readonly string[]): number {
   const { members } = db.obtain(key, 'set');
   const addedCount = count(added, (member) => members.size < members.add(member).size);
-  if (addedCount > 0) db.changed(key, 's', 'sadd');
+  if (addedCount > 0) db.changed(key, 's', 'sadd', addedCount);
   return addedCount;
 }
 
 function remove(call: Call, key: string, removed: readonly string[], event = 'srem'): number {
   const members = membersOf(call, key);
   const removedCount = count(removed, (member) => members.delete(member));
-  if (removedCount > 0) call.db.changed(key, 's', event);
+  if (removedCount > 0) call.db.changed(key, 's', event, removedCount);
   return removedCount;
 }
 

@@ -52,7 +52,7 @@ function add({ db }: Call, key: string, args: readonly string[]): Reply {
     else updated++;
     setScore(set, member, score);
   }
-  if (added + updated > 0) db.changed(key, 'z', incr ? 'zincr' : 'zadd');
+  if (added + updated > 0) db.changed(key, 'z', incr ? 'zincr' : 'zadd', added + updated);
   return incr ? result : added + (ch ? updated : 0);
 }
 
@@ -110,7 +110,7 @@ function removeRange(kind: RangeKind): Handler {
     const range = parseRange(kind, min, max);
     const set = db.view(key, 'zset');
     const removed = removeRanks(set, ...range(set.order)).length;
-    if (removed > 0) db.changed(key, 'z', command.name);
+    if (removed > 0) db.changed(key, 'z', command.name, removed);
     return removed;
   };
 }
@@ -121,7 +121,7 @@ function pop(call: Call, key: string, end: End, wanted: number): Scored[] {
   const taken = Math.min(wanted, length);
   const popped = end === 'min' ? removeRanks(set, 0, taken) : removeRanks(set, length - taken, length).reverse();
   call.effect = [`zpop${end}`, key, String(taken)];
-  if (taken > 0) call.db.changed(key, 'z', `zpop${end}`);
+  if (taken > 0) call.db.changed(key, 'z', `zpop${end}`, taken);
   return popped;
 }
 
@@ -217,7 +217,7 @@ export const SORTED_SET_COMMANDS: Definitions = {
   zincrby: write(4, (call, [key, ...rest]) => add(call, key, ['incr', ...rest])),
   zrem: write(-3, ({ db }, [key, ...members]) => {
     const removed = count(members, (member) => removeMember(db.view(key, 'zset'), member));
-    if (removed > 0) db.changed(key, 'z', 'zrem');
+    if (removed > 0) db.changed(key, 'z', 'zrem', removed);
     return removed;
   }),
   zcard: read(2, ({ db }, [key]) => db.view(key, 'zset').order.length),

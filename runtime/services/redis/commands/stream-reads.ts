@@ -1,3 +1,4 @@
+import { refuseNewer } from '../newer-features.js';
 import { integer } from '../numbers.js';
 import { fail, failSyntax, mapOf, NULL_ARRAY, type Reply } from '../reply.js';
 import type { Call } from '../server.js';
@@ -25,7 +26,7 @@ interface Request {
   needsAck: boolean;
 }
 
-function parseRequest({ command, client, effect }: Call, args: readonly string[]): Request {
+function parseRequest({ server, command, client, effect }: Call, args: readonly string[]): Request {
   const options = new Options(args);
   const request: Omit<Request, 'keys' | 'ids'> = { limit: Infinity, needsAck: true };
   const requireGroups = (option: string): void => {
@@ -33,7 +34,10 @@ function parseRequest({ command, client, effect }: Call, args: readonly string[]
   };
   while (!options.accept('streams', 1)) {
     if (options.accept('block', 1)) {
-      if (client.isScript) fail(`${effect[0]} command is not allowed with BLOCK option from scripts`);
+      if (client.isScript) {
+        refuseNewer(server.env, `${effect[0]!.toUpperCase()} BLOCK in a Redis script`);
+        fail(`${effect[0]} command is not allowed with BLOCK option from scripts`);
+      }
       request.timeoutMs = timeoutInMs(options.next());
     } else if (options.accept('count', 1)) request.limit = Math.max(integer(options.next()), 0) || Infinity;
     else if (options.accept('group', 2)) {
@@ -110,6 +114,7 @@ function readNew(
     if (needsAck) deliver(group, { id, consumer, atMs: call.server.nowMs, count: 1 });
   }
   call.server.changes++;
+  if (!hasWaited) call.server.dirty++;
   return entries.map(entryReply);
 }
 
@@ -119,6 +124,7 @@ function readPending(call: Call, key: string, { member, limit }: Request, after:
   const [stream, group] = groupOf(call, key, name);
   touchConsumer(call, key, group, consumer);
   call.server.changes++;
+  call.server.dirty++;
   const deliveries = group.pending.filter((one) => one.consumer === consumer && one.id > after);
   return deliveries.slice(0, limit).map((delivery) => {
     const entry = findEntry(stream, delivery.id);

@@ -62,10 +62,10 @@ function parseThreshold(strategy: 'maxlen' | 'minid', text: string): Trim {
   return length < 0 ? fail('The MAXLEN argument must be >= 0.') : ({ entries }) => Math.max(entries.length - length, 0);
 }
 
-function applyTrim({ db }: Call, key: string, trim: Trim): number {
+function applyTrim({ db, command }: Call, key: string, trim: Trim): number {
   const stream = db.view(key, 'stream');
   const removed = stream.entries.splice(0, trim(stream)).length;
-  if (removed > 0) db.changed(key, 't', 'xtrim');
+  if (removed > 0) db.changed(key, 't', 'xtrim', command.name === 'xtrim' ? removed : 0);
   return removed;
 }
 
@@ -123,7 +123,7 @@ const remove: Handler = ({ db }, [key, ...texts]) => {
     if (id > stream.maxDeletedId) stream.maxDeletedId = id;
     return true;
   });
-  if (removed > 0) db.changed(key, 't', 'xdel');
+  if (removed > 0) db.changed(key, 't', 'xdel', removed);
   return removed;
 };
 

@@ -46,7 +46,7 @@ const setWithOptions: Handler = (call, [key, bytes, ...rest]) => {
   const old = flags.has('get') ? get(db, key) : undefined;
   if (flags.has(db.has(key) ? 'nx' : 'xx')) return old ?? null;
   set(db, key, bytes, flags.has('keepttl') ? db.deadlines.get(key) : deadline);
-  if (deadline !== undefined) db.changed(key, 'g', 'expire');
+  if (deadline !== undefined) db.changed(key, 'g', 'expire', 0);
   return old === undefined ? OK : old;
 };
 
@@ -61,7 +61,7 @@ const getWithExpiry: Handler = (call, [key, ...rest]) => {
 function setExpiring(unit: TimeUnit): Handler {
   return (call, [key, amount, bytes]) => {
     set(call.db, key, bytes, positiveDeadline(call, unit, amount));
-    call.db.changed(key, 'g', 'expire');
+    call.db.changed(key, 'g', 'expire', 0);
     return OK;
   };
 }

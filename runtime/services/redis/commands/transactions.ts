@@ -12,7 +12,7 @@ const exec: Handler = ({ server, client }) => {
   if (hasWatchedKeyChanged) return NULL_ARRAY;
   return queued.map((words) =>
     orError(() => {
-      const command = server.commands.resolve(words);
+      const command = server.resolve(words);
       // An earlier command of the transaction may have been REPLICAOF.
       if (command.isWrite) server.requireWritable();
       return server.execute(client, command, words);

@@ -1,5 +1,6 @@
 import { assert } from '../../../../engine/errors.js';
 import { outsideProcess } from '../../../javascript/process/simulated-process.js';
+import { NEWER_GLOBALS, refuseNewer } from '../newer-features.js';
 import { fail, RedisError, type Reply } from '../reply.js';
 import { cjsonLibrary } from './cjson.js';
 import { cmsgpackLibrary } from './cmsgpack.js';
@@ -181,7 +182,9 @@ function createGlobals(lua: LuaState, context: () => ScriptContext): LuaTable {
   call(lua, load(lua, standard.PRELUDE, '=library'), helpers.get('oldWording'), helpers.get('oldEscapes'));
   globals.raw.metatable = lua.table({
     __index(args) {
-      throw new LuaError(`Script attempted to access nonexistent global variable '${args.string(1)}'`);
+      const name = args.string(1);
+      if (NEWER_GLOBALS.has(name)) refuseNewer(context().env, `the library ${name} in a Redis script`);
+      throw new LuaError(`Script attempted to access nonexistent global variable '${name}'`);
     },
   }).raw;
   cjson.raw.metatable = lua.table({

@@ -91,7 +91,7 @@ export const TEMPLATES = {
     auth ?default $value`,
 };
 
-const INITIAL_DATA = `set s1 10; rpush l1 a b 1 a c a 2; hset h1 a 1 b x 1 2.5; sadd t1 a b 1 2; sadd t2 1 10;
+export const INITIAL_DATA = `set s1 10; rpush l1 a b 1 a c a 2; hset h1 a 1 b x 1 2.5; sadd t1 a b 1 2; sadd t2 1 10;
   zadd z1 0 a 1 b 1 c 2.5 d 3 1; zadd z2 2 a -1 2; zadd lex 0 a 0 b 0 c 0 d; xadd x1 1-1 a 1; xadd x1 2-1 a 2;
   xadd x1 3 a 3; xadd x1 4 a 4; xgroup create x1 g 0; xreadgroup group g ann count 2 streams x1 >`;
 

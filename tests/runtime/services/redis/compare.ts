@@ -1,4 +1,4 @@
-import { deepStrictEqual, ok } from 'node:assert';
+import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import type { CommandTable } from '../../../../runtime/services/redis/command.js';
 import { encode } from '../../../../runtime/services/redis/reply.js';
@@ -49,6 +49,10 @@ export class Comparison {
     this.control = real.connect();
   }
 
+  private async realDirty(): Promise<number> {
+    return Number(/rdb_changes_since_last_save:(\d+)/.exec(String(await this.control.call('info', 'persistence')))![1]);
+  }
+
   close(): void {
     this.control.close();
   }
@@ -62,7 +66,8 @@ export class Comparison {
   async run(steps: readonly Step[], commands?: CommandTable<Command>): Promise<void> {
     for (const command of ['client kill type normal', 'client kill type pubsub', 'flushall', 'script flush'])
       await this.control.call(...command.split(' '));
-    const local = new LocalServer({ nowMs: Date.now(), ...(commands && { commands }) });
+    const dirtyBefore = await this.realDirty();
+    const local = new LocalServer({ nowMs: Date.now(), refusesNewerFeatures: false, ...(commands && { commands }) });
     const ours = Array.from({ length: CONNECTIONS + 1 }, () => local.connect());
     const theirs = ours.map(() => this.real.connect());
     const clients = [...local.server.clients];
@@ -99,6 +104,7 @@ export class Comparison {
       for (const { inbox } of [...ours, ...theirs]) inbox.replies.length = 0;
       this.count++;
     }
+    strictEqual(local.server.dirty, (await this.realDirty()) - dirtyBefore, 'the changes that count for save points');
     replica!.catchUp();
     deepStrictEqual(replica!.contents(), local.contents());
     deepStrictEqual(new LocalServer({ records: local.records }).contents(), local.contents());

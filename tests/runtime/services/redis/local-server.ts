@@ -55,6 +55,9 @@ export interface LocalConnection {
 export class LocalServer {
   readonly server: RedisServer;
   readonly records: string[];
+  /** The wall times of the snapshots. */
+  readonly savedAtMs: number[] = [];
+  readonly notChecked = new Set<string>();
   nowMs: number;
   private readonly timers = new Set<{ atMs: number; callback: () => void }>();
   /** Bytes in flight from the primary, and to it. */
@@ -66,6 +69,7 @@ export class LocalServer {
       records?: string[];
       primary?: LocalServer;
       commands?: CommandTable<Command>;
+      refusesNewerFeatures?: boolean;
     } = {},
   ) {
     const startMs = (this.nowMs = options.nowMs ?? 1_700_000_000_000);
@@ -77,9 +81,17 @@ export class LocalServer {
         load: (replay) => replayRecords(records.join(''), replay),
         append: (one) => records.push(one),
         flush: (done) => done(),
+        sync() {},
         rewrite() {},
         exit: (message) => fail(message),
       },
+      dump: {
+        load: () => undefined,
+        save: () => this.savedAtMs.push(this.nowMs) > 0,
+        saveInBackground: (snapshot, done) => env.after(1, 'a sync', () => done(env.dump.save(snapshot))),
+      },
+      refusesNewerFeatures: options.refusesNewerFeatures ?? true,
+      hasSnapshotInfo: true,
       wallMs: () => this.nowMs,
       uptimeMs: () => this.nowMs - startMs,
       random: () => (seed = (seed * 48_271) % 0x7fff_ffff) / 0x7fff_ffff,
@@ -100,7 +112,9 @@ export class LocalServer {
         return linkTo(() => accepted);
       },
       log() {},
-      noteLimit() {},
+      exit() {},
+      noteLimit: (limit) => this.notChecked.add(limit),
+      reportNotChecked: (check) => this.notChecked.add(check),
       refuse: (what) => new Error(`refused: ${what}`),
     };
     const replicaOf = options.primary && { host: 'primary', port: 6379 };

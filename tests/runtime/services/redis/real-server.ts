@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type NetConnectOpts } from 'node:net';
@@ -50,22 +50,56 @@ export interface RealServer {
   stop(): void;
 }
 
-/** Uses the server that CI has started, or else starts one that listens only on a socket file. */
+/** A server that listens only on a socket file, and whose files outlive its processes. */
+export class PrivateServer implements RealServer {
+  private readonly folder = mkdtempSync(join(tmpdir(), 'splitbrain-redis-'));
+  private readonly path = join(this.folder, 'socket');
+  private child: ChildProcess | undefined;
+  private exited: Promise<unknown> | undefined;
+
+  constructor(
+    private readonly program: string,
+    private readonly flags: readonly string[],
+  ) {}
+
+  /** Waits until any earlier process has ended, and starts a new one. */
+  async start(): Promise<this> {
+    await this.exited;
+    const child = spawn(this.program, ['--port', '0', '--unixsocket', this.path, '--dir', this.folder, ...this.flags]);
+    await once(child, 'spawn');
+    [this.child, this.exited] = [child, once(child, 'exit')];
+    await new Promise((resolve, reject) => {
+      let log = '';
+      child.stdout.on('data', (chunk) => /ready to accept/i.test((log += String(chunk))) && resolve(null));
+      child.on('exit', () => reject(new Error(`${this.program} has exited: ${log}`)));
+    });
+    return this;
+  }
+
+  connect(): RealConnection {
+    return new RealConnection({ path: this.path });
+  }
+
+  /** Sends bytes on a new connection, and returns all replies as one line. */
+  exchange(bytes: string): Promise<string> {
+    let text = '';
+    const socket = connect(this.path).setEncoding('latin1').end(bytes, 'latin1');
+    socket.on('data', (replies: string) => (text += replies)).on('error', () => {});
+    return new Promise((resolve) => socket.on('close', () => resolve(text.trim().replaceAll('\r\n', ' '))));
+  }
+
+  kill(signal: NodeJS.Signals): void {
+    this.child?.kill(signal);
+  }
+
+  stop(): void {
+    this.kill('SIGKILL');
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
+
+/** Uses the server that CI has started, or else starts a private one. */
 export async function openRealServer(): Promise<RealServer> {
-  if (PORT !== undefined)
-    return { connect: () => new RealConnection({ host: '127.0.0.1', port: Number(PORT) }), stop() {} };
-  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-redis-'));
-  const path = join(folder, 'socket');
-  const child = spawn('redis-server', ['--port', '0', '--unixsocket', path, '--save', '', '--dir', folder]);
-  await once(child, 'spawn');
-  await new Promise((resolve, reject) => {
-    let log = '';
-    child.stdout.on('data', (chunk) => /ready to accept/i.test((log += String(chunk))) && resolve(null));
-    child.on('exit', () => reject(new Error(`redis-server has exited: ${log}`)));
-  });
-  const stop = (): void => {
-    child.kill('SIGKILL');
-    rmSync(folder, { recursive: true, force: true });
-  };
-  return { connect: () => new RealConnection({ path }), stop };
+  if (PORT === undefined) return new PrivateServer('redis-server', ['--save', '']).start();
+  return { connect: () => new RealConnection({ host: '127.0.0.1', port: Number(PORT) }), stop() {} };
 }

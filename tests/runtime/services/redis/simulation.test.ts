@@ -136,7 +136,10 @@ describe('options', () => {
     [{ replicaof: 'db' }, 'unknown option replicaof'],
     [{ port: 0 }, 'port: expected an integer from 1 to 65535, got 0'],
     [{ replicaOf: 'redis://db' }, 'replicaOf: expected a node name, or host:port, got "redis://db"'],
-    [{ persistence: true }, 'persistence: expected none, everysec or always, got true'],
+    [{ persistence: true }, 'persistence: expected none, snapshots, everysec or always, got true'],
+    [{ settings: { save: 60 } }, 'settings.save: Invalid save parameters, got 60'],
+    [{ settings: { maxmemory: '1gb' } }, 'settings.maxmemory: this is not simulated; expected a value of'],
+    [{ settings: { appendonly: 'yes' } }, 'settings.appendonly: use the option persistence instead'],
     [{ promoteAfterMs: 100 }, 'promoteAfterMs applies only to a replica'],
   ])('rejects %j', (options, message) => {
     expect(() => redis(options as RedisOptions)).toThrow(`redis: ${message}`);

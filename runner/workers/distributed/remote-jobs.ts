@@ -37,6 +37,8 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     timers: z.array(
       z.strictObject({ marks: patterns, after: patterns, from: z.enum(['first', 'last']), sameNode: z.boolean() }),
     ),
+    outageAfter: z.number().min(0).optional(),
+    skipsSteady: z.boolean().optional(),
   }),
   z.strictObject({
     kind: z.literal('zoo'),

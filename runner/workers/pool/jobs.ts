@@ -198,6 +198,9 @@ export type Job =
       readonly settings: Settings;
       readonly seed: string;
       readonly timers: readonly TimerRule[];
+      /** In microseconds. */
+      readonly outageAfter?: number;
+      readonly skipsSteady?: boolean;
     }
   /** Checks that a student's file loads. */
   | { readonly kind: 'submission'; readonly file: string }

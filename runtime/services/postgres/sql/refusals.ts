@@ -5,6 +5,8 @@ export interface Refusal {
   /** Completes "db uses …". */
   readonly what: string;
   readonly advice: string;
+  /** True if only a timeout is at stake, which cannot matter while init has the server to itself. */
+  readonly isTimeout?: boolean;
 }
 
 const OUTSIDE = 'it reaches outside the simulation; move the data through a program instead';

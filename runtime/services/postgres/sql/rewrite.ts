@@ -31,6 +31,8 @@ export interface RewrittenSql {
   readonly statements: readonly Statement[];
 }
 
+type Language = 'sql' | 'block' | 'function';
+
 type Edit = Pick<Token, 'start' | 'end'> & { readonly text: string };
 
 const CACHED_MAX = 2_000;
@@ -62,11 +64,11 @@ export function rewrite(sql: string): RewrittenSql {
 
 /**
  * @param depth 0 for SQL from a client, and more for the body of a function
- * @param isCached true in a PL/pgSQL function, whose statements each session parses only once
+ * @param language `function` in a PL/pgSQL function, whose statements each session parses only once, and `block` in `DO`
  */
-function rewriteAt(depth: number, sql: string, isCached = false): RewrittenSql {
+function rewriteAt(depth: number, sql: string, language: Language = 'sql'): RewrittenSql {
   const statements = splitStatements(tokensOf(sql)).map((tokens) =>
-    new StatementRewriter(sql, tokens, depth, isCached).result(),
+    new StatementRewriter(sql, tokens, depth, language).result(),
   );
   const edits = statements.map(({ start, text, rewritten }) => ({ start, end: start + text.length, text: rewritten }));
   return { sql: edited(sql, { start: 0, end: sql.length }, edits), statements };
@@ -93,7 +95,7 @@ class StatementRewriter {
     private readonly sql: string,
     private readonly tokens: readonly Token[],
     private readonly depth: number,
-    private readonly isCached: boolean,
+    private readonly language: Language,
   ) {
     this.outline = outlineOf(tokens);
   }
@@ -108,14 +110,15 @@ class StatementRewriter {
       if (kind === 'string') {
         const isBody = hasBody && (this.word(i - 1) === 'as' || this.word(0) === 'do');
         const isAssigned = this.depth > 0 && this.word(i - 2) + this.word(i - 1) === ':=';
-        if (isBody || isDynamic || (isAssigned && QUERY.test(value) && /\bexecute\b/i.test(sql))) this.rewriteBody(i);
+        if (isBody || isDynamic || (isAssigned && QUERY.test(value) && /\bexecute\b/i.test(sql)))
+          this.rewriteBody(i, isBody);
         else this.rewriteValue(i);
       } else if (kind !== 'word') return;
       else if (TIME_KEYWORD.test(value)) this.rewriteKeyword(i);
       else if (value === 'set' || value === 'reset' || value === 'show') this.rewriteSetting(i);
       else if (this.depth > 0 && (value === 'execute' || value === 'using')) isDynamic = value === 'execute';
       else if (this.depth > 0 && BLOCK_WORD.test(value))
-        this.refusal ??= refusalOfStatement(outlineOf(tokens.slice(i + 1, i + 20)));
+        this.refuse(refusalOfStatement(outlineOf(tokens.slice(i + 1, i + 20))));
     });
     const span = { start: tokens[0]!.start, end: tokens.at(-1)!.end };
     const createsDatabase = this.depth === 0 && outline.startsWith('create database ');
@@ -135,6 +138,12 @@ class StatementRewriter {
   private word(index: number): string {
     const token = this.tokens[index];
     return token?.kind === 'word' || token?.kind === 'symbol' ? token.value : '';
+  }
+
+  /** Keeps the first refusal, but prefers one that also holds during init. */
+  private refuse(refusal: Refusal | undefined): void {
+    if (refusal !== undefined && (this.refusal === undefined || this.refusal.isTimeout === true))
+      this.refusal = refusal;
   }
 
   private replace(first: number, last: number, text: string): void {
@@ -157,15 +166,19 @@ class StatementRewriter {
     return i === 0 || /^(declare|into|strict)$/.test(this.word(first - 1));
   }
 
-  private rewriteBody(i: number): void {
+  private rewriteBody(i: number, isBody: boolean): void {
     if (this.depth === DEPTH_MAX) return;
     const { start, end, value: content } = this.tokens[i]!;
     const value = /e/i.test(this.sql[start]!)
       ? content.replace(/\\[^]/g, (escape) => SPACES[escape] ?? escape)
       : content;
     const isCached = this.word(0) === 'create' && this.tokens.some((token) => token.value === 'plpgsql');
-    const { sql, statements } = rewriteAt(this.depth + 1, value, isCached);
-    this.refusal ??= statements.find(({ refusal }) => refusal !== undefined)?.refusal;
+    const { sql, statements } = rewriteAt(
+      this.depth + 1,
+      value,
+      isCached ? 'function' : isBody && this.word(0) === 'do' ? 'block' : 'sql',
+    );
+    for (const { refusal } of statements) this.refuse(refusal);
     if (sql === value) return;
     const written = this.sql.slice(start, end);
     const tag = /^\$[^$]*\$/.exec(written)?.[0];
@@ -182,15 +195,16 @@ class StatementRewriter {
     const isCast = type !== undefined && TIME_TYPE.test(type);
     const isTyped = TIME_TYPE.test(this.word(i - 1)) || (this.word(i - 1) === 'zone' && this.word(i - 3) !== 'at');
     // Text is converted each time. A constant is evaluated once, when its statement is parsed.
-    const isCall = viaText !== undefined || (this.depth > 0 && !this.isCached && this.word(i - 1) !== 'default');
+    const isCall =
+      viaText !== undefined || (this.depth > 0 && this.language !== 'function' && this.word(i - 1) !== 'default');
     if (isCast && isCall && /^now(\(\))?$/i.test(value)) this.replace(i, i, ' now()');
     else if ((isCast || isTyped) && this.depth === 0 && viaText === undefined && !/day|tomorrow/i.test(value)) {
       // The inspector takes this form for a time even where it cannot ask the server.
       this.replace(i, i, `'${value.replace(CLOCK_ELEMENTS, 'now()')}'`);
       this.hasClockValue = true;
-    } else if (isCast || isTyped) this.refusal ??= refusalOfValue(value);
+    } else if (isCast || isTyped) this.refuse(refusalOfValue(value));
     // The server cannot be asked about the body of a function. There, `now` is most likely a time.
-    else if (type === undefined && this.depth > 0 && /now/i.test(value)) this.refusal ??= refusalOfValue(value);
+    else if (type === undefined && this.depth > 0 && /now/i.test(value)) this.refuse(refusalOfValue(value));
     else if (type === undefined) this.hasClockValue = true;
   }
 
@@ -207,21 +221,42 @@ class StatementRewriter {
     const isClause = !isStatement && /^\w+ (or replace )?(function|procedure|routine) /.test(outline);
     if (isClause) this.replace(at, at, `splitbrain.${name}`);
     // The timer of a statement has started before its functions run, so their statement_timeout has no effect.
-    if (!isDefault && verb !== 'show' && (isStatement ? depth > 0 : isClause && name !== 'statement_timeout'))
-      this.refusal ??= { what: `SET ${name} in a function`, advice: `call set_config('${name}', …, true) instead` };
+    if (!isDefault && verb !== 'show' && isClause && name !== 'statement_timeout') this.refuseSetting(name);
     if (!isStatement && !isDefault) return;
     const given = tokens.slice(at + 2).map(({ value }) => value);
     const isReset = verb === 'reset' || (given.length === 1 && this.word(at + 2) === 'default');
-    if (verb === 'show' || isReset) {
+    const value = isReset ? null : normalized(name, given.join(''));
+    if (isStatement && depth > 0 && verb !== 'show') {
+      if (value !== undefined) return this.callSetConfig(i, name, value, isLocal);
+      // `EXECUTE` computes the value.
+      this.refuseSetting(name);
+      return this.replace(at, at, `splitbrain.${name}`);
+    }
+    if (verb === 'show' || value === null) {
       this.replace(at, at, `splitbrain.${name}`);
       if (isStatement && isReset) this.effect = { kind: 'set', name, value: null, isLocal };
       return;
     }
-    const value = normalized(name, given.join(''));
     // The real server reports an invalid value. `FROM CURRENT` copies the real setting, which never changes.
     if (value === undefined) return;
     this.replace(at, tokens.length - 1, `splitbrain.${name} = '${value}'`);
     if (isStatement) this.effect = { kind: 'set', name, value, isLocal };
+  }
+
+  /** Only the server knows whether a statement in a function runs, and our `set_config` reports when it does. */
+  private callSetConfig(first: number, name: string, value: string | null, isLocal: boolean): void {
+    const call = `pg_catalog.set_config('${name}', ${value === null ? 'null' : `'${value}'`}, ${isLocal})`;
+    // Unlike `PERFORM`, a condition leaves the variable `FOUND` alone.
+    this.replace(
+      first,
+      this.tokens.length - 1,
+      this.language === 'sql' ? `select ${call}` : `if ${call} is null then end if`,
+    );
+  }
+
+  private refuseSetting(name: string): void {
+    const advice = `call set_config('${name}', …, true) instead`;
+    this.refusal ??= { what: `SET ${name} in a function`, advice, isTimeout: true };
   }
 }
 

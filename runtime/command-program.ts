@@ -1,15 +1,17 @@
 import { dirname, join, sep } from 'node:path';
 import { UsageError } from '../engine/errors.js';
-import { CommandError, sourcePath, type CommandContext, type Variables } from './javascript/commands/command.js';
+import { sourcePath, type CommandContext, type Variables } from './javascript/commands/command.js';
 import { packageAt } from './javascript/commands/executables.js';
+import { hostFiles, PreviewFiles } from './javascript/commands/line-files.js';
 import type { NodeCall } from './javascript/commands/node-arguments.js';
 import { contextOf, projectOf, runCommand } from './javascript/commands/run-command.js';
-import { runLine, type CommandLineShell } from './javascript/commands/shell.js';
+import { runLine, type CommandLineShell } from './javascript/commands/run-line.js';
 import { WORKING_DIRECTORY } from './javascript/fs/project-image.js';
 import { outputOf } from './javascript/globals/standard-streams.js';
 import { kindOf, packageFolders } from './javascript/loader/source-files.js';
 import { shownPath } from './javascript/process/call-site.js';
-import type { StartableProgram } from './startable-program.js';
+import { CommandError } from './shell/command-error.js';
+import type { DryRun, StartableProgram } from './startable-program.js';
 import { goCommand, type GoCommand } from './wasm/go/go-command.js';
 
 /** True unless a program is only a path, which may contain spaces if it exists. */
@@ -40,17 +42,17 @@ export function commandProgram(line: string, scenario: string): StartableProgram
   const isFile = (path: string): boolean => kindOf(path) === 'file';
   // Arguments must not change the project of a program that is a file.
   const known = [sourcePath({ project: base, cwd: base }, line.split(/\s/)[0]), ...manifests, scenario].find(isFile);
-  const callsWith = (env: Variables): NodeCall[] =>
-    dryRun(line, { project: known ? projectOf(known) : base, base, env });
-  const calls = callsWith({});
+  const dryRunWith = (env: Variables): DryRun => dryRun(line, { project: known ? projectOf(known) : base, base, env });
+  const { calls } = dryRunWith({});
   const projectFile = known ?? calls[0]?.file ?? scenario;
   return {
     name: line,
-    command: { projectFile: shownPath(projectFile), callsWith },
+    command: { projectFile: shownPath(projectFile), dryRunWith },
     inputs: [...new Set([projectFile, ...calls.flatMap(inputsOf)])].filter(isFile),
     start(process) {
       const shell: CommandLineShell = {
         print: (fd, text) => void (fd && outputOf(process, fd).write(text)),
+        filesAt: (place) => hostFiles(process, place),
         fail(error, { scripts }) {
           throw process.abort(new CommandLineError(line, error, scripts));
         },
@@ -81,16 +83,17 @@ export function whyNoCommand(line: string, scenario: string): string | null {
   }
 }
 
-/** Lists the calls of `node` that a line makes if all of them succeed. */
-function dryRun(line: string, start: Pick<CommandContext, 'project' | 'base' | 'env'>): NodeCall[] {
+function dryRun(line: string, start: Pick<CommandContext, 'project' | 'base' | 'env'>): DryRun {
   let isComplete = true;
+  const files = new PreviewFiles();
   const execution = runLine(
     line,
-    { ...start, cwd: WORKING_DIRECTORY, outputs: { 1: 1, 2: 2 }, isLast: true, scripts: [] },
+    { ...start, cwd: WORKING_DIRECTORY, outputs: { 1: 1, 2: 2 }, isLast: true, hasExactShell: true, scripts: [] },
     {
       print() {},
+      filesAt: (place) => files.at(place),
       fail(error, { scripts }, usesUnset) {
-        if (!usesUnset) throw new CommandLineError(line, error, scripts);
+        if (!usesUnset && !files.hasRead) throw new CommandLineError(line, error, scripts);
         isComplete = false;
         return 0;
       },
@@ -98,8 +101,10 @@ function dryRun(line: string, start: Pick<CommandContext, 'project' | 'base' | '
   );
   const calls: NodeCall[] = [];
   for (let next = execution.next(0); next.done !== true; next = execution.next(0)) calls.push(next.value);
-  if (calls.length === 0 && isComplete) throw new CommandLineError(line, new CommandError('it starts no program'));
-  return calls;
+  const hasConditions = /\b(if|case|test)\s|\[\s/.test(line);
+  if (calls.length === 0 && isComplete && !hasConditions)
+    throw new CommandLineError(line, new CommandError('it starts no program'));
+  return { calls, usesFiles: files.hasRead || files.created.size > 0 };
 }
 
 /** Includes the arguments that name code, because a wrapper such as `cross-env node main` will run it. */

@@ -8,6 +8,7 @@ import {
   type Role,
 } from '../engine/index.js';
 import { ANY_MESSAGE, ANY_PORT, type Machine, type Packet } from '../engine/programs/operating-system.js';
+import type { RuntimeRules } from '../engine/programs/runtime-version.js';
 import type { NodeKind } from '../engine/protocol/node-kind.js';
 import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
@@ -77,7 +78,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
         return nodes.filter((node, i) => upstreams[i] !== undefined || upstreams.includes(node));
       },
       ...(table.all.some((program) => 'prepare' in program) && {
-        prepare: (machine) => prepare(definition as ProgramsDefinition, table, machine),
+        prepare: (machine, rules) => prepare(definition as ProgramsDefinition, table, machine, rules),
       }),
       client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, table)),
     } satisfies NodeKind,
@@ -100,12 +101,13 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   return defineProtocol<ProgramsShape<State>>(protocol as never);
 }
 
-function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine): void {
+function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine, rules: RuntimeRules): void {
   const { name: node } = machine;
   const env = machine.options() as Preparation['env'];
   table.programOf(node).prepare?.({
     node,
     env,
+    rules,
     programs: new Map(machine.members().map((name) => [name, table.programOf(name)])),
     simulate(server, command, defaults) {
       // A service that needs a preparation of its own could depend on this one.

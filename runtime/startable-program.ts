@@ -1,4 +1,5 @@
 import type { Invariant } from '../engine/index.js';
+import type { RuntimeRules } from '../engine/programs/runtime-version.js';
 import type { DeviceClass, Host } from './system/host.js';
 import type { SimulatedProcess } from './javascript/process/simulated-process.js';
 import type { BuiltInProgram } from './program.js';
@@ -18,8 +19,7 @@ export interface StartableProgram extends BuiltInProgram {
   readonly command?: {
     /** A file of the project that the host shows. */
     readonly projectFile: string;
-    /** Lists the calls of `node` that the line makes if all of them succeed. */
-    callsWith(env: Readonly<Record<string, string>>): readonly NodeCall[];
+    dryRunWith(env: Readonly<Record<string, string>>): DryRun;
   };
   /** Set for a Go package. `projectFile` is a file of the project that the host shows. */
   readonly compiled?: GoCommand & { readonly projectFile: string };
@@ -41,6 +41,13 @@ export interface StartableProgram extends BuiltInProgram {
   bind?(resolve: (path: string) => string): BoundProgram;
 }
 
+/** The effects of a command line if all its commands succeed. */
+export interface DryRun {
+  readonly calls: readonly NodeCall[];
+  /** True if the shell itself reads a file or creates a folder. */
+  readonly usesFiles: boolean;
+}
+
 export type BoundProgram = Pick<
   StartableProgram,
   'start' | 'inputs' | 'invariants' | 'prepare' | 'standbyOf' | 'hostName'
@@ -58,6 +65,7 @@ export interface SetupServer extends StartableProgram {
 export interface Preparation {
   readonly node: string;
   readonly env: Environment;
+  readonly rules: RuntimeRules;
   /** The programs of all nodes. */
   readonly programs: ReadonlyMap<string, StartableProgram>;
   /**

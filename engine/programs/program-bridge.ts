@@ -63,7 +63,8 @@ export class ProgramBridge implements OsHooks, MachineContext {
 
   private get system(): OperatingSystem {
     if (this.booted !== null) return this.booted;
-    for (let node = 0; node < this.kernel.nodes.count; node++) this.kindAt(node).prepare?.(this.machineAt(node));
+    for (let node = 0; node < this.kernel.nodes.count; node++)
+      this.kindAt(node).prepare?.(this.machineAt(node), this.rules);
     return (this.booted = this.kind.boot!(this.cluster()));
   }
 

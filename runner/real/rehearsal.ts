@@ -105,17 +105,19 @@ export function launchOf(program: StartableProgram, { host, env, seed }: Simulat
     replacements: Object.fromEntries(host.replacements),
   };
   if (program.command === undefined) return launch;
-  const { projectFile, callsWith } = program.command;
-  const [call, ...others] = outsideProcess(() => callsWith(env));
+  const { projectFile, dryRunWith } = program.command;
+  const { calls, usesFiles } = outsideProcess(() => dryRunWith(env));
+  const [call, ...others] = calls;
   if (
     !call ||
+    usesFiles ||
     others.length + call.loader.length > 0 ||
     call.code !== undefined ||
     call.context.cwd !== WORKING_DIRECTORY
   )
     throw new UsageError(
       'real',
-      `--real cannot run the program ${program.name}: it runs only one file on each node, without cd, -e or --loader`,
+      `--real cannot run the program ${program.name}: it runs only one file on each node, without cd, mkdir, cat, -e or --loader`,
       "use a command that starts only the server; a migration can be a step of the database's init",
     );
   const { file, args, require, import: imports, context } = call;

@@ -65,7 +65,7 @@ export class ChildProcess extends EventEmitter {
       prepare?.(child);
       runCommand(
         child,
-        request.execute((fd, text) => void (fd && outputOf(child, fd).write(text))),
+        request.execute(child, (fd, text) => void (fd && outputOf(child, fd).write(text))),
       );
     };
     const child = processTable(parent).spawn(parent, start, ({ code, signal = null }) => {

@@ -1,14 +1,16 @@
 import type { Buffer } from 'node:buffer';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { BASH } from '../../shell/dialects.js';
 import { Directory } from '../../system/fs/inodes.js';
-import type { CommandContext } from '../commands/command.js';
+import { quote, type CommandContext } from '../commands/command.js';
+import { hostFiles } from '../commands/line-files.js';
 import { contextOf } from '../commands/run-command.js';
-import { quote } from '../commands/shell-syntax.js';
-import { isCommand, runLine, type Execution, type CommandLineShell } from '../commands/shell.js';
+import { isCommand, runLine, type Execution, type CommandLineShell } from '../commands/run-line.js';
 import { Descriptors } from '../fs/descriptors.js';
 import { invalidType, invalidValue } from '../globals/node-error.js';
 import { systemError } from '../net/system-errors.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { DISCARD, Pipe, stdioOf, type Sink, type Stdio } from './stdio.js';
 import { survey } from '../../system/survey.js';
@@ -28,6 +30,9 @@ export interface SpawnOptions {
   readonly encoding?: string | null;
   readonly maxBuffer?: number;
   readonly input?: string | Buffer;
+  readonly uid?: number;
+  readonly gid?: number;
+  readonly argv0?: string;
   readonly silent?: boolean;
   readonly execPath?: string;
   readonly execArgv?: readonly string[];
@@ -60,9 +65,12 @@ export class SpawnRequest {
     if (typeof file !== 'string') throw invalidType('file', 'of type string', file);
     if (file === '') throw invalidValue('file', 'cannot be empty', file);
     this.command = [file, ...args].join(' ');
-    this.argv = options.shell ? ['/bin/sh', '-c', this.command] : [file, ...args];
     const inherited = contextOf(parent);
-    const { cwd, stdio } = options;
+    const isBash = inherited.hasExactShell && /(^|\/)bash$/.test(String(options.shell));
+    this.argv = options.shell ? [isBash ? '/bin/bash' : '/bin/sh', '-c', this.command] : [file, ...args];
+    const { cwd, stdio, uid, gid, argv0 } = options;
+    const isOtherShell = typeof options.shell === 'string' && !/(^|\/)(ba)?sh$/.test(options.shell);
+    noteIgnoredOptions(parent, 'a child process', { uid, gid, argv0, shell: isOtherShell });
     const env: Record<string, string> = {};
     const given = options.env ?? inherited.env;
     // Node includes inherited properties.
@@ -88,16 +96,23 @@ export class SpawnRequest {
     return Object.assign(systemError(code, `${call} ${path}`), { path, spawnargs });
   }
 
-  execute(print: CommandLineShell['print']): Execution {
-    return runLine(this.argv.map(quote).join(' '), this.context, {
-      print,
-      fail: ({ message, status }, { outputs }) => {
-        if (this.isExcused()) return 0;
-        this.report(message);
-        print(outputs[2], `sh: ${message}\n`);
-        return status;
+  /** @param caller the process that makes the shell's system calls */
+  execute(caller: SimulatedProcess, print: CommandLineShell['print']): Execution {
+    return runLine(
+      this.argv.map(quote).join(' '),
+      this.context,
+      {
+        print,
+        filesAt: (place) => hostFiles(caller, place),
+        fail: ({ message, status }, { outputs }) => {
+          if (this.isExcused()) return 0;
+          this.report(message);
+          print(outputs[2], `sh: ${message}\n`);
+          return status;
+        },
       },
-    });
+      BASH,
+    );
   }
 
   /** @param piped the streams for the entries that are `pipe` */

@@ -29,7 +29,10 @@ export function spawnSync(request: SpawnRequest) {
   const table = processTable(parent);
   const shell = table.create(parent);
   connectStdio(shell, stdio);
-  const execution = request.execute((fd, text) => void (fd && parent.end === null && outputOf(shell, fd).write(text)));
+  const execution = request.execute(
+    parent,
+    (fd, text) => void (fd && parent.end === null && outputOf(shell, fd).write(text)),
+  );
   const until = timeout ? parent.host.machine.monotonic() + timeout * US_PER_MS : Infinity;
   let exit: Exit | undefined;
   for (let status = 0; exit === undefined;) {

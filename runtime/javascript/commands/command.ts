@@ -19,28 +19,29 @@ export interface CommandContext {
   readonly isLast: boolean;
   /** True if the command is expected to exit, because it comes before `&&` or is a `pre` script. */
   readonly isAwaited?: boolean;
+  /** False in a stored repro whose command lines are lists of simple commands. */
+  readonly hasExactShell: boolean;
   /** The scenario's folder, for a command that is written in the scenario itself. */
   readonly base?: string | undefined;
+  /** The flags of the tools that have led to the command which could matter, but have no effect, such as `npx --call`. */
+  readonly ignoredFlags?: readonly string[];
   /** The names of the package scripts that have led to the command, outermost first. */
   readonly scripts: readonly string[];
 }
 
-/** The reason why a command cannot run. */
-export class CommandError extends Error {
-  /** @param status the exit status that a parent process sees */
-  constructor(
-    message: string,
-    readonly hint?: string,
-    readonly status = 127,
-  ) {
-    super(message);
-  }
+export type Place = Pick<CommandContext, 'project' | 'cwd'>;
+
+export function withIgnoredFlags(context: CommandContext, tool: string, flags: readonly string[]): CommandContext {
+  return { ...context, ignoredFlags: [...(context.ignoredFlags ?? []), ...flags.map((flag) => `${tool} ${flag}`)] };
 }
 
-type Location = Pick<CommandContext, 'project' | 'cwd'>;
+/** Quotes a word for a command line. */
+export function quote(word: string): string {
+  return `'${word.replaceAll("'", `'\\''`)}'`;
+}
 
 /** Returns the path on the real disk that a command means. */
-export function sourcePath({ project, cwd }: Location, path = '.'): string {
+export function sourcePath({ project, cwd }: Place, path = '.'): string {
   const real = (one: string): string =>
     isWithin(one, WORKING_DIRECTORY) && !isWithin(one, project)
       ? project + one.slice(WORKING_DIRECTORY.length)
@@ -49,7 +50,7 @@ export function sourcePath({ project, cwd }: Location, path = '.'): string {
 }
 
 /** Returns the path under which a process sees a real folder. */
-export function simulatedPath({ project }: Location, folder: string): string {
+export function simulatedPath({ project }: Place, folder: string): string {
   return isWithin(folder, project)
     ? posix.join(WORKING_DIRECTORY, ...relative(project, folder).split(sep))
     : posixPath(folder);

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { CommandError } from '../../shell/command-error.js';
 import { kindOf, manifestIn } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
-import { CommandError, sourcePath, type CommandContext } from './command.js';
+import { sourcePath, type CommandContext } from './command.js';
 import { hidesEnvFiles, isPrivateEnvFile } from '../fs/private-env.js';
 
 const flagsOf = (names: string): RegExp => new RegExp(`^--?(${names.trim().replace(/\s+/g, '|')})$`);
@@ -27,6 +28,8 @@ const TS_NODE = [
   flagsOf('P project O compiler-?[oO]ptions compiler I ignore ignore-watch'),
   flagsOf('T transpile-?[oO]nly files esm swc pretty prefer-ts-exts log-error respawn rs clear exit-child poll'),
 ] as const;
+/** The flags of those tools that can change the compiled code, or the file that an import finds. */
+const COMPILER_FLAG = flagsOf('P project tsconfig O compiler-?[oO]ptions compiler prefer-ts-exts');
 export const NODE_LIKE = new Map<string, readonly RegExp[]>([
   ['node', []],
   ['tsx', [flagsOf('tsconfig include exclude ignore'), flagsOf('no-cache clear-screen')]],
@@ -45,6 +48,7 @@ export interface NodeCall {
   readonly loader: readonly string[];
   /** The real paths of the files with variables. */
   readonly envFiles: readonly string[];
+  /** Each has the name of its tool, as in `node --throw-deprecation`. */
   readonly ignoredFlags: readonly string[];
   readonly context: CommandContext;
 }
@@ -59,7 +63,8 @@ interface Flag {
 export function nodeCall(tool: string, words: readonly string[], context: CommandContext): NodeCall {
   const args = words.slice(tool === 'tsx' && words[0] === 'watch' ? 1 : 0);
   const options = context.env['NODE_OPTIONS']?.match(/("[^"]*"|\S)+/g)?.map((one) => one.replaceAll('"', '')) ?? [];
-  const own = takeFlags(args, tool);
+  const toolFlags: string[] = [];
+  const own = takeFlags(args, tool, toolFlags);
   const flags = [...takeFlags(options, 'node'), ...own].filter(({ value }) => !TYPESCRIPT_HOOK.test(value));
   const values = (...names: string[]): string[] =>
     flags.flatMap(({ name, value }) => (names.includes(name) ? value : []));
@@ -83,13 +88,17 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
     import: values('--import'),
     loader: values('--loader', '--experimental-loader'),
     envFiles: envFiles.map(({ value }) => sourcePath(context, value)).filter((path) => kindOf(path) === 'file'),
-    ignoredFlags: flags.map(({ name }) => name).filter((name) => IGNORED.test(name) && !HARMLESS.test(name)),
+    ignoredFlags: [
+      ...(context.ignoredFlags ?? []),
+      ...toolFlags.filter((name) => COMPILER_FLAG.test(name)).map((name) => `${tool} ${name}`),
+      ...flags.filter(({ name }) => IGNORED.test(name) && !HARMLESS.test(name)).map(({ name }) => `node ${name}`),
+    ],
     context,
   };
 }
 
 /** Removes the flags from the start of the arguments, and returns those that are meant for Node. */
-function takeFlags(args: string[], tool: string): Flag[] {
+function takeFlags(args: string[], tool: string, namesForTool: string[] = []): Flag[] {
   const toolFlags = NODE_LIKE.get(tool)!;
   const flags: Flag[] = [];
   while (args[0]?.startsWith('-') === true) {
@@ -101,7 +110,10 @@ function takeFlags(args: string[], tool: string): Flag[] {
       if (args.length === 0) throw new CommandError(`the flag ${name} of ${tool} needs a value`, undefined, 9);
       words.push(args.shift()!);
     }
-    if (toolFlags.some((known) => known.test(name))) continue;
+    if (toolFlags.some((known) => known.test(name))) {
+      namesForTool.push(name);
+      continue;
+    }
     if (![WITH_VALUE, HARMLESS, IGNORED].some((known) => known.test(name)))
       throw new CommandError(`the flag ${name} of ${tool} is not supported`, 'write the command without it', 9);
     flags.push({ name, value: inline ?? words[1] ?? '', words });

@@ -1,9 +1,8 @@
 import { kindOf, parseJson, sourceText } from '../loader/source-files.js';
 import { cachedByPath } from '../loader/file-cache.js';
-import { sourcePath, type CommandContext } from './command.js';
+import { quote, sourcePath, type CommandContext } from './command.js';
 import { packageAt } from './executables.js';
 import type { Script } from './package-scripts.js';
-import { quote } from './shell-syntax.js';
 
 const WITH_VALUE = /^--?(w|watch|e|ext|i|ignore|d|delay|s|signal|x|exec|config)$/;
 const WITHOUT_VALUE = /^--?(L|legacy-watch|q|quiet|V|verbose|I|no-stdin|exitcrash|no-update-notifier)$/;

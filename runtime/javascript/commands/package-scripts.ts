@@ -1,12 +1,15 @@
 import { join, posix } from 'node:path';
+import { CommandError } from '../../shell/command-error.js';
 import { EXEC_PATH } from '../globals/process-globals.js';
 import { kindOf } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
-import { CommandError, simulatedPath, sourcePath, type CommandContext } from './command.js';
+import { quote, simulatedPath, sourcePath, withIgnoredFlags, type CommandContext } from './command.js';
 import { findExecutable, packageAt, type Package } from './executables.js';
-import { quote } from './shell-syntax.js';
 
 export const PACKAGE_MANAGERS = ['npm', 'yarn', 'pnpm'];
+
+/** The settings that change how a script runs. Other flags only become variables, as with the real tools. */
+const IGNORED_SETTINGS = ['node-options', 'script-shell', 'shell-emulator', 'parallel', 'call'];
 
 /** A command line that another command stands for. */
 export interface Script {
@@ -15,8 +18,14 @@ export interface Script {
 }
 
 /** Returns the lines that a package manager runs, one after another until one fails. */
-export function packageScripts(tool: string, words: readonly string[], context: CommandContext): Script[] {
+export function packageScripts(tool: string, words: readonly string[], caller: CommandContext): Script[] {
   const { verb, name, args, folder, config } = parseArguments(tool, words);
+  const ignored = IGNORED_SETTINGS.filter((flag) => `npm_config_${flag.replaceAll('-', '_')}` in config);
+  const context = withIgnoredFlags(
+    caller,
+    tool,
+    ignored.map((flag) => `--${flag}`),
+  );
   const start = sourcePath(context, folder);
   const moved = { ...context, cwd: simulatedPath(context, start) };
   const executable = [{ line: ['npx', name, ...args].map(quote).join(' '), context: moved }];

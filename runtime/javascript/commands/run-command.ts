@@ -6,7 +6,7 @@ import { ProjectImage } from '../fs/project-image.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 import type { CommandContext, Variables } from './command.js';
-import type { Execution } from './shell.js';
+import type { Execution } from './run-line.js';
 
 /** Returns the real folder that the working directory shows to a program. */
 export function projectOf(program: string): string {
@@ -21,6 +21,7 @@ export function contextOf(process: SimulatedProcess): CommandContext {
     env: { ...process.local(processObject).env } as Variables,
     outputs: { 1: 1, 2: 2 },
     isLast: true,
+    hasExactShell: process.host.cluster.rules.exactShell,
     scripts: [],
   };
 }

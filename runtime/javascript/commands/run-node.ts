@@ -25,7 +25,7 @@ export function runNode(process: SimulatedProcess, call: NodeCall): void {
   self.argv = [self.execPath, ...(code === undefined ? [file] : []), ...args];
   self.execArgv = [...call.execArgv];
   if (self.execArgv.some((flag) => /^--expose.gc$/.test(flag))) Object.assign(globalThis, { gc() {} });
-  for (const flag of ignoredFlags) process.host.machine.reportNotChecked(`node ${flag}`, 'the flag has no effect');
+  for (const flag of ignoredFlags) process.host.machine.reportNotChecked(flag, 'the flag has no effect');
   const loading = startMain(process, file, call);
   if (loading instanceof Promise) loading.catch((error: unknown) => process.uncaught(error));
 }

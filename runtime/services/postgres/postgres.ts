@@ -6,6 +6,7 @@ import type { BoundProgram, Preparation } from '../../startable-program.js';
 import type { Host } from '../../system/host.js';
 import { defineService } from '../service.js';
 import { Database, realConnectionsMax, type DatabaseSetup } from './database.js';
+import { ignoredDirectives } from './init/directives.js';
 import { baseBackup, firstSnapshot, runFiles, stateOf, type InitOptions } from './init/initial-state.js';
 import { initSteps, type Step } from './init/steps.js';
 import { engineInvariants, QueryChecks } from './invariants.js';
@@ -57,6 +58,7 @@ export const postgres = defineService<PostgresOptions>({
     const { steps, inputs } = initSteps([options.init ?? []].flat(), resolve);
     const own: Definition = { options, steps, base: resolve('.'), states: new Map(), setups: new Map() };
     const groups = new Map<string, { members: readonly MemberOptions[]; primary: Definition }>();
+    let directives: ReadonlyMap<string, string> | undefined;
     let started: QueryChecks | undefined;
     const program: BoundProgram = {
       inputs,
@@ -78,6 +80,7 @@ export const postgres = defineService<PostgresOptions>({
             `postgres on ${node}: endpoint: ${endpoint.name} is already the name of a node`,
           );
         const members = membersWith(node, new Map(servers));
+        directives ??= ignoredDirectives(steps.flatMap((step) => ('files' in step ? step.files : [])));
         groups.set(node, { members, primary: definitions.get(programs.get(members[0]?.name ?? node)!.start)! });
         if (standbyOf === undefined) own.setups.set(node, setupOf(own, preparation, members.length > 0));
       },
@@ -86,6 +89,7 @@ export const postgres = defineService<PostgresOptions>({
         const { members, primary } = groups.get(host.name)!;
         // A run ends as soon as no event is pending, but a final query may compare times with the planned end.
         if (invariants.some(({ when }) => when === 'end')) host.machine.after(FAR_FUTURE, () => {});
+        for (const [name, reason] of directives!) host.machine.reportNotChecked(name, reason);
         if (host.starts === 1) install(host, primary, members);
         const database = host.device(Database);
         const { member } = database;
@@ -110,7 +114,12 @@ function install(host: Host, { options, setups }: Definition, members: readonly 
 function setupOf(definition: Definition, preparation: Preparation, replicates: boolean): DatabaseSetup {
   const { node } = preparation;
   const env = Object.fromEntries(Object.entries(preparation.env).map(([name, value]) => [name, onWire(String(value))]));
-  const key = JSON.stringify([definition.steps.some((step) => 'command' in step) && node, env, replicates]);
+  const key = JSON.stringify([
+    definition.steps.some((step) => 'command' in step) && node,
+    env,
+    replicates,
+    preparation.rules.exactShell,
+  ]);
   if (definition.states.has(key)) return definition.states.get(key)!;
   const state = initialState(definition, env, preparation, replicates);
   const setup = { ...state, maxConnections: definition.options.maxConnections };
@@ -128,7 +137,7 @@ function initialState(
   replicates: boolean,
 ): DatabaseSetup {
   const declared = given.database && onWire(given.database);
-  const options = { declared, user: onWire(given.user ?? SUPERUSER), base, env };
+  const options = { declared, user: onWire(given.user ?? SUPERUSER), base, env, isExact: preparation.rules.exactShell };
   let [snapshot, position] = [firstSnapshot(options, replicates), 0];
   const setup = (): DatabaseSetup => ({ ...stateOf(snapshot, declared), declared });
   for (const step of steps) {

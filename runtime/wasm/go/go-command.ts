@@ -1,8 +1,12 @@
 import { dirname, resolve } from 'node:path';
-import { CommandError, type Variables } from '../../javascript/commands/command.js';
-import { expand, parseLine } from '../../javascript/commands/shell-syntax.js';
+import type { Variables } from '../../javascript/commands/command.js';
+import { PreviewFiles } from '../../javascript/commands/line-files.js';
 import { WORKING_DIRECTORY } from '../../javascript/fs/project-image.js';
 import { kindOf } from '../../javascript/loader/source-files.js';
+import { CommandError } from '../../shell/command-error.js';
+import { SIMPLE_LINE, simpleCommands } from '../../shell/former-dialects.js';
+import { Scope } from '../../shell/scope.js';
+import { Shell } from '../../shell/shell.js';
 import { compiledSourceAt, type CompiledSource } from '../compiled-source.js';
 
 /** A Go package with its arguments. */
@@ -25,13 +29,13 @@ export function goCommand(line: string, base: string): GoCommand | undefined {
     const source = /[./]/.test(word) && kindOf(path) ? compiledSourceAt(path) : undefined;
     return source?.language === 'go' ? source : undefined;
   };
-  const commands = parseLine(line).map(({ syntax }) => syntax);
+  const commands = commandsOf(line);
   const syntax = commands.find(({ name }) => name?.value === 'go' || sourceAt(name?.value));
   if (syntax === undefined) return undefined;
   if (commands.length > 1 || syntax.redirects.length > 0)
     throw new CommandError('a Go program must be the only command of its line, without redirections');
   // Variables stay unexpanded here, because the package is built before any node has them.
-  const { words } = expand(syntax, (name) => `$${name}`);
+  const { words } = expand(line, Object.fromEntries(line.match(/\w+/g)?.map((name) => [name, `$${name}`]) ?? []));
   const first = words[0] === 'go' ? 2 : 0;
   if (first > 0 && (words[1] !== 'run' || words[2]?.startsWith('-') !== false))
     throw new CommandError(
@@ -50,9 +54,38 @@ export function goCommand(line: string, base: string): GoCommand | undefined {
   return {
     source,
     callWith(env) {
-      const known = new Map(Object.entries({ PWD: WORKING_DIRECTORY, ...env }));
-      const call = expand(syntax, (name) => known.get(name));
-      return { args: call.words.slice(end), env: { ...env, ...call.variables } };
+      const call = expand(line, env);
+      return { args: call.words.slice(end), env: call.env };
     },
   };
+}
+
+/** Only a line for Go must be a list of simple commands. */
+function commandsOf(line: string): ReturnType<typeof simpleCommands> {
+  try {
+    return simpleCommands({ file: '', line: 1, text: line });
+  } catch (error) {
+    if (error instanceof CommandError && !/\bgo\s+run\b/.test(line)) return [];
+    throw error;
+  }
+}
+
+/** Returns the words and the environment of the only command in a line. */
+function expand(line: string, env: Variables): { words: string[]; env: Variables } {
+  let call = { words: [] as string[], env };
+  const shell = new Shell({
+    dialect: SIMPLE_LINE,
+    filesAt: ({ cwd }) => new PreviewFiles().at({ project: cwd, cwd }),
+    print() {},
+    run({ name, args, scope }) {
+      call = { words: [name, ...args], env: scope.environment() };
+      return 0;
+    },
+    fail(error) {
+      throw error;
+    },
+  });
+  const frame = { scope: new Scope(WORKING_DIRECTORY, env), input: undefined, outputs: { 1: null, 2: null } };
+  shell.runScript({ file: '', line: 1, text: line }, frame).next();
+  return call;
 }

@@ -1,9 +1,13 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
+import { Unsupported } from '../../../shell/command-error.js';
+import type { Command, Invocation } from '../../../shell/commands/invocation.js';
+import type { Script } from '../../../shell/source.js';
+import { rewrite } from '../sql/rewrite.js';
 import { quotedName } from '../sql/tokens.js';
 import type { InitContext } from './init-session.js';
+import { formatResult } from './psql-output.js';
 import { Psql } from './psql.js';
-import { scriptError, type Script } from './script.js';
-import type { Invocation, Tool } from './shell.js';
+import { scriptError, ServerError } from './script.js';
 
 /** Each option is its long name, optionally `/` and its letter, and `=` if it takes a value. */
 const OPTIONS = {
@@ -18,41 +22,69 @@ const OPTIONS = {
     replication echo/e`,
 } as const;
 
+/** The options of psql that change what it prints, other than those of `PsqlFormat`. */
+const PRINTING_OPTIONS = ['echo-all', 'echo-queries', 'pset', 'echo'];
+/** The variables of libpq that each stand for a setting. */
+const SETTING_VARIABLES = { PGTZ: 'timezone', PGDATESTYLE: 'datestyle', PGCLIENTENCODING: 'client_encoding' };
+const SETTING_OPTION = /(?:-c\s*|--)([\w.-]+)=([^\s\\]*)(?:\s+|$)/g;
+/** The statements of a dump that each option of pg_restore leaves out. */
+const RESTORE_SKIPS = {
+  'no-owner': '^ALTER .* OWNER TO ',
+  'no-privileges': '^(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES) ',
+  'no-acl': '^(GRANT|REVOKE|ALTER DEFAULT PRIVILEGES) ',
+};
+/** The exit statuses of psql. */
+const STATUS = { badConnection: 2, failedScript: 3 };
+
 /** Returns the client programs of PostgreSQL, for a shell script. Whatever host they name, they reach the node's server. */
-export function clientTools(context: InitContext): Record<string, Tool> {
+export function clientTools(context: InitContext): Record<string, Command> {
+  const { isExact } = context;
   const connected = (
     call: Invocation,
-    { option }: Arguments,
+    given: Arguments,
     target: string | undefined,
-    action: (psql: Psql) => void,
-  ): string => {
-    const user = option('username') || option('user') || undefined;
-    const psql = new Psql({ ...context, env: call.env }, call, option('dbname') ?? target, user);
+    action: (psql: Psql) => number | void,
+  ): number => {
+    const psql = connect(context, call, given, target);
+    let status = 0;
     try {
-      action(psql);
+      status = action(psql) ?? 0;
     } catch (error) {
       psql.send(sql(call, 'rollback'));
       throw error;
     } finally {
       psql.close();
+      if (call.isOutputRead) call.print(outputOf(psql, call, given, isExact));
     }
-    return psql.output;
+    return status;
   };
   const statement =
-    (tool: keyof typeof OPTIONS, text: (name: string, given: Arguments) => string): Tool =>
+    (tool: keyof typeof OPTIONS, text: (name: string, given: Arguments) => string): Command =>
     (call) => {
       const given = parse(tool, call);
       const query = sql(call, text(quotedName(given.operands[0] ?? ''), given));
-      return connected(call, given, tool === 'dropdb' ? 'template1' : undefined, (psql) => psql.send(query));
+      return connected(call, given, tool === 'dropdb' ? 'template1' : undefined, (psql) => void psql.send(query));
     };
   return {
     psql(call) {
       const given = parse('psql', call);
-      return connected(call, given, given.operands[0] ?? call.env['PGDATABASE'], (psql) => runPsql(psql, call, given));
+      const target = given.operands[0] ?? call.scope.environment()['PGDATABASE'];
+      return connected(call, given, target, (psql) => runPsql(psql, call, given, isExact));
     },
     pg_restore(call) {
       const given = parse('pg_restore', call);
-      return connected(call, given, undefined, (psql) => psql.run(call.input ?? call.read(given.operands[0] ?? '')));
+      const [file] = given.operands;
+      const skips = Object.entries(RESTORE_SKIPS).filter(([name]) => isExact && given.has(name));
+      return connected(call, given, undefined, (psql) => {
+        if (skips.length > 0) psql.skipped = new RegExp(skips.map(([, statements]) => statements).join('|'));
+        if (isExact && call.frame.handlesFailure === true && !given.has('exit-on-error', 'single-transaction'))
+          psql.variables.set('ON_ERROR_STOP', 'off');
+        const isAtomic = isExact && given.has('single-transaction');
+        if (isAtomic) psql.send(sql(call, 'begin'));
+        psql.run(file === undefined ? call.readInput() : call.files.read(file));
+        if (isAtomic) psql.send(sql(call, 'commit'));
+        return Number(psql.printed.some((result) => typeof result !== 'string' && result.error !== undefined));
+      });
     },
     createdb: statement('createdb', (name, { option }) => {
       const clauses = ['owner', 'template'].map((key) => (option(key) ? `${key} ${quotedName(option(key)!)}` : ''));
@@ -69,23 +101,99 @@ export function clientTools(context: InitContext): Record<string, Tool> {
   };
 }
 
-function runPsql(psql: Psql, call: Invocation, { options, option }: Arguments): void {
-  const scripts: Script[] = [];
-  const input = call.input ?? sql(call, '');
-  for (const [key, value] of options) {
-    if (key === 'command') scripts.push(sql(call, value));
-    else if (key === 'file') scripts.push(value === '-' ? input : call.read(value));
-    else if (key === 'set' || key === 'variable')
-      psql.variables.set(value.split('=')[0]!, value.replace(/^[^=]*=?/, ''));
+function connect(
+  context: InitContext,
+  call: Invocation,
+  { option, operands }: Arguments,
+  target: string | undefined,
+): Psql {
+  const env = call.scope.environment();
+  // The scenario's own variables of libpq are meant for its programs.
+  const ownValue = (name: string): string | undefined =>
+    context.isExact && env[name] !== context.env[name] ? env[name] : undefined;
+  const positional =
+    call.name === 'psql' && context.isExact ? operands[option('dbname') === undefined ? 1 : 0] : undefined;
+  const user = option('username') || option('user') || positional || ownValue('PGUSER') || undefined;
+  const options = ownValue('PGOPTIONS')?.trim() ?? '';
+  if (options.replace(SETTING_OPTION, '') !== '') throw new Unsupported(`PGOPTIONS="${options}"`);
+  const settings = [
+    ...[...options.matchAll(SETTING_OPTION)].map(([, name, value]) => [name!.replaceAll('-', '_'), value!] as const),
+    ...Object.entries(SETTING_VARIABLES).flatMap(([variable, name]) =>
+      ownValue(variable) ? [[name, env[variable]!] as const] : [],
+    ),
+  ];
+  try {
+    return new Psql({ ...context, env }, call.at, option('dbname') ?? target, user, settings);
+  } catch (error) {
+    if (error instanceof ServerError && call.name === 'psql') error.status = STATUS.badConnection;
+    throw error;
   }
-  const isAtomic = option('single-transaction') !== undefined;
-  if (isAtomic) psql.send(sql(call, 'begin'));
-  for (const script of scripts.length > 0 ? scripts : [input]) psql.run(script);
-  if (isAtomic) psql.send(sql(call, 'commit'));
 }
 
-function sql({ file, line }: Invocation, text: string): Script {
-  return { file, line, text };
+/** Returns the exit status, unless a statement fails and stops psql. */
+function runPsql(psql: Psql, call: Invocation, { options, has }: Arguments, isExact: boolean): number {
+  const { variables } = psql;
+  // An error that the script does not expect ends init. Otherwise psql continues after it, as the real one does.
+  const isErrorExpected = isExact && call.frame.handlesFailure === true;
+  if (isErrorExpected) variables.set('ON_ERROR_STOP', 'off');
+  for (const [key, value] of options)
+    if (key === 'set' || key === 'variable') variables.set(value.split('=')[0]!, value.replace(/^[^=]*=?/, ''));
+  const sources = options.filter(([key]) => key === 'command' || key === 'file');
+  let status = 0;
+  if (has('single-transaction')) psql.send(sql(call, 'begin'));
+  for (const [key, value] of sources.length > 0 ? sources : [['file', '-'] as const]) {
+    const isCommand = key === 'command';
+    try {
+      if (isCommand && isErrorExpected) status = runCommand(psql, sql(call, value));
+      else {
+        psql.run(isCommand ? sql(call, value) : value === '-' ? call.readInput() : call.files.read(value));
+        status = 0;
+      }
+    } catch (error) {
+      if (error instanceof ServerError && !isCommand) error.status = STATUS.failedScript;
+      throw error;
+    }
+  }
+  if (has('single-transaction')) psql.send(sql(call, 'commit'));
+  return status;
+}
+
+/** Runs the text of `-c`, whose statements form one transaction, and returns 1 if it fails. */
+function runCommand(psql: Psql, command: Script): number {
+  const { statements } = rewrite(command.text);
+  const controlsTransactions = statements.some(({ command: word }) => /^(begin|start|commit|end|rollback)$/.test(word));
+  const isImplicit = statements.length > 1 && !controlsTransactions && !psql.isInTransaction;
+  const start = psql.printed.length;
+  if (isImplicit) psql.send({ ...command, text: 'begin' });
+  psql.run(command);
+  if (isImplicit) psql.send({ ...command, text: 'commit' });
+  const hasFailed = psql.printed
+    .slice(start)
+    .some((result) => typeof result !== 'string' && result.error !== undefined);
+  if (hasFailed && controlsTransactions) throw new Unsupported('an error in psql -c with BEGIN or COMMIT');
+  return Number(hasFailed);
+}
+
+/** A stored repro sees the rows as with `-At`, whatever the flags are. */
+function outputOf({ printed, variables }: Psql, call: Invocation, { has }: Arguments, isExact: boolean): string {
+  const results = printed.filter((one) => typeof one !== 'string');
+  if (!isExact) return results.flatMap(({ rows }) => rows.map((row) => `${row.join('|')}\n`)).join('');
+  const command = printed.find((one) => typeof one === 'string');
+  const option = [
+    ...PRINTING_OPTIONS.filter((name) => has(name)),
+    ...['ECHO', 'QUIET'].filter((name) => variables.has(name)),
+  ][0];
+  if (command !== undefined || option !== undefined)
+    throw new Unsupported(`reading the output of ${call.name} with ${option ?? `\\${command}`}`);
+  const failed = results.find(({ error }) => error !== undefined);
+  if (failed !== undefined) call.fail(failed.error!['M']!);
+  const format = { isUnaligned: has('no-align'), hasOnlyRows: has('tuples-only'), isQuiet: has('quiet') };
+  const shown = call.name === 'psql' ? results.filter(({ error }) => error === undefined) : [];
+  return shown.map((result) => formatResult(result, format)).join('');
+}
+
+function sql({ at }: Invocation, text: string): Script {
+  return { ...at, text };
 }
 
 interface Arguments {
@@ -93,6 +201,8 @@ interface Arguments {
   /** The long names and the values, in order. A flag has an empty value. */
   readonly options: readonly (readonly [string, string])[];
   readonly option: (name: string) => string | undefined;
+  /** True if one of these options is given. */
+  readonly has: (...names: string[]) => boolean;
 }
 
 function parse(tool: keyof typeof OPTIONS, call: Invocation): Arguments {
@@ -103,8 +213,13 @@ function parse(tool: keyof typeof OPTIONS, call: Invocation): Arguments {
   const options = tokens.flatMap((token) => {
     if (token.kind !== 'option') return [];
     if (!Object.hasOwn(known, token.name))
-      throw scriptError(call, `the option ${token.rawName} of ${tool} is not supported`);
+      throw scriptError(call.at, `the option ${token.rawName} of ${tool} is not supported`);
     return [[token.name, token.value ?? ''] as const];
   });
-  return { operands: positionals, options, option: (name) => options.findLast(([key]) => key === name)?.[1] };
+  return {
+    operands: positionals,
+    options,
+    option: (name) => options.findLast(([key]) => key === name)?.[1],
+    has: (...names) => options.some(([key]) => names.includes(key)),
+  };
 }

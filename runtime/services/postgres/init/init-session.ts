@@ -1,5 +1,6 @@
 import { locationText, shownPath } from '../../../javascript/process/call-site.js';
 import { UsageError } from '../../../../engine/errors.js';
+import type { Location, Script } from '../../../shell/source.js';
 import { mainDatabase } from '../database-names.js';
 import { Inspector } from '../inspector.js';
 import { DATABASE, SUPERUSER } from '../real/catalog.js';
@@ -11,7 +12,7 @@ import { isTemplate, TEMPLATE } from '../sql/create-database.js';
 import { rewrite, type Statement } from '../sql/rewrite.js';
 import { literal, tokensOf } from '../sql/tokens.js';
 import { errorFields, type ErrorFields } from '../wire.js';
-import { ServerError, type Location, type Script } from './script.js';
+import { ServerError } from './script.js';
 
 const SKIPPED: QueryResult = { columns: [], rows: [], error: undefined };
 /** The statements that may be tried again, and therefore need a savepoint within a transaction. */
@@ -41,6 +42,8 @@ export interface InitContext {
   /** The folder of the scenario. */
   readonly base: string;
   readonly env: Readonly<Record<string, string>>;
+  /** False in a stored repro from before the rule `exactShell`. */
+  readonly isExact: boolean;
   /** Returns the seed of the random functions in the next session. */
   readonly nextSeed: () => number;
 }
@@ -96,9 +99,13 @@ export class InitSession {
     return last;
   }
 
+  get isInTransaction(): boolean {
+    return this.real.connection.status !== 'I';
+  }
+
   /** @throws UsageError if a transaction is open */
   close(file: string): void {
-    if (this.real.connection.status !== 'I')
+    if (this.isInTransaction)
       throw new UsageError('postgres', `${shownPath(file)} ends inside a transaction`, 'add COMMIT');
     this.context.cluster.close(this.real);
   }
@@ -136,11 +143,15 @@ export class InitSession {
   }
 }
 
-/** A script has the server to itself, so it can drop a database. A routine that it defines is refused only when called. */
+/**
+ * A script has the server to itself, so it can drop a database, and never waits for a lock. A routine that it defines is
+ * refused only when called.
+ */
 function permitted(statement: Statement): Statement {
   const { refusal, rewritten } = statement;
   if (refusal === undefined) return statement;
-  if (statement.command === 'drop') return { ...statement, refusal: undefined };
+  if (statement.command === 'drop' || (statement.command === 'do' && refusal.isTimeout === true))
+    return { ...statement, refusal: undefined };
   const tokens = tokensOf(rewritten);
   const after = (word: string) => tokens.filter((_, i) => tokens[i - 1]?.value === word);
   const body = after('as').find(({ kind }) => kind === 'string');

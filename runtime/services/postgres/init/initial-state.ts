@@ -16,11 +16,14 @@ import { clientTools } from './client-tools.js';
 import type { InitContext } from './init-session.js';
 import { needsTransaction, upSection } from './migrations.js';
 import { Psql } from './psql.js';
+import { ScriptRun } from './run-script.js';
 import { readScript } from './script.js';
-import { InitScriptShell } from './shell.js';
 
 /** The step between the seeds of a file's sessions. It is irrational, so no seed of another file comes up. */
 const SEED_STEP = Math.SQRT1_2;
+
+/** The official image always has these, so a script with `set -u` may rely on them. */
+const IMAGE_VARIABLES = { PGDATA: '/var/lib/postgresql/data', POSTGRES_PASSWORD: 'password' };
 
 export interface InitialState {
   /** The files at the start of a run, and after the disk is wiped. */
@@ -60,6 +63,7 @@ export function runFiles(before: Snapshot, files: readonly string[], step: numbe
       const nextSeed = (): number => 1 / (step + i + 1 + SEED_STEP * sessions++);
       const { declared, user } = options;
       const env = {
+        ...(options.isExact && IMAGE_VARIABLES),
         POSTGRES_DB: mainDatabase(cluster.databases(), declared),
         POSTGRES_USER: user,
         // The scenario's PGDATABASE is meant for its programs.
@@ -110,8 +114,7 @@ function withReplication(before: Snapshot): Snapshot {
 
 function runFile(file: string, context: InitContext): void {
   const script = readScript(file);
-  if (file.endsWith('.sh'))
-    return void new InitScriptShell(file, context.base, context.env, clientTools(context)).substitute(script);
+  if (file.endsWith('.sh')) return new ScriptRun(script, context, clientTools(context)).runToSuccess();
   const psql = new Psql(context, script);
   const isAtomic = needsTransaction(upSection(script.text));
   if (isAtomic) psql.send({ ...script, text: 'begin' });

@@ -1,5 +1,6 @@
+import { lineBreaksIn, type Location, type Script } from '../../../shell/source.js';
 import { literal, matchAt, nextToken, quotedName, statementEnds } from '../sql/tokens.js';
-import { lineBreaksIn, scriptError, type Location, type Script } from './script.js';
+import { scriptError } from './script.js';
 
 const VARIABLE = /:(?:[\w\x80-\xff]+|'[\w\x80-\xff]+'|"[\w\x80-\xff]+"|\{\?\w+\})/y;
 const COMMAND = /\\(?:!|[^\s\\]*)/y;

@@ -1,20 +1,27 @@
 // The real psql cannot run these scripts: their statements must be rewritten, and `\!` must not reach a real shell.
 
 import { dirname } from 'node:path';
+import { SH } from '../../../shell/dialects.js';
+import { lineBreaksIn, type Location, type Script } from '../../../shell/source.js';
 import type { QueryResult } from '../real/connection.js';
 import { literal } from '../sql/tokens.js';
 import { readable, type ErrorFields } from '../wire.js';
 import { InitSession, type InitContext } from './init-session.js';
 import { upSection } from './migrations.js';
 import { PsqlScanner, type PsqlCommand } from './psql-scanner.js';
-import { lineBreaksIn, readNamedFile, scriptError, ServerError, type Location, type Script } from './script.js';
-import { InitScriptShell } from './shell.js';
+import { outputOfCommand, ScriptRun } from './run-script.js';
+import { readNamedFile, scriptError, ServerError } from './script.js';
 
 const INCLUDE_DEPTH_MAX = 32;
 const DUMP = /^(-- PostgreSQL database (cluster )?dump|SELECT pg_catalog\.set_config\('search_path', '', false\);)$/m;
 /** The commands that only affect what psql prints or permits. */
 const IGNORED =
   /^((un)?restrict|q?echo|warn|timing|pset|[aCfHtTxz]|o|out|p|print|conninfo|errverbose|(d[a-zA-Z]{0,3}|l|list|s[fv])\+?);?$/;
+/** The commands that print nothing of their own. */
+const SILENT = /^(;|g|gset|gexec|set|unset|getenv|ir?|include(_relative)?|(un)?restrict);?$/;
+/** The statements before which psql starts no transaction, even if `AUTOCOMMIT` is off. */
+const OUTSIDE_TRANSACTION =
+  /^($|(abort|begin|start|commit|end|rollback|vacuum|(create|drop)\s+(database|tablespace))\b)|\bindex\s+concurrently\b/i;
 const COPY_FROM = /^([^(]+?(?:\([^)]*\))?\s*\bfrom)\s+(?:'([^']*)'|([^\s;]+))(.*)$/i;
 
 /** An open `\if`: its current branch runs, a later one may, or none will. */
@@ -25,8 +32,10 @@ interface Conditional extends Location {
 /** One run of psql. Unlike the real one, it stops at an error unless `ON_ERROR_STOP` is turned off. */
 export class Psql {
   readonly variables = new Map<string, string>();
-  /** The rows of all queries, as `psql -At` prints them. */
-  output = '';
+  /** The results that psql would print, and the names of the commands that would print something else. */
+  readonly printed: (QueryResult | string)[] = [];
+  /** The statements to leave out. */
+  skipped: RegExp | undefined;
   private session!: InitSession;
   private previous: Script | undefined;
   private isDump = false;
@@ -37,6 +46,7 @@ export class Psql {
     private readonly start: Location,
     target?: string,
     user = context.user,
+    private readonly settings: readonly (readonly [name: string, value: string])[] = [],
   ) {
     this.connect(target, user, start);
   }
@@ -49,7 +59,7 @@ export class Psql {
     const scanner = new PsqlScanner(this.isDump ? script : { ...script, text: upSection(script.text) }, {
       variables,
       isActive,
-      substitute: (command) => new InitScriptShell(command.file, context.base, context.env).substitute(command),
+      substitute: (command) => outputOfCommand(command, context),
     });
     let command;
     while ((command = scanner.next()) !== undefined) {
@@ -58,18 +68,27 @@ export class Psql {
       else if (isActive()) this.perform(command, scanner, depth);
     }
     if (command === undefined && open.length > 0) throw scriptError(open.at(-1)!, '\\if has no \\endif');
-    this.send(scanner.takeQuery());
+    this.printed.push(this.send(scanner.takeQuery()));
     this.isDump = wasDump;
   }
 
   send(query: Script, copyData?: () => string): QueryResult {
-    const result = this.session.run(query, this.isDump, copyData);
-    const { error, rows } = result;
-    if (error !== undefined && isTrue(this.variables.get('ON_ERROR_STOP') || 'on', query))
-      throw queryError(query, error);
+    const { session, variables, context } = this;
+    const isOn = (name: string, fallback: string): boolean => isTrue(variables.get(name) || fallback, query);
+    const startsTransaction = context.isExact && !isOn('AUTOCOMMIT', 'on') && !OUTSIDE_TRANSACTION.test(query.text);
+    if (startsTransaction && !session.isInTransaction) session.run({ ...query, text: 'begin' });
+    const result = session.run(this.skipped?.test(query.text) ? { ...query, text: '' } : query, this.isDump, copyData);
+    const { error } = result;
+    if (error !== undefined && isOn('ON_ERROR_STOP', 'on')) throw queryError(query, error);
+    const wouldRollBack = context.isExact && /^(on|true|1)$/i.test(variables.get('ON_ERROR_ROLLBACK') ?? '');
+    if (error !== undefined && session.isInTransaction && wouldRollBack)
+      throw scriptError(query, `ON_ERROR_ROLLBACK is not supported, and a statement has failed: ${error['M']}`);
     this.variables.set('ERROR', String(error !== undefined)).set('SQLSTATE', error?.['C'] ?? '00000');
-    for (const row of rows) this.output += `${row.join('|')}\n`;
     return result;
+  }
+
+  get isInTransaction(): boolean {
+    return this.session.isInTransaction;
   }
 
   close(): void {
@@ -83,6 +102,7 @@ export class Psql {
     const folders = /^i(r|nclude_relative)$/.test(name)
       ? [dirname(file)]
       : [context.base, dirname(file), dirname(this.start.file)];
+    if (!SILENT.test(name) || (name === 'g' && first !== '')) this.printed.push(name);
     if (/^(;|g|gx|gset|gexec);?$/.test(name)) this.sendBuffer(command, scanner);
     else if (name === 'set') variables.set(first, rest.join(''));
     else if (name === 'unset' && first === 'ON_ERROR_STOP') variables.set(first, 'off');
@@ -105,8 +125,7 @@ export class Psql {
         throw scriptError(command, `expected \\copy TABLE from a file or stdin, got \\copy ${first}`);
       const data = /^stdin$/i.test(source) ? scanner.takeCopyData() : readNamedFile(source, folders, command).text;
       this.send({ ...command, text: `copy ${head} stdin ${options}` }, () => data);
-    } else if (name === '!')
-      new InitScriptShell(file, context.base, context.env).substitute({ ...command, text: first });
+    } else if (name === '!') new ScriptRun({ ...command, text: first }, context, {}, SH).run();
     else if (!IGNORED.test(name)) throw scriptError(command, `the command \\${name} of psql is not supported`);
   }
 
@@ -118,8 +137,11 @@ export class Psql {
     // The server's files are those that a container would have mounted, so they are read as `\copy` reads them.
     if (/^copy\s[^']*\bfrom\s+'/i.test(query.text))
       return this.perform({ ...query, name: 'copy', args: [query.text.slice(5).replaceAll('\n', ' ')] }, scanner, 0);
-    const { rows, columns } = this.send(query, () => scanner.takeCopyData());
-    if (name.startsWith('gexec')) for (const text of rows.flat()) this.send({ ...query, text: text ?? '' });
+    const result = this.send(query, () => scanner.takeCopyData());
+    const { rows, columns } = result;
+    if (!/^g(set|exec)/.test(name) || !this.context.isExact) this.printed.push(result);
+    if (name.startsWith('gexec'))
+      for (const text of rows.flat()) this.printed.push(this.send({ ...query, text: text ?? '' }));
     if (!name.startsWith('gset')) return;
     if (rows.length !== 1) throw scriptError(command, `\\gset expected one row, got ${rows.length}`);
     rows[0]!.forEach((value, i) => {
@@ -134,8 +156,15 @@ export class Psql {
     const url = /^postgres(?:ql)?:\/\/(?:([^:@/]*)[^@/]*@)?[^/]*\/?([^?]*)/.exec(target ?? '');
     const field = (key: string): string | undefined =>
       new RegExp(`\\b${key}=('(?:\\\\.|[^'\\\\])*'|\\S+)`).exec(target ?? '')?.[1]!.replace(/\\(.)|'/g, '$1');
+    if (this.context.isExact && /[?&\s]options=/.test(` ${target}`))
+      throw scriptError(at, 'the parameter options of a connection is not supported', 'use PGOPTIONS, or SET');
     const database = url?.[2] ?? (target?.includes('=') ? field('dbname') : target);
     this.session = new InitSession(this.context, database || undefined, url?.[1] ?? field('user') ?? user, at);
+    for (const [name, value] of this.settings) {
+      const query = { ...at, text: `select set_config(${literal(name)}, ${literal(value)}, false)` };
+      const { error } = this.session.run(query);
+      if (error !== undefined) throw queryError(query, error);
+    }
     this.variables.set('DBNAME', this.session.database).set('USER', this.session.user);
   }
 }
@@ -163,7 +192,7 @@ function isTrue(value: string, at: Location): boolean {
 function queryError(
   { file, line, text }: Script,
   { M: problem = '', P: position = '1', W: context = '', H, D }: ErrorFields,
-): Error {
+): ServerError {
   const row = /\bstdin$/i.test(text) ? /^COPY .*?, line (\d+)/.exec(context)?.[1] : undefined;
   const lines = row ? lineBreaksIn(text) + Number(row) : lineBreaksIn(readable(text).slice(0, Number(position) - 1));
   const missing = /^(role|database) ".*" does not exist$/.exec(problem)?.[1];

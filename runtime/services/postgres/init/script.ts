@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { UsageError } from '../../../../engine/errors.js';
 import { locationText, shownPath } from '../../../javascript/process/call-site.js';
+import type { Location, Script } from '../../../shell/source.js';
 import { findBinaries } from '../real/binaries.js';
 import { onWire, readable } from '../wire.js';
 
@@ -12,22 +13,15 @@ import { onWire, readable } from '../wire.js';
 const SCRIPT_BYTES_MAX = 2 ** 28;
 const NAMES_ENCODING = /^\s*(set\s+(client_encoding|names)|\\encoding)\b/im;
 
-export interface Location {
-  readonly file: string;
-  readonly line: number;
-}
-
-/** A file or a part of one. As on the wire, each character of the text stands for a byte. */
-export interface Script extends Location {
-  readonly text: string;
-}
-
 export function scriptError({ file, line }: Location, problem: string, hint?: string): UsageError {
   return new UsageError('postgres', `${locationText(file, line)}: ${readable(problem)}`, hint && readable(hint));
 }
 
 /** An error that the server has reported. Unlike an unsupported feature, it can be handled by a shell script. */
 export class ServerError extends UsageError {
+  /** The exit status of the client. */
+  status = 1;
+
   constructor(
     readonly at: Location,
     readonly problem: string,
@@ -37,11 +31,10 @@ export class ServerError extends UsageError {
   }
 }
 
-export function lineBreaksIn(text: string): number {
-  return text.split('\n').length - 1;
-}
-
-/** Reads a file, which may be compressed, an archive of pg_dump, or saved in an encoding of Windows. */
+/**
+ * Reads a file, which may be compressed, an archive of pg_dump, or saved in an encoding of Windows. As on the wire, each
+ * character of the text stands for a byte.
+ */
 export function readScript(file: string): Script {
   try {
     return { file, line: 1, text: decoded(unpacked(readFileSync(file))).replaceAll('\r\n', '\n') };
@@ -69,11 +62,16 @@ function decoded(bytes: Buffer): string {
   return isUtf8(bytes) || NAMES_ENCODING.test(text) ? text.replace(/^\xef\xbb\xbf/, '') : from('windows-1252');
 }
 
-/** Finds a file that a script names. A path in a container, such as `/docker-entrypoint-initdb.d/a.sql`, is found by its end. */
+/** Lists what a script may mean by a path. One in a container, such as `/docker-entrypoint-initdb.d/a.sql`, is found by its end. */
+export function candidatePaths(name: string, folders: readonly string[]): string[] {
+  const path = readable(name);
+  const parts = path.split('/');
+  const tails = path.startsWith('/') ? parts.map((_, i) => parts.slice(i).join('/')).filter(Boolean) : [path];
+  return tails.flatMap((tail) => folders.map((folder) => resolve(folder, tail)));
+}
+
 export function findFile(name: string, folders: readonly string[]): string | undefined {
-  const parts = readable(name).split('/');
-  const tails = parts.map((_, i) => parts.slice(i).join('/')).slice(0, name.startsWith('/') ? undefined : 1);
-  return tails.flatMap((tail) => folders.map((folder) => resolve(folder, tail))).find(isFile);
+  return candidatePaths(name, folders).find(isFile);
 }
 
 function isFile(path: string): boolean {

@@ -21,6 +21,10 @@ import { waitUntil } from './wait.js';
 
 export interface QueryResult {
   readonly columns: readonly string[];
+  /** The OIDs of the columns' types. */
+  readonly types?: readonly number[];
+  /** The tag of the completed command, such as `INSERT 0 1`. */
+  readonly tag?: string;
   readonly rows: readonly (readonly (string | null)[])[];
   readonly error: ErrorFields | undefined;
 }
@@ -100,11 +104,13 @@ export class RealConnection {
    */
   query(sql: string, onNotice?: (notice: ErrorFields) => void, copyData?: () => string): QueryResult {
     const rows: (string | null)[][] = [];
-    let columns: string[] = [];
+    let columns: ReturnType<typeof columnsOf> = [];
+    let tag = '';
     let error: ErrorFields | undefined;
     this.send(message('Q', sql));
     this.readUntilReady('finish a statement', ({ type, body }) => {
-      if (type === 'T') columns = columnsOf(body).map(({ name }) => name);
+      if (type === 'T') columns = columnsOf(body);
+      else if (type === 'C') [tag] = stringAt(body, 0);
       else if (type === 'D') rows.push(valuesAt(body, 0));
       else if (type === 'E') error ??= errorFields(body);
       else if (type === 'N') onNotice?.(errorFields(body));
@@ -112,7 +118,7 @@ export class RealConnection {
       else if (type === 'G') this.send(message('f', 'there is no data to copy'));
     });
     if (this.hasEnded) error ??= { M: 'the server closed the connection' };
-    return { columns, rows, error };
+    return { columns: columns.map(({ name }) => name), types: columns.map(({ type }) => type), tag, rows, error };
   }
 
   /**

@@ -1,9 +1,8 @@
-import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { commandProgram, whyNoCommand } from '../../../../runtime/command-program.js';
-import { expand, parseLine } from '../../../../runtime/javascript/commands/shell-syntax.js';
 import { folderWith, printed, runPrograms, type Setup } from '../../programs.js';
 
 const SHOW = 'console.log([process.env.A, ...process.argv.slice(2)].join("|"))';
@@ -50,6 +49,7 @@ test.each([
   ['pnpm tool 1 && npx -y @x/cli@2 2', '|1,|2'],
   ['tsx watch typed.ts 1; ts-node -T -r tsconfig-paths/register typed 2; node --import tsx typed.ts 3', '|1,|2,|3'],
   ['nodemon -w src --exec tsx typed.ts 1', '|1'],
+  ['for n in 1 2; do if [ -d dist ]; then tool $(echo $n | tr 1 x); fi; done', '|x,|2'],
   ['wrap tool 1', 'wrapped|1'],
   ['node -e "process.exit(1)" && echo no || echo yes', 'yes'],
   [`node db/migrate && node -p "require('fs').readFileSync('state') + typeof old"`, 'migratedundefined'],
@@ -61,13 +61,15 @@ test.each([
 
 test.each([
   ['npm run nope', /package\.json has no script "nope"; its scripts: start, /],
-  ['npm run piped', /in the script "piped": the shell syntax "node \. \| tool" is not supported/],
+  ['npm run piped', /in the script "piped": node in a pipeline.* is not supported/],
   ['npm run loop', /calls itself/],
   ['npm ci && npm start', /npm ci is not supported/],
   ['tool && node build/main', /there is no file .*build\/main/],
   ['node --frob .', /the flag --frob of node/],
   ['python app.py', /python: command not found/],
   ['node "x', /syntax error at column/],
+  ['mkdir -m 700 a && node .', /the option -m of mkdir is not supported/],
+  ['node . {a,b}', /the shell syntax "{a,b}" is not supported/],
   ['node . &', /not supported/],
 ])('%s is rejected before the run', (line, message) => {
   expect(whyNoCommand(line, scenarioFile())).toMatch(message);
@@ -93,15 +95,20 @@ test('the files of every command are inputs of a campaign', () => {
   );
 });
 
-test('words are expanded as sh expands them', () => {
-  const env: Record<string, string> = { A: ' a  b ', E: '' };
-  const unit = fc.constantFrom(
-    ...'x, ,$A,$E,"$A","",\'$A\',\\ ,\\$,${U:-u v},${E-u},"${E:-u v}",${A},=,"\\""'.split(','),
-  );
-  const lines = fc.sample(fc.string({ unit }), { seed: 1, numRuns: 300 }).map((words) => `printf '<%s>' . ${words}`);
-  const ours = lines.map((line) => expand(parseLine(line)[0]!.syntax, (name) => env[name]).words.slice(2));
-  const real = execFileSync('/bin/sh', ['-c', lines.join('\necho\n')], { env, encoding: 'utf8' });
-  expect(ours.map((words) => `<${words.join('><')}>`)).toEqual(real.split('\n'));
+test('mkdir creates a folder on the simulated disk, also for a child process', async () => {
+  const write = `const fs = require('fs'); fs.writeFileSync('x', ''); require('child_process').execSync('mkdir b'); fs.readdirSync('/data/var/a').sort().join()`;
+  expect(printed(await run(`mkdir -p var/a && cd var/a && node -p "${write}"`))).toEqual(['b,x']);
+  expect(existsSync(join(scenarioFile(), '../../var'))).toBe(false);
+  const again = await run('mkdir dist 2>/dev/null || tool exists; tool end');
+  expect(printed(again)).toEqual(['|exists', '|end']);
+});
+
+test('a stored repro keeps the former rules', async () => {
+  const child = `require('child_process').spawnSync('mkdir a', { shell: true }).status`;
+  const line = `A=1; tool *.cjs; node -p "${child}"`;
+  const setup = { define: { base: scenarioFile(), programs: line } };
+  expect(printed(await runPrograms({}, setup))).toEqual(['|set.cjs', '0']);
+  expect(printed(await runPrograms({}, setup, { runtimeVersion: 4 }))).toEqual(['1|*.cjs', '127']);
 });
 
 test('any line is accepted or rejected with a reason', () => {

@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { UsageError } from '../../../../engine/errors.js';
 import { filesOfFolder, upSection } from '../../../../runtime/services/postgres/init/migrations.js';
 import { PsqlScanner } from '../../../../runtime/services/postgres/init/psql-scanner.js';
-import { InitScriptShell } from '../../../../runtime/services/postgres/init/shell.js';
+import { ScriptRun } from '../../../../runtime/services/postgres/init/run-script.js';
 import { rewrite } from '../../../../runtime/services/postgres/sql/rewrite.js';
+import type { Script } from '../../../../runtime/shell/source.js';
 import { folderWith } from '../../programs.js';
 
 test.each<[string, string, string, Record<string, string>?]>([
@@ -48,8 +49,25 @@ test.each([
   expect(rewrite(upSection(text)).statements.map(({ text }) => text)).toEqual(['a', 'b']);
 });
 
-const outputOf = (text: string): string =>
-  new InitScriptShell('a', '.', { x: '1 2' }).substitute({ file: 'a', line: 1, text });
+function outputOf(text: string, isExact = true): string {
+  const output: Script[] = [];
+  new ScriptRun({ file: 'a', line: 1, text }, { base: '.', env: { x: '1 2' }, isExact }).run(output);
+  return output
+    .map((piece) => piece.text)
+    .join('')
+    .trimEnd();
+}
+
+test.each([
+  ['for i in {1..2}; do echo $i; done', '1\n2', '{1..2}'],
+  ["printf '%s;' a b", 'a;b;', 'a;'],
+  ['echo "-x y" z', '-x y z', 'z'],
+  ['set -e; false; echo on', '', 'on'],
+  ['cd none && echo in', '', 'in'],
+  ['echo $(x=3); echo $x', '\n1 2', '\n3'],
+])('%j prints %j, but %j in a stored repro', (text, output, former) => {
+  expect([outputOf(text), outputOf(text, false)]).toEqual([output, former]);
+});
 
 test.each([
   ['cat <<-E\n\t\\$a\n\tE', '$a'],
@@ -64,7 +82,11 @@ test.each([
 test.each([
   '\necho $(if)',
   '\necho `echo \\`nope\\``',
-  '\necho ${x%a}',
+  '\necho ${x:1}',
+  '\ncd /none',
+  '\necho {1..99999999}',
+  '\nwhile :; do x=$x$x; done',
+  '\nf() { f; }; f',
   '{ :\n} >a',
   '\n>a',
   '\n: &',
@@ -88,7 +110,7 @@ function fuzz(pieces: string, parse: (text: string) => void): void {
 test('any shell script ends, or is an error with a line', () => {
   const base = folderWith({});
   fuzz('echo ,a,a=,$,${,$(,),},{ ,a() ,",\',`,\\,<<,>,|,&,;,#,if ,then ,fi,for a in ,do ,done,:-,*,[ , ],\r', (text) =>
-    new InitScriptShell(join(base, 'a'), base, {}).substitute({ file: 'a', line: 1, text }),
+    new ScriptRun({ file: join(base, 'a'), line: 1, text }, { base, env: {}, isExact: true }).run([]),
   );
 });
 

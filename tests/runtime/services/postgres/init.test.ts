@@ -13,7 +13,7 @@ import {
   releaseCluster,
 } from '../../../../runtime/services/postgres/real/cluster-pool.js';
 import { folderWith, printed } from '../../programs.js';
-import { lacksPostgres, linesOf, runScript } from './script.js';
+import { lacksPostgres, linesOf, runScript, TABLE } from './script.js';
 
 const FIXTURES = fileURLToPath(new URL('fixtures', import.meta.url));
 const NAMES = 'one,two';
@@ -66,6 +66,48 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     expect(await rows('one', `${folder}/all.sql`)).toEqual([real.trim()]);
   });
 
+  test("psql's output, statuses and options give the rows that the real one gives", async () => {
+    const real = realOutput(`bash clients.sh >/dev/null; psql -Atc "select string_agg(line, ' ') from log"`);
+    expect(real).toContain('continued');
+    expect(await linesOf(query('select * from log'), { db: { init: `${FIXTURES}/clients.sh` } })).toEqual([
+      real.trim(),
+    ]);
+  });
+
+  test('a stored repro keeps the results of the former shell', async () => {
+    const files = { 'a.sh': `psql -c "create table t as select '$(echo {1..3})'"` };
+    const rows = async (runtimeVersion: 4 | 5) =>
+      printed(await runScript(query('table t'), { files, db: { init: 'a.sh' } }, { runtimeVersion }), 'app')[0];
+    expect([await rows(5), await rows(4)]).toEqual(['1 2 3', '{1..3}']);
+  });
+
+  test('a migration can set timeouts in blocks and functions', async () => {
+    const real = realOutput('psql -qf timeouts.sql; psql -Atc "select string_agg(line, \' \') from log"');
+    expect(real).toContain('2s');
+    expect(await linesOf(query('table log'), { db: { init: `${FIXTURES}/timeouts.sql` } })).toEqual([real.trim()]);
+  });
+
+  test('a timeout that a block sets takes effect during a run', async () => {
+    const script = `${TABLE}
+      await a.query('begin; lock t');
+      await show(b.query("do $$ begin set local lock_timeout = '2s'; lock t; end $$"));
+      console.log(seconds());`;
+    expect(await linesOf(script)).toEqual(['55P03', '2.0']);
+  });
+
+  test('the result lists the directives of migration tools that have no effect', async () => {
+    const files = {
+      'db/V1__a.sql': "-- ${comment}\ncreate table t as select '${name}'",
+      'db/V2__b.sql': '-- +goose ENVSUB ON\n--changeset me:1 context:test\nselect 1',
+    };
+    const { result } = await runScript('', { files, db: { init: 'db' } });
+    expect(result.reportedNotChecked).toMatchObject([
+      { check: "Flyway's placeholders", reason: expect.stringContaining('V1__a.sql:2') },
+      { check: "goose's ENVSUB" },
+      { check: "Liquibase's conditions and properties" },
+    ]);
+  });
+
   test('newer dumps, encodings, transactions of migrations, and features that nothing uses', async () => {
     const insert = "insert into t values ('é€');\r\n";
     const utf16 = () => Buffer.from(`\ufeff${insert}`, 'utf16le');
@@ -94,13 +136,15 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     ['a.sql', '\\! touch FILE', 'a.sql:1: the command "touch'],
     ['a.sql', "\\copy t from program 'touch FILE'", 'a.sql:1: expected \\copy TABLE from a file'],
     ['a.sh', '\necho > FILE || true', 'a.sh:2: the script cannot write'],
+    ['a.sh', 'set -e\nfalse\npsql', 'a.sh:2: the script exits with status 1'],
+    ['a.sh', "\nx=$(psql -c '\\dt')", 'a.sh:2: reading the output of psql with \\dt'],
     ['a.sh', '\npsql <<E\nbegin;\nselect x;\nE', 'a.sh:4: column "x" does not exist'],
   ])('%s with %j is an error', (name, text, error) => {
     const base = folderWith({});
     const [file, outside] = [join(base, name), join(base, 'outside')];
     writeFileSync(file, text.replace('FILE', outside));
     expect(() =>
-      runFiles(emptySnapshot(), [file], 0, { base, declared: undefined, user: 'postgres', env: {} }),
+      runFiles(emptySnapshot(), [file], 0, { base, declared: undefined, user: 'postgres', env: {}, isExact: true }),
     ).toThrow(error);
     expect(existsSync(outside)).toBe(false);
   });

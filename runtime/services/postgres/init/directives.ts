@@ -1,0 +1,31 @@
+import { basename } from 'node:path';
+import { locationText } from '../../../javascript/process/call-site.js';
+import { lineBreaksIn } from '../../../shell/source.js';
+import { upSection } from './migrations.js';
+import { readScript } from './script.js';
+
+/** The instructions to a migration tool that change which SQL runs, and that splitbrain does not follow. */
+const DIRECTIVES = [
+  { name: "Flyway's placeholders", file: /^([VB]\d.*|R)__/, text: /^(?![ \t]*--).*\$\{[\w.:-]+\}/m },
+  { name: "goose's ENVSUB", file: /\.sql$/, text: /^--\s*\+goose\s+ENVSUB\s+ON/im },
+  {
+    name: "Liquibase's conditions and properties",
+    file: /\.sql$/,
+    text: /^;?--\s*(precondition|property\s+name|ignoreLines:|changeset .*\s(context(Filter)?|dbms|ignore|labels):)/im,
+  },
+];
+
+/** Returns the kinds of directive that these files use, each with its first location, for the result's "not checked". */
+export function ignoredDirectives(files: readonly string[]): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const file of files.filter((one) => one.endsWith('.sql'))) {
+    const text = upSection(readScript(file).text);
+    for (const { name, file: pattern, text: directive } of DIRECTIVES) {
+      const index = found.has(name) || !pattern.test(basename(file)) ? -1 : text.search(directive);
+      if (index < 0) continue;
+      const site = locationText(file, 1 + lineBreaksIn(text.slice(0, index)));
+      found.set(name, `the SQL ran as it is written; see ${site}`);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,67 @@
+// The forms and the commands that the shell supports. Anything that is not listed here is refused.
+
+import { BUILT_INS } from './commands/built-ins.js';
+import { test } from './commands/conditions.js';
+import { basename, cat, dirname, mkdir } from './commands/files.js';
+import { grep, seq, tr } from './commands/filters.js';
+import type { Command } from './commands/invocation.js';
+import { echo, posixEcho, printf } from './commands/printing.js';
+import type { Option } from './scope.js';
+
+/** Each form is a type of node in the syntax tree, or an operator of `${…}`. */
+const POSIX_FORMS = [
+  ...['Command', 'AndOr', 'Pipeline', 'BraceGroup', 'Subshell', 'Redirected', 'Function'],
+  ...['If', 'For', 'While', 'Case', 'Redirect', 'HereDoc'],
+  ...['Literal', 'Glob', 'SingleQuoted', 'DoubleQuoted'],
+  ...['SimpleExpansion', 'ParameterExpansion', 'CommandExpansion', 'ArithmeticExpansion'],
+  ...['-', ':-', '=', ':=', '+', ':+', '?', ':?', '#', '##', '%', '%%'],
+];
+const BASH_FORMS = [
+  'TestCommand',
+  'HereString',
+  'BraceExpansion',
+  'AnsiCQuoted',
+  '+=',
+  '&>',
+  '&>>',
+  '/',
+  '//',
+  '^^',
+  ',,',
+];
+
+export interface Dialect {
+  readonly forms: ReadonlySet<string>;
+  /** The forms that the real shell cannot even parse. */
+  readonly invalid?: readonly string[];
+  readonly commands: Readonly<Record<string, Command>>;
+  /** The options that are set at the start. */
+  readonly options?: readonly Option[];
+  /** True to follow dash in the details in which it differs from bash. */
+  readonly isDash?: boolean;
+  /** The rules of bash that do not apply, so that a stored repro sees the results with which it failed. */
+  readonly omits?: ReadonlySet<'braces' | 'patterns without a star' | 'subshells' | 'reserved names' | 'tilde'>;
+}
+
+/** The commands that are also executables, so that `env` and a child process can run them. */
+export const UTILITIES: Dialect['commands'] = {
+  true: () => 0,
+  false: () => 1,
+  '[': test,
+  ...{ basename, cat, dirname, echo, grep, mkdir, printf, seq, test, tr },
+};
+
+/** Scripts run as in bash 5. */
+export const BASH: Dialect = {
+  forms: new Set([...POSIX_FORMS, ...BASH_FORMS]),
+  commands: { ...UTILITIES, ...BUILT_INS },
+};
+
+/** Command lines run as in dash, which is the `sh` of Debian and Ubuntu. */
+export const SH: Dialect = {
+  forms: new Set(POSIX_FORMS),
+  invalid: ['HereString', 'ProcessSubstitution', 'ArrayValue', 'ArithmeticFor'],
+  commands: { ...BASH.commands, echo: posixEcho },
+  isDash: true,
+  omits: new Set(['reserved names']),
+};

@@ -4,6 +4,7 @@ import realProcess from 'node:process';
 import { processObject } from '../globals/process-globals.js';
 import { sharedObjects } from '../globals/shared-objects.js';
 import { clusterMembership, SharedPorts } from '../net/shared-ports.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { ChildProcess } from './child-process.js';
 import { forkRequest } from './module.js';
@@ -85,6 +86,7 @@ function primary(process: SimulatedProcess): EventEmitter {
     settings: {} as { exec?: string | undefined; args?: string[] },
     fork(env?: object): Worker {
       setupPrimary();
+      noteIgnoredOptions(process, 'node:cluster', { schedulingPolicy: cluster.schedulingPolicy !== cluster.SCHED_RR });
       const { exec, args, ...options } = cluster.settings;
       const id = ++lastId;
       const request = forkRequest(process, exec, args, { ...options, env: { ...self.env, ...env } });

@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { outputOf } from '../globals/standard-streams.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { CharacterDevice, Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { PathCalls } from './path-calls.js';
@@ -51,6 +52,7 @@ export class Descriptors {
     const free = table.indexOf(undefined);
     const fd = free < 0 ? table.length : free;
     if (fd >= DESCRIPTORS_MAX) throw new Errno('EMFILE');
+    noteIgnoredOptions(this.process, 'open', { O_DIRECT: (flags & constants.O_DIRECT) !== 0 });
     const { inode, isNew } = this.paths.open(path, flags, mode);
     if (inode instanceof Directory) {
       if (flags & (ACCESS_MODE | constants.O_CREAT | constants.O_TRUNC)) throw new Errno('EISDIR');

@@ -6,6 +6,7 @@ import type { Inode } from '../../system/fs/inodes.js';
 import { systemCall } from '../../system/fs/system-error.js';
 import type { FileEvent, Watch } from '../../system/fs/watches.js';
 import { requireFunction } from '../globals/node-error.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope, type Timeout } from '../process/timers.js';
 import { encodeName, toBoolean, toInteger, toOptions, toPath, UINT32_MAX, type Options } from './arguments.js';
@@ -56,7 +57,8 @@ export class FSWatcher extends Watcher {
   readonly #stop: () => void;
 
   constructor(process: SimulatedProcess, path: string, options: Options) {
-    const { recursive = false } = options;
+    const { recursive = false, ignore, maxQueue, overflow } = options as Options & Record<string, unknown>;
+    noteIgnoredOptions(process, 'fs.watch', { ignore, maxQueue, overflow });
     const isRecursive = toBoolean(recursive, 'options.recursive');
     const { paths } = process.local(descriptors);
     const { inode } = systemCall('watch', () => paths.find(path), path);

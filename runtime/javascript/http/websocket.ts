@@ -3,6 +3,8 @@ import type * as Http from 'node:http';
 import type { Socket } from 'node:net';
 import { realModule } from '../built-ins/built-in-module.js';
 import { bytesOf } from '../globals/randomness.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
+import { running } from '../process/simulated-process.js';
 import { decodeFrame, encodeFrame, OPCODES, type Frame } from './websocket-frames.js';
 
 const STATES = { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 } as const;
@@ -42,7 +44,7 @@ export class WebSocket extends EventTarget {
 
   constructor(
     address: string | URL,
-    init: string | string[] | { protocols?: string | string[]; headers?: object } = [],
+    init: string | string[] | { protocols?: string | string[]; headers?: object; dispatcher?: unknown } = [],
   ) {
     super();
     Object.assign(this, STATES);
@@ -52,6 +54,7 @@ export class WebSocket extends EventTarget {
     }
     this.url = url.href;
     const options = typeof init === 'string' || Array.isArray(init) ? { protocols: init } : init;
+    noteIgnoredOptions(running.process!, 'WebSocket', { dispatcher: options.dispatcher });
     const protocols = [options.protocols ?? []].flat();
     const headers = {
       ...Object.fromEntries(new Headers(options.headers as Record<string, string> | undefined)),

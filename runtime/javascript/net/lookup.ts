@@ -4,6 +4,7 @@ import realProcess from 'node:process';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { invalidType, invalidValue, requireFunction } from '../globals/node-error.js';
 import type { Host } from '../../system/host.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope } from '../process/timers.js';
 import { canonical, isLoopback } from '../../system/net/addresses.js';
@@ -62,6 +63,7 @@ export function lookup(process: SimulatedProcess, hostname: unknown, ...rest: un
   if ((hints & ~(ADDRCONFIG | ALL | V4MAPPED)) !== 0) throw invalidValue('hints', 'is invalid', hints);
   const results = (found: LookupAddress): unknown[] => (all === true ? [[found]] : [found.address, found.family]);
   const family = wanted === 6 || wanted === 'IPv6' ? 6 : 4;
+  noteIgnoredOptions(process, 'dns.lookup', { V4MAPPED: family === 6 && (hints & V4MAPPED) !== 0 });
   // Node answers at once for an empty name and for an IP address.
   if (!hostname) return realProcess.nextTick(requireFunction(callback), null, ...(all ? [[]] : [null, family]));
   const name = checkedString(hostname, 'hostname');

@@ -7,6 +7,7 @@ import realProcess from 'node:process';
 import { patchFunction, refuseFunction, type Patch, type PatchedCall } from '../globals/patch.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { programFrames } from '../process/call-site.js';
+import { noteIgnoredOptions } from '../process/ignored-options.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 import { canonical } from '../../system/net/addresses.js';
 import { DatagramHandle } from './datagram-handle.js';
@@ -26,6 +27,8 @@ type Chunk = string | Uint8Array;
 
 /** libuv's `UV_TCP_IPV6ONLY`. */
 const IPV6_ONLY = 1;
+/** libuv's `UV_TCP_REUSEPORT`. */
+const REUSE_PORT = 2;
 
 /**
  * Gives Node's real sockets and servers simulated handles. Only the methods that would create or need a native handle
@@ -161,6 +164,7 @@ function listen(
   if (self._handle) throw process.refuse('a server on an existing handle', 'listen on a port');
   // Without a port, the server was given a file descriptor, but a simulated process inherits no sockets.
   if (port === null) return realProcess.nextTick(() => self.emit('error', listenError('EINVAL')));
+  noteIgnoredOptions(process, 'server.listen', { reusePort: (flags & REUSE_PORT) !== 0 });
   const address = given || '::';
   const handle = new ServerHandle(process);
   const code = handle.open({ address: canonical(address), port, ipv6Only: (flags & IPV6_ONLY) !== 0 });

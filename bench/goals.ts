@@ -68,3 +68,12 @@ export const WASM_GOALS = {
   /** The peak of resident memory in the last quarter of those runs, relative to the second quarter. */
   memoryRatioMax: 1.1,
 } as const;
+
+export const REPLAY_GOALS = {
+  /** For one protocol and seed, on a trace of five nodes and 700 outages. */
+  weekCpuSecondsMax: 60,
+  /** The CPU time for a year with as many outages, relative to the week. */
+  yearRatioMax: 2,
+  /** The relative error of the time without service on a day of a trace, against a full simulation. */
+  downtimeErrorMax: 0.05,
+} as const;

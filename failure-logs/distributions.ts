@@ -51,8 +51,9 @@ function findRoot(rising: (x: number) => number, low: number, high: number): num
   return Math.exp((from + to) / 2);
 }
 
-const exponential: Fit = (times) => {
-  const average = mean(times);
+const exponential: Fit = (times) => exponentialWithMean(mean(times));
+
+export function exponentialWithMean(average: number): FittedDistribution {
   const logAverage = Math.log(average);
   return {
     name: 'exponential',
@@ -61,7 +62,7 @@ const exponential: Fit = (times) => {
     logDensity: (time) => -logAverage - time / average,
     at: (share) => -average * Math.log(1 - share),
   };
-};
+}
 
 const SHAPE_MIN = 0.02;
 const SHAPE_MAX = 50;

@@ -7,6 +7,7 @@ import type { NormalizedInput } from '../harness/schema/schema.js';
 import type { Outage } from './outages.js';
 import type { OutagePhase } from './phases.js';
 import type { FailureRecord } from './record.js';
+import { speedDistortion, type ReplayedOutage } from './speed-distortion.js';
 
 type Faults = NonNullable<NormalizedInput['faults']>;
 
@@ -70,6 +71,8 @@ export interface Relived {
   readonly nodes: readonly (readonly [simulated: string, recorded: string])[];
   /** Notes about outages that the plan omits or changes. */
   readonly remarks: readonly string[];
+  /** A warning, if the speed-up is likely to change the time without service by more than 5 %. */
+  readonly distortion?: string;
 }
 
 /**
@@ -101,7 +104,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
   const replayed = new Map<string | null, (readonly [index: number, shift: number])[]>();
   for (const [index, { node, shift }] of [...chosen.map((name) => ({ node: name, shift: 0 })), ...added].entries())
     replayed.set(node, [...(replayed.get(node) ?? []), [index, shift]]);
-  const timed: { readonly at: Micros; readonly fault: Faults[number] }[] = [];
+  const timed: (ReplayedOutage & { readonly fault: Faults[number] })[] = [];
   let [tooShort, cut, harmless] = [0, 0, 0];
   for (const outage of within(record, begin, end)) {
     if (!simulated.has(outage.node)) continue;
@@ -114,6 +117,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
         if (length < SHORTEST_US || share === 0) continue;
         timed.push({
           at,
+          length,
           fault: { ...toFault(nameOf(index), outage.node, share), at: msText(at), for: msText(length) },
         });
       }
@@ -133,7 +137,8 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
   ].filter((remark) => remark !== '');
   const nodes = [...chosen, ...added.map(({ label }) => label)].map((name, index) => [nameOf(index), name] as const);
   const faults = timed.sort((a, b) => a.at - b.at).map(({ fault }) => fault);
-  return { faults, until: seconds((end - begin) / speed), nodes, remarks };
+  const distortion = speedDistortion(speed, timed, nodes.length, tooShort);
+  return { faults, until: seconds((end - begin) / speed), nodes, remarks, ...(distortion && { distortion }) };
 }
 
 /** Returns the nodes that `fill` adds. Each replays `node`, `shift` seconds later; a healthy node replays nothing. */

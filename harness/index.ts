@@ -28,6 +28,8 @@ export { VERSION } from './version.js';
 export { summaryOf } from './run/run.js';
 export { traceFooter, traceHeader } from './run/trace-frame.js';
 export type { Latency, Phase, WorkloadSummary } from './run/summary.js';
+export { serviceOf, type ServiceOutage, type ServiceSummary } from './timeline/service-summary.js';
+export type { ServiceStop } from './timeline/service-stop.js';
 export { openRun, type LiveRun } from './run/live-run.js';
 export { StillRun, type MessageInFlight, type Selection } from './script/scripted-run.js';
 export { runScript, type ScriptDifference, type ScriptOptions, type ScriptOutcome } from './script/run-script.js';

@@ -6,6 +6,18 @@ export function quantile(sorted: ArrayLike<number>, q: number): number {
   return sorted[Math.max(0, Math.ceil(q * sorted.length) - 1)]!;
 }
 
+/** Returns the quantile function of weighted values. If all weights are 1, it agrees with `quantile`. */
+export function weightedQuantiles(
+  samples: readonly { readonly value: number; readonly weight: number }[],
+): (q: number) => number {
+  const sorted = samples.toSorted((a, b) => a.value - b.value);
+  const total = sorted.reduce((sum, { weight }) => sum + weight, 0);
+  return (q) => {
+    let below = 0;
+    return (sorted.find(({ weight }) => (below += weight) >= q * total) ?? sorted.at(-1))?.value ?? NaN;
+  };
+}
+
 /** The middle value, or the mean of the two middle values; NaN if there are none. The values need not be sorted. */
 export function median(values: ArrayLike<number>): number {
   if (values.length === 0) return NaN;

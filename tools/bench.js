@@ -32,6 +32,7 @@ const BENCHMARKS = {
   live: { measures: 'seeking in a live run' },
   page: { measures: 'the visualizer, in Chromium' },
   import: { measures: 'importing failure traces' },
+  replay: { measures: 'replaying a failure trace at its true time scale' },
   start: { measures: "the command's start, beside Node's" },
   random: { measures: 'our random generator, beside seedrandom' },
   drafts: { measures: 'our drafts, beside immer' },

@@ -26,23 +26,34 @@ export function studyScreen(result: StudyResult, terminal: Terminal): string {
   return [`${name}   ${seeds} seeds each${again}`, ...body, '', end].join('\n');
 }
 
+/** These metrics share the first table, so that the fractions of requests and of time are side by side. */
+const AVAILABILITY_METRICS = ['availability', 'uptime', 'quorum', 'downtime', 'outages', 'recovery'];
+
 function metricLines({ metrics, scenarios }: StudyResult, terminal: Terminal): string[] {
-  const heading = ['', ...metrics.map((metric) => metric.name), 'violations'];
+  const names = metrics.map(({ name }) => name);
+  const others = names.filter((name) => !AVAILABILITY_METRICS.includes(name));
+  const legend = `Means with 95 % confidence intervals. ${metrics.map(({ name, says }) => `${name}: ${says}`).join('; ')}.`;
+  return [
+    ...tableLines(scenarios, AVAILABILITY_METRICS, false),
+    '',
+    ...tableLines(scenarios, others, true),
+    '',
+    ...paragraph(legend, 2, terminal).map((line) => terminal.paint('dim', line)),
+  ];
+}
+
+function tableLines(scenarios: StudyResult['scenarios'], names: readonly string[], hasOutcomes: boolean): string[] {
+  const heading = ['', ...names, ...(hasOutcomes ? ['violations'] : [])];
   const rows = scenarios.flatMap((row) => {
     const cells = [
       [configurationText(row)],
-      ...metrics.map((metric) => estimateLines(row, metric.name)),
-      outcomeLines(row),
+      ...names.map((name) => estimateLines(row, name)),
+      ...(hasOutcomes ? [outcomeLines(row)] : []),
     ];
     const height = Math.max(...cells.map((lines) => lines.length));
     return Array.from({ length: height }, (_, line) => cells.map((lines) => lines[line] ?? ''));
   });
-  const legend = `Means with 95 % confidence intervals. ${metrics.map(({ name, says }) => `${name}: ${says}`).join('; ')}.`;
-  return [
-    ...indented([heading, ...rows]),
-    '',
-    ...paragraph(legend, 2, terminal).map((line) => terminal.paint('dim', line)),
-  ];
+  return indented([heading, ...rows]);
 }
 
 function figureLines(tables: readonly FigureTable[]): string[] {

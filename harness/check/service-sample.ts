@@ -6,6 +6,11 @@ export interface Period {
   readonly to: Micros;
 }
 
+/** Returns the time that two periods have in common. */
+export function overlapOf(a: Period, b: Period): Micros {
+  return Math.max(0, Math.min(a.to, b.to) - Math.max(a.from, b.from));
+}
+
 /** The outcomes of the operations that began in a period. One that never ended counts as not served. */
 export interface ServiceSample {
   readonly count: number;

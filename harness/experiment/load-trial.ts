@@ -1,5 +1,4 @@
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
-import { isServed } from '../../engine/clients/is-served.js';
 import { kindOf } from '../../engine/faults/fault.js';
 import { Simulation, UsageError, type RunResult } from '../../engine/index.js';
 import { formatDuration, US_PER_SECOND } from '../../engine/time.js';
@@ -10,6 +9,8 @@ import { simulationConfig } from '../run/run.js';
 import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings } from '../schema/settings.js';
+import { requestsOf } from '../timeline/requests.js';
+import { Timeline } from '../timeline/timeline.js';
 
 /** The service that clients got once the time for recovery had passed. */
 export interface LateService {
@@ -78,10 +79,8 @@ function undisturbed(scenario: Scenario): Scenario {
 }
 
 function serviceIn(scenario: Scenario, result: RunResult, period: Period): LateService {
-  const served = result.history.filter(
-    (event) => isServed(event) && event.time > period.from && event.time <= period.to,
-  );
-  const goodput = (served.length * US_PER_SECOND) / (period.to - period.from);
+  const { served } = new Timeline(requestsOf(result.history, result.virtualTime), { period });
+  const goodput = (served * US_PER_SECOND) / (period.to - period.from);
   const stability = checkStability(scenario, result, period);
   if (stability.unjudged !== null) return { goodput, isEnough: null, part: null };
   return { goodput, isEnough: stability.broken === null, part: stability.broken?.part ?? null };

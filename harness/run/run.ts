@@ -31,7 +31,10 @@ import { hasExperiments, plainRun } from '../self/experiment.js';
  *
  * @throws UsageError if the planted bug or an added option is unknown or invalid.
  */
-export function simulationConfig(scenario: Scenario, options: RunOptions): SimulationConfig {
+export function simulationConfig(
+  scenario: Scenario,
+  options: RunOptions & Pick<SimulationConfig, 'recordsQuorum'>,
+): SimulationConfig {
   const bug = bugOf(scenario, options);
   if (bug !== undefined) checkBugName(scenario, bug);
   const environment = withEnvironment(scenario, options);
@@ -60,6 +63,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
       'speed',
       'trace',
       'compare',
+      'recordsQuorum',
       'choices',
       'fork',
       'interventions',

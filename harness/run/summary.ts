@@ -1,7 +1,7 @@
 import type { HistoryEvent, Latencies, Micros, TraceEvent } from '../../engine/index.js';
-import { isServed } from '../../engine/clients/is-served.js';
 import { US_PER_SECOND } from '../../engine/time.js';
-import { quantile } from '../statistics.js';
+import { latencyQuantiles, requestsOf, totalWeight, type TimedRequest } from '../timeline/requests.js';
+import { silencesOf } from '../timeline/silences.js';
 
 /** Latency percentiles of the successful operations, in microseconds. */
 export interface Latency {
@@ -28,8 +28,8 @@ export interface Phase {
    */
   readonly served: number;
   /**
-   * The longest time for which some client was waiting and no client was served. This is the outage that clients
-   * observed. Moments in which no client was waiting do not count, but do not end the outage either.
+   * The longest time within the phase for which some client was waiting and no client was served. Moments in which no
+   * client was waiting do not count, but do not end the silence either. `serviceOf` returns whole outages.
    */
   readonly longestSilence: Micros;
 }
@@ -55,25 +55,22 @@ export function summarize(
   faults: readonly TraceEvent[],
   until: Micros,
 ): WorkloadSummary {
-  const operations = operationsIn(history);
-  const times = operations
-    .filter((operation) => operation.outcome === 'ok')
-    .map((operation) => operation.end - operation.start)
-    .sort((a, b) => a - b);
-  const counts = countOutcomes(operations);
-  const slowest = operations.reduce(
-    (most, { isServed, start, end }) => (isServed ? Math.max(most, end - start) : most),
-    0,
-  );
+  const requests = requestsOf(history, until);
+  return { ...totalsOf(requests, until), phases: checkPhases(phasesOf(faults, until), requests) };
+}
+
+/** Counts each request with its weight. `until` is the length of the run, including any time that was skipped. */
+export function totalsOf(requests: readonly TimedRequest[], until: Micros): Omit<WorkloadSummary, 'phases'> {
+  const successes = requests.filter(({ outcome }) => outcome === 'ok');
+  const quantile = latencyQuantiles(successes);
+  const counts = countOutcomes(requests);
+  const slowest = requests.reduce((most, { isServed, from, to }) => (isServed ? Math.max(most, to - from) : most), 0);
   return {
     ...counts,
-    inFlight: operations.filter(({ answered, start }) => !answered && until - start < slowest).length,
+    inFlight: totalWeight(requests.filter(({ hasEnded, from, to }) => !hasEnded && to - from < slowest)),
     throughput: until === 0 ? 0 : (counts.ok * US_PER_SECOND) / until,
     latency:
-      times.length === 0
-        ? null
-        : { p50: quantile(times, 0.5), p90: quantile(times, 0.9), p99: quantile(times, 0.99), max: times.at(-1)! },
-    phases: checkPhases(phasesOf(faults, until), operations),
+      successes.length === 0 ? null : { p50: quantile(0.5), p90: quantile(0.9), p99: quantile(0.99), max: quantile(1) },
   };
 }
 
@@ -99,87 +96,28 @@ export function measuredSummary({ all }: Latencies, until: Micros): WorkloadSumm
  */
 function checkPhases(
   phases: readonly Pick<Phase, 'from' | 'to' | 'faults'>[],
-  operations: readonly Finished[],
+  requests: readonly TimedRequest[],
 ): Phase[] {
   let next = 0;
-  let stillOpen: readonly Finished[] = [];
+  let stillOpen: readonly TimedRequest[] = [];
   return phases.map((phase) => {
     const first = next;
-    while (next < operations.length && operations[next]!.start < phase.to) next++;
-    const begun = operations.slice(first, next);
+    while (next < requests.length && requests[next]!.from < phase.to) next++;
+    const begun = requests.slice(first, next);
     const concerned = [...stillOpen, ...begun];
-    stillOpen = concerned.filter(({ answered, end }) => !answered || end >= phase.to);
-    return { ...phase, ...countOutcomes(begun), longestSilence: longestSilence(concerned, phase.from, phase.to) };
+    stillOpen = concerned.filter(({ to }) => to >= phase.to);
+    const longestSilence = silencesOf(concerned, phase).reduce((most, { waited }) => Math.max(most, waited), 0);
+    return { ...phase, ...countOutcomes(begun), longestSilence };
   });
 }
 
-/**
- * Returns the longest time between two served operations during which at least one operation was pending. During a long
- * outage, all clients may happen to pause between two requests at once, and that must not split the outage.
- */
-function longestSilence(operations: readonly Finished[], from: Micros, to: Micros): Micros {
-  const changes: { readonly time: Micros; readonly open: number; readonly served: boolean }[] = [];
-  for (const { start, end, isServed, answered } of operations) {
-    const until = answered ? end : to;
-    if (until < from || start > to) continue;
-    changes.push({ time: Math.max(start, from), open: 1, served: false });
-    changes.push({ time: Math.min(until, to), open: -1, served: isServed && until <= to });
-  }
-  // When times are equal, sort the start of an operation before a completion. A client that sends another request
-  // immediately then counts as waiting continuously.
-  changes.sort((a, b) => a.time - b.time || b.open - a.open);
-  let open = 0;
-  let [previous, waited, longest] = [from, 0, 0];
-  for (const change of changes) {
-    if (open > 0) waited += change.time - previous;
-    longest = Math.max(longest, waited);
-    if (change.served) waited = 0;
-    previous = change.time;
-    open += change.open;
-  }
-  return longest;
-}
-
-interface Finished {
-  readonly start: Micros;
-  /** Equal to `start` if the operation never completed. */
-  readonly end: Micros;
-  readonly answered: boolean;
-  readonly outcome: 'ok' | 'fail' | 'info';
-  readonly isServed: boolean;
-}
-
-function operationsIn(history: readonly HistoryEvent[]): Finished[] {
-  const open = new Map<HistoryEvent['process'], number>();
-  const finished: Finished[] = [];
-  for (const event of history) {
-    const { type, process, time } = event;
-    if (type === 'invoke') {
-      open.set(process, finished.length);
-      // The outcome is unknown until a completion event is found.
-      finished.push({ start: time, end: time, answered: false, outcome: 'info', isServed: false });
-    } else {
-      const at = open.get(process);
-      if (at === undefined) continue;
-      open.delete(process);
-      finished[at] = {
-        start: finished[at]!.start,
-        end: time,
-        answered: true,
-        outcome: type,
-        isServed: isServed(event),
-      };
-    }
-  }
-  return finished;
-}
-
 function countOutcomes(
-  operations: readonly Finished[],
+  requests: readonly TimedRequest[],
 ): Pick<Phase, 'operations' | 'ok' | 'failed' | 'unknown' | 'served'> {
-  const count = (outcome: Finished['outcome']): number => operations.filter((one) => one.outcome === outcome).length;
-  const served = operations.filter((one) => one.isServed).length;
-  return { operations: operations.length, ok: count('ok'), failed: count('fail'), unknown: count('info'), served };
+  const count = (outcome: TimedRequest['outcome']): number =>
+    totalWeight(requests.filter((one) => one.outcome === outcome));
+  const served = totalWeight(requests.filter((one) => one.isServed));
+  return { operations: totalWeight(requests), ok: count('ok'), failed: count('fail'), unknown: count('info'), served };
 }
 
 function phasesOf(faults: readonly TraceEvent[], until: Micros): Pick<Phase, 'from' | 'to' | 'faults'>[] {

@@ -19,7 +19,9 @@ export function estimateLines({ runs, estimates, measuredRuns }: Estimates, metr
   if (estimate === null) return ['–'];
   const { mean, low, high } = estimate;
   const count = measuredRuns[metric]!;
-  const text = (value: number): string => value.toFixed(mean < 10 ? 2 : 1);
+  // An availability of 99.996 % must not read as 100.0.
+  const nines = mean > 99 && mean < 100 ? Math.min(6, -Math.floor(Math.log10(100 - mean))) : 0;
+  const text = (value: number): string => value.toFixed(mean < 10 ? 2 : 1 + nines);
   return [
     text(mean),
     count < 2 ? 'no interval' : `${text(low)} to ${text(high)}`,

@@ -32,6 +32,9 @@ export const capRowShape = z.object({
     sides: z.string(),
     all: listOf(available).describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
     bySide: listOf(available),
+    uptimeBySide: listOf(z.number().min(0).max(1).nullable()).describe(
+      'The fraction of the time in which each side served any request, in the worst run; null if it had no clients',
+    ),
     byNode: listOf(available).describe(
       'The availability of each node in the run with the first seed. The `sides` field describes the same run',
     ),

@@ -14,6 +14,7 @@ import {
   warnings,
 } from './fields.js';
 import { publishedShape } from './published-report.js';
+import { serviceShape } from './service-report.js';
 
 /*
  * The shapes of `--json` output. Scripts can rely on them: fields may be added but are never removed. docs/json
@@ -36,7 +37,9 @@ const phase = z.object({
   failed: count,
   unknown: count,
   served,
-  longestSilence: micros.describe('The longest time between two served requests during which requests were pending'),
+  longestSilence: micros.describe(
+    'The longest time within the phase, between two served requests, during which requests were pending',
+  ),
 });
 
 const percentile = micros.nullable();
@@ -175,6 +178,7 @@ export const runShape = z.object({
       'The number of operations with an unknown outcome that were still pending at the end of the run and had waited no longer than the slowest served operation',
     ),
   }),
+  service: serviceShape.optional().describe('The time in service. Absent if the history has no operations'),
   throughput: z.number().describe('Successful operations per second of virtual time'),
   latency: z
     .object({ p50: micros, p90: micros, p99: micros, max: micros })

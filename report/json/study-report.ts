@@ -40,6 +40,16 @@ const markWarning = z.object({
   configurations: strings,
 });
 
+const serviceWarning = z.object({
+  kind: z
+    .enum(['stopped', 'exceeds-quorum', 'fractions-differ', 'shortened'])
+    .describe(
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; or skipping steady periods may have affected the result',
+    ),
+  message: z.string(),
+  configurations: strings,
+});
+
 const scenario = z.object({
   kind: z.literal('scenario'),
   scenario: z.string(),
@@ -83,10 +93,10 @@ const failure = z.object({
 export const studyShape = z.object({
   name: z.string(),
   seeds: count,
-  metrics: objects({ name: z.string(), says: z.string() }),
+  metrics: objects({ name: z.string(), says: z.string(), unit: z.string().optional() }),
   scenarios: listOf(scenario),
   experiments: listOf(experiment),
-  warnings: listOf(z.union([loadWarning, markWarning])),
+  warnings: listOf(z.union([loadWarning, markWarning, serviceWarning])),
   failures: listOf(failure).describe('The runs that ended without measurements'),
   resumed: count.describe('The number of runs that were reused from an earlier attempt'),
   files: strings,
@@ -98,5 +108,6 @@ export type StudyFailure = z.infer<typeof failure>;
 export type TimingCounts = z.infer<typeof timingCounts>;
 export type LoadWarning = z.infer<typeof loadWarning>;
 export type MarkWarning = z.infer<typeof markWarning>;
+export type ServiceWarning = z.infer<typeof serviceWarning>;
 /** A reason why the results of a study may mislead. `message` is the text that the command prints. */
-export type StudyWarning = LoadWarning | MarkWarning;
+export type StudyWarning = LoadWarning | MarkWarning | ServiceWarning;

@@ -22,6 +22,7 @@ import {
 import { latencyPicture, timeSpentLines } from './latency-lines.js';
 import { legibleReport } from './legible-report.js';
 import { partLines } from './part-lines.js';
+import { serviceLines } from './service-lines.js';
 import { storyLines } from './story-lines.js';
 
 const PHASES_MAX = 12;
@@ -65,6 +66,11 @@ function headline(report: RunReport, terminal: Terminal): string {
   const { length } = report.warnings ?? [];
   const trouble = stall === undefined ? counted(length, 'warning') : `${stall.part ?? stall.request} stalled`;
   if (length > 0) return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${trouble}`)}`;
+  const stopped = report.service?.stopped;
+  if (stopped && stopped.cause !== 'no-quorum') {
+    const stop = `no violation, but service stopped at ${formatLongDuration(stopped.time)}`;
+    return `${paint('yellow', '!')} ${about}   ${paint('yellow', stop)}`;
+  }
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
 }
 
@@ -213,6 +219,7 @@ function clientLines(report: RunReport, terminal: Terminal): string[] {
     if (!narrow(terminal)) lines.push(...latencyPicture(report.latencies, terminal));
     lines.push(...timeSpentLines(report.timeSpent, terminal));
   }
+  lines.push(...serviceLines(report, terminal));
   if (report.availability.length > 1) {
     const columns = narrow(terminal)
       ? 'sent, served, longest gap'

@@ -1,6 +1,8 @@
 import { operationsOf } from '../../checkers/history/operation.js';
 import type { Operation } from '../../checkers/index.js';
 import type { Micros, RunResult } from '../../engine/index.js';
+import { requestOf } from '../../harness/timeline/requests.js';
+import { Timeline } from '../../harness/timeline/timeline.js';
 
 /** An operation of a client that is pinned to one node. Every `f` other than `read` counts as a write. */
 export interface Probe extends Operation {
@@ -54,6 +56,12 @@ export function availability(
     else into.failed++;
   }
   return { reads: shares(reads), writes: shares(writes) };
+}
+
+/** Returns the fraction of the period in which some nodes served. A silence longer than `bound` is an outage. */
+export function uptime(probes: readonly Probe[], period: Period, bound: Micros, of: readonly number[]): number | null {
+  const requests = probes.filter(({ origin }) => of.includes(origin)).map((probe) => requestOf(probe, Infinity));
+  return requests.length === 0 ? null : new Timeline(requests, { period, outageAfter: bound }).uptime;
 }
 
 /**

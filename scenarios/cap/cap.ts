@@ -1,5 +1,5 @@
 import type { History, Micros } from '../../engine/index.js';
-import { askedAcross, availability, type Availability } from './availability.js';
+import { askedAcross, availability, uptime, type Availability } from './availability.js';
 import { type CapClass, classOf } from './classify.js';
 import { type CutName, cutOf, CUTS, nodesFor, sidesText } from './cuts.js';
 import { convergenceIn, type Losses, lossesIn, totalLosses } from './losses.js';
@@ -32,6 +32,8 @@ export interface CutReport {
   readonly all: readonly Availability[];
   /** The availability of each side of the partition in the worst run, measured with the shortest time bound. */
   readonly bySide: readonly Availability[];
+  /** The fraction of the time in which each side served any request, in the worst run; null if it had no clients. */
+  readonly uptimeBySide: readonly (number | null)[];
   /**
    * The availability of each node in the first run, measured with the shortest time bound. See `sides` for the side
    * that each node was on.
@@ -161,6 +163,7 @@ export function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
     sides: first.description,
     all: BOUNDS.map((bound) => worst(runs.map((run) => duringCut(run, nodes, bound)))),
     bySide: [0, 1].map((side) => worst(runs.map((run) => duringCut(run, run.sides[side]!)))),
+    uptimeBySide: [0, 1].map((side) => worstUptime(runs, side)),
     byNode: nodes.map((node) => duringCut(first, [node])),
     verdict: refuted >= 0 ? 'refuted' : verdicts.includes('undecided') ? 'undecided' : 'not refuted',
     operations: runs.reduce((total, { probes }) => total + probes.length, 0),
@@ -172,6 +175,11 @@ export function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
 
 export function duringCut({ probes }: ProbeRun, nodes: readonly number[], bound: Micros = BOUNDS[0]): Availability {
   return availability(probes, MEASURED_WINDOW, bound, nodes);
+}
+
+function worstUptime(runs: readonly CutRun[], side: number): number | null {
+  const uptimes = runs.flatMap(({ probes, sides }) => uptime(probes, MEASURED_WINDOW, BOUNDS[0], sides[side]!) ?? []);
+  return uptimes.length === 0 ? null : Math.min(...uptimes);
 }
 
 function contended({ probes, sides: [first, second] }: CutRun): number {

@@ -74,7 +74,7 @@ async function failuresOf(files: InputFiles, flags: ImportOptions): Promise<Impo
     },
     toScenario() {
       const base = baseScenario(flags.scenario);
-      const { faults, until, nodes, remarks } = scenarioOfRecord(record, flags, fixedNodes(base));
+      const { faults, until, nodes, remarks, distortion } = scenarioOfRecord(record, flags, fixedNodes(base));
       const { changes, notes } = adapted(base, nodes.length, until);
       const summary = `Replays the failures in ${basename(file)}${others}.`;
       return {
@@ -84,7 +84,7 @@ async function failuresOf(files: InputFiles, flags: ImportOptions): Promise<Impo
         }),
         changes: { summary, ...changes, faults },
         description: `${counted(faults.length, 'fault')} in ${formatLongDuration(until)}`,
-        notes: [...remarks, ...notes],
+        notes: [...remarks, ...notes, ...(distortion === undefined ? [] : [`warning: ${distortion}`])],
       };
     },
   };

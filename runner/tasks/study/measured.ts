@@ -1,4 +1,6 @@
 import type { Comparison } from '../../../harness/experiment/experiment.js';
+import type { SkipLimits } from '../../../harness/timeline/pilot-run.js';
+import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import type { RunReport } from '../../../report/json/reports.js';
 import type { Timing } from './mark-timer.js';
 import type { OfferedLoad } from './offered-load.js';
@@ -14,6 +16,10 @@ export interface Measurements {
   readonly load?: OfferedLoad;
   /** The number of operations that the clients issued. */
   readonly operations?: number;
+  /** Absent if the run kept no history, or had no operations. */
+  readonly service?: ServiceSummary;
+  /** Present if steady periods were skipped. */
+  readonly skipLimits?: SkipLimits;
   /** The results of the study's timers, by `timerKey`. */
   readonly timings?: Readonly<Record<string, Timing>>;
   /** The names of the marks that occurred. They are saved only if the study has timers. */

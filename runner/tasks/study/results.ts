@@ -5,17 +5,21 @@ import type { TimingCounts } from '../../../report/json/study-report.js';
 import { mean, meanInterval } from '../../../harness/statistics.js';
 import type { FailedRun } from './failed-runs.js';
 import { groupsOf, type Measured } from './measured.js';
-import { METRIC_NAMES, METRICS, type Metric } from './metrics.js';
+import { METRIC_NAMES, METRICS, serviceMetricsOf, type Metric, type ServiceMetric } from './metrics.js';
 import { partMetricText } from './part-metrics.js';
 import type { Configuration, Study } from './plan.js';
 import { meanIntervalMs, timerText, timingCounts, timingOf } from './time-until.js';
 
-/** Returns the built-in metrics, followed by the study's timers and its metrics of parts. */
-export function metricsOf({ timers, partMetrics }: Study): readonly { readonly name: string; readonly says: string }[] {
+/** Returns the metrics of requests, followed by the study's timers, its metrics of parts and those of time in service. */
+export function metricsOf(
+  study: Study,
+): readonly { readonly name: string; readonly says: string; readonly unit?: string }[] {
+  const { timers, partMetrics } = study;
   return [
     ...METRICS,
-    ...timers.map((timer) => ({ name: timer.name, says: timerText(timer) })),
+    ...timers.map((timer) => ({ name: timer.name, says: timerText(timer), unit: 'ms' })),
     ...partMetrics.map(({ name }) => ({ name, says: partMetricText(name) })),
+    ...serviceMetricsOf(study).map(({ name, says, unit }) => ({ name, says, unit })),
   ];
 }
 
@@ -54,6 +58,10 @@ export function sumUp(
         name: timer.name,
         values: group.map((run) => meanIntervalMs(timingOf(run, timer))),
       })),
+      ...serviceMetricsOf(study).map((metric) => ({
+        name: metric.name,
+        values: group.map((run) => serviceValue(run, metric)),
+      })),
     ].map(({ name, values }) => ({ name, values: values.filter((value) => value !== null) }));
     const estimates = samples.map(({ name, values }) => [name, estimateOf(values, upperBound(name, group, study))]);
     return {
@@ -73,11 +81,15 @@ function partMetricNames({ partMetrics }: Study): string[] {
   return partMetrics.map(({ name }) => name);
 }
 
+function serviceValue({ service }: Measured, metric: ServiceMetric): number | null {
+  return service === undefined ? null : metric.of(service);
+}
+
 /** Returns the largest possible value of a metric. Most are times, which cannot exceed the length of the run. */
 function upperBound(metric: string, [run]: readonly Measured[], study: Study): number {
-  if (metric === 'availability') return 100;
-  if (metric === 'throughput' || partMetricNames(study).includes(metric)) return Infinity;
-  return (run?.load?.until ?? Infinity) / US_PER_MS;
+  const { unit } = metricsOf(study).find(({ name }) => name === metric)!;
+  if (unit === '%') return 100;
+  return unit === 'ms' ? (run?.load?.until ?? Infinity) / US_PER_MS : Infinity;
 }
 
 /** Estimates the mean of a quantity that lies between 0 and `max`. Returns null if there are no values. */
@@ -91,9 +103,9 @@ export function estimateOf(values: readonly number[], max = Infinity): Estimate 
 }
 
 /**
- * Formats one CSV row per configuration, with the mean and confidence interval of each metric. The timers and the
- * metrics of parts come last in both CSV files, so that the other columns keep their positions. If runs failed, one more
- * column counts them.
+ * Formats one CSV row per configuration, with the mean and confidence interval of each metric. The timers, the
+ * metrics of parts and those of time in service come last in both CSV files, so that the other columns keep their
+ * positions. If runs failed, one more column counts them.
  */
 export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<string> {
   const settings = settingNames({ configurations: summed });
@@ -103,12 +115,13 @@ export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<st
     ...estimateColumns(name),
     ...['runs measured', 'runs without mark', 'runs without start'].map((count) => `${name} ${count}`),
   ]);
+  const lastNames = [...partMetricNames(study), ...serviceMetricsOf(study).map(({ name }) => name)];
   const hasFailures = summed.some(({ failed }) => failed > 0);
   const columns = [
     ...METRIC_NAMES.flatMap(estimateColumns),
     'undecided',
     ...timerColumns,
-    ...partMetricNames(study).flatMap(estimateColumns),
+    ...lastNames.flatMap(estimateColumns),
     ...(hasFailures ? ['failed'] : []),
   ];
   yield `\ufeff${csvLine(['scenario', ...settings, 'runs', 'violations', ...columns])}`;
@@ -121,7 +134,7 @@ export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<st
       const { runsWithoutMark, runsWithoutStart } = counts.timeUntil[name]!;
       return [...cells(name), counts.measuredRuns[name]!, runsWithoutMark, runsWithoutStart];
     });
-    const values = [...METRIC_NAMES.flatMap(cells), undecided, ...timerCells, ...partMetricNames(study).flatMap(cells)];
+    const values = [...METRIC_NAMES.flatMap(cells), undecided, ...timerCells, ...lastNames.flatMap(cells)];
     const outcome = [runs, runs === 0 ? null : violations, ...values, ...(hasFailures ? [counts.failed] : [])];
     yield csvLine([scenario, ...settings.map((name) => valueOf(given[name])), ...outcome]);
   }
@@ -133,7 +146,9 @@ const TIMING_COUNTS = ['starts', 'intervals', 'unfinished'] as const;
 export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]): Generator<string> {
   const settings = settingNames(study);
   const timerColumns = study.timers.flatMap(({ name }) => [name, ...TIMING_COUNTS.map((count) => `${name} ${count}`)]);
-  const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study)];
+  const serviceMetrics = serviceMetricsOf(study);
+  const serviceColumns = serviceMetrics.map(({ name }) => name);
+  const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study), ...serviceColumns];
   const errorColumn = runs.some((run) => 'error' in run) ? ['error'] : [];
   yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...columns, ...errorColumn])}`;
   for (const run of runs) {
@@ -149,7 +164,8 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
     });
     const cell = (name: string): number | null => rounded(run.values[name] ?? null);
     const values = [...METRIC_NAMES.map(cell), run.digest, ...timerCells, ...partMetricNames(study).map(cell)];
-    yield csvLine([...point, run.verdict, ...values, ...errorColumn.map(() => null)]);
+    const serviceCells = serviceMetrics.map((metric) => rounded(serviceValue(run, metric)));
+    yield csvLine([...point, run.verdict, ...values, ...serviceCells, ...errorColumn.map(() => null)]);
   }
 }
 

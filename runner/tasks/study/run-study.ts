@@ -20,6 +20,7 @@ import { checkPartsExist } from './part-metrics.js';
 import { readStudy, type Study } from './plan.js';
 import { metricsOf, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
 import { SavedRuns, type RunsHeader } from './saved-runs.js';
+import { serviceWarnings } from './service-warnings.js';
 import { markWarnings } from './time-until.js';
 
 type Run = Measured | FailedRun;
@@ -36,12 +37,12 @@ export interface StudyResult {
   /** The number of seeds per configuration. */
   readonly seeds: number;
   /** The metrics of the scenarios, including the entries in `timeUntil` and `metrics`, each with a description. */
-  readonly metrics: readonly { readonly name: string; readonly says: string }[];
+  readonly metrics: readonly { readonly name: string; readonly says: string; readonly unit?: string }[];
   /** One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric. */
   readonly scenarios: readonly Summed[];
   /** One entry per experiment, comparing each of its metrics with the published or predicted value. */
   readonly experiments: readonly FigureTable[];
-  /** Differences in offered load between the configurations, and marks that did not occur. */
+  /** Differences in offered load between the configurations, marks that did not occur, and misleading availability. */
   readonly warnings: readonly StudyWarning[];
   /** The runs that hung, crashed or could not be loaded. No estimate includes them, and resuming tries them again. */
   readonly failures: readonly StudyFailure[];
@@ -88,7 +89,11 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
       scenarios: sumUp(study, measured, failed),
       // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
       experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
-      warnings: [...loadWarnings(study, measured), ...markWarnings(study, measured)],
+      warnings: [
+        ...loadWarnings(study, measured),
+        ...markWarnings(study, measured),
+        ...serviceWarnings(study, measured),
+      ],
       failures: failed.map((run) => failureOf(study, run)),
     };
     const { version, build, scenarios } = header;

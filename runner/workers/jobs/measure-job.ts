@@ -2,16 +2,13 @@ import { UsageError, type HostServices, type Micros } from '../../../engine/inde
 import type { ExperimentRunReport } from '../../../report/json/reports.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { loadTrial, type LoadTrial } from '../../../harness/experiment/load-trial.js';
-import { runScenario, summaryOf, withSettings, type Scenario } from '../../../harness/index.js';
+import { withSettings } from '../../../harness/index.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
 import { figuresOf } from '../../tasks/study/figures.js';
-import { MarkTimer, timerKey } from '../../tasks/study/mark-timer.js';
 import type { Measurements } from '../../tasks/study/measured.js';
-import { measure } from '../../tasks/study/metrics.js';
-import { offeredLoadOf } from '../../tasks/study/offered-load.js';
-import { measureParts } from '../../tasks/study/part-metrics.js';
+import { measureScenario } from '../../tasks/study/measure-scenario.js';
 import { executeRun } from './run-job.js';
 
 type MeasureJob = Extract<Job, { kind: 'measure' }>;
@@ -67,29 +64,4 @@ export async function partNamesOf(
 ): Promise<string[]> {
   const loaded = await load(target);
   return loaded.kind === 'experiment' ? [] : Object.keys(withSettings(loaded, settings).parts ?? {});
-}
-
-function measureScenario(scenario: Scenario, { seed, timers: rules }: MeasureJob, host: HostServices): Measurements {
-  const timers = rules.map((rule) => new MarkTimer(rule));
-  const run = runScenario(scenario, {
-    seed,
-    host,
-    executionMode: 'direct',
-    warnings: scenario.strict !== undefined,
-    // The availability phases come from the trace, whose size grows with the run. `history: measured` does without.
-    trace: scenario.history === 'measured' ? 'off' : 'events',
-    ...(timers.length > 0 && { observer: (event) => timers.forEach((timer) => timer.see(event)) }),
-  });
-  const summary = summaryOf(run);
-  return {
-    verdict: run.verdict,
-    digest: run.result.digest,
-    values: { ...measure(summary), ...measureParts(run.result.parts ?? []) },
-    load: offeredLoadOf(scenario),
-    operations: summary.operations,
-    ...(timers.length > 0 && {
-      timings: Object.fromEntries(timers.map(({ rule, timing }) => [timerKey(rule), timing])),
-      marks: [...run.result.marks.keys()],
-    }),
-  };
 }

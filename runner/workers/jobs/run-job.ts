@@ -16,6 +16,7 @@ import { grouped } from '../../../report/text/layout.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import {
   runScenario,
+  serviceOf,
   summaryOf,
   traceFooter,
   traceHeader,
@@ -221,6 +222,7 @@ export function reportOf(
   const { scenario, result } = run;
   const workload = summaryOf(run);
   const { operations: total, ok, failed, unknown, served, inFlight } = workload;
+  const service = serviceOf(run);
   const added = addedReport(run.added);
   const { sent, delivered, dropped, bytes, syncs } = result.statistics;
   const layout = traceLayout(scenario);
@@ -247,6 +249,7 @@ export function reportOf(
     ...checksReport(run),
     properties: run.properties.map(({ property, verdict, says }) => ({ property, verdict, says: says ?? null })),
     operations: { total, ok, failed, unknown, served, inFlight },
+    ...(service && { service }),
     throughput: workload.throughput,
     latencies: result.latencies,
     latency: workload.latency,

@@ -1,5 +1,7 @@
 import { kv, linearizable, type Operation, operationsOf } from '../../../checkers/index.js';
 import { type Micros, type RunResult, toJson, type TraceEvent } from '../../../engine/index.js';
+import { requestOf } from '../../../harness/timeline/requests.js';
+import { Timeline } from '../../../harness/timeline/timeline.js';
 import { CALM_FROM, CLIENTS, isFinal, STOP } from './crash-run.js';
 
 /** Baseline measurements from before the crash. Only messages between nodes are counted. */
@@ -74,24 +76,18 @@ export function outageOf(result: RunResult, crashAt: Micros): Outage {
       hit.size === 0
         ? null
         : longestGap(
-            byReturn.filter(({ client }) => hit.has(client)),
+            operations.filter(({ client }) => hit.has(client)),
             crashAt,
           ),
-    downtime: longestGap(byReturn, crashAt),
+    downtime: longestGap(operations, crashAt),
     recovery: unanswered.length === 0 ? 0 : unanswered.at(-1)!.invokedAt - crashAt,
     unanswered: unanswered.length,
   };
 }
 
-function longestGap(answers: readonly Operation[], from: Micros): Micros {
-  let last = from;
-  let longest = 0;
-  for (const { returnedAt } of answers) {
-    if (returnedAt! < from) continue;
-    longest = Math.max(longest, returnedAt! - last);
-    last = returnedAt!;
-  }
-  return Math.max(longest, STOP - last);
+function longestGap(operations: readonly Operation[], from: Micros): Micros {
+  const requests = operations.map((operation) => requestOf(operation, STOP));
+  return new Timeline(requests, { period: { from, to: STOP } }).longestGap;
 }
 
 /** Counts the acknowledged appends, and those that are missing from the final reads. */

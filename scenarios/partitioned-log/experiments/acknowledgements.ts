@@ -14,6 +14,8 @@ import {
   type ExperimentReport,
 } from '../../../harness/experiment/experiment.js';
 import { bar, Bench, exactly, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { requestsOf } from '../../../harness/timeline/requests.js';
+import { Timeline } from '../../../harness/timeline/timeline.js';
 
 const RECORDS_PER_SECOND = 200;
 const CRASH_AT = seconds(1);
@@ -88,17 +90,6 @@ function latencies(history: readonly HistoryEvent[]): number[] {
   return found.toSorted((a, b) => a - b);
 }
 
-function longestGap(history: readonly HistoryEvent[]): number {
-  let last = 0;
-  let gap = 0;
-  for (const { type, time } of history) {
-    if (type !== 'ok') continue;
-    gap = Math.max(gap, time - last);
-    last = time;
-  }
-  return gap;
-}
-
 class Measurement {
   readonly bench = new Bench();
 
@@ -109,7 +100,7 @@ class Measurement {
     const sorted = latencies(history);
     outcome.p50Ms.add(quantile(sorted, 0.5) / 1_000);
     outcome.p99Ms.add(quantile(sorted, 0.99) / 1_000);
-    outcome.gapMs.add(longestGap(history) / 1_000);
+    outcome.gapMs.add(new Timeline(requestsOf(history, course.until)).longestGap / 1_000);
     outcome.lost.add(lost);
     if (lost > 0) outcome.losing += 1;
     outcome.doubled.add(log.length - held.size);

@@ -12,6 +12,8 @@ import { Z_9999 } from '../../../harness/experiment/binomial.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
 import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
 import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { requestsOf } from '../../../harness/timeline/requests.js';
+import { Timeline } from '../../../harness/timeline/timeline.js';
 
 /** A failover from the active site to the passive one. Times are in milliseconds. */
 interface Case {
@@ -86,9 +88,7 @@ function measure(bench: Bench, one: Case, runs: number, seed: string): Gaps {
     if (i % BUSY_EVERY !== 0) continue;
     const { result } = bench.run({ ...config, clients: clientsOf(one) });
     gaps.busy.add((tookOverAt(result) - crashAt) / 1_000);
-    const answers = result.history.filter(({ type }) => type === 'ok');
-    const after = answers.findIndex(({ node }) => node === 'n2');
-    gaps.clients.add((answers[after]!.time - answers[after - 1]!.time) / 1_000);
+    gaps.clients.add(new Timeline(requestsOf(result.history, result.virtualTime)).longestGap / 1_000);
   }
   return gaps;
 }

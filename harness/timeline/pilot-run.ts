@@ -1,0 +1,181 @@
+import { isEndless } from '../../engine/faults/fault.js';
+import { Simulation, type Fault, type HistoryEvent, type Micros, type ObservedEvent } from '../../engine/index.js';
+import { simulationConfig } from '../run/run.js';
+import type { Scenario } from '../schema/scenario.js';
+import type { SkipOptions } from './skip-steady.js';
+import { Steadiness, type ServiceState } from './steadiness.js';
+import type { SteadySample } from './time-scale.js';
+
+/** An instant of a plan at which faults begin or end. The faults are given by their indices in the plan. */
+export interface PlanChange {
+  readonly time: Micros;
+  readonly begins: readonly number[];
+  readonly ends: readonly number[];
+}
+
+/** The ways in which skipping may have affected a result. Times are in microseconds of the original plan. */
+export interface SkipLimits {
+  /**
+   * The number of shortened faults that ended while the service was down, or just before another fault began. Their
+   * nodes had missed fewer updates than they would have, so they caught up sooner.
+   */
+  catchUps: number;
+  /** The skipped time in which the service came and went, so that a sample can only estimate it. */
+  sampledTime: Micros;
+  /** The skipped time that counts as an outage, although a quorum was up or the protocol declares none. */
+  presumedDownTime: Micros;
+}
+
+/** These lengths are multiples of `Steadiness.unit`, which is usually a second. */
+const FIRST_LOOK = 2;
+/** The time for which the pilot waits for a state that contradicts the quorum to change. */
+const PATIENCE = 32;
+/** The time that is shared among all mixed periods, in proportion to their true lengths. */
+const SAMPLING_BUDGET = 8_000;
+/** A slow failover also looks mixed, but not in this many consecutive looks. */
+const MIXED_LOOKS_MIN = 3;
+
+const OPERATION_EVENTS: readonly ObservedEvent['kind'][] = ['invoke', 'ok', 'fail', 'info'];
+
+/** A run that makes each change of a plan as soon as the service has become steady after the previous one. */
+export class PilotRun {
+  readonly samples: SteadySample[] = [];
+  readonly limits: SkipLimits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0 };
+  skipped: Micros = 0;
+  readonly simulation: Simulation;
+  private readonly steadiness: Steadiness;
+  private readonly faults: readonly Fault[];
+  /** The active faults by index, each with the function that ends it, and `servedSkipped` when it began. */
+  private readonly active = new Map<number, { end(at: Micros): void; readonly servedSkipped: Micros }>();
+  /** The sets of active faults under which the system has stayed down for `PATIENCE`, since it last served. */
+  private hopeless: (readonly string[])[] = [];
+  /** The skipped time in which requests were served. */
+  private servedSkipped: Micros = 0;
+  /** Nothing is skipped until the scripted requests and the opening phase are over, so their times stay valid. */
+  private readonly preludeEnd: Micros;
+
+  /** @param loadEnd the time at which the clients stop */
+  constructor(
+    scenario: Scenario,
+    { outageAfter, ...options }: SkipOptions,
+    private readonly loadEnd: Micros,
+  ) {
+    const { clients, script = [], until, budget } = scenario;
+    this.faults = scenario.faults ?? [];
+    this.steadiness = new Steadiness(scenario, outageAfter);
+    const preludeEnds = [clients?.start ?? 0, clients?.opening?.until ?? 0, ...script.map(({ at }) => at)];
+    this.preludeEnd = preludeEnds.reduce((last, time) => Math.max(last, time));
+    this.simulation = new Simulation({
+      ...simulationConfig(scenario, { ...options, executionMode: 'direct' }),
+      // No fault begins or ends on its own.
+      faults: this.faults.map((fault) => ({ ...fault, at: until + 1, ...(fault.for !== undefined && { for: until }) })),
+      budget: { events: Number.MAX_SAFE_INTEGER, ...budget },
+      history: 'measured',
+      recordsQuorum: true,
+      observer: ({ kind, body }) => {
+        if (OPERATION_EVENTS.includes(kind)) this.steadiness.note(body as unknown as HistoryEvent);
+      },
+    });
+  }
+
+  /** Runs to the end of the load, and returns the time in the run of each change, by its time in the plan. */
+  follow(changes: readonly PlanChange[]): Map<Micros, Micros> {
+    const times = new Map<Micros, Micros>();
+    let [previous, isCatchingUp] = [-1, false];
+    try {
+      for (const change of changes) {
+        const state = this.runUntilSteady(Math.max(0, previous), change.time);
+        const isNeeded = state === undefined && change.begins.length > 0;
+        if (isCatchingUp && isNeeded) this.limits.catchUps++;
+        previous = this.freeInstant(Math.max(previous + 1, change.time - this.skipped));
+        times.set(change.time, previous);
+        isCatchingUp = this.apply(change, previous);
+        if (isCatchingUp && state !== undefined && state !== 'serving') this.limits.catchUps++;
+      }
+      this.runUntilSteady(Math.max(0, previous), this.loadEnd);
+    } finally {
+      this.simulation.system.os?.close();
+    }
+    return times;
+  }
+
+  /**
+   * Runs from one change towards the next, and looks at the second half of the time so far whenever it has doubled.
+   *
+   * @param next the time of the next change in the plan
+   * @returns the state that continues for the rest of the interval, or undefined if nothing was skipped
+   */
+  private runUntilSteady(changedAt: Micros, next: Micros): ServiceState | undefined {
+    const { steadiness, simulation } = this;
+    const start = Math.max(changedAt, this.preludeEnd);
+    const length = next - this.skipped - start;
+    steadiness.forgetBefore(start);
+    let mixedLooks = 0;
+    for (let elapsed = FIRST_LOOK * steadiness.unit; elapsed < length; elapsed *= 2) {
+      if (!simulation.goTo({ time: start + elapsed })) return undefined;
+      const from = start + elapsed / 2;
+      const state = steadiness.stateIn({ from, to: start + elapsed });
+      if (state === 'mixed') mixedLooks++;
+      if (!this.isSteady(state, elapsed / steadiness.unit, length, mixedLooks)) continue;
+      // An outage that the next change causes begins with the last reply before it, which must not get the weight.
+      this.skip({ from, to: start + elapsed - Math.floor(steadiness.unit / 4), skipped: length - elapsed }, state);
+      return state;
+    }
+    return undefined;
+  }
+
+  private isSteady(state: ServiceState, units: number, length: Micros, mixedLooks: number): boolean {
+    if (state === 'idle' || units < FIRST_LOOK) return false;
+    if (state === 'mixed') return mixedLooks >= MIXED_LOOKS_MIN && units >= (SAMPLING_BUDGET * length) / this.loadEnd;
+    const { quorum } = this.simulation.system.faults;
+    const hasQuorum = quorum?.hasQuorum ?? true;
+    if (state === 'serving') return (hasQuorum && !quorum?.record().unrecovered.length) || units >= PATIENCE;
+    // More faults will not revive a system that has stayed down under some of them.
+    const active = this.activeFaults();
+    const isHopeless = this.hopeless.some((faults) => faults.every((fault) => active.includes(fault)));
+    if (!isHopeless && units >= PATIENCE) this.hopeless.push(active);
+    return !hasQuorum || isHopeless || units >= PATIENCE;
+  }
+
+  private activeFaults(): string[] {
+    return Array.from(this.active.keys(), (number) => JSON.stringify({ ...this.faults[number], at: 0, for: 0 }));
+  }
+
+  private skip(sample: SteadySample, state: ServiceState): void {
+    this.samples.push(sample);
+    this.skipped += sample.skipped;
+    if (state === 'mixed') this.limits.sampledTime += sample.skipped;
+    if (state !== 'down') {
+      this.servedSkipped += sample.skipped;
+      this.hopeless = [];
+    } else if (this.simulation.system.faults.quorum?.hasQuorum !== false)
+      this.limits.presumedDownTime += sample.skipped;
+  }
+
+  /**
+   * Advances to just before the first instant from `time` on at which nothing else happens. The shortened scenario
+   * schedules its faults in advance, so it would order them differently among simultaneous events.
+   */
+  private freeInstant(time: Micros): Micros {
+    if (time === 0) return time;
+    let instant = Math.max(time, this.simulation.now + 1);
+    while (this.simulation.goTo({ time: instant - 1 }) && this.simulation.nextTime === instant) instant++;
+    return instant;
+  }
+
+  /** Schedules a change. Returns true if it ends a fault during which service was skipped. */
+  private apply({ begins, ends }: PlanChange, at: Micros): boolean {
+    const { active, servedSkipped } = this;
+    for (const number of begins) {
+      const end = this.simulation.system.faults.bringForward(number, at);
+      const fault = this.faults[number]!;
+      if (fault.for !== undefined || isEndless(fault)) active.set(number, { end, servedSkipped });
+    }
+    const hasMissedUpdates = ends.some((number) => active.get(number)!.servedSkipped < servedSkipped);
+    for (const number of ends) {
+      active.get(number)!.end(at);
+      active.delete(number);
+    }
+    return hasMissedUpdates;
+  }
+}

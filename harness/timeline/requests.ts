@@ -1,0 +1,49 @@
+import type { Operation } from '../../checkers/index.js';
+import { isServed } from '../../engine/clients/is-served.js';
+import type { History, HistoryEvent, Micros } from '../../engine/index.js';
+import type { Period } from '../check/service-sample.js';
+import { weightedQuantiles } from '../statistics.js';
+
+/** One operation, from its invocation to its completion or the end of the run. */
+export interface TimedRequest extends Period {
+  readonly hasEnded: boolean;
+  readonly outcome: 'ok' | 'fail' | 'info';
+  readonly isServed: boolean;
+  /** The number of requests that this one stands for: 1, unless steady periods were skipped. */
+  readonly weight: number;
+}
+
+/** Returns the operations of a history, in the order in which they began. */
+export function requestsOf(history: History, until: Micros): TimedRequest[] {
+  const open = new Map<HistoryEvent['process'], number>();
+  const requests: TimedRequest[] = [];
+  for (const event of history) {
+    const { type, process, time } = event;
+    if (type === 'invoke') {
+      open.set(process, requests.length);
+      requests.push({ from: time, to: until, hasEnded: false, outcome: 'info', isServed: false, weight: 1 });
+    } else if (open.has(process)) {
+      const index = open.get(process)!;
+      open.delete(process);
+      const { from } = requests[index]!;
+      requests[index] = { from, to: time, hasEnded: true, outcome: type, isServed: isServed(event), weight: 1 };
+    }
+  }
+  return requests;
+}
+
+/** Converts an operation that has already been paired with its completion. */
+export function requestOf({ invokedAt, returnedAt, outcome, error }: Operation, until: Micros): TimedRequest {
+  const type = outcome === 'ok' ? 'ok' : outcome === 'failed' ? 'fail' : 'info';
+  const hasEnded = returnedAt !== undefined;
+  const wasServed = isServed({ type, ...(error !== undefined && { error }) });
+  return { from: invokedAt, to: returnedAt ?? until, hasEnded, outcome: type, isServed: wasServed, weight: 1 };
+}
+
+export function totalWeight(requests: readonly TimedRequest[]): number {
+  return requests.reduce((sum, { weight }) => sum + weight, 0);
+}
+
+export function latencyQuantiles(requests: readonly TimedRequest[]): (q: number) => Micros {
+  return weightedQuantiles(requests.map(({ from, to, weight }) => ({ value: to - from, weight })));
+}

@@ -1,0 +1,112 @@
+import type { Micros } from '../../engine/index.js';
+import { overlapOf, type Period } from '../check/service-sample.js';
+import { beforeFinalReads } from '../run/final-reads.js';
+import type { ScenarioRun } from '../run/scenario-run.js';
+import { requestsOf } from './requests.js';
+import { STOP_MIN, stopOf, type ServiceStop } from './service-stop.js';
+import type { Silence } from './silences.js';
+import { Timeline, type TimelineOptions } from './timeline.js';
+
+/** A silence that lasted longer than `outageAfter`. Times are in microseconds. */
+export interface ServiceOutage {
+  readonly from: Micros;
+  readonly to: Micros;
+  /**
+   * The length and the number of the outages that this entry stands for, whose product is `to` − `from`. The count is 1,
+   * unless the outage is in a sample of a period that was skipped.
+   */
+  readonly length: Micros;
+  readonly count: number;
+  /** The time until service resumed, from the return of a quorum or else from the start. Null if it never did. */
+  readonly recovery: Micros | null;
+}
+
+/** The time in service of one run. Times are in microseconds, and fractions are between 0 and 1. */
+export interface ServiceSummary {
+  /** The period under load: from the first request to the end of the last one. */
+  readonly from: Micros;
+  readonly to: Micros;
+  /** The length above which a silence is an outage. */
+  readonly outageAfter: Micros;
+  /** The fraction of the period that was outside outages. */
+  readonly servedTime: number;
+  /** The fraction of the period in which the faults left a quorum up and connected. Null if that is unknown. */
+  readonly quorumTime: number | null;
+  /** The longest time between two served requests for which requests were pending, whichever faults were active. */
+  readonly longestSilence: Micros;
+  readonly outages: readonly ServiceOutage[];
+  /** The periods without a quorum. */
+  readonly quorumLosses: readonly { readonly from: Micros; readonly to: Micros }[];
+  /** Present if the run ended in a long outage. */
+  readonly stopped: ServiceStop | null;
+}
+
+/** Returns the timeline of a run's workload, without the final reads. */
+export function timelineOf({ result }: ScenarioRun, options?: TimelineOptions): Timeline {
+  const { history, virtualTime } = beforeFinalReads(result);
+  return new Timeline(requestsOf(history, virtualTime), options);
+}
+
+/**
+ * Measures for how much of the time a run served its clients. The quorum is known if the protocol declares one, and the
+ * run was traced or had `recordsQuorum`.
+ *
+ * @param options `outageAfter` is the length in microseconds above which a silence is an outage. By default, it depends
+ *   on the load.
+ * @returns null if the history has no operation that took time
+ */
+export function serviceOf(run: ScenarioRun, options: { readonly outageAfter?: Micros } = {}): ServiceSummary | null {
+  return summarizeService(run, timelineOf(run, options));
+}
+
+/** Converts a run's timeline to plain data, in true times. */
+export function summarizeService(run: ScenarioRun, timeline: Timeline): ServiceSummary | null {
+  const { scale, period, uptime, outageAfter, longestSilence } = timeline;
+  if (uptime === null) return null;
+  const { quorum } = run.result;
+  const quorumLosses = (quorum?.losses ?? [])
+    .filter((loss) => overlapOf(loss, period) > 0)
+    .map(({ from, to }) => scale.truePeriod({ from: Math.max(from, period.from), to: Math.min(to, period.to) }));
+  const whole = scale.truePeriod(period);
+  const lostTime = quorumLosses.reduce((sum, { from, to }) => sum + to - from, 0);
+  return {
+    ...whole,
+    outageAfter,
+    servedTime: uptime,
+    quorumTime: quorum === undefined ? null : 1 - lostTime / (whole.to - whole.from),
+    longestSilence,
+    outages: timeline.outages.map((silence) => outageOf(silence, timeline, quorumLosses)),
+    quorumLosses,
+    stopped: stopOf(run, timeline),
+  };
+}
+
+function outageOf(silence: Silence, { scale }: Timeline, quorumLosses: readonly Period[]): ServiceOutage {
+  const { from, to } = scale.truePeriod(silence);
+  const length = scale.lengthOf(silence);
+  const quorumReturned = quorumLosses.findLast((loss) => loss.to <= to)?.to ?? from;
+  const recovery = silence.hasEnded ? Math.min(length, to - quorumReturned) : null;
+  return { from, to, length, count: (to - from) / length, recovery };
+}
+
+/** The fractions of requests and of time differ if one is this much larger than the other, counting what failed. */
+const FAILURE_RATIO_MAX = 1.25;
+const DIFFERENCE_MIN = 0.01;
+/** Clients notice an outage up to one request late, so it may be slightly shorter than the loss of the quorum. */
+const QUORUM_TOLERANCE = 0.99;
+
+/** True if the fraction of requests that were served would mislead as a fraction of time, or the other way round. */
+export function fractionsDiffer(servedRequests: number, { from, to, outages }: ServiceSummary): boolean {
+  // Nearly every run begins with an election, which is no reason for a warning.
+  const later = outages.filter((outage) => outage.from > from || outage.length >= STOP_MIN);
+  const servedTime = 1 - later.reduce((sum, outage) => sum + outage.to - outage.from, 0) / (to - from);
+  const [less, more] = [1 - Math.max(servedRequests, servedTime), 1 - Math.min(servedRequests, servedTime)];
+  // 99.99 % and 99.9 % are close, but the second means ten times as much downtime.
+  const isTenfold = servedTime < servedRequests && more > 10 * less;
+  return isTenfold || (more - less > DIFFERENCE_MIN && more > FAILURE_RATIO_MAX * less);
+}
+
+/** True if the system appears to have served for longer than it had a quorum. */
+export function exceedsQuorum({ servedTime, quorumTime }: Pick<ServiceSummary, 'servedTime' | 'quorumTime'>): boolean {
+  return quorumTime !== null && 1 - servedTime < QUORUM_TOLERANCE * (1 - quorumTime);
+}

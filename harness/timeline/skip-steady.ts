@@ -1,0 +1,89 @@
+import { setupEnd } from '../../engine/config.js';
+import { kindOf } from '../../engine/faults/fault.js';
+import { UsageError, type Fault, type Micros } from '../../engine/index.js';
+import type { RunOptions } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import { withSettings, type Settings } from '../schema/settings.js';
+import { PilotRun, type PlanChange, type SkipLimits } from './pilot-run.js';
+import { TimeScale } from './time-scale.js';
+
+/** A scenario whose steady periods have been cut out, for one seed. */
+export interface ShortenedScenario {
+  readonly scenario: Scenario;
+  /** The settings that turn the original scenario into the shortened one. */
+  readonly settings: Settings;
+  readonly scale: TimeScale;
+  readonly limits: SkipLimits;
+  /** The end of the pilot run, and the digest that the shortened scenario also has there. */
+  readonly pilotEnd: { readonly time: Micros; readonly digest: string };
+}
+
+export interface SkipOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'> {
+  readonly outageAfter?: Micros | undefined;
+}
+
+/**
+ * Shortens a long plan of faults without changing its time scale. After each change, a pilot run continues only until
+ * the service is steady, and then moves on to the next change. The result is an ordinary scenario that repeats the
+ * pilot run with this seed, so it can be checked, traced and shrunk like any other.
+ *
+ * @throws UsageError if the load is not constant, or a fault has no fixed time
+ */
+export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedScenario {
+  const problem = whyNotSteady(scenario);
+  if (problem !== null)
+    throw new UsageError('skip-steady', `the steady periods of ${scenario.name} cannot be skipped: ${problem}`);
+  const { faults = [], clients, until, budget } = scenario;
+  const loadEnd = Math.min(clients?.stop ?? until, until);
+  const changes = changesOf(scenario);
+  const pilot = new PilotRun(scenario, options, loadEnd);
+  const times = pilot.follow(changes.filter(({ time }) => time < loadEnd));
+  const shortTime = (time: Micros): Micros => times.get(time) ?? time - pilot.skipped;
+  const shortFaults = faults.map((fault, number) => {
+    const { after: _, ...input } = scenario.input.faults![number]!;
+    const start = startOf(fault, scenario);
+    const at = shortTime(start);
+    return { ...input, at, ...(fault.for !== undefined && { for: shortTime(start + fault.for) - at }) };
+  });
+  const settings = {
+    faults: JSON.stringify(shortFaults),
+    until: String(shortTime(until)),
+    ...(clients?.stop !== undefined && { 'clients.stop': String(shortTime(clients.stop)) }),
+    'budget.events': String(budget?.events ?? Number.MAX_SAFE_INTEGER),
+  };
+  const { samples, limits, simulation } = pilot;
+  const pilotEnd = { time: simulation.now, digest: simulation.digest };
+  return { scenario: withSettings(scenario, settings), settings, scale: new TimeScale(samples), limits, pilotEnd };
+}
+
+function whyNotSteady({ clients, faults = [], history }: Scenario): string | null {
+  if (clients === undefined || clients.count === 0 || clients.operations.length === 0)
+    return 'it has no clients that generate operations';
+  if (clients.load !== undefined) return 'clients.load changes the load over time';
+  if (clients.operationsMax !== undefined || clients.operations.every(({ times }) => times !== undefined))
+    return 'its clients stop after a number of operations';
+  if (history === 'measured') return 'history is "measured", so the service cannot be measured';
+  const index = faults.findIndex((fault) => !isTimed(fault));
+  return index < 0 ? null : `fault ${index + 1} (${faults[index]!.do}) does not begin and end at fixed times`;
+}
+
+function isTimed(fault: Fault): boolean {
+  const isTemporaryRepair = kindOf(fault).repairs === true && fault.for !== undefined;
+  return fault.when === undefined && (fault.times ?? 1) === 1 && fault.rolling === undefined && !isTemporaryRepair;
+}
+
+function startOf({ at = 0, after = 0 }: Fault, scenario: Scenario): Micros {
+  return Math.max(at, setupEnd(scenario)) + after;
+}
+
+/** Lists the instants at which faults begin or end, in order. Faults that end together do so in the order of their start. */
+function changesOf(scenario: Scenario): PlanChange[] {
+  const changes = new Map<Micros, { time: Micros; begins: number[]; ends: number[] }>();
+  const changeAt = (time: Micros) => changes.get(time) ?? changes.set(time, { time, begins: [], ends: [] }).get(time)!;
+  const starts = (scenario.faults ?? []).map((fault, number) => ({ fault, number, start: startOf(fault, scenario) }));
+  for (const { fault, number, start } of starts.sort((a, b) => a.start - b.start)) {
+    changeAt(start).begins.push(number);
+    if (fault.for !== undefined) changeAt(start + fault.for).ends.push(number);
+  }
+  return [...changes.values()].sort((a, b) => a.time - b.time);
+}

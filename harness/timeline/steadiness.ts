@@ -1,0 +1,61 @@
+import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import { seconds, type History, type HistoryEvent, type Micros } from '../../engine/index.js';
+import type { Period } from '../check/service-sample.js';
+import type { Scenario } from '../schema/scenario.js';
+import { requestsOf } from './requests.js';
+import { defaultOutageAfter } from './silences.js';
+import { Timeline } from './timeline.js';
+
+/**
+ * The service in a period. `serving`: every request ended promptly, and there was no outage. `down`: one outage covered
+ * it. `idle`: no client sent anything. `mixed`: anything else, as when only some keys are available.
+ */
+export type ServiceState = 'serving' | 'down' | 'idle' | 'mixed';
+
+const UNIT_MIN = seconds(1);
+const OUTAGES_PER_UNIT = 4;
+/** The number of served requests from which the usual latency and load are estimated. */
+const CALIBRATION_REQUESTS = 20;
+
+/** Follows the operations of a run in progress, and tells what the service was like in its recent past. */
+export class Steadiness {
+  private recent: HistoryEvent[] = [];
+  private readonly timeout: Micros;
+
+  /** @param outageAfter by default, an estimate from the first served requests */
+  constructor(
+    { clients }: Scenario,
+    private outageAfter?: Micros,
+  ) {
+    this.timeout = clients?.timeout ?? DEFAULT_TIMEOUT;
+  }
+
+  /** The shortest period in which an outage is sure to show. */
+  get unit(): Micros {
+    return Math.max(UNIT_MIN, this.timeout, OUTAGES_PER_UNIT * (this.outageAfter ?? 0));
+  }
+
+  note(event: HistoryEvent): void {
+    this.recent.push(event);
+  }
+
+  /** Discards the operations that can have no effect on the periods after this time. */
+  forgetBefore(time: Micros): void {
+    if (this.outageAfter !== undefined) this.recent = this.recent.filter((one) => one.time >= time - this.timeout);
+  }
+
+  /** @param period must end at the current time */
+  stateIn(period: Period): ServiceState {
+    const requests = requestsOf(this.recent as History, period.to);
+    if (requests.filter(({ isServed }) => isServed).length >= CALIBRATION_REQUESTS)
+      this.outageAfter ??= defaultOutageAfter(requests);
+    const { outages, silences, outageAfter } = new Timeline(requests, { outageAfter: this.outageAfter });
+    const inside = requests.filter(({ to }) => to > period.from);
+    if (inside.length === 0) return 'idle';
+    const last = silences.at(-1)!;
+    if (!last.hasEnded && last.from <= period.from && outages.at(-1) === last) return 'down';
+    const isPrompt = inside.every(({ from, to }) => to - from <= outageAfter);
+    const hasOutage = outages.some(({ to }) => to > period.from);
+    return isPrompt && !hasOutage && inside.some(({ isServed }) => isServed) ? 'serving' : 'mixed';
+  }
+}

@@ -1,0 +1,96 @@
+import type { Micros } from '../../engine/index.js';
+import type { Period } from '../check/service-sample.js';
+import { totalWeight, type TimedRequest } from './requests.js';
+import { defaultOutageAfter, silencesOf, type Silence } from './silences.js';
+import { TimeScale } from './time-scale.js';
+
+/** An outage, or the time between two outages. */
+export interface ServiceInterval extends Period {
+  readonly isServing: boolean;
+  /** The true length divided by the simulated length: 1, unless steady periods were skipped. */
+  readonly weight: number;
+}
+
+export interface TimelineOptions {
+  /** The length above which a silence is an outage. Default: relative to the load. */
+  readonly outageAfter?: Micros | undefined;
+  readonly scale?: TimeScale | undefined;
+  /** The part of the run that the intervals and the replies cover. Default: from the first request to the end of the last one. */
+  readonly period?: Period;
+}
+
+/**
+ * The service that clients got in one run, from which every metric of availability is computed. Faults play no part in
+ * it, so they cannot split an outage. All times are those of the run, and `scale` converts them to true times.
+ */
+export class Timeline {
+  readonly scale: TimeScale;
+  readonly period: Period;
+  readonly requests: readonly TimedRequest[];
+  /** The silences of the whole run. */
+  readonly silences: readonly Silence[];
+  readonly outageAfter: Micros;
+  /** The silences that are longer than `outageAfter`. */
+  readonly outages: readonly Silence[];
+  /** Consecutive intervals that cover the period. */
+  readonly intervals: readonly ServiceInterval[];
+
+  /** @param requests in the order in which they began */
+  constructor(requests: readonly TimedRequest[], { outageAfter, scale, period }: TimelineOptions = {}) {
+    this.scale = scale ?? new TimeScale();
+    this.requests = scale ? requests.map((one) => ({ ...one, weight: scale.weightOf(one) })) : requests;
+    this.period = period ?? {
+      from: requests[0]?.from ?? 0,
+      to: requests.reduce((last, { to }) => Math.max(last, to), 0),
+    };
+    this.silences = silencesOf(requests, { from: 0, to: Infinity });
+    this.outageAfter = outageAfter ?? defaultOutageAfter(this.requests);
+    this.outages = this.silences.filter(({ from, to }) => to - from > this.outageAfter);
+    this.intervals = this.intervalsAround(this.outages);
+  }
+
+  /** The fraction of the true time that was outside outages; null if the period is empty. */
+  get uptime(): number | null {
+    const total = trueLength(this.intervals);
+    return total === 0 ? null : trueLength(this.intervals.filter(({ isServing }) => isServing)) / total;
+  }
+
+  /** The longest true time for which clients were waiting between two served requests. */
+  get longestSilence(): Micros {
+    const trueWait = (silence: Silence): Micros =>
+      silence.waited === 0 ? 0 : (silence.waited / (silence.to - silence.from)) * this.scale.lengthOf(silence);
+    return Math.round(this.silences.reduce((most, silence) => Math.max(most, trueWait(silence)), 0));
+  }
+
+  /** The number of requests that were served after the start of the period, and by its end. */
+  get served(): number {
+    return totalWeight(this.servedInPeriod());
+  }
+
+  /** The longest part of the period in which nothing was served, whether or not a client was waiting. */
+  get longestGap(): Micros {
+    const replies = this.servedInPeriod().map(({ to }) => to);
+    const times = [this.period.from, ...replies.sort((a, b) => a - b), this.period.to];
+    return times.slice(1).reduce((most, to, i) => Math.max(most, this.scale.lengthOf({ from: times[i]!, to })), 0);
+  }
+
+  private servedInPeriod(): TimedRequest[] {
+    const { from, to } = this.period;
+    return this.requests.filter((one) => one.isServed && one.to > from && one.to <= to);
+  }
+
+  private intervalsAround(outages: readonly Silence[]): ServiceInterval[] {
+    const { period } = this;
+    const clamped = (time: Micros): Micros => Math.min(Math.max(time, period.from), period.to);
+    // Outages and the times between them alternate, so the interval at an even index is serving.
+    const times = [period.from, ...outages.flatMap(({ from, to }) => [from, to]).map(clamped), period.to];
+    return times.slice(1).flatMap((to, index) => {
+      const from = times[index]!;
+      return from === to ? [] : { from, to, isServing: index % 2 === 0, weight: this.scale.weightOf({ from, to }) };
+    });
+  }
+}
+
+function trueLength(intervals: readonly ServiceInterval[]): Micros {
+  return intervals.reduce((sum, { from, to, weight }) => sum + (to - from) * weight, 0);
+}

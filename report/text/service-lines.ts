@@ -1,0 +1,63 @@
+import { formatLongDuration } from '../../engine/time.js';
+import type { SkipLimits } from '../../harness/timeline/pilot-run.js';
+import { exceedsQuorum, fractionsDiffer, type ServiceSummary } from '../../harness/timeline/service-summary.js';
+import type { RunReport } from '../json/reports.js';
+import { counted, prose } from './layout.js';
+import type { Terminal } from './terminal.js';
+
+/** The explanations that `run` and `study` add to their warnings. */
+export const SERVICE_ADVICE = {
+  fractionsDiffer:
+    'Clients that wait send few requests, and retries hide an outage (coordinated omission). Conversely, requests can fail while others are served.',
+  exceedsQuorum:
+    'Either requests were served without a quorum, as with leases, or the clients missed outages because the load is too light or outageAfter too long.',
+} as const;
+
+/** Formats a fraction as a percentage, with enough digits to show how far it is from 100 %: `85.7 %` or `99.9987 %`. */
+export function fractionText(fraction: number): string {
+  const digits = fraction >= 1 ? 0 : Math.min(8, Math.max(1, -Math.floor(Math.log10(1 - fraction)) - 1));
+  return `${Number((100 * fraction).toFixed(digits))} %`;
+}
+
+/** Formats the time in service of a run, unless it had no outage and always a quorum. */
+export function serviceLines({ service, operations }: RunReport, terminal: Terminal): string[] {
+  if (service === undefined) return [];
+  const { servedTime, quorumTime, outages, outageAfter, from } = service;
+  const isUneventful = outages.every((outage) => outage.from === from && outage.recovery !== null);
+  if (isUneventful && service.quorumLosses.length === 0) return [];
+  const longest = outages.reduce((most, { length }) => Math.max(most, length), 0);
+  const count = Math.round(outages.reduce((sum, outage) => sum + outage.count, 0));
+  const quorum = quorumTime === null ? '' : `, with a quorum for ${fractionText(quorumTime)}`;
+  const figures =
+    `${fractionText(servedTime)} of the time${quorum}; ${counted(count, 'outage')} of more than ` +
+    `${formatLongDuration(outageAfter)}${count === 0 ? '' : `, the longest ${formatLongDuration(longest)}`}`;
+  const servedRequests = operations.served / Math.max(1, operations.total - operations.inFlight);
+  const remarks = [
+    fractionsDiffer(servedRequests, service) &&
+      `${fractionText(servedRequests)} of the requests were served, which is not the fraction of time`,
+    exceedsQuorum(service) && `The uptime exceeds the time with a quorum. ${SERVICE_ADVICE.exceedsQuorum}`,
+  ];
+  return [
+    ...prose('uptime', figures, terminal),
+    ...remarks.flatMap((remark) => (remark === false ? [] : prose('', remark, terminal))),
+    ...(service.stopped === null ? [] : prose('stopped', service.stopped.message, terminal)),
+  ];
+}
+
+/** Describes the ways in which skipping steady periods may have affected a result. */
+export function skipLimitTexts(
+  { catchUps, sampledTime, presumedDownTime }: SkipLimits,
+  service: ServiceSummary,
+): string[] {
+  const texts = [
+    catchUps > 0 &&
+      `${counted(catchUps, 'shortened fault')} ended when its nodes were needed, and the time to catch up on the skipped updates is left out`,
+    sampledTime > 0 &&
+      `service was irregular for ${formatLongDuration(sampledTime)}, whose figures are estimated from samples`,
+    // A stop has a warning of its own.
+    presumedDownTime > 0 &&
+      service.stopped === null &&
+      `${formatLongDuration(presumedDownTime)} count as outages because service did not resume in the simulated part`,
+  ];
+  return texts.filter((text) => text !== false);
+}

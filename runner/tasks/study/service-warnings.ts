@@ -1,0 +1,69 @@
+import { counted } from '../../../checkers/values.js';
+import { mean } from '../../../harness/statistics.js';
+import { exceedsQuorum, fractionsDiffer, type ServiceSummary } from '../../../harness/timeline/service-summary.js';
+import { configurationText } from '../../../report/html/configuration-text.js';
+import type { ServiceWarning } from '../../../report/json/study-report.js';
+import { fractionText, SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';
+import { groupsOf, someOf, type Measured } from './measured.js';
+import type { Study } from './plan.js';
+
+type ServiceRun = Measured & { readonly service: ServiceSummary };
+
+interface WarningRule {
+  readonly kind: ServiceWarning['kind'];
+  /** Describes the problem in the runs of one configuration, or returns null. */
+  find(runs: readonly ServiceRun[]): string | null;
+  readonly advice: string;
+}
+
+const RULES: readonly WarningRule[] = [
+  { kind: 'stopped', find: findStop, advice: 'No check was violated, so the verdict does not show this.' },
+  { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
+  { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
+  { kind: 'shortened', find: findSkipLimits, advice: 'Set skipSteady: false to simulate all of the time.' },
+];
+
+/** Returns the reasons why the availability of some configurations may mislead. */
+export function serviceWarnings(study: Study, measured: readonly Measured[]): ServiceWarning[] {
+  const groups = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {
+    const runs = group.filter((run): run is ServiceRun => run.service !== undefined);
+    return runs.length === 0 ? [] : { name: configurationText(configuration), runs };
+  });
+  return RULES.flatMap(({ kind, find, advice }) => {
+    const found = groups.map(({ name, runs }) => ({ name, text: find(runs) })).filter(({ text }) => text !== null);
+    if (found.length === 0) return [];
+    const texts = found.map(({ name, text }) => `${name}: ${text}`);
+    return { kind, message: `${someOf(texts, '. ')}. ${advice}`, configurations: found.map(({ name }) => name) };
+  });
+}
+
+function findStop(runs: readonly ServiceRun[]): string | null {
+  const stopped = runs.filter(({ service }) => service.stopped !== null);
+  const [first] = stopped;
+  if (first === undefined) return null;
+  const count = `${stopped.length} of ${counted(runs.length, 'run')}`;
+  return `service stopped for good in ${count}; with seed ${first.seed}, ${first.service.stopped!.message}`;
+}
+
+function findExcess(runs: readonly ServiceRun[]): string | null {
+  const exceeding = runs.map(({ service }) => service).filter(exceedsQuorum);
+  if (exceeding.length === 0) return null;
+  const uptime = fractionText(mean(exceeding.map(({ servedTime }) => servedTime)));
+  const quorum = fractionText(mean(exceeding.map(({ quorumTime }) => quorumTime!)));
+  return `in ${exceeding.length} of ${counted(runs.length, 'run')}, the uptime was ${uptime}, but a quorum was up for only ${quorum} of the time`;
+}
+
+function findDifference(runs: readonly ServiceRun[]): string | null {
+  const fractions = runs.map(({ values, service }) => ({ requests: (values['availability'] ?? 0) / 100, service }));
+  const differing = fractions.filter(({ requests, service }) => fractionsDiffer(requests, service));
+  if (2 * differing.length < runs.length) return null;
+  const requests = fractionText(mean(fractions.map((one) => one.requests)));
+  const uptime = fractionText(mean(runs.map(({ service }) => service.servedTime)));
+  return `${requests} of the requests were served, but the uptime was ${uptime}`;
+}
+
+function findSkipLimits(runs: readonly ServiceRun[]): string | null {
+  const texts = runs.map(({ skipLimits, service }) => (skipLimits ? skipLimitTexts(skipLimits, service) : []));
+  const index = texts.findIndex(({ length }) => length > 0);
+  return index < 0 ? null : `with seed ${runs[index]!.seed}, ${texts[index]!.join('; ')}`;
+}

@@ -37,7 +37,7 @@ describe('a request that never succeeds', () => {
     expect(run.verdict).toBe('ok');
     expect(checksReport(run)).toMatchObject({
       checked: [],
-      notChecked: [{ check: 'request add', reason: 'never succeeded (closed)' }],
+      notChecked: [{ check: 'request add', reason: 'never succeeded (closed)' }, { check: 'reach' }],
     });
   });
 });

@@ -23,6 +23,7 @@ import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { needsStoredPlan, STORED_PLAN } from '../../search/strategies/stored-plan.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
+import { concludedTotals } from '../../search/fuzz/check-tally.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -68,7 +69,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     if (typeof options.seeds !== 'object')
       expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);
-    warnOfLimits(scenario, notCheckedIn(found.checks.filter((total) => total.runs === 0)));
+    warnOfLimits(scenario, notCheckedIn(concludedTotals(found.checks).filter((total) => total.runs === 0)));
     return;
   }
   const { seed, verdict } = found.outcome;

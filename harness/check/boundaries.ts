@@ -23,7 +23,7 @@ export interface BoundaryJudgement {
   readonly judgement: Judgement | null;
 }
 
-const INCOMPLETE = 'its history is incomplete, because the parts behind it are also called around it';
+export const INCOMPLETE = 'its history is incomplete, because the parts behind it are also called around it';
 
 /**
  * Checks the calls that each copy of a part received: against the part's `check`, or else against the guarantee of

@@ -1,5 +1,13 @@
 import type { Aftermath } from '../../engine/control/aftermath.js';
-import type { Fault, Micros, ObservedEvent, RunResult, SimulationConfig, Violation } from '../../engine/index.js';
+import type {
+  Fault,
+  Micros,
+  NotChecked,
+  ObservedEvent,
+  RunResult,
+  SimulationConfig,
+  Violation,
+} from '../../engine/index.js';
 import type { JudgedRun, RunOptions, ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { CheckCoverage } from './coverage.js';
@@ -17,11 +25,29 @@ export interface Check {
    */
   readonly stage: 'history' | 'outcomes' | 'events' | 'service';
   judge(run: FinishedRun): CheckResult;
+  /** Returns the evidence that the check can fail. Only a deferred check omits it, and tries its own corruptions. */
+  corruptions?(run: FinishedRun, passed: CheckResult): Corruptions;
   /**
    * For a check that makes runs of its own. It is called while the nodes still exist, unless the caller has only a
    * result. The function that it returns is called after the run has released its real servers.
    */
   defer?(aftermath: Aftermath | undefined): DeferredCheck;
+}
+
+export interface Corruptions {
+  /** Copies of a passing run that a broken system could have produced. `judge` must reject at least one. */
+  readonly copies: Iterable<FinishedRun>;
+  /** Explains why `judge` rejects none. */
+  readonly unnoticed: () => Unnoticed;
+}
+
+export interface Unnoticed {
+  /** The likely cause. */
+  readonly reason: string;
+  /** True if the run is evidently not meant for this check, as with a consistency level and a read-only workload. */
+  readonly isIncidental?: boolean;
+  /** Further copies. If `judge` rejects one, the check counts as performed, and only `gap` is listed as not checked. */
+  readonly lesser?: { readonly copies: Iterable<FinishedRun>; readonly gap: NotChecked };
 }
 
 export type DeferredCheck = (run: ScenarioRun, config: SimulationConfig, options: RunOptions) => ScenarioRun;
@@ -53,6 +79,8 @@ export interface CheckResult {
   readonly coverage: readonly CheckCoverage[];
   /** If set, the reason why the checker gave up. The run is then undecided, even in a campaign. */
   readonly unfinished?: string | undefined;
+  /** True if the run contradicts the check without proving a violation, for example because it ends before a deadline. */
+  readonly hasDoubt?: boolean;
   /** The check's contribution to the public result of the run. The lists of all checks are concatenated. */
   readonly details?: Partial<Pick<JudgedRun, 'judgement' | 'boundaries' | 'properties' | 'progress'>>;
 }

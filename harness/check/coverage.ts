@@ -18,6 +18,11 @@ export interface CheckCoverage {
    * `undecided` if it produced nothing for a required check to examine.
    */
   readonly isRequired: boolean;
+  /**
+   * Whether the check rejected a corrupted copy of the run. If it did not, `reason` gives the likely cause. Absent if no
+   * corruption was tried.
+   */
+  readonly noticesCorruption?: boolean;
 }
 
 /**

@@ -76,6 +76,11 @@ export function judgeProperty(property: Property, observation: Observation): Jud
   return { property: name, verdict, ...definedFields({ says, time: shown, exhausted, cause }) };
 }
 
+/** True if nothing in a run contradicts a property, even if the run never exercised it. */
+export function isSatisfied(property: Property, observation: Observation): boolean {
+  return checkProperty(property, observation).found.verdict === 'ok';
+}
+
 const LIVENESS: ReadonlySet<Property['property']> = new Set([
   'eventually',
   'eventuallyAlways',

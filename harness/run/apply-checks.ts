@@ -9,6 +9,7 @@ import type { ExploredFindings } from '../check/explored-run.js';
 import { finalReadsStalls } from '../check/final-reads-coverage.js';
 import type { Check, CheckResult, FinishedRun } from '../check/check.js';
 import { checksOf, namesOfChecks } from '../check/checks.js';
+import { isAsWritten, provenCoverage, triesCorruptions } from '../check/corruptions.js';
 import { coverageOf, optional, type CheckCoverage } from '../check/coverage.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../check/recovery.js';
@@ -48,9 +49,10 @@ export function applyChecks(
   const asked = namesOfChecks(general).filter((name) => name !== 'progress' || progress?.unjudged === null);
   const online = watch?.findings(result.violations, asked) ?? null;
   const violations = orderedViolations(result, results, online, explored);
-  const ofChecks = [...results.flatMap((one) => one.coverage), ...unmeasuredChecks(general)];
+  const mustProve = violations.length === 0 && run.isComplete && triesCorruptions(scenario, options);
+  const ofChecks = mustProve ? provenCoverage(checks, results, run, options) : results.flatMap((one) => one.coverage);
   const coverage = [
-    ...coverageOf(scenario, { result, judgement, boundaries }, ofChecks),
+    ...coverageOf(scenario, { result, judgement, boundaries }, [...ofChecks, ...unmeasuredChecks(general)]),
     ...(explored?.coverage ?? []),
   ];
   const { requireChecks = isAsWritten(scenario, options) || !workload.hasMajority } = options;
@@ -77,10 +79,6 @@ export function applyChecks(
     online,
     result,
   };
-}
-
-function isAsWritten(scenario: Scenario, options: RunOptions): boolean {
-  return scenario.plan === undefined && Object.keys(addedBy(options)).length === 0;
 }
 
 function detailsOf(results: readonly CheckResult[]): Required<NonNullable<CheckResult['details']>> {

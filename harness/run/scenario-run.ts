@@ -38,6 +38,8 @@ export interface RunOptions extends Added {
   readonly trace?: TraceLevel;
   /** Passed to the engine; see `SimulationConfig.compare`. */
   readonly compare?: boolean;
+  /** Passed to the engine; see `SimulationConfig.recordsQuorum`. */
+  readonly recordsQuorum?: boolean;
   /** Overrides for individual random choices. */
   readonly choices?: ChoicesOptions;
   /** Switches to another seed after the event with this number. */
@@ -65,6 +67,12 @@ export interface RunOptions extends Added {
    * the nodes is reachable at the end of the run, the default is always true.
    */
   readonly requireChecks?: boolean;
+  /**
+   * If true, a check that passes counts as performed only if it also rejects a corrupted copy of the run, such as one
+   * without its writes. The default is true, unless the run has interventions, adds to the scenario or follows a repro's
+   * plan. In the last two cases, `requireChecks: true` enables it, and `requireChecks: false` disables it in any run.
+   */
+  readonly corruptions?: boolean;
   /**
    * Ends the run early, as soon as a few operations that began after this time have succeeded. No fault may be active
    * after this time unless it is permanent. The checks that need a complete run are then reported as not checked.

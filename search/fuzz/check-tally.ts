@@ -1,4 +1,5 @@
 import type { CheckCoverage } from '../../harness/check/coverage.js';
+import { seedIndex } from './seed-index.js';
 
 /** The coverage of one check over many runs. */
 export interface CheckTotal {
@@ -8,15 +9,34 @@ export interface CheckTotal {
   /** The reason why the check was skipped, taken from one of the runs that skipped it; null if it was never skipped. */
   readonly reason: string | null;
   readonly isRequired: boolean;
+  /** The runs in which the check was applied to corrupted copies. Absent if there were none. */
+  readonly corrupted?: CorruptedRuns | undefined;
+}
+
+interface CorruptedRuns {
+  /** The number of these runs in which the check was required. */
+  readonly runs: number;
+  /** The likely reason why the check rejected no copy in any of these runs; null if it rejected one. */
+  readonly whyUnnoticed: string | null;
+}
+
+/** A campaign tries corruptions in its first seeds, so that a short one has some, and then in every eighth. */
+const SAMPLE = { first: 4, period: 8 };
+/** One run may show nothing by bad luck, for example if a crash comes before the first read. */
+const UNNOTICED_RUNS_MIN = 2;
+
+/** True if a campaign applies its checks to corrupted copies of this seed's run. */
+export function isSampledForCorruptions(seed: string): boolean {
+  const index = seedIndex(seed);
+  return index < SAMPLE.first || index % SAMPLE.period === 0;
 }
 
 export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
-  return coverage.map(({ check, reason, isRequired }) => ({
-    check,
-    reason,
-    isRequired,
-    runs: reason === null ? 1 : 0,
-  }));
+  return coverage.map(({ check, reason, isRequired, noticesCorruption }) =>
+    noticesCorruption === undefined
+      ? { check, reason, isRequired, runs: reason === null ? 1 : 0 }
+      : { check, reason: null, isRequired, runs: 1, corrupted: { runs: isRequired ? 1 : 0, whyUnnoticed: reason } },
+  );
 }
 
 /**
@@ -26,24 +46,42 @@ export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
 export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTotal[]): CheckTotal[] {
   const sum = new Map(one.map((total) => [total.check, total]));
   for (const total of other) {
-    const { runs = 0, reason = null, isRequired = false } = sum.get(total.check) ?? {};
+    const { runs = 0, reason = null, isRequired = false, corrupted: before } = sum.get(total.check) ?? {};
+    const corrupted =
+      before && total.corrupted ? addedCorruptions(before, total.corrupted) : (before ?? total.corrupted);
     const isFirst = total.reason === null || (reason !== null && reason < total.reason);
     sum.set(total.check, {
       check: total.check,
       isRequired: isRequired || total.isRequired,
       runs: runs + total.runs,
       reason: isFirst ? reason : total.reason,
+      ...(corrupted && { corrupted }),
     });
   }
   return [...sum.values()];
 }
 
+function addedCorruptions(one: CorruptedRuns, other: CorruptedRuns): CorruptedRuns {
+  const [a, b] = [one.whyUnnoticed, other.whyUnnoticed];
+  const isNoticed = a === null || b === null;
+  return { runs: one.runs + other.runs, whyUnnoticed: isNoticed ? null : a < b ? a : b };
+}
+
+/** Returns the totals as a report shows them: a check that never rejected a corrupted run was not checked at all. */
+export function concludedTotals(totals: readonly CheckTotal[]): CheckTotal[] {
+  return totals.map(({ corrupted, ...total }) => {
+    if (corrupted === undefined || corrupted.whyUnnoticed === null) return total;
+    const isRequired = corrupted.runs >= UNNOTICED_RUNS_MIN;
+    return { ...total, runs: 0, reason: corrupted.whyUnnoticed, isRequired };
+  });
+}
+
 /**
  * Returns the reason why a campaign is undecided, or null if it is not. A single seed may leave a check with nothing to
  * examine, for example if the last fault ends too late to test progress. The campaign is undecided only if a check that
- * the scenario requires had nothing to examine in any run.
+ * the scenario requires had nothing to examine in any run, or rejected no corruption in the sampled runs.
  */
 export function whyCampaignUndecided(totals: readonly CheckTotal[] = []): string | null {
-  const idle = totals.find(({ isRequired, runs }) => isRequired && runs === 0);
+  const idle = concludedTotals(totals).find(({ isRequired, runs }) => isRequired && runs === 0);
   return idle === undefined ? null : `${idle.check} was not checked in any run: ${idle.reason}`;
 }

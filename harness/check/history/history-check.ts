@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { AnyModel, Judgement, OnlineAnswer } from '../../../checkers/index.js';
+import type { AnyModel, Judgement, OnlineAnswer, Operation } from '../../../checkers/index.js';
 import type { History, HistoryEvent, Micros, Plain, RunResult } from '../../../engine/index.js';
 import type { Path, Problem } from '../../schema/problems.js';
 import { name } from '../../schema/schema-parts.js';
@@ -36,6 +36,12 @@ export interface HistoryCheck {
    * @throws HistoryError if the history does not fit the check
    */
   judge(history: History, options: JudgeOptions): Judgement | null;
+  /** True if the operation may change the state. */
+  readonly isUpdate: (operation: Operation) => boolean;
+  /** Returns copies of a passing history that a broken system could have produced, the likeliest to be rejected first. */
+  corruptions(history: History): Iterable<History>;
+  /** Returns copies whose rejection shows that the check can fail, but not that it would notice a lost update. */
+  lesserCorruptions?(history: History): Iterable<History>;
   /** Checks linearizability or strict serializability, whatever the level is. Absent if neither is defined. */
   judgeAtomicity?(history: History, evidence: boolean): Judgement;
   /** Returns a checker that can stop a run early, unless the level needs the complete history. */

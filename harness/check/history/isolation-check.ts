@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/index.js';
 import { checkTransactions } from '../../../checkers/verdict/check.js';
 import { commonFields, type HistoryCheckKind } from './history-check.js';
+import { hasWriteStep, withoutUpdates } from './history-corruptions.js';
 
 const schema = z.strictObject({
   isolation: z
@@ -19,6 +20,8 @@ export const isolationCheck: HistoryCheckKind<typeof schema> = {
     specification: isolation,
     reads: { names: ['txn'], removals: [] },
     judge: (history) => checkTransactions(history, { consistency: isolation }),
+    isUpdate: hasWriteStep,
+    corruptions: (history) => withoutUpdates(history, hasWriteStep),
     judgeAtomicity: (history) => checkTransactions(history, { consistency: 'strict-serializable' }),
   }),
 };

@@ -7,14 +7,17 @@ import {
   READ_LEVELS,
   type AnyModel,
   type ConsistencyLevel,
+  type Operation,
   type StalenessBound,
 } from '../../../checkers/index.js';
 import { definedFields } from '../../../checkers/maps.js';
+import { isPure } from '../../../checkers/models/model.js';
 import { checkSingleOperations, type OperationsOptions } from '../../../checkers/verdict/check.js';
 import type { Micros } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { selfCheckFields } from '../../schema/self-check-schema.js';
 import { commonFields, REMOVALS, type HistoryCheckKind, type JudgeOptions, type Reads } from './history-check.js';
+import { withMisplacedValue, withoutUpdates, withRepeatedReply } from './history-corruptions.js';
 
 const schema = z.strictObject({
   consistency: z
@@ -61,6 +64,8 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
     const model = modelNamed(specification);
     const staleness: StalenessBound = definedFields({ versions: bound?.versions, us: bound?.time });
     const isEventual = level.endsWith('eventual');
+    const isUpdate = (operation: Operation): boolean =>
+      model.rule(operation.f) !== undefined && !isPure(model, operation);
     return {
       name: level,
       specification,
@@ -85,6 +90,13 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
           ...(isEventual && convergence(settle, options)),
         });
       },
+      isUpdate,
+      *corruptions(history) {
+        yield* withoutUpdates(history, isUpdate);
+        yield* withRepeatedReply(history);
+      },
+      lesserCorruptions: (history) =>
+        withMisplacedValue(history, (one) => (isUpdate(one) ? model.rule(one.f)!.writes?.(one) : undefined)),
       judgeAtomicity: (history, evidence) => checkSingleOperations(history, model, 'linearizable', { evidence }),
       watch() {
         if (level === 'linearizable') return new OnlineLinearizability(model);

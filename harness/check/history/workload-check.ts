@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Operation } from '../../../checkers/index.js';
 import { definedFields } from '../../../checkers/maps.js';
 import { checkWorkload } from '../../../checkers/verdict/check.js';
 import { workloadNamed, workloads } from '../../../checkers/workloads/registry.js';
@@ -7,6 +8,7 @@ import type { History, Micros, RunResult } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
 import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
+import { withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
 
 const schema = z.strictObject({
   workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
@@ -17,6 +19,12 @@ const schema = z.strictObject({
     ),
   ...commonFields,
 });
+
+/** The corruptions of the workloads that do not compare reads with updates. */
+const OWN_CORRUPTIONS: Readonly<Record<string, (history: History) => Iterable<History>>> = {
+  bank: withTornRead,
+  echo: withLostReply,
+};
 
 /** A check for the history of one of the Jepsen and Maelstrom workloads. */
 export const workloadCheck: HistoryCheckKind<typeof schema> = {
@@ -36,6 +44,7 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
 
   create({ workload: specification, settle }) {
     const workload = workloadNamed(specification)!;
+    const isUpdate = ({ f }: Operation): boolean => workload.reads?.includes(f) !== true;
     return {
       name: specification,
       specification,
@@ -44,6 +53,8 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
       settle,
       needsFullRun: settle !== undefined,
       isEndToEnd: workload.isEndToEnd === true,
+      isUpdate,
+      corruptions: OWN_CORRUPTIONS[workload.name] ?? ((history) => withoutUpdates(history, isUpdate)),
       judge(history, { settledAt, result }) {
         const deadline =
           settle === undefined || result === undefined ? undefined : quietSince(history, result) + settle;

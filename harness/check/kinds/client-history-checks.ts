@@ -1,7 +1,8 @@
 import type { Breach } from '../../../checkers/index.js';
 import type { History, Violation } from '../../../engine/index.js';
 import type { Scenario } from '../../schema/scenario.js';
-import type { Check, CheckResult, FinishedRun } from '../check.js';
+import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
+import { historyCorruptions, withHistory } from '../corruptions.js';
 import type { HistoryCheck } from '../history/history-check.js';
 import { historyCheckOf } from '../history/history-checks.js';
 import { withOrigin } from '../origin.js';
@@ -11,7 +12,15 @@ import { whyGivenUp, whyHistoryUnchecked } from '../undecided.js';
 /** The scenario's `check`, applied to the history of the clients. */
 export function clientHistoryChecks(scenario: Scenario): Check[] {
   const check = historyCheckOf(scenario);
-  return check === undefined ? [] : [{ name: check.name, stage: 'history', judge: (run) => judge(check, run) }];
+  if (check === undefined) return [];
+  return [
+    {
+      name: check.name,
+      stage: 'history',
+      judge: (run) => judge(check, run),
+      corruptions: (run) => corruptions(check, run),
+    },
+  ];
 }
 
 function judge(check: HistoryCheck, { scenario, result, evidence }: FinishedRun): CheckResult {
@@ -25,6 +34,11 @@ function judge(check: HistoryCheck, { scenario, result, evidence }: FinishedRun)
     unfinished: whyGivenUp(judgement),
     details: { judgement },
   };
+}
+
+function corruptions(check: HistoryCheck, run: FinishedRun): Corruptions {
+  const replace = (corrupted: History): FinishedRun => withHistory(run, corrupted);
+  return historyCorruptions(check, [{ history: run.result.history, replace }]);
 }
 
 function asViolation(breach: Breach, history: History): Violation {

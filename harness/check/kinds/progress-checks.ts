@@ -1,11 +1,12 @@
 import type { Scenario } from '../../schema/scenario.js';
-import type { Check, CheckResult, FinishedRun } from '../check.js';
+import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
+import { withNothingServed } from '../corruptions.js';
 import { optional, required } from '../coverage.js';
 import { checkProgress, violationsOf } from '../progress.js';
 
 /** The scenario's `progress`. */
 export function progressChecks({ progress }: Scenario): Check[] {
-  return progress === undefined ? [] : [{ name: 'progress', stage: 'service', judge }];
+  return progress === undefined ? [] : [{ name: 'progress', stage: 'service', judge, corruptions }];
 }
 
 function judge({ scenario, addedFaults, workload, recoveryFrom, isComplete }: FinishedRun): CheckResult {
@@ -16,5 +17,17 @@ function judge({ scenario, addedFaults, workload, recoveryFrom, isComplete }: Fi
   const entry = isDisabled
     ? optional('progress', 'the faults last until the run ends')
     : required('progress', progress.unjudged);
-  return { violations: violationsOf(progress), coverage: [entry], details: { progress } };
+  return {
+    violations: violationsOf(progress),
+    coverage: [entry],
+    hasDoubt: progress.unjudged !== null,
+    details: { progress },
+  };
+}
+
+function corruptions(run: FinishedRun): Corruptions {
+  return {
+    copies: [withNothingServed(run)],
+    unnoticed: () => ({ reason: 'it would hold even if no operation were served' }),
+  };
 }

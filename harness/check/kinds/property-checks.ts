@@ -2,29 +2,45 @@ import { definedFields } from '../../../checkers/maps.js';
 import type { ObservedEvent, Violation } from '../../../engine/index.js';
 import type { Property } from '../../schema/property-schema.js';
 import { nodesOf, type Scenario } from '../../schema/scenario.js';
-import type { Check, CheckResult, FinishedRun } from '../check.js';
+import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { optional, required } from '../coverage.js';
-import { judgeProperty, type JudgedProperty, type Observation } from '../properties.js';
+import { isSatisfied, judgeProperty, type JudgedProperty, type Observation } from '../properties.js';
+import { corruptionsOf } from '../property-corruptions.js';
 
 /** The scenario's `properties`. */
 export function propertyChecks({ properties = [] }: Scenario): Check[] {
   return properties.map((property) => {
     const name = property.name ?? property.property;
-    return { name, stage: 'events', judge: (run) => judge(name, property, run) };
+    return {
+      name,
+      stage: 'events',
+      judge: (run) => judge(name, property, run),
+      corruptions: (run) => corruptions(property, run),
+    };
   });
 }
 
 function judge(name: string, property: Property, run: FinishedRun): CheckResult {
   if (run.events === undefined)
     return { violations: [], coverage: [optional(name, 'the events of the run were not collected')] };
-  const judged = judgeProperty(property, observationOf(run, run.events));
+  const observation = observationOf(run, run.events);
+  const judged = judgeProperty(property, observation);
   const { verdict, says, exhausted } = judged;
   return {
     violations: verdict === 'violation' ? [asViolation(judged)] : [],
     coverage: [required(name, verdict === 'undecided' ? (says ?? 'undecided') : null)],
     unfinished: exhausted && `${name} could not be checked: ${says ?? ''}`,
+    hasDoubt: verdict === 'undecided' && !isSatisfied(property, observation),
     details: { properties: [judged] },
   };
+}
+
+function corruptions(property: Property, run: FinishedRun): Corruptions {
+  const ofEvents = corruptionsOf(property);
+  function* copies(): Iterable<FinishedRun> {
+    for (const events of ofEvents.copies(observationOf(run, run.events!))) yield { ...run, events };
+  }
+  return { copies: copies(), unnoticed: () => ({ reason: `it could not have failed: ${ofEvents.whyUnnoticed}` }) };
 }
 
 function observationOf(run: FinishedRun, events: readonly ObservedEvent[]): Observation {

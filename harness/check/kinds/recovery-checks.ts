@@ -1,7 +1,8 @@
 import type { RunResult } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import type { Scenario } from '../../schema/scenario.js';
-import type { Check, CheckResult, FinishedRun } from '../check.js';
+import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
+import { withHistory, withNothingServed } from '../corruptions.js';
 import { optional, required, type CheckCoverage } from '../coverage.js';
 import { checkRecovery } from '../goodput.js';
 import { violationsOf } from '../progress.js';
@@ -11,7 +12,7 @@ const ARRIVALS_MIN = 2000;
 
 /** The scenario's `recovery`. */
 export function recoveryChecks({ recovery }: Scenario): Check[] {
-  return recovery === undefined ? [] : [{ name: 'recovery', stage: 'service', judge }];
+  return recovery === undefined ? [] : [{ name: 'recovery', stage: 'service', judge, corruptions }];
 }
 
 function judge({ scenario, addedFaults, result, workload, recoveryFrom }: FinishedRun): CheckResult {
@@ -19,7 +20,21 @@ function judge({ scenario, addedFaults, result, workload, recoveryFrom }: Finish
   return {
     violations: violationsOf(recovery),
     coverage: [required('recovery', recovery.unjudged), ...unmeasuredLoad(scenario, result)],
+    hasDoubt: recovery.unjudged !== null,
   };
+}
+
+function corruptions(run: FinishedRun): Corruptions {
+  function* copies(): Iterable<FinishedRun> {
+    yield withNothingServed(run);
+    // With `served: 0`, only a growing queue is a violation.
+    const invocations = run.workload.history.filter(({ type }) => type === 'invoke');
+    yield withHistory(
+      run,
+      invocations.map((event, process) => ({ ...event, process })),
+    );
+  }
+  return { copies: copies(), unnoticed: () => ({ reason: 'it would hold even if no operation were ever answered' }) };
 }
 
 /** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */

@@ -1,0 +1,194 @@
+import { operationsOf, pairingOf, type Operation } from '../../../checkers/history/operation.js';
+import { groupBy } from '../../../checkers/maps.js';
+import { canonical, isList, isRecord, sameValue, showValue } from '../../../checkers/values.js';
+import type { History, Value } from '../../../engine/index.js';
+
+/*
+ * Copies of a passing history that a broken system could have produced. None of them contains an invented value,
+ * because every check rejects that, even for a store that keeps nothing.
+ */
+
+/** Each corruption costs one call of the checker. */
+const TRIES_MAX = 8;
+const KEYS_SHOWN = 3;
+const READ_STEPS: readonly Value[] = ['r', 'read'];
+
+/**
+ * Removes updates, as if the system had returned values that nobody wrote. A check notices that only if some result
+ * depends on an update. All updates of one kind go first: that is noticed even if each value is written twice, and the
+ * checker fails at the first read. Single updates follow, for a history in which updates also read.
+ */
+export function* withoutUpdates(history: History, isUpdate: (operation: Operation) => boolean): Iterable<History> {
+  const operations = operationsOf(history);
+  const updates = operations.filter((one) => one.outcome !== 'failed' && isUpdate(one));
+  const { ends } = pairingOf(history);
+  const without = (removed: readonly Operation[]): History => {
+    const lost = new Set(removed);
+    const positions = new Set(operations.flatMap((one, i) => (lost.has(one) ? [one.call, ends[i]!] : [])));
+    return history.filter((_, position) => !positions.has(position));
+  };
+  for (const alike of groupBy(updates, ({ f }) => f).values()) yield without(alike);
+  const sources = transactionsReadByOthers(operations);
+  const candidates = sources.length > 0 ? sources : updates.filter(({ outcome }) => outcome === 'ok');
+  for (const update of candidates.slice(0, TRIES_MAX)) yield without([update]);
+}
+
+/** Gives an operation the reply that an equal request got earlier: a repeated id, or a stale read. */
+export function* withRepeatedReply(history: History): Iterable<History> {
+  for (const [earlier, later] of changedReplies(history)) yield withReply(history, later, earlier.output!);
+}
+
+/**
+ * Gives a read a written value that it must not see. This serves a script in which no read follows a write of its key,
+ * because it tests something else. For example, two reads in a row may overlap a write, and the first must not be the
+ * only one to see it. Or a read of x times out, and a read of y must not get the late reply.
+ *
+ * @param writtenBy returns the value that an operation stores, if it overwrites a register
+ */
+export function* withMisplacedValue(
+  history: History,
+  writtenBy: (operation: Operation) => Value | undefined,
+): Iterable<History> {
+  const operations = operationsOf(history);
+  const writes = operations.filter((one) => one.outcome === 'ok' && writtenBy(one) !== undefined);
+  const readsOfKey = groupBy(
+    operations.filter((one) => one.input === null),
+    ({ key }) => canonical(key),
+  );
+  const readsOf = ({ key }: Operation): readonly Operation[] => readsOfKey.get(canonical(key)) ?? [];
+  const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok';
+  if (writes.some((write) => readsOf(write).some((read) => isAnswered(read) && read.call > write.return))) return;
+  for (const write of writes.slice(0, TRIES_MAX)) {
+    const late = readsOf(write).filter((read) => read.return > write.call);
+    const unanswered = late.find(({ outcome }) => outcome === 'unknown');
+    const others =
+      unanswered === undefined ? [] : [...readsOfKey.values()].flat().filter(({ call }) => call > unanswered.call);
+    const victims = [...late, ...others].filter(isAnswered);
+    for (const read of victims.slice(0, TRIES_MAX)) yield withReply(history, read, writtenBy(write)!);
+  }
+}
+
+/** Gives a read one balance of an earlier read, as if it had seen half of a transfer. */
+export function* withTornRead(history: History): Iterable<History> {
+  const operations = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
+  const reads = operations.filter(({ f }) => f === 'read');
+  for (const [earlier, later] of changedReplies(history))
+    yield withReply(history, later, tornValue(later.output!, earlier.output!));
+  const [first, last] = [reads[0], reads.at(-1)];
+  if (first === undefined || last === undefined) return;
+  // If no transfer lies between two reads, equal reads do not show that transfers are dropped.
+  const isBetweenReads = (one: Operation): boolean => one.call > first.return && one.return < last.call;
+  if (!operations.some((one) => one.f !== 'read' && isBetweenReads(one)))
+    yield withReply(history, last, withOneUnitMore(last.output!));
+}
+
+/** Lets the last answered operation time out. */
+export function* withLostReply(history: History): Iterable<History> {
+  const position = history.findLastIndex(({ type }) => type === 'ok');
+  if (position >= 0) yield history.with(position, { ...history[position]!, type: 'info', error: 'timeout' });
+}
+
+/** Returns pairs of equal requests that got different replies. */
+function changedReplies(history: History): (readonly [earlier: Operation, later: Operation])[] {
+  const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
+  const groups = groupBy(answered, ({ f, key, input }) => canonical([f, key ?? null, input]));
+  return [...groups.values()]
+    .flatMap(([first, ...others]) => {
+      const later = others.find(({ output }) => !sameValue(output, first!.output));
+      return later === undefined ? [] : [[first!, later] as const];
+    })
+    .slice(0, TRIES_MAX);
+}
+
+function withReply(history: History, operation: Operation, value: Value): History {
+  return history.with(operation.return, { ...history[operation.return]!, value });
+}
+
+/** Returns a copy of `value` in which the first number that differs from `earlier` has its earlier value. */
+export function tornValue(value: Value, earlier: Value): Value {
+  let isTorn = false;
+  return mapNumbers(value, earlier, (number, other) => {
+    if (isTorn || typeof other !== 'number' || other === number) return number;
+    isTorn = true;
+    return other;
+  });
+}
+
+/** Returns a copy of `value` in which the last number is larger by 1. In a list of pairs, the first may be a name. */
+export function withOneUnitMore(value: Value): Value {
+  let left = 0;
+  mapNumbers(value, null, () => left++);
+  return mapNumbers(value, null, (number) => (--left === 0 ? number + 1 : number));
+}
+
+/** Replaces each number in `value`. `change` also gets whatever `other` has at the same path. */
+function mapNumbers(value: Value, other: unknown, change: (number: number, other: unknown) => number): Value {
+  if (typeof value === 'number') return change(value, other);
+  const at = (key: string | number): unknown => (other as Record<string, unknown> | null | undefined)?.[key];
+  if (isList(value)) return value.map((item, i) => mapNumbers(item, at(i), change));
+  if (!isRecord(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapNumbers(item, at(key), change)]));
+}
+
+type Step = readonly [f: Value, key: Value, value: Value];
+
+/** Returns the steps of a transaction, such as `["w", "x", 1]`. Any other operation has none. */
+function stepsOf({ input, output = input }: Operation): readonly Step[] {
+  const isStep = (item: Value): boolean => isList(item) && item.length === 3 && typeof item[0] === 'string';
+  return isList(output) && output.every(isStep) ? (output as readonly Step[]) : [];
+}
+
+/** True if the operation is a transaction that writes. */
+export function hasWriteStep(operation: Operation): boolean {
+  return stepsOf(operation).some(([f]) => !READ_STEPS.includes(f));
+}
+
+/** Returns the transactions that wrote a value that another transaction read. */
+function transactionsReadByOthers(operations: readonly Operation[]): Operation[] {
+  const writers = new Map<string, Operation>();
+  for (const operation of operations.filter(({ outcome }) => outcome !== 'failed'))
+    for (const [f, key, value] of stepsOf(operation))
+      if (!READ_STEPS.includes(f)) writers.set(canonical([key, value]), operation);
+  const sources = new Set<Operation>();
+  for (const reader of operations.filter(({ outcome }) => outcome === 'ok')) {
+    if (sources.size >= TRIES_MAX) break;
+    for (const [f, key, value] of stepsOf(reader)) {
+      // A read of a list shows every append.
+      const seen = isList(value) ? [value, ...value] : [value];
+      for (const one of READ_STEPS.includes(f) ? seen : []) {
+        const writer = writers.get(canonical([key, one]));
+        if (writer !== undefined && writer !== reader) sources.add(writer);
+      }
+    }
+  }
+  return [...sources];
+}
+
+/** Returns the likely reason why no result in a history depends on an update. */
+export function whyUpdatesUnseen(history: History, isUpdate: (operation: Operation) => boolean): string {
+  const accesses = operationsOf(history)
+    .filter(({ outcome }) => outcome === 'ok')
+    .flatMap((operation) => {
+      const steps = stepsOf(operation);
+      if (steps.length === 0) return [{ operation, key: operation.key, isWrite: isUpdate(operation) }];
+      return steps.map(([f, key]) => ({ operation, key: key as Value | undefined, isWrite: !READ_STEPS.includes(f) }));
+    });
+  const writes = accesses.filter(({ isWrite }) => isWrite);
+  const reads = accesses.filter(({ isWrite }) => !isWrite);
+  if (writes.length === 0) return 'no update was acknowledged';
+  if (reads.length === 0) return 'no read succeeded';
+  const writesOfKey = groupBy(writes, ({ key }) => canonical(key));
+  const ofWrittenKeys = reads.filter(({ key }) => writesOfKey.has(canonical(key)));
+  if (ofWrittenKeys.length === 0) return `writes ${keysText(writes)}, but reads ${keysText(reads)}`;
+  const followsWrite = ({ operation, key }: (typeof reads)[number]): boolean =>
+    writesOfKey.get(canonical(key))![0]!.operation.return < operation.call;
+  return ofWrittenKeys.some(followsWrite)
+    ? 'no read showed the effect of an update, which this check allows'
+    : 'no read followed a write of its key';
+}
+
+function keysText(accesses: readonly { readonly key: Value | undefined }[]): string {
+  const keys = [...new Set(accesses.flatMap(({ key }) => (key === undefined ? [] : showValue(key))))].sort();
+  if (keys.length === 0) return 'have no key';
+  return `use ${keys.slice(0, KEYS_SHOWN).join(', ')}${keys.length > KEYS_SHOWN ? ', …' : ''}`;
+}

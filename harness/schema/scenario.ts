@@ -6,6 +6,7 @@ import { STORED_TARGET_KEY, withStoredKey } from '../../engine/faults/target-key
 import { historyCheckOf, historyCheckProblems } from '../check/history/history-checks.js';
 import { unknownNames, unknownRequest } from './known-names.js';
 import { unknownName } from './unknown-name.js';
+import { withAgreeingKeys } from './default-keys.js';
 import { loadProblems } from './load-problems.js';
 import { failoverProblems } from './failover-problems.js';
 import { missingNodes } from './missing-nodes.js';
@@ -192,8 +193,10 @@ export function makeScenario(
 function checkedScenario(input: ScenarioInput, parts: Pick<Scenario, 'protocol'> & Optional<ScenarioParts>): Scenario {
   const parsed = parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
-  const data = withSelfCheck(withSetupTime(parsed.data as ScenarioData));
-  const problems = crossProblems(data, parts.protocol, parts.versions ?? {});
+  const written = withSelfCheck(withSetupTime(parsed.data as ScenarioData));
+  const mistakes = crossProblems(written, parts.protocol, parts.versions ?? {});
+  const { data, problems } =
+    mistakes.length > 0 ? { data: written, problems: mistakes } : withAgreeingKeys(written, parts.protocol);
   if (problems.length > 0)
     throw new ScenarioError(
       parts.file ?? data.name,

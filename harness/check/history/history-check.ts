@@ -36,6 +36,8 @@ export interface HistoryCheck {
    * @throws HistoryError if the history does not fit the check
    */
   judge(history: History, options: JudgeOptions): Judgement | null;
+  /** True if the check learns nothing from this request unless it has the same key as the others. */
+  needsSharedKey(request: string): boolean;
   /** True if the operation may change the state. */
   readonly isUpdate: (operation: Operation) => boolean;
   /** Returns copies of a passing history that a broken system could have produced, the likeliest to be rejected first. */

@@ -90,6 +90,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
           ...(isEventual && convergence(settle, options)),
         });
       },
+      needsSharedKey: (request) => model.rule(request) !== undefined,
       isUpdate,
       *corruptions(history) {
         yield* withoutUpdates(history, isUpdate);

@@ -53,6 +53,7 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
       settle,
       needsFullRun: settle !== undefined,
       isEndToEnd: workload.isEndToEnd === true,
+      needsSharedKey: (request) => workload.reads?.includes(request) === true && !(workload.name in OWN_CORRUPTIONS),
       isUpdate,
       corruptions: OWN_CORRUPTIONS[workload.name] ?? ((history) => withoutUpdates(history, isUpdate)),
       judge(history, { settledAt, result }) {

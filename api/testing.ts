@@ -106,7 +106,7 @@ export async function expectHoldsAsync(
 /** @param called the function that the test has called, for the "visualize" hint */
 function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, called: string): void {
   const repro = reproOfRun(scenario, run);
-  const result = runRepro(scenario, repro, { evidence: false, warnings: true });
+  const result = runRepro(scenario, repro, { evidence: false, warnings: true, corruptions: true });
   if (!fails(result, repro)) {
     if (result.warnings[0] !== undefined) testConsole().warn(`! ${scenario.name}: ${result.warnings[0].message}`);
     warnOfLimits(scenario, result.result.reportedNotChecked ?? []);

@@ -18,7 +18,7 @@ import { SeedsFile } from './seeds-file.js';
 import { simulate } from './simulate.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { warnOfLimits } from './warn-of-limits.js';
-import { notCheckedIn } from '../../harness/check/coverage.js';
+import { checksNothing, notCheckedIn } from '../../harness/check/coverage.js';
 import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { needsStoredPlan, STORED_PLAN } from '../../search/strategies/stored-plan.js';
@@ -69,7 +69,10 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     if (typeof options.seeds !== 'object')
       expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);
-    warnOfLimits(scenario, notCheckedIn(concludedTotals(found.checks).filter((total) => total.runs === 0)));
+    const totals = concludedTotals(found.checks);
+    if (scenario.expects === undefined && checksNothing(totals.flatMap((total) => (total.runs > 0 ? total.check : []))))
+      testConsole().warn(`! ${scenario.name}: no run failed, but nothing was checked`);
+    warnOfLimits(scenario, notCheckedIn(totals.filter((total) => total.runs === 0)));
     return;
   }
   const { seed, verdict } = found.outcome;

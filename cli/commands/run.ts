@@ -29,10 +29,11 @@ import {
 } from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
+import { checksNothing } from '../../harness/check/coverage.js';
 import { runGaps } from '../../harness/reach/gaps.js';
 import { addedReach } from '../../harness/reach/reach.js';
 import { uncheckedLines } from '../../report/text/coverage-lines.js';
-import { addedTotals } from '../../search/fuzz/check-tally.js';
+import { addedTotals, concludedTotals } from '../../search/fuzz/check-tally.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -188,7 +189,8 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
   const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
   if (repro) await rememberRun(repro);
-  const totals = outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []);
+  const totals = concludedTotals(outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []));
+  const isIdle = checksNothing(totals.flatMap(({ check, runs }) => (runs > 0 ? check : [])));
   const idle = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
   const reaches = outcomes.flatMap(({ reach }) => reach ?? []);
   const hasGaps = failures.length === 0 && reaches.length > 0;
@@ -204,7 +206,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     ...(notChecked.length > 0 && { notChecked }),
     outcomes: outcomes.map(publicOutcome),
   };
-  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, flags, context));
+  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, isIdle, flags, context));
   return failures.length > 0 ? EXIT.violation : undecided > 0 ? EXIT.undecided : EXIT.ok;
 }
 
@@ -222,18 +224,19 @@ function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
   };
 }
 
-function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: CommandContext): string {
+function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { terminal }: CommandContext): string {
   const { scenario, failures, undecided, runs, outcomes, notChecked = [] } = legibleReport(report);
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
-  const passMark = warned.length > 0 ? paint('yellow', '!') : paint('green', '✓');
+  const passMark = warned.length > 0 || isIdle ? paint('yellow', '!') : paint('green', '✓');
   const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : passMark;
   const parts = [
     `${good} as expected`,
     `${failures.length} failed`,
     ...(undecided === 0 ? [] : [`${undecided} undecided`]),
     ...(warned.length === 0 ? [] : [`${warned.length} with warnings`]),
+    ...(isIdle && failures.length === 0 ? ['nothing was checked'] : []),
   ];
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const lines = [`${mark} ${paint('bold', scenario)}${bug}   ${counted(runs, 'seed')}: ${parts.join(', ')}`];

@@ -18,9 +18,10 @@ interface Corruptions {
 export function corruptionsOf(property: Property): Corruptions {
   switch (property.property) {
     case 'always':
-    case 'eventually':
     case 'eventuallyAlways':
       return ofConditions(property.holds);
+    case 'eventually':
+      return { ...ofConditions(property.holds), whyUnnoticed: 'its condition holds before anything has happened' };
     case 'leadsTo':
       return ofConditions(property.then, property.when);
     case 'one leader a term':

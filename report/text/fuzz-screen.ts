@@ -8,6 +8,7 @@ import type { Terminal } from './terminal.js';
 import { coverageLines, warningAdvice } from './coverage-lines.js';
 import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
+import { checksNothing } from '../../harness/check/coverage.js';
 
 const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
@@ -32,7 +33,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   const { paint } = terminal;
   const report = legibleReport(campaign);
   const { runs, failed, failures, undecided, interrupted, seconds, stalled = [], warnings = [] } = report;
-  const isIdle = report.checked.length === 0 && report.notChecked.length > 0;
+  const isIdle = checksNothing(report.checked.map(({ check }) => check));
   const mark =
     failures.length > 0
       ? paint('red', '✗')
@@ -46,7 +47,8 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} stalled`);
   if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
   const isUnchecked = report.verdict === 'undecided' && undecided === 0;
-  if (isUnchecked) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check had no input'}`);
+  if (isUnchecked) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check could not have failed'}`);
+  if (isIdle && report.verdict === 'ok') parts.push('nothing was checked');
   if (interrupted) parts.push('interrupted');
   const rate = rateText(runs / Math.max(0.001, seconds));
   const lines = [

@@ -24,6 +24,7 @@ import { legibleReport } from './legible-report.js';
 import { partLines } from './part-lines.js';
 import { serviceLines } from './service-lines.js';
 import { storyLines } from './story-lines.js';
+import { checksNothing } from '../../harness/check/coverage.js';
 
 const PHASES_MAX = 12;
 const WARNINGS_MAX = 8;
@@ -71,6 +72,8 @@ function headline(report: RunReport, terminal: Terminal): string {
     const stop = `no violation, but service stopped at ${formatLongDuration(stopped.time)}`;
     return `${paint('yellow', '!')} ${about}   ${paint('yellow', stop)}`;
   }
+  if (checksNothing(report.checked))
+    return `${paint('yellow', '!')} ${about}   ${paint('yellow', 'no violation, but nothing was checked')}`;
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
 }
 

@@ -9,7 +9,7 @@ import { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { Reach } from '../../harness/reach/reach.js';
 import { firstRows } from '../../harness/self/difference-text.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
-import { addedTotals, totalsOfRun, type CheckTotal } from './check-tally.js';
+import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
@@ -256,6 +256,7 @@ function runOnce(
     // Each check must be exercised at some point in the campaign, but an individual run may leave a check with nothing
     // to examine.
     requireChecks: false,
+    corruptions: isSampledForCorruptions(seed),
     online,
     warnings: options.warnings ?? true,
     ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),

@@ -135,7 +135,6 @@ describe('a property', () => {
     { property: 'always', holds: { not: panicked } },
     { property: 'always', holds: { not: { event: 'fail', name: 'read' } } },
     { property: 'leadsTo', when: wrote, then: { event: 'ok' }, within: '100ms' },
-    { property: 'total order', deliver: wrote, message: 'value' },
   ])('counts as checked if it could have failed: %j', (property) => {
     expect(outcome({ properties: [property] })).toEqual(['ok']);
   });

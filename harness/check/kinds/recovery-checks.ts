@@ -1,11 +1,13 @@
 import type { RunResult } from '../../../engine/index.js';
+import { withFields } from '../../../engine/run-result.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
-import { withHistory, withNothingServed } from '../corruptions.js';
+import { withNothingServed } from '../corruptions.js';
 import { optional, required, type CheckCoverage } from '../coverage.js';
 import { checkRecovery } from '../goodput.js';
 import { violationsOf } from '../progress.js';
+import { openCounts } from '../queue-trend.js';
 
 /** With fewer requests than this, a queue that is loaded to 110 % sometimes empties by chance. */
 const ARRIVALS_MIN = 2000;
@@ -28,13 +30,17 @@ function corruptions(run: FinishedRun): Corruptions {
   function* copies(): Iterable<FinishedRun> {
     yield withNothingServed(run);
     // With `served: 0`, only a growing queue is a violation.
-    const invocations = run.workload.history.filter(({ type }) => type === 'invoke');
-    yield withHistory(
-      run,
-      invocations.map((event, process) => ({ ...event, process })),
-    );
+    yield withGrowingQueues(run);
   }
-  return { copies: copies(), unnoticed: () => ({ reason: 'it would hold even if no operation were ever answered' }) };
+  return { copies: copies(), unnoticed: () => ({ reason: 'served is 0, and no queue is measured' }) };
+}
+
+/** Returns a copy of a run in which every request stays in every queue. */
+function withGrowingQueues(run: FinishedRun): FinishedRun {
+  const invocations = run.workload.history.filter(({ type }) => type === 'invoke');
+  const history = invocations.map((event, process) => ({ ...event, process }));
+  const parts = run.workload.parts?.map((part) => ({ ...part, queueChanges: () => openCounts(history) }));
+  return { ...run, workload: withFields(run.workload, { history, ...(parts && { parts }) }) };
 }
 
 /** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */

@@ -1,6 +1,6 @@
 import { campaignGaps } from '../../../search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../search/fuzz/causes.js';
-import { whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
+import { concludedTotals, whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
 import type { CampaignState } from '../../../search/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
@@ -23,7 +23,7 @@ export function fuzzReport(
 ): Omit<FuzzReport, 'interrupted' | 'campaign'> {
   const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
   const decided = runs - undecided;
-  const { checks = [] } = tally;
+  const checks = concludedTotals(tally.checks ?? []);
   const isUnchecked = runs === 0 || whyCampaignUndecided(checks) !== null;
   const idle = notCheckedIn(checks.filter((one) => one.runs === 0));
   return {

@@ -14,7 +14,13 @@ const faults = z.object({
 });
 const missed = z.object({ marks: names, handlers: names });
 const checks = z.array(
-  z.object({ check: z.string(), runs: count, reason: z.string().nullable(), isRequired: z.boolean() }),
+  z.object({
+    check: z.string(),
+    runs: count,
+    reason: z.string().nullable(),
+    isRequired: z.boolean(),
+    corrupted: z.object({ runs: count, whyUnnoticed: z.string().nullable() }).optional(),
+  }),
 );
 
 /** The outcome of a failing seed. */

@@ -146,6 +146,8 @@ function happeningInWords(fault: Fault): string {
       return `${fault.types?.join(', ') ?? 'messages'}${routeInWords(fault)}: ${ruleInWords(fault.rule)}`;
     case 'reset':
       return `reset a connection${routeInWords(fault)}${keptInWords(fault.keep)}`;
+    case 'withhold':
+      return `withhold the bytes on a connection${routeInWords(fault)}`;
     default: {
       const { fields } = kindOf(fault);
       const own = Object.entries(fault).filter(([name]) => name in fields);

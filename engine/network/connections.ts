@@ -39,6 +39,8 @@ export interface OpenConnection {
   readonly isTrigger: boolean;
   /** @param keep the fraction of the bytes in flight in this direction that still arrive */
   reset(keep: number, event: EventId): void;
+  /** Set for programs. Holds back the bytes in flight in this direction, until the returned function is called. */
+  readonly hold?: () => () => void;
 }
 
 /** Tells `Connections` which endpoints are running, and receives its reports of connection failures. */

@@ -19,6 +19,7 @@ import { rejoin } from './rejoin.js';
 import { reset } from './reset.js';
 import { shutdown } from './shutdown.js';
 import { twin } from './twin.js';
+import { withhold } from './withhold.js';
 
 /** The kinds of fault, by the value of a fault's `do` key. */
 export const FAULT_KINDS = {
@@ -41,4 +42,5 @@ export const FAULT_KINDS = {
   reset,
   shutdown,
   twin,
+  withhold,
 };

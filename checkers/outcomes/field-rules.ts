@@ -1,13 +1,8 @@
 import { getOrInsert, groupBy } from '../maps.js';
 import { compareText } from '../values.js';
 import { flatRows, type Cell, type ObservedOutcome } from './outcome.js';
+import { SequenceFields, type Pattern } from './sequence-fields.js';
 import { RUN_TIME, TIME, TimeGroups } from './times.js';
-
-/** A cell with a placeholder for each generated value. */
-export interface Pattern {
-  readonly text: string;
-  readonly ids: readonly string[];
-}
 
 /** A shorter value, or a fraction, is a quantity rather than an id. */
 const ID = /[\w+=/.$%~-]{6,}/g;
@@ -33,6 +28,7 @@ export class FieldRules {
   private readonly known: ReadonlyMap<string, readonly Cell[]>;
   private readonly maps = new Set<string>();
   private readonly ignored: RegExp;
+  private readonly sequences = new SequenceFields();
 
   /**
    * @param groups each group has the outcomes of one serial order
@@ -65,7 +61,17 @@ export class FieldRules {
   }
 
   get hasGenerated(): boolean {
-    return this.constants.size > 0;
+    return this.constants.size > 0 || !this.sequences.isEmpty;
+  }
+
+  /** Takes two outcomes of one serial order. In the second, the SQL sequences have skipped some numbers. */
+  traceSequences(usual: ObservedOutcome, skipped: ObservedOutcome): void {
+    for (const [field, sample] of cellsByField([usual, skipped])) {
+      const [before, after] = sample.map((cells) =>
+        cells.filter((cell) => this.isCompared(cell)).map((cell) => this.withoutIdsAndTimes(cell).text),
+      );
+      if (before!.length === after!.length) this.sequences.learn(field, before!, after!);
+    }
   }
 
   private learnPrefix(field: string, runs: readonly Sample[]): void {
@@ -89,7 +95,11 @@ export class FieldRules {
     return !isRandomKey && !this.unstable.has(field) && !this.ignored.test(field);
   }
 
-  patternOf({ field, text }: Cell): Pattern {
+  patternOf(cell: Cell): Pattern {
+    return this.sequences.mask(cell.field, this.withoutIdsAndTimes(cell));
+  }
+
+  private withoutIdsAndTimes({ field, text }: Cell): Pattern {
     const constants = this.constants.get(field);
     const ids: string[] = [];
     if (constants === undefined) return { text, ids };

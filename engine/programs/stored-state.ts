@@ -30,6 +30,8 @@ export interface StateAccess {
    * function returns false if it could not restore everything.
    */
   save(): () => boolean;
+  /** Makes each SQL sequence skip a different amount, which shows where its numbers end up. */
+  skipSequences(): void;
 }
 
 /** The name under which a service lists the data that its own settings made it lose. A failure shows it as a note. */

@@ -39,6 +39,10 @@ export class ClusterState implements StateAccess {
         .every(Boolean);
   }
 
+  skipSequences(): void {
+    for (const [, store] of this.stores()) store.skipSequences?.();
+  }
+
   private stores(): [node: string, store: Store][] {
     return this.hosts
       .filter(({ machine }) => !machine.isClient)

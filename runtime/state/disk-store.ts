@@ -58,6 +58,10 @@ export class DiskStore implements Store {
     return [...tables, ...buckets, { kind: 'files', name, rows }, ...skipped.values()];
   }
 
+  skipSequences(): void {
+    if (this.tree !== undefined) this.sqlite.skipSequences(this.tree);
+  }
+
   save(): () => boolean {
     const before = this.tree;
     const entries = new Map(Array.from(before?.firstChanges.values() ?? [], (one) => [one, inodeAt(one)]));

@@ -6,6 +6,9 @@ import type { StoredTable } from '../../engine/programs/stored-state.js';
 export const STORED_ROWS_MAX = 10_000;
 export const TOO_MANY_ROWS = `it has more than ${STORED_ROWS_MAX} rows`;
 
+/** The nth sequence of a database skips n times this many numbers. A prime also changes their remainders. */
+export const SEQUENCE_SKIP = 1_009;
+
 export type StoreTable = Omit<StoredTable, 'node'>;
 
 export interface UnreadData {
@@ -18,6 +21,7 @@ export interface Store {
   /** An unchanged table should keep its array of rows, which saves a comparison. */
   read(): readonly (StoreTable | UnreadData)[];
   save(): () => boolean;
+  skipSequences?(): void;
 }
 
 /** Formats binary data as PostgreSQL does. */

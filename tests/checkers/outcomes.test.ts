@@ -61,6 +61,26 @@ describe('outcomes with sequence numbers', () => {
   });
 });
 
+describe('sequence numbers in other fields', () => {
+  const outcome = (id, { items = 2, noted = id, count = 1 } = {}) => [
+    table('orders', [{ id }], { id: 'orders' }),
+    table('audit', [
+      { text: `INV-${String(noted).padStart(5, '0')} has ${items} items`, cursor: btoa(`o${id}`), count },
+    ]),
+  ];
+
+  it.each([
+    ['a gap', outcome(2), true],
+    ['another quantity in the same text', outcome(2, { items: 3 }), false],
+    ['the number of another row', outcome(2, { noted: 3 }), false],
+    ['a count that has moved with the id', outcome(2, { count: 2 }), false],
+  ])('with %s', (_, actual, isEqual) => {
+    const rules = new FieldRules([]);
+    rules.traceSequences(outcome(1), outcome(1_010));
+    expect(compareOutcomes(actual, outcome(1), rules) === null).toBe(isEqual);
+  });
+});
+
 it('any rows equal themselves in another order, and differ from fewer rows', () => {
   const holds = (values) => {
     const rows = values.map((value) => ({ n: 1, value }));

@@ -8,6 +8,7 @@ import { BareConnection, QueryError, quoted } from './bare-connection.js';
 import { committedImage, COMPANION_SUFFIX, HEADER, isDatabase } from './committed-image.js';
 import { ImageReader } from './image-reader.js';
 import { openConnections, type OpenConnection } from './open-connections.js';
+import { withSkippedSequences } from './skipped-sequences.js';
 
 const TRANSACTION = { none: 0, write: 2 };
 const FCNTL_RESET_CACHE = 42;
@@ -51,12 +52,8 @@ export class SqliteStore {
     const files = new Map(before && Array.from(this.files(before), ([file, path]) => [file, fileImage(before, path)]));
     const memory = this.inMemory().map(memoryImage);
     return (tree, restoreFiles) => {
-      const open = new Map<unknown, Attachment[]>();
-      for (const one of this.attachments()) {
-        const { inode } = tree.peek(one.path);
-        if (inode instanceof RegularFile) open.set(inode, [...(open.get(inode) ?? []), one]);
-      }
-      restoreFiles((path) => open.has(tree.peek(path.replace(COMPANION_SUFFIX, '')).inode));
+      const open = this.openFiles(tree);
+      restoreFiles((path) => open.has(fileAt(tree, path.replace(COMPANION_SUFFIX, ''))!));
       const inMemory = this.inMemory();
       return [
         ...Array.from(open.values(), (users) => restoreOpenFile(tree, users, files)),
@@ -64,6 +61,28 @@ export class SqliteStore {
         inMemory.length === memory.length,
       ].every(Boolean);
     };
+  }
+
+  /** Applies to the databases that programs have open. */
+  skipSequences(tree: FileTree): void {
+    for (const [file, users] of this.openFiles(tree)) {
+      const { connection, path } = users[0]!;
+      const image = withSkippedSequences(connection.library, fileImage(tree, path));
+      if (image !== null) restoreOpenFile(tree, users, new Map([[file, image]]));
+    }
+    for (const one of this.inMemory()) {
+      const image = memoryImage(one);
+      restoreMemory(one, image && withSkippedSequences(one.connection.library, image));
+    }
+  }
+
+  private openFiles(tree: FileTree): Map<RegularFile, Attachment[]> {
+    const open = new Map<RegularFile, Attachment[]>();
+    for (const one of this.attachments()) {
+      const file = fileAt(tree, one.path);
+      if (file !== undefined) open.set(file, [...(open.get(file) ?? []), one]);
+    }
+    return open;
   }
 
   private partsOf(name: string, image: Buffer | null): (StoreTable | UnreadData)[] {

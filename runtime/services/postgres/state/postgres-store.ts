@@ -1,4 +1,4 @@
-import type { Store, StoreTable, UnreadData } from '../../../system/store.js';
+import { SEQUENCE_SKIP, type Store, type StoreTable, type UnreadData } from '../../../system/store.js';
 import type { Observers } from '../observers.js';
 import type { RealConnection } from '../real/connection.js';
 import { readable } from '../wire.js';
@@ -44,6 +44,13 @@ export class PostgresStore implements Store {
     return () => attempt(restore, () => false);
   }
 
+  skipSequences(): void {
+    attempt(
+      () => this.databases().forEach(([, mirror]) => skipSequencesOf(mirror.refresh())),
+      () => undefined,
+    );
+  }
+
   private databases(): [name: string, mirror: DatabaseMirror][] {
     const observers = this.observe();
     if (observers === undefined) throw new StatementError('PostgreSQL is down');
@@ -53,6 +60,18 @@ export class PostgresStore implements Store {
       return [name, this.mirrors.get(connection)!];
     });
   }
+}
+
+/** Leaves out the sequences that count down, or that would come close to their end. */
+function skipSequencesOf({ catalog, query }: DatabaseMirror): void {
+  const statements = catalog.relations
+    .filter(({ kind }) => kind === 'S')
+    .map(({ oid, sql }, i) => {
+      const next = `last_value + ${(i + 1) * SEQUENCE_SKIP}`;
+      return `select setval(seqrelid, ${next}, is_called) from ${sql}, pg_sequence
+        where seqrelid = ${oid} and seqincrement > 0 and ${next} < seqmax - ${SEQUENCE_SKIP}`;
+    });
+  query(['begin read write', ...statements, 'commit'].join(';'));
 }
 
 function shortName({ schema, name }: Relation): string {

@@ -20,8 +20,7 @@ import { allowedFaults } from '../harness/swarm/allowed-faults.js';
 import { runtimeVersionOf } from '../harness/run/runtime-version.js';
 import { withoutWorkload } from '../diagnosis/shrink/explicit-plan.js';
 import type { OneRun } from './test-support/one-run.js';
-import { settleTime } from '../harness/self/check-run.js';
-import { firstRequestTime, hasExperiments } from '../harness/self/experiment.js';
+import { firstRequestTime, hasExperiments, settleTime } from '../harness/self/experiment.js';
 import { recoveryTime } from '../search/self/rounds.js';
 
 type ScriptEntry = NonNullable<ScenarioInput['script']>[number];

@@ -18,6 +18,8 @@ import type { PlannedRequest, RequestGenerator } from './workload.js';
 export class ClientScheduler {
   /** True once the final phase has begun. No operation of the script or the workload is issued after that. */
   isStopped = false;
+  /** Called before each scripted operation is issued or queued. */
+  onScripted: (() => void) | null = null;
   private issued = 0;
   /** True while an open-loop arrival waits for one of the serial clients to become free. */
   private isArrivalWaiting = false;
@@ -42,6 +44,7 @@ export class ClientScheduler {
 
   /** Issues a scripted operation. A client has one open operation at a time, so the new one may have to wait. */
   issueScripted(index: ClientIndex, scripted: ScriptedOperation, event: EventId): void {
+    this.onScripted?.();
     const client = this.pool.clients[index]!;
     const operation = this.workload.scripted(scripted, client.name);
     client.queue.push({ operation, route: routeOf(this.kernel, scripted) });

@@ -4,9 +4,11 @@ import type { HistoryEvent } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
+import { rulesOf } from '../programs/runtime-version.js';
+import type { StoredState } from '../programs/stored-state.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Plain } from '../protocol/shape.js';
-import type { Micros } from '../time.js';
+import { US_PER_SECOND, type Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import { ClientHistory } from './client-history.js';
 import { ClientOperations } from './client-operations.js';
@@ -33,6 +35,17 @@ export interface Reply {
   readonly error: string | undefined;
 }
 
+/** The stored data at one moment of a run. */
+export interface Checkpoint {
+  readonly at: Micros;
+  /** The number of replies until then. */
+  readonly replies: number;
+  readonly state: StoredState;
+}
+
+/** A scripted request that follows so long a pause gets a checkpoint. */
+const CHECKPOINT_PAUSE: Micros = 25 * US_PER_SECOND;
+
 /**
  * The client processes of a run and the history of their operations. A process has at most one open operation. If the
  * outcome of that operation is unknown, the process is retired and replaced by a new one, as in Jepsen.
@@ -41,6 +54,8 @@ export class Clients {
   readonly seen: ClientHistory;
   /** Filled only with `keepsReplies`. */
   readonly replies: Reply[] = [];
+  /** Filled only with `keepsReplies` and faults, whose damage a later request could overwrite. */
+  readonly checkpoints: Checkpoint[] = [];
   readonly setup: SetupPhase | undefined;
   readonly warmUp: WarmUp | undefined;
   /** Called after each operation. */
@@ -73,7 +88,7 @@ export class Clients {
       isOpen,
       (name, client) => kernel.os?.variable(name, client),
     ));
-    const { keepsReplies = false } = kernel.config;
+    const { keepsReplies = false, faults = [], runtimeVersion, protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {
       this.scheduler.afterCompletion(completion.open.client, completion.event);
       if (keepsReplies) this.keepReply(completion);
@@ -83,6 +98,14 @@ export class Clients {
     this.setup = config.setup === undefined ? undefined : new SetupPhase(kernel, this.pool, config.setup);
     this.requests = new ClientRequests(kernel, sender, config, this.pool, this.operations, this.seen, this.setup);
     this.scheduler = new ClientScheduler(kernel, config, until, this.pool, workload, this.requests);
+    // The files of real processes can be read only at the end.
+    if (
+      keepsReplies &&
+      faults.length > 0 &&
+      rulesOf(runtimeVersion).laterWorkIsJudged &&
+      !nodeKindOf(protocol).isRealTime
+    )
+      this.scheduler.onScripted = () => this.keepCheckpoint();
     this.scheduler.start(script);
     this.warmUp = config.warmUp && new WarmUp(kernel, config, this.pool, workload, this.requests);
   }
@@ -119,6 +142,13 @@ export class Clients {
     const [client, target] = [kernel.clientNames[open.client]!, kernel.endpointName(open.asked)];
     const operation = { at: open.startedAt, client, request, args, target, ...(keep !== undefined && { keep }) };
     this.replies.push({ operation, process: open.process, endedAt: kernel.now, type, result: open.result, error });
+  }
+
+  private keepCheckpoint(): void {
+    const { now, os } = this.kernel;
+    const pause = now - (this.replies.at(-1)?.endedAt ?? now);
+    if (pause >= CHECKPOINT_PAUSE && !this.isBusy && os?.state !== undefined)
+      this.checkpoints.push({ at: now, replies: this.replies.length, state: os.state.read() });
   }
 
   /** Ends the workload and the script. Open operations continue. */

@@ -1,4 +1,4 @@
-import type { Clients, Reply } from '../clients/clients.js';
+import type { Checkpoint, Clients, Reply } from '../clients/clients.js';
 import type { Silence, UnknownOutcome } from '../clients/operation-ledger.js';
 import type { Probes } from '../clients/probes.js';
 import { UsageError } from '../errors.js';
@@ -33,6 +33,7 @@ export interface Trouble extends ProgramTrouble {
 export interface Observation {
   readonly replies: readonly Reply[];
   readonly state: StoredState;
+  readonly checkpoints?: readonly Checkpoint[];
 }
 
 export type ProbeResults = Readonly<Pick<Probes, 'completed' | 'servedAt'>>;
@@ -63,7 +64,11 @@ export class Aftermath {
     const { os, clients } = this.system;
     const access = os?.state;
     if (access === undefined || clients.isBusy) return undefined;
-    return { replies: [...clients.replies], state: os!.around(() => access.read()) };
+    return {
+      replies: [...clients.replies],
+      state: os!.around(() => access.read()),
+      checkpoints: [...clients.checkpoints],
+    };
   }
 
   trouble(): Trouble {

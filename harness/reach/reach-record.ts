@@ -8,6 +8,7 @@ import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOp
 import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Experiment } from '../self/experiment.js';
+import { isHold } from '../self/holds.js';
 import { isSuccess } from '../self/requests.js';
 import { faultName, possibleReach, serversOf, unitOf } from './possible-reach.js';
 import { reachSets, type Reach, type ReachDimension, type ReachSets, type ScaleMetric } from './reach.js';
@@ -47,14 +48,10 @@ export class ReachRecord {
    * Adds an experiment of `model: self` that passed its screening, and so has no run of its own.
    * @param replies the replies that the round's requests got when they ran one at a time
    */
-  takeScreened({ script, faults }: Experiment, replies: readonly Reply[]): void {
+  takeScreened({ script }: Experiment, replies: readonly Reply[]): void {
     for (const reply of replies) {
       this.set('sent').add(reply.operation.request);
       this.set(isSuccess(reply) ? 'succeeded' : 'failed').add(reply.operation.request);
-    }
-    for (const fault of faults) {
-      this.set('faults').add(faultName(fault));
-      this.set('temporaryFaults').add(faultName(fault));
     }
     const clients = new Set(script.map(({ client }) => client)).size;
     this.raise('clients', clients);
@@ -89,7 +86,8 @@ export class ReachRecord {
     const [injected, temporary] = [this.set('faults'), this.set('temporaryFaults')];
     let first = Infinity;
     for (const fault of faults) {
-      if (kindOf(fault).repairs === true) continue;
+      const isInterleaving = this.scenario.selfCheck !== undefined && isHold(fault);
+      if (kindOf(fault).repairs === true || isInterleaving) continue;
       const name = faultName(fault);
       const start = fault.at ?? 0;
       const stop = isEndless(fault) ? undoneAt(fault, faults) : start + (fault.for ?? 0);

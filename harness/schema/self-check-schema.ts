@@ -15,6 +15,8 @@ export interface SelfCheck {
   readonly exactlyOnce?: readonly string[] | undefined;
   /** The time that background work needs. Default: 1 s, and 65 s after a fault. */
   readonly settle?: Micros | undefined;
+  /** With false, requests that change nothing do not make the result undecided. */
+  readonly requireInput?: boolean | undefined;
 }
 
 const finding = z

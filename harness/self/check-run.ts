@@ -1,29 +1,28 @@
+import { definedFields } from '../../checkers/maps.js';
 import type { Observation } from '../../engine/control/aftermath.js';
 import { isEndless, kindOf } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
-import type { Fault, Micros, SimulationConfig, Violation } from '../../engine/index.js';
-import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { formatDuration, seconds } from '../../engine/time.js';
+import type { Fault, SimulationConfig, Violation } from '../../engine/index.js';
+import { rulesOf } from '../../engine/programs/runtime-version.js';
+import { formatDuration } from '../../engine/time.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { asExpected, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
 import type { SelfCheck } from '../schema/self-check-schema.js';
 import type { WarningKind } from '../warnings/warning.js';
-import { judgeOutcome, noVerdict, type Finding, type FindingKind, type OutcomeVerdict } from './judge-outcome.js';
+import { everyRequestTwice, hasExperiments, settleTime } from './experiment.js';
+import { noVerdict, type Finding, type FindingKind, type OutcomeVerdict } from './finding.js';
+import { delayOf, isHold, LOST_REPLY_DELAY } from './holds.js';
+import { judgeOutcome } from './judge-outcome.js';
+import { judgeRecovery } from './judge-recovery.js';
+import { whyLostEffectsGoUnnoticed } from './lost-effects.js';
 import { freshRunner } from './serial-runs.js';
 
 export const LINEARIZABLE = 'linearizable';
-/** A longer delay of a message is a fault, which excuses errors. A shorter one only chooses an interleaving. */
-export const HOLD_MAX: Micros = seconds(0.5);
 const WARNINGS: Partial<Record<FindingKind, WarningKind>> = {
   error: 'error',
   'side effect': 'side-effect',
   'minor difference': 'side-effect',
 };
-
-/** Queues of jobs commonly take a minute to notice a lost worker. */
-export function settleTime({ settle }: SelfCheck, hasFaults: boolean): Micros {
-  return settle ?? seconds(hasFaults ? 65 : 1);
-}
 
 /** Adds the result of the check with `model: self` to a run whose other checks are done. */
 export function withOutcomeCheck(
@@ -33,7 +32,9 @@ export function withOutcomeCheck(
   options: RunOptions,
 ): ScenarioRun {
   if (run.verdict === 'violation' || run.result.ending !== 'finished') return run;
-  const verdict = judgeRun(run, seen, config);
+  const check = run.scenario.selfCheck!;
+  const judged = judgeRun(run, seen, config);
+  const verdict = options.requireChecks === true ? withCorruptionTried(judged, run, seen, config) : judged;
   const { finding, unjudged } = verdict;
   const warnings = run.warnings.filter(({ kind }) => kind !== 'error' || verdict.coversErrors !== true);
   const found = finding?.kind ?? verdict.accepted;
@@ -41,7 +42,7 @@ export function withOutcomeCheck(
     ...run,
     ...(found && { finding: { kind: found, isAccepted: finding === undefined } }),
     warnings,
-    coverage: [...run.coverage, ...outcomeCoverage(verdict)],
+    coverage: [...run.coverage, ...outcomeCoverage(verdict, check)],
   };
   const concluded = (changes: Pick<ScenarioRun, 'verdict' | 'violations' | 'undecided'>): ScenarioRun => ({
     ...covered,
@@ -49,8 +50,8 @@ export function withOutcomeCheck(
     expected: asExpected(run.scenario, changes.verdict, changes.violations),
   });
   if (finding === undefined) {
-    if (unjudged === undefined || run.verdict !== 'ok' || (options.requireChecks === false && verdict.isConclusive))
-      return covered;
+    const isLenient = options.requireChecks === false || check.requireInput === false;
+    if (unjudged === undefined || run.verdict !== 'ok' || (isLenient && verdict.isConclusive)) return covered;
     return concluded({
       verdict: 'undecided',
       violations: [],
@@ -63,9 +64,33 @@ export function withOutcomeCheck(
   return { ...covered, warnings: [{ kind, message: finding.message, cause: finding.name }, ...warnings] };
 }
 
-export function outcomeCoverage({ unjudged, unstable, notChecked }: OutcomeVerdict): CheckCoverage[] {
+/** Withdraws a pass if the check would also have passed a server that loses the effects of a request. */
+function withCorruptionTried(
+  verdict: OutcomeVerdict,
+  { scenario, result }: ScenarioRun,
+  seen: Observation | undefined,
+  config: SimulationConfig,
+): OutcomeVerdict {
+  if ((verdict.finding ?? verdict.accepted ?? verdict.unjudged) !== undefined) return verdict;
+  const check = scenario.selfCheck!;
+  const sent = seen!.replies.map(({ operation: { at: _, ...step } }) => step);
+  // A run of experiments has a random pair of requests, on which its verdict must not depend.
+  const steps = hasExperiments(scenario) ? everyRequestTwice(scenario) : sent;
+  const settle = Math.max(settleTime(check, false), scenario.until - seen!.replies.at(-1)!.endedAt);
+  const runner = freshRunner(config, result.history[0]!.time);
+  const unjudged = whyLostEffectsGoUnnoticed(steps, runner, { settle, ignore: check.ignore }) ?? undefined;
+  return { ...verdict, unjudged, noticesCorruption: unjudged === undefined };
+}
+
+export function outcomeCoverage(verdict: OutcomeVerdict, { requireInput = true }: SelfCheck): CheckCoverage[] {
+  const { unjudged, unstable, notChecked } = verdict;
   return [
-    { check: LINEARIZABLE, reason: unjudged ?? null, isRequired: true },
+    {
+      check: LINEARIZABLE,
+      reason: unjudged ?? null,
+      isRequired: requireInput,
+      ...definedFields(verdict, ['noticesCorruption']),
+    },
     ...unstable.map((check) => ({
       check,
       reason: 'differs between two runs of the same serial order',
@@ -86,31 +111,26 @@ function judgeRun(
     return noVerdict('a request or a fault was still open at the end of the run');
   if (seen.replies.length === 0) return noVerdict('no request was sent', true);
   const idle = scenario.until - seen.replies.at(-1)!.endedAt;
-  const { simulated } = nodeKindOf(scenario.protocol);
-  const verdict = judgeOutcome(seen, check, {
+  const runtime = rulesOf(config.runtimeVersion);
+  const circumstances = {
+    runtime,
     faultsFrom: Math.min(...faults.map(({ at = 0 }) => at - 1)),
     restarted: [...new Set(faults.flatMap(killedBy))],
     settle: idle,
-    runner: {
-      fresh: freshRunner(
-        { ...config, protocol: { ...config.protocol, ...(simulated && { nodeKind: simulated }) } },
-        result.history[0]!.time,
-      ),
-    },
-  });
-  const needed = settleTime(check, faults.length > 0 && verdict.finding !== undefined);
+    runner: { fresh: freshRunner(config, result.history[0]!.time) },
+  };
+  const isRecoveryJudged = runtime.laterWorkIsJudged && faults.length > 0;
+  const lateness = Math.max(LOST_REPLY_DELAY, ...faults.map((fault) => delayOf(fault) ?? 0));
+  const recoveredAt = result.quietSince + lateness + settleTime(check, true);
+  const hasLaterRequests = isRecoveryJudged && seen.replies.some(({ operation }) => operation.at >= recoveredAt);
+  const verdict = hasLaterRequests
+    ? judgeRecovery(seen, check, { ...circumstances, recoveredAt })
+    : judgeOutcome(seen, check, circumstances);
+  const needed = settleTime(check, faults.length > 0 && !hasLaterRequests && verdict.finding !== undefined);
   const hasSettled = Math.min(idle, scenario.until - result.quietSince) >= needed;
   return hasSettled
     ? verdict
     : noVerdict(`the run must last for ${formatDuration(needed)} after its last request and fault`);
-}
-
-function isHold(fault: Fault): boolean {
-  if (fault.do !== 'link') return false;
-  const { latency, ...rest } = fault.rule;
-  return (
-    Object.keys(rest).length === 0 && latency !== undefined && 'constant' in latency && latency.constant <= HOLD_MAX
-  );
 }
 
 function killedBy(fault: Fault): string[] {

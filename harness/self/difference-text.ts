@@ -26,7 +26,7 @@ export interface OutcomeComparison {
 /** @param finding the entry of `check.accept` for this difference */
 export function outcomeComparison(
   involved: readonly CheckedRequest[],
-  { mismatches, rules }: OrderAnswer,
+  { mismatches, rules }: Pick<OrderAnswer, 'mismatches' | 'rules'>,
   finding: string,
 ): OutcomeComparison {
   const sizeOf = ({ difference }: OrderMismatch): number => difference[0].length + difference[1].length;
@@ -34,7 +34,7 @@ export function outcomeComparison(
     .toSorted((a, b) => sizeOf(a) - sizeOf(b))
     .map(({ order, difference: [extra, missing] }) => {
       const names = order
-        .filter((one) => involved.includes(one))
+        .filter((one) => involved.some(({ reply }) => reply === one.reply))
         .map(({ reply: { operation } }) => `${operation.client}'s ${operation.request}`);
       return {
         order: `${names.length === 0 ? 'no request at all' : names.join(', then ')}${names.length === 1 ? ' alone' : ''}`,

@@ -5,8 +5,8 @@ import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
 import { seconds } from '../../engine/time.js';
 import type { Added } from '../run/added.js';
 import type { Scenario } from '../schema/scenario.js';
+import type { SelfCheck } from '../schema/self-check-schema.js';
 import { SeededDraws } from '../swarm/seeded-draws.js';
-import { settleTime } from './check-run.js';
 import { GAP, LATENCY } from './serial-runs.js';
 
 export type Step = Omit<ScriptedOperation, 'at'>;
@@ -50,9 +50,20 @@ export function requestKinds({ clients }: Scenario): RequestKind[] {
   });
 }
 
+/** Returns each request twice, so that each has a chance to show the effects of any other. */
+export function everyRequestTwice(scenario: Scenario): Step[] {
+  const once = requestKinds(scenario).map((kind) => kind.steps('c1', 0).at(-1)!);
+  return [...once, ...once];
+}
+
 /** Returns the time of the first request. Without a set-up phase, the programs get a second to start. */
 export function firstRequestTime({ clients }: Scenario): Micros {
   return clients?.start ?? seconds(1);
+}
+
+/** Queues of jobs commonly take a minute to notice a lost worker. */
+export function settleTime({ settle }: SelfCheck, hasFaults: boolean): Micros {
+  return settle ?? seconds(hasFaults ? 65 : 1);
 }
 
 export function oneByOne(steps: readonly Step[], from: Micros, gap: Micros): ScriptedOperation[] {

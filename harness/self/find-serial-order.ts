@@ -4,10 +4,11 @@ import { flatRows, type ObservedOutcome, type OutcomeTable } from '../../checker
 import { serialOrders } from '../../checkers/outcomes/serial-orders.js';
 import type { Observation } from '../../engine/control/aftermath.js';
 import type { Micros } from '../../engine/index.js';
+import type { RuntimeRules } from '../../engine/programs/runtime-version.js';
 import type { StoredState } from '../../engine/programs/stored-state.js';
 import { seconds } from '../../engine/time.js';
 import { replyTable, type CheckedRequest } from './requests.js';
-import { GAP, OWN_VARIANT, type FreshRunner, type SerialPlan, type SerialRunner } from './serial-runs.js';
+import { alone, GAP, OWN_VARIANT, type FreshRunner, type SerialPlan, type SerialRunner } from './serial-runs.js';
 import { append } from '../../checkers/maps.js';
 
 const ORDERS_MAX = 60;
@@ -20,6 +21,7 @@ export interface OrderQuestion extends Pick<SerialPlan, 'settle' | 'restarted'> 
   /** The time of the first fault, or Infinity. */
   readonly faultsFrom: Micros;
   readonly ignore: readonly string[] | undefined;
+  readonly runtime: RuntimeRules;
   readonly isCompared: (table: OutcomeTable) => boolean;
   /** Fresh starts can confirm a violation. A run that is restored between the orders can only screen. */
   readonly runner: { readonly fresh: FreshRunner } | { readonly restored: SerialRunner };
@@ -54,7 +56,7 @@ type Turn = readonly [Candidate, () => Observation | string];
  */
 export function findSerialOrder(question: OrderQuestion): OrderAnswer | string {
   const { requests, runner, restarted } = question;
-  const orders = requests.length > REQUESTS_MAX ? null : serialOrders(requests, ORDERS_MAX);
+  const orders = serialOrdersOf(requests);
   if (orders === null)
     return `the run has more than ${REQUESTS_MAX} requests, or more than ${ORDERS_MAX} serial orders`;
   // A request that was refused has most often had no effect.
@@ -78,11 +80,20 @@ export function findSerialOrder(question: OrderQuestion): OrderAnswer | string {
     const answer = compareInTurn(question, inSharedStarts(candidates, relaxed, runner.fresh));
     if (typeof answer !== 'string' && isClearViolation(answer)) return answer;
   }
-  const alone: SerialRunner = (plan, variant) => runner.fresh([plan], variant)[0]!;
+  const run = alone(runner.fresh);
   return compareInTurn(question, [
-    ...twice(alone),
-    ...relaxed.map((one): Turn => [one, () => alone(one.plan, OWN_VARIANT)]),
+    ...twice(run),
+    ...relaxed.map((one): Turn => [one, () => run(one.plan, OWN_VARIANT)]),
   ]);
+}
+
+/** Returns null if there are too many. */
+export function serialOrdersOf(requests: readonly CheckedRequest[]): CheckedRequest[][] | null {
+  return requests.length > REQUESTS_MAX ? null : serialOrders(requests, ORDERS_MAX);
+}
+
+export function serialRunnerOf(runner: OrderQuestion['runner']): SerialRunner {
+  return 'restored' in runner ? runner.restored : alone(runner.fresh);
 }
 
 /**
@@ -109,10 +120,8 @@ function isClearViolation({ mismatches, rules }: OrderAnswer): boolean {
 }
 
 /** Makes serial runs until one has the outcome in question. */
-function compareInTurn(
-  { requests, state, isCompared, ignore, faultsFrom }: OrderQuestion,
-  turns: readonly Turn[],
-): OrderAnswer | string {
+function compareInTurn(question: OrderQuestion, turns: readonly Turn[]): OrderAnswer | string {
+  const { requests, state, isCompared, ignore, faultsFrom, runtime } = question;
   const outcomeOf = ({ order }: Candidate, seen: Observation): ObservedOutcome => [
     ...order.flatMap((one, i) => (one.isReplyCompared ? replyTable(seen.replies[i]!, requests.indexOf(one)) : [])),
     ...seen.state.tables.filter(isCompared),
@@ -123,19 +132,30 @@ function compareInTurn(
   const observations: Observation[] = [];
   let rules = new FieldRules([]);
   const areEqual = (a: ObservedOutcome, b: ObservedOutcome): boolean => compareOutcomes(a, b, rules) === null;
+  const matched = (): OrderAnswer | undefined => {
+    const [match] = [...outcomes].find(([one, all]) => all.some((outcome) => areEqual(observed(one), outcome))) ?? [];
+    return match && { mismatches: [], rules, observations, comparedCells: countCells(observed(match), rules) };
+  };
   for (const [candidate, run] of turns) {
     const seen = run();
     if (typeof seen === 'string') return `a serial run failed: ${seen}`;
     observations.push(seen);
     append(outcomes, candidate, outcomeOf(candidate, seen));
     rules = new FieldRules([...outcomes.values()], ignore, faultsFrom === Infinity);
-    const [match] = [...outcomes].find(([one, all]) => all.some((outcome) => areEqual(observed(one), outcome))) ?? [];
-    if (match !== undefined)
-      return { mismatches: [], rules, observations, comparedCells: countCells(observed(match), rules) };
+    const answer = matched();
+    if (answer !== undefined) return answer;
   }
   const repeated = [...outcomes].filter(([, all]) => all.length > 1);
   if (!repeated.every(([, [first, second]]) => areEqual(first!, second!)))
     return 'two runs of one serial order have different outcomes';
+  for (const [one, all] of runtime.tracedSequences ? repeated : []) {
+    if (!all.some((outcome) => mayDifferByGaps(observed(one), outcome))) continue;
+    const skipped = runWithGaps(question, one);
+    if (skipped === undefined || !mayDifferByGaps(all[0]!, outcomeOf(one, skipped))) continue;
+    rules.traceSequences(all[0]!, outcomeOf(one, skipped));
+    const answer = matched();
+    if (answer !== undefined) return answer;
+  }
   const stored = (outcome: ObservedOutcome): ObservedOutcome => outcome.filter(({ kind }) => kind !== 'reply');
   const mismatches = repeated.map(([one, [first]]) => ({
     order: one.order,
@@ -145,8 +165,28 @@ function compareInTurn(
   return { mismatches, rules, observations, comparedCells: Infinity };
 }
 
+/** A gap in a sequence changes values, but never the number of rows. */
+function mayDifferByGaps(one: ObservedOutcome, other: ObservedOutcome): boolean {
+  const sizesOf = (outcome: ObservedOutcome): string =>
+    outcome.flatMap(({ kind, name, rows }) => (kind === 'table' ? `${name} ${rows.length}` : [])).join();
+  return sizesOf(one) !== '' && sizesOf(one) === sizesOf(other);
+}
+
+/** Runs an order whose sequences skip some numbers at the point where a fault or a race could have left a gap. */
+function runWithGaps(
+  { requests, runner, faultsFrom }: OrderQuestion,
+  { order, plan }: Candidate,
+): Observation | undefined {
+  const disturbedFrom = requests.find(({ isDisturbed }) => isDisturbed)?.from ?? faultsFrom;
+  const first = order.findIndex(({ from }) => from >= disturbedFrom);
+  if (first < 0) return undefined;
+  const steps = plan.steps.with(first, { ...plan.steps[first]!, skipsSequences: true });
+  const seen = serialRunnerOf(runner)({ ...plan, steps }, 1);
+  return typeof seen === 'string' ? undefined : seen;
+}
+
 /** Times are rounded, so that similar runs share their serial runs. */
-function planOf(order: readonly CheckedRequest[], settle: Micros): SerialPlan {
+export function planOf(order: readonly CheckedRequest[], settle: Micros): SerialPlan {
   const wholeSeconds = (time: Micros): Micros => time - (time % seconds(1));
   const steps = order.map(({ reply, group, pause }, i) => {
     const { at: _, ...operation } = reply.operation;

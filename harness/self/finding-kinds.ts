@@ -1,7 +1,10 @@
 /** The kinds of finding, from the most harmful to the least. */
 export const FINDING_KINDS = [
   'corrupted state',
+  'background race',
   'half-finished request',
+  'no recovery',
+  'deadlock',
   'wrong reply',
   'error',
   'side effect',

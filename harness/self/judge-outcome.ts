@@ -1,111 +1,100 @@
 import type { OutcomeTable } from '../../checkers/outcomes/outcome.js';
-import { compareText } from '../../checkers/values.js';
 import type { Observation } from '../../engine/control/aftermath.js';
-import type { NotChecked } from '../../engine/index.js';
+import type { Micros, NotChecked } from '../../engine/index.js';
 import type { SelfCheck } from '../schema/self-check-schema.js';
-import type { FINDING_KINDS } from './finding-kinds.js';
-import { outcomeComparison, type OutcomeComparison } from './difference-text.js';
+import { BackgroundRaces } from './background-races.js';
 import { findSerialOrder, type OrderAnswer, type OrderQuestion } from './find-serial-order.js';
+import { findingOf, noVerdict, withFinding, type Finding, type FindingKind, type OutcomeVerdict } from './finding.js';
+import { burstIn, judgeBurst } from './judge-burst.js';
 import { checkedRequests, errorOf, isDenial, isSuccess, isUnknown, type CheckedRequest } from './requests.js';
 import { minorDifference } from './minor-difference.js';
 
-export type FindingKind = (typeof FINDING_KINDS)[number];
-
-export interface Finding {
-  readonly kind: FindingKind;
-  /** The entry of `check.accept` for this finding, such as `wrong reply in pay + pay`. */
-  readonly name: string;
-  readonly message: string;
-  readonly comparison: OutcomeComparison;
-  readonly involved: readonly CheckedRequest[];
+export interface Circumstances extends Pick<
+  OrderQuestion,
+  'settle' | 'restarted' | 'runner' | 'faultsFrom' | 'runtime'
+> {
+  /** Set if the run has requests after its recovery. From this time on, the faults excuse nothing. */
+  readonly recoveredAt?: Micros | undefined;
+  /** Selects further tables that are not compared. */
+  readonly isExempt?: (table: OutcomeTable) => boolean;
 }
 
-export interface OutcomeVerdict {
-  readonly finding?: Finding | undefined;
-  /** In place of `finding`, the kind of one that the scenario accepts. */
-  readonly accepted?: FindingKind | undefined;
-  /** The reason why the outcome could not be judged. */
-  readonly unjudged?: string | undefined;
-  /** False if something prevented the comparison, as opposed to there being nothing to compare. */
-  readonly isConclusive?: boolean;
-  /** True if the finding, even an accepted one, accounts for every error of the run. */
-  readonly coversErrors?: boolean;
-  /** The fields that differ between serial runs. */
-  readonly unstable: readonly string[];
-  readonly notChecked: readonly NotChecked[];
-}
-
-export type Circumstances = Pick<OrderQuestion, 'settle' | 'restarted' | 'runner' | 'faultsFrom'>;
-
-const MESSAGES: Readonly<Record<FindingKind, string>> = {
-  'corrupted state': 'no serial order leaves the same data',
-  'half-finished request': 'a request has taken effect neither exactly once nor not at all',
-  'wrong reply': 'a serial order leaves the same data, but none gives the same replies',
-  error: 'no fault explains this',
-  'side effect': 'after a fault, a message to a stand-in is missing or repeated',
-  'minor difference': 'a serial order has nearly the same outcome',
-};
-
-export function noVerdict(unjudged: string, isConclusive = false): OutcomeVerdict {
-  return { unjudged, isConclusive, unstable: [], notChecked: [] };
-}
-
-/** Compares the outcome of some requests with those of their serial orders. */
-export function judgeOutcome(
+export function questionOf(
   { replies, state }: Observation,
   check: SelfCheck,
   circumstances: Circumstances,
-): OutcomeVerdict {
-  const hasFaults = circumstances.faultsFrom < Infinity;
-  const requests = checkedRequests(replies, circumstances.faultsFrom, check.idempotent);
-  const involved = requests.filter(({ isDisturbed }) => isDisturbed);
-  if (involved.length === 0 && !hasFaults) return noVerdict('no requests overlapped', true);
+): OrderQuestion {
+  const { faultsFrom, recoveredAt, isExempt } = circumstances;
   // An email and a commit cannot be atomic.
   const mayDiffer = ({ kind, node }: OutcomeTable): boolean =>
-    hasFaults && kind === 'inbox' && !check.exactlyOnce?.includes(node);
-  const isCompared = (table: OutcomeTable): boolean => !mayDiffer(table);
-  const question = { ...circumstances, requests, state, ignore: check.ignore, isCompared };
+    faultsFrom < Infinity && kind === 'inbox' && !check.exactlyOnce?.includes(node);
+  return {
+    ...circumstances,
+    requests: checkedRequests(replies, faultsFrom, check.idempotent, recoveredAt),
+    state,
+    ignore: check.ignore,
+    isCompared: (table) => !mayDiffer(table) && isExempt?.(table) !== true,
+  };
+}
+
+/** Compares the outcome of some requests with those of their serial orders. */
+export function judgeOutcome(seen: Observation, check: SelfCheck, circumstances: Circumstances): OutcomeVerdict {
+  const given = questionOf(seen, check, circumstances);
+  const { requests, state, faultsFrom, runtime } = given;
+  const involved = requests.filter(({ isDisturbed }) => isDisturbed);
+  if (involved.length === 0 && faultsFrom === Infinity) return noVerdict('no requests overlapped', true);
+  const judgesLoad = runtime.laterWorkIsJudged && faultsFrom === Infinity;
+  const burst = judgesLoad ? burstIn(involved) : undefined;
+  if (burst !== undefined) return judgeBurst(burst, given, check);
+  const races = judgesLoad ? new BackgroundRaces(given) : undefined;
+  const question = races?.question ?? given;
   const answer = findSerialOrder(question);
   if (typeof answer === 'string') return noVerdict(answer);
-  const finding = (kind: FindingKind, shown: OrderAnswer, detail = ''): Finding => {
-    const names = (involved.length > 0 ? involved : requests).map(({ reply }) => reply.operation.request);
-    const name = `${kind} in ${names.sort(compareText).join(' + ')}`;
-    return {
-      kind,
-      name,
-      message: `${name}: ${MESSAGES[kind]}${detail}`,
-      comparison: outcomeComparison(involved, shown, name),
-      involved,
-    };
-  };
-  const firstFinding = (): Finding | undefined => {
-    const failed = hasFaults ? undefined : involved.find(({ reply }) => isUnknown(reply));
-    const error = failed && finding('error', answer, `: ${errorOf(failed.reply)}`);
-    if (answer.mismatches.length > 0) {
-      const [kind, detail] = kindOfMismatch(question, answer);
-      return (kind === 'minor difference' && error) || finding(kind, answer, detail && `, but ${detail}`);
-    }
-    if (error !== undefined) return error;
-    const whole = hasFaults ? findSerialOrder({ ...question, isCompared: () => true }) : answer;
-    return typeof whole === 'string' || whole.mismatches.length === 0 ? undefined : finding('side effect', whole);
-  };
-  const found = firstFinding();
-  const isAccepted = found !== undefined && check.accept?.includes(found.name) === true;
-  const unstable = [...answer.rules.unstable];
-  return {
-    finding: isAccepted ? undefined : found,
-    accepted: isAccepted ? found.kind : undefined,
-    unjudged: found === undefined ? whyTooLittle(answer, involved) : undefined,
-    coversErrors: found !== undefined && requests.every(({ reply, isDisturbed }) => isDisturbed || !isUnknown(reply)),
+  const { recoveredAt = Infinity } = circumstances;
+  const finding: FindingMaker = (kind, own, detail = '') =>
+    findingOf(kind, involved.length > 0 ? involved : requests, {
+      shown: requests.filter(({ isDisturbed, from }) => isDisturbed || from >= recoveredAt),
+      answer: own,
+      detail: (recoveredAt < Infinity ? ' after the recovery' : '') + detail,
+    });
+  const found = firstFinding(question, answer, finding, circumstances);
+  const race = found === undefined ? races?.find() : undefined;
+  const verdict = {
     isConclusive: true,
-    unstable,
+    unstable: [...answer.rules.unstable],
     notChecked: [
       ...uncompared(state, answer),
       ...state.unread.map(({ name, reason }) => ({ check: name, reason })),
       ...(check.ignore ?? []).map((name) => ({ check: name, reason: 'ignored by the scenario' })),
-      ...(isAccepted ? [{ check: found.name, reason: 'found, but accepted by the scenario' }] : []),
+      ...(race !== undefined && 'reason' in race ? [race] : []),
     ],
   };
+  const worst = race !== undefined && 'mismatches' in race ? finding('background race', race) : found;
+  if (worst === undefined) return { ...verdict, unjudged: whyTooLittle(answer, involved) };
+  const coversErrors = requests.every(({ reply, isDisturbed }) => isDisturbed || !isUnknown(reply));
+  return withFinding({ ...verdict, coversErrors }, worst, check);
+}
+
+type FindingMaker = (kind: FindingKind, answer: OrderAnswer, detail?: string) => Finding;
+
+function firstFinding(
+  question: OrderQuestion,
+  answer: OrderAnswer,
+  finding: FindingMaker,
+  { isExempt, recoveredAt }: Circumstances,
+): Finding | undefined {
+  const hasFaults = question.faultsFrom < Infinity;
+  const failed = hasFaults ? undefined : question.requests.find((one) => one.isDisturbed && isUnknown(one.reply));
+  const error = failed && finding('error', answer, `: ${errorOf(failed.reply)}`);
+  if (answer.mismatches.length > 0) {
+    const [kind, detail] = kindOfMismatch(question, answer);
+    // A half-finished request would have shown before the later requests.
+    if (kind === 'half-finished request' && recoveredAt !== undefined) return finding('corrupted state', answer);
+    return (kind === 'minor difference' && error) || finding(kind, answer, detail && `, but ${detail}`);
+  }
+  if (!hasFaults) return error;
+  const whole = findSerialOrder({ ...question, isCompared: (table) => isExempt?.(table) !== true });
+  return typeof whole === 'string' || whole.mismatches.length === 0 ? undefined : finding('side effect', whole);
 }
 
 function kindOfMismatch(question: OrderQuestion, { mismatches }: OrderAnswer): readonly [FindingKind, detail?: string] {

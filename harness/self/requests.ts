@@ -40,6 +40,10 @@ export function isDenial(reply: Reply): boolean {
   return [401, 402, 403, 404, 410].includes(statusOf(reply) ?? 0);
 }
 
+export function isUnauthorized(reply: Reply): boolean {
+  return [401, 403].includes(statusOf(reply) ?? 0);
+}
+
 export function errorOf(reply: Reply): string {
   return reply.error ?? `status ${statusOf(reply)}`;
 }
@@ -53,11 +57,13 @@ function isConflict(reply: Reply): boolean {
 /**
  * Decides for each request when it must have taken effect, and whether it must have at all.
  * @param faultsFrom the time of the first fault, or Infinity
+ * @param recoveredAt the time from which the faults excuse nothing
  */
 export function checkedRequests(
   replies: readonly Reply[],
   faultsFrom: Micros,
   idempotent: readonly string[] = [],
+  recoveredAt: Micros = Infinity,
 ): CheckedRequest[] {
   const sorted = replies.toSorted(
     ({ operation: a }, { operation: b }) => a.at - b.at || compareText(a.client, b.client),
@@ -69,11 +75,13 @@ export function checkedRequests(
     if (operation.at >= busyUntil) [group, pause] = [i, i === 0 ? 0 : operation.at - busyUntil];
     busyUntil = Math.max(busyUntil, endedAt);
     const overlaps = group < i || (sorted[i + 1]?.operation.at ?? Infinity) < endedAt;
-    const mayFail = overlaps || endedAt >= faultsFrom;
+    const isRecovered = operation.at >= recoveredAt;
+    const mayFail = overlaps || (endedAt >= faultsFrom && !isRecovered);
     const isLost = mayFail && isUnknown(reply);
-    const retried = idempotent.includes(operation.request)
-      ? requests.findIndex((one) => isRetriedBy(one, operation))
-      : -1;
+    const retried =
+      idempotent.includes(operation.request) && !isRecovered
+        ? requests.findIndex((one) => isRetriedBy(one, operation))
+        : -1;
     // An attempt and its retry are one request, whose reply may say that it was already done.
     const [first] = retried < 0 ? [] : requests.splice(retried, 1);
     requests.push({

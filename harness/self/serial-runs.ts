@@ -1,5 +1,6 @@
 import { definedFields, getOrInsert } from '../../checkers/maps.js';
 import { toJson } from '../../engine/content/plain.js';
+import type { Checkpoint, Reply } from '../../engine/clients/clients.js';
 import type { Observation } from '../../engine/control/aftermath.js';
 import { SteeredRun } from '../../engine/control/steered-run.js';
 import { targeted } from '../../engine/faults/target-key.js';
@@ -7,9 +8,18 @@ import type { Micros, ScriptedOperation, SimulationConfig } from '../../engine/i
 import { ms, seconds } from '../../engine/time.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 
+interface SerialStep {
+  /** The time before the step. */
+  readonly pause: Micros;
+  /** Without an operation, the step reads the stored data into a checkpoint. */
+  readonly operation?: Omit<ScriptedOperation, 'at'>;
+  /** Set if the SQL sequences skip some numbers before the step. */
+  readonly skipsSequences?: true;
+}
+
 /** Requests to run one at a time. */
 export interface SerialPlan {
-  readonly steps: readonly { readonly pause: Micros; readonly operation: Omit<ScriptedOperation, 'at'> }[];
+  readonly steps: readonly SerialStep[];
   /** The time between the last reply and the reading of the state. */
   readonly settle: Micros;
   /** Nodes to restart first. */
@@ -64,7 +74,10 @@ export function undisturbed(config: SimulationConfig, seed: string, latency = LA
 }
 
 /** Returns a runner that begins its requests at about `from`. */
-export function freshRunner(config: SimulationConfig, from: Micros): FreshRunner {
+export function freshRunner(given: SimulationConfig, from: Micros): FreshRunner {
+  // The serial runs for real processes are simulated.
+  const { simulated } = nodeKindOf(given.protocol);
+  const config = { ...given, protocol: { ...given.protocol, ...(simulated && { nodeKind: simulated }) } };
   const kept = getOrInsert(results, nodeKindOf(config.protocol), () => new Map());
   const { nodes, options, nodeOptions, standby, runtimeVersion, clients } = config;
   const start = Math.ceil(from / seconds(1)) * seconds(1);
@@ -87,6 +100,11 @@ export function freshRunner(config: SimulationConfig, from: Micros): FreshRunner
     kept.set(keyOf(plans.slice(0, 1)), seen.slice(0, 1));
     return seen;
   };
+}
+
+/** Gives each plan a start of its own. */
+export function alone(run: FreshRunner): SerialRunner {
+  return (plan, variant) => run([plan], variant)[0]!;
 }
 
 function seedOf({ seed }: SimulationConfig, variant: number): string {
@@ -120,11 +138,16 @@ export function spaced(steps: readonly Omit<ScriptedOperation, 'at'>[]): Omit<Se
 }
 
 export function runSerially(run: SteeredRun, { steps, settle }: Omit<SerialPlan, 'restarted'>): Observation | string {
-  const replies = steps.flatMap(({ pause, operation }) => {
+  const replies: Reply[] = [];
+  const checkpoints: Checkpoint[] = [];
+  for (const { pause, operation, skipsSequences } of steps) {
     const at = run.now + pause;
-    run.schedule({ ...operation, at });
-    return run.awaitReplies(at);
-  });
+    if (skipsSequences && run.failure === null) run.state.skipSequences();
+    if (operation !== undefined) run.schedule({ ...operation, at });
+    replies.push(...run.awaitReplies(at));
+    if (operation === undefined && run.failure === null)
+      checkpoints.push({ at, replies: replies.length, state: run.state.read() });
+  }
   run.advanceTo(run.now + settle);
-  return run.failure ?? { replies, state: run.state.read() };
+  return run.failure ?? { replies, state: run.state.read(), checkpoints };
 }

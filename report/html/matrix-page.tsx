@@ -99,7 +99,7 @@ function Matrix({
           <tr class="quiet">
             <td rowSpan={2} />
             <th colSpan={requests.length}>at the same time as</th>
-            {faults.length > 0 && <th colSpan={faults.length}>alone, with a fault</th>}
+            {faults.length > 0 && <th colSpan={faults.length}>in a burst, or with a fault</th>}
           </tr>
           <tr>
             {[...requests, ...faults].map((name) => (

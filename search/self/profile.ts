@@ -1,16 +1,29 @@
+import { compareOutcomes } from '../../checkers/outcomes/compare-outcomes.js';
+import { FieldRules } from '../../checkers/outcomes/field-rules.js';
 import { flatRows } from '../../checkers/outcomes/outcome.js';
 import type { Reply } from '../../engine/clients/clients.js';
 import { plainEquals } from '../../engine/content/plain.js';
+import type { Observation } from '../../engine/control/aftermath.js';
 import { SteeredRun } from '../../engine/control/steered-run.js';
 import { targeted } from '../../engine/faults/target-key.js';
 import type { Micros, SimulationConfig, TraceEvent } from '../../engine/index.js';
 import { latin1 } from '../../engine/programs/payload-text.js';
 import type { StoredTable } from '../../engine/programs/stored-state.js';
+import { ms } from '../../engine/time.js';
 import type { Scenario } from '../../harness/index.js';
-import { firstRequestTime, requestKinds, type RequestKind, type Step } from '../../harness/self/experiment.js';
+import {
+  firstRequestTime,
+  requestKinds,
+  settleTime,
+  type RequestKind,
+  type Step,
+} from '../../harness/self/experiment.js';
+import { isSuccess } from '../../harness/self/requests.js';
 import { GAP, runSerially, spaced, undisturbed } from '../../harness/self/serial-runs.js';
-import { settleTime } from '../../harness/self/check-run.js';
 import { backgroundTime } from './probes.js';
+
+/** Earlier steps still belong to the reply, such as the closing of a file. */
+const LATE_STEP_MIN: Micros = ms(2);
 
 /** A message that a request makes its server send to another node. */
 export interface Effect {
@@ -29,9 +42,13 @@ export interface RequestProfile extends RequestKind {
   readonly effects: readonly Effect[];
   /** The times of the steps that no message has caused, such as the end of a file operation. */
   readonly localSteps: readonly Micros[];
+  /** True if a timer of its server fires soon after the reply. */
+  readonly hasLateSteps: boolean;
   readonly systemCalls: number;
   /** The names of the tables, keys and stand-ins that it changes. */
   readonly writes: readonly string[];
+  /** True if it changes stored data that the scenario does not ignore. */
+  readonly hasComparedWrites: boolean;
   /** True if its HTTP method promises a change. */
   readonly shouldWrite: boolean;
 }
@@ -58,15 +75,16 @@ export function profileRequests(
     if (typeof runSerially(run, spaced(prefix)) === 'string') return null;
     const restore = run.state.save();
     const servers = run.targets;
+    const rules = new FieldRules([], scenario.selfCheck!.ignore);
     const requests = requestKinds(scenario).flatMap(
-      (kind) => (restore(), profileRequest(run, kind, servers[0]!) ?? []),
+      (kind) => (restore(), profileRequest(run, kind, servers[0]!, rules) ?? []),
     );
     if (run.failure !== null) return null;
     return { servers, requests, settle: settle ?? (backgroundTime(run, requests, restore) || settleTime({}, false)) };
   });
 }
 
-function profileRequest(run: SteeredRun, kind: RequestKind, server: string): RequestProfile | null {
+function profileRequest(run: SteeredRun, kind: RequestKind, server: string, rules: FieldRules): RequestProfile | null {
   const steps = kind.steps('c1', 1).map((step) => ({ ...step, target: server }));
   const before = runSerially(run, spaced(steps.slice(0, -1)));
   const [trace, from] = [run.trace!, run.now];
@@ -88,8 +106,11 @@ function profileRequest(run: SteeredRun, kind: RequestKind, server: string): Req
     localSteps: events.flatMap(({ kind: type, time }) =>
       type === 'timer' && time <= reply.endedAt ? time - from : [],
     ),
+    hasLateSteps: events.some(({ kind: type, time }) => type === 'timer' && time > reply.endedAt + LATE_STEP_MIN),
     systemCalls: calls(),
     shouldWrite: events.some(({ peer, name = '' }) => peer === 'c1' && /^(POST|PUT|PATCH|DELETE) /.test(name)),
+    hasComparedWrites:
+      isSuccess(reply) && compareOutcomes(changed(before, after), changed(after, before), rules) !== null,
     writes: [
       ...changedNames(before.state.tables, after.state.tables),
       ...changedNames(after.state.tables, before.state.tables),
@@ -111,6 +132,10 @@ function effectsIn(events: readonly TraceEvent[]): Effect[] {
     });
   }
   return effects;
+}
+
+function changed({ state }: Observation, other: Observation): StoredTable[] {
+  return state.tables.filter((table) => !other.state.tables.includes(table));
 }
 
 function changedNames(tables: readonly StoredTable[], others: readonly StoredTable[]): string[] {

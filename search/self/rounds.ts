@@ -1,13 +1,18 @@
 import { getOrInsert } from '../../checkers/maps.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
 import type { Micros, SimulationConfig } from '../../engine/index.js';
+import { rulesOf } from '../../engine/programs/runtime-version.js';
 import type { Scenario } from '../../harness/index.js';
-import { firstRequestTime, requestKinds, type Step } from '../../harness/self/experiment.js';
+import { LOST_REPLY_DELAY } from '../../harness/self/holds.js';
+import { firstRequestTime, requestKinds, settleTime, type Step } from '../../harness/self/experiment.js';
 import { GAP } from '../../harness/self/serial-runs.js';
 import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
 import { PlanRandom } from '../../harness/swarm/plan-random.js';
+import { plannerOf } from '../../harness/swarm/planner-version.js';
+import { burstSubjects } from './bursts.js';
 import { profileRequests } from './profile.js';
-import { faultSubjects, LOST_REPLY_DELAY, pairSubjects, type Round, type Subject } from './subjects.js';
+import { faultSubjects } from './fault-subjects.js';
+import { pairSubjects, type Round, type Subject } from './subjects.js';
 import { PREFIX_INSTANCE, promisingPrefixes } from './probes.js';
 import { seedIndex } from '../fuzz/seed-index.js';
 
@@ -56,13 +61,20 @@ function planRound(
   const profile = profileRequests(scenario, config, prefix, settle);
   if (profile === null) return null;
   const gap = GAP * (1 + Math.round((3 * Math.max(...profile.requests.map(({ duration }) => duration))) / GAP));
-  const round = { ...profile, number, random, prefix, gap };
+  const round = { ...profile, number, planner: plannerOf(scenario), random, prefix, gap };
   const families = scenario.swarm === undefined ? [] : allowedFaults(scenario).families;
   const retryAt = (request: string): Micros | undefined =>
     scenario.selfCheck!.idempotent?.includes(request) ? recoveryTime(scenario) : undefined;
-  const faults = faultSubjects(round, families, retryAt);
+  const faults = faultSubjects(round, families, {
+    retryAt,
+    timeout: scenario.clients!.timeout ?? DEFAULT_TIMEOUT,
+    recovery: settleTime(scenario.selfCheck!, true) + recoveryTime(scenario),
+  });
+  // A fault of the scenario would excuse the errors in a burst, and earlier runtime versions cannot judge one.
+  const hasBursts = round.planner >= 5 && !scenario.faults?.length && rulesOf(config.runtimeVersion).laterWorkIsJudged;
+  const concurrent = [...pairSubjects(round), ...(hasBursts ? burstSubjects(round) : [])];
   // A later round has only as many seeds as the first.
-  return { ...round, subjects: [...pairSubjects(round), ...(number === 0 ? faults : random.shuffled(faults))] };
+  return { ...round, subjects: [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))] };
 }
 
 /** The first round starts from the set-up, the next ones after the promising prefixes, and the rest mostly at random. */

@@ -3,15 +3,16 @@ import { plainEquals, toJson } from '../../engine/content/plain.js';
 import type { Observation } from '../../engine/control/aftermath.js';
 import { SteeredRun } from '../../engine/control/steered-run.js';
 import type { SimulationConfig } from '../../engine/index.js';
+import { rulesOf } from '../../engine/programs/runtime-version.js';
 import type { Scenario } from '../../harness/index.js';
-import type { SelfCheck } from '../../harness/schema/self-check-schema.js';
 import { FINDING_KINDS } from '../../harness/self/finding-kinds.js';
 import { firstRequestTime, startingAt, type Experiment } from '../../harness/self/experiment.js';
-import { judgeOutcome, type Finding, type OutcomeVerdict } from '../../harness/self/judge-outcome.js';
+import type { Finding, OutcomeVerdict } from '../../harness/self/finding.js';
+import { judgeOutcome } from '../../harness/self/judge-outcome.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import { runSerially, spaced, undisturbed, type SerialRunner } from '../../harness/self/serial-runs.js';
 import type { PlannedRound } from './rounds.js';
-import type { Subject } from './subjects.js';
+import { isScreenedRound, type Subject } from './subjects.js';
 import type { Reply } from '../../engine/clients/clients.js';
 import { BATCH } from '../fuzz/seed-index.js';
 
@@ -33,8 +34,7 @@ const screened = new WeakMap<Subject, readonly OutcomeVerdict[]>();
  */
 export function screen(scenario: Scenario, config: SimulationConfig, round: PlannedRound, subject: Subject): Screening {
   const { experiments, laterFrom = Infinity } = subject;
-  // Every third round does without screening, which memory could mislead.
-  if (!subject.isScreened || scenario.faults?.length || round.number % 3 === 2)
+  if (!subject.isScreened || scenario.faults?.length || !isScreenedRound(round))
     return { suspects: experiments, passed: new Map() };
   const startOf = (position: number): number => Math.floor((round.number * round.subjects.length + position) / BATCH);
   const start = startOf(round.subjects.indexOf(subject));
@@ -50,12 +50,12 @@ export function screen(scenario: Scenario, config: SimulationConfig, round: Plan
     const finding = verdicts.get(experiment)?.finding;
     return finding === undefined ? FINDING_KINDS.length : FINDING_KINDS.indexOf(finding.kind);
   };
-  // Corrupted state and errors show without the later requests, and removing them afterwards would take new serial runs.
+  // Wrong data and errors show without the later requests, and removing them afterwards would take new serial runs.
   const trimmed = (one: Experiment): Experiment => ({ ...one, script: one.script.filter(({ at }) => at < laterFrom) });
   const suspects = experiments.filter((one) => !passed.has(one)).sort((a, b) => rankOf(a) - rankOf(b));
   return {
     suspects: suspects.map((one) =>
-      ['corrupted state', 'error'].includes(FINDING_KINDS[rankOf(one)]!) ? trimmed(one) : one,
+      ['corrupted state', 'background race', 'error'].includes(FINDING_KINDS[rankOf(one)]!) ? trimmed(one) : one,
     ),
     passed,
     worst: verdicts.get(suspects[0]!)?.finding,
@@ -75,14 +75,14 @@ function screenInTurn(
   run.advanceTo(firstRequestTime(scenario));
   const restore = run.failure === null ? run.state.save() : () => false;
   for (const subject of subjects) {
-    const verdicts = restore() ? screenSubject(run, scenario.selfCheck!, subject) : null;
+    const verdicts = restore() ? screenSubject(run, scenario, subject) : null;
     if (verdicts !== null || subject === subjects[0]) screened.set(subject, verdicts ?? []);
     if (verdicts === null || (stopsAtFinding && verdicts.some(({ finding }) => finding))) return;
   }
 }
 
 /** Returns the verdicts of the first experiments, or null if restoring the stored data does not undo the requests. */
-function screenSubject(run: SteeredRun, check: SelfCheck, subject: Subject): OutcomeVerdict[] | null {
+function screenSubject(run: SteeredRun, scenario: Scenario, subject: Subject): OutcomeVerdict[] | null {
   const before = runSerially(run, spaced(subject.prefix));
   if (typeof before === 'string') return null;
   const restore = run.state.save();
@@ -95,6 +95,7 @@ function screenSubject(run: SteeredRun, check: SelfCheck, subject: Subject): Out
   const circumstances = {
     faultsFrom: Infinity,
     restarted: [],
+    runtime: rulesOf(scenario.runtimeVersion),
     settle,
     runner: { restored: runner },
   };
@@ -112,7 +113,7 @@ function screenSubject(run: SteeredRun, check: SelfCheck, subject: Subject): Out
     // A rate limit stops all later writes.
     if (plainEquals(state.tables as never, before.state.tables as never)) return null;
     if (found.length > 0) seen.push(...replies);
-    return judgeOutcome({ replies, state }, check, circumstances);
+    return judgeOutcome({ replies, state }, scenario.selfCheck!, circumstances);
   };
   const isWorst = (verdict: OutcomeVerdict | null): boolean => verdict?.finding?.kind === FINDING_KINDS[0];
   for (const experiment of subject.experiments) {

@@ -1,7 +1,7 @@
 import { groupBy } from '../../checkers/maps.js';
 import type { ScenarioRun, Settings } from '../../harness/index.js';
 import { LINEARIZABLE } from '../../harness/self/check-run.js';
-import type { OutcomeVerdict } from '../../harness/self/judge-outcome.js';
+import type { OutcomeVerdict } from '../../harness/self/finding.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { cellKey, worstFirst, type CellRun, type RequestMatrix } from './request-matrix.js';
 import type { PlannedRound } from './rounds.js';

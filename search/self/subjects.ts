@@ -1,12 +1,11 @@
 import { compareText } from '../../checkers/values.js';
-import { targeted } from '../../engine/faults/target-key.js';
-import type { Fault, FaultFamily, Micros, ScriptedOperation } from '../../engine/index.js';
-import { ms, seconds } from '../../engine/time.js';
-import { HOLD_MAX } from '../../harness/self/check-run.js';
+import type { Fault, FaultFamily, Micros } from '../../engine/index.js';
+import { ms } from '../../engine/time.js';
+import { HOLD_MAX } from '../../harness/self/holds.js';
 import { oneByOne, type Experiment, type Step } from '../../harness/self/experiment.js';
-import { GAP } from '../../harness/self/serial-runs.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import type { PlanRandom } from '../../harness/swarm/plan-random.js';
+import type { PlannerVersion } from '../../harness/swarm/planner-version.js';
 import { touches, type Effect, type Profile, type RequestProfile } from './profile.js';
 import type { MatrixCell } from './request-matrix.js';
 
@@ -19,12 +18,13 @@ export interface Subject {
   readonly experiments: readonly Experiment[];
   /** The time of the first request that only looks at the result. */
   readonly laterFrom?: Micros;
-  /** See `Profile.settle`. */
+  /** The time for which a run continues after the timeout of its last request. */
   readonly settle: Micros;
   /** Set if the experiments have a fault. */
   readonly family?: FaultFamily;
   /** True if the requests change stored data and nothing crashes, so that restoring that data may undo them. */
   readonly isScreened: boolean;
+  readonly isBurst?: true;
   /** The requests that succeed when they run alone. */
   readonly succeeding: readonly string[];
 }
@@ -32,6 +32,7 @@ export interface Subject {
 /** One sweep over all pairs and fault points, from one state. */
 export interface Round extends Profile {
   readonly number: number;
+  readonly planner: PlannerVersion;
   readonly random: PlanRandom;
   readonly prefix: readonly Step[];
   /** A pause within which any request finishes. */
@@ -40,12 +41,14 @@ export interface Round extends Profile {
 
 const HOLDS_MAX = 12;
 const OFFSETS_MAX = 5;
-const FAULT_POINTS_MAX = 24;
 const LATER_REQUESTS_MAX = 3;
 /** The time within which a service is expected to answer, so that a delay catches the answer. */
 const REPLY_WINDOW: Micros = ms(20);
-/** A reply is lost if its connection is reset, or if it comes after the usual timeouts. */
-export const LOST_REPLY_DELAY: Micros = seconds(31);
+
+/** Every third round does without screening, which memory could mislead. */
+export function isScreenedRound({ number }: Round): boolean {
+  return number % 3 !== 2;
+}
 
 /** Lists all pairs of requests, with those first that change the same data. */
 export function pairSubjects(round: Round): Subject[] {
@@ -93,6 +96,8 @@ function concurrently(round: Round, requests: readonly RequestProfile[]): Omit<S
       ),
     ),
   );
+  const isScreened = requests.some(({ writes }) => writes.length > 0);
+  const holders = holdersOf(round, isScreened);
   const staggered = requests.flatMap((request, i) => {
     // The first round holds only one of two equal requests.
     if (number === 0 && requests.indexOf(request) < i) return [];
@@ -105,7 +110,8 @@ function concurrently(round: Round, requests: readonly RequestProfile[]): Omit<S
     return [
       ...random
         .sample(number === 0 ? aimed : request.effects, HOLDS_MAX)
-        .map((effect) => experiment(i, delay, delayedReply(chains[i]![0]!.target, effect, hold, delay))),
+        .flatMap((effect) => holders.map((holder) => holder(chains[i]![0]!.target, effect, hold, delay)))
+        .map((fault) => experiment(i, delay, fault)),
       ...random
         .sample(request.localSteps, OFFSETS_MAX)
         .map((time) => experiment(i, random.integer(Math.floor(time / 2), time))),
@@ -116,13 +122,23 @@ function concurrently(round: Round, requests: readonly RequestProfile[]): Omit<S
     experiments: [experiment(0, 0), ...staggered, experiment(1, 1)],
     laterFrom: 2 * gap,
     settle: round.settle,
-    isScreened: requests.some(({ writes }) => writes.length > 0),
+    isScreened,
     succeeding: requests.filter(({ reply }) => isSuccess(reply)).map(({ name }) => name),
   };
 }
 
+/**
+ * Returns the ways to make a request wait at a statement. They differ if it sends several statements at once, or changes
+ * its memory between two. If each experiment needs a fresh start, a pair gets only one of them.
+ */
+function holdersOf(round: Round, isScreened: boolean): (typeof delayedReply)[] {
+  if (round.planner < 5) return [delayedReply];
+  const both = [delayedReply, delayedStatement];
+  return isScreened && isScreenedRound(round) ? both : [round.random.pick(both)];
+}
+
 /** Returns requests that only read, and that may show state in memory, such as a stale cache. */
-function laterRequests({ requests, random, servers }: Round, tried: readonly RequestProfile[]): Step[] {
+export function laterRequests({ requests, random, servers }: Round, tried: readonly RequestProfile[]): Step[] {
   const reads = requests.filter(
     (one) => one.writes.length === 0 && isSuccess(one.reply) && one.steps('', 0).length === 1,
   );
@@ -131,61 +147,11 @@ function laterRequests({ requests, random, servers }: Round, tried: readonly Req
   return ordered.map((one) => ({ ...one.steps('c1', 1)[0]!, target: random.pick(servers) }));
 }
 
-function delayedReply(server: string, { peer, label, nth }: Effect, delay: Micros, until: Micros): Fault {
+export function delayedReply(server: string, { peer, label, nth }: Effect, delay: Micros, until: Micros): Fault {
   const when = { sent: label, node: server, peer, nth, until };
   return { do: 'link', from: peer, to: server, rule: { latency: { constant: delay } }, for: REPLY_WINDOW, when };
 }
 
-/**
- * Lists a crash before each system call of each request that changes data, and the loss of each reply that it awaits.
- * @param retryAt returns the time at which a request is sent again, if it is idempotent
- */
-export function faultSubjects(
-  round: Round,
-  families: readonly FaultFamily[],
-  retryAt: (request: string) => Micros | undefined,
-): Subject[] {
-  const {
-    servers: [server = ''],
-    random,
-    gap,
-  } = round;
-  return round.requests.flatMap((request) => {
-    if (request.writes.length === 0) return [];
-    const steps = request.steps('c1', 1).map((step) => ({ ...step, target: server }));
-    const script = [0, retryAt(request.name) ?? []].flat().map((at): ScriptedOperation => ({ ...steps.at(-1)!, at }));
-    const subjects = (family: FaultFamily, name: string, faults: readonly Fault[]): Subject[] =>
-      random.sample(families.includes(family) ? faults : [], FAULT_POINTS_MAX).map((fault) => ({
-        name: `${request.name} + ${name}`,
-        cell: { requests: [request.name], fault: name },
-        prefix: [...round.prefix, ...steps.slice(0, -1)],
-        experiments: [{ script, faults: [fault] }],
-        family,
-        settle: round.settle,
-        isScreened: false,
-        succeeding: [],
-      }));
-    // A fresh start may need a few more calls, to open its connections.
-    const crashes = Array.from({ length: request.systemCalls + 3 }, (_, i): Fault => {
-      const when = { systemCall: '*', node: server, nth: i + 1, until: gap } as const;
-      return targeted({ do: 'crash', target: server, scope: 'process', for: GAP, when });
-    });
-    const losses = request.effects.flatMap((effect): Fault[] => {
-      const late = delayedReply(server, effect, LOST_REPLY_DELAY, gap);
-      return [{ do: 'reset', keep: 1, when: late.when! }, late];
-    });
-    const failovers = request.writes.map((_, i): Fault =>
-      targeted({
-        do: 'failover',
-        target: 'primary',
-        for: GAP,
-        when: { sent: 'WAL', nth: i + 1, until: gap },
-      }),
-    );
-    return [
-      ...subjects('crash', 'crash', crashes),
-      ...subjects('link', 'lost reply', losses),
-      ...subjects('failover', 'failover', failovers),
-    ];
-  });
+function delayedStatement(server: string, { peer, label, nth }: Effect, delay: Micros, until: Micros): Fault {
+  return { do: 'withhold', for: delay, when: { sent: label, node: server, peer, nth, until } };
 }

@@ -1,23 +1,36 @@
-import type { HostServices, Micros } from '../../engine/index.js';
+import type { HostServices, SimulationConfig } from '../../engine/index.js';
+import { rulesOf } from '../../engine/programs/runtime-version.js';
 import { failoverCoverage, type CheckCoverage } from '../../harness/check/coverage.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
+import type { ReachRecord } from '../../harness/reach/reach-record.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
-import { LINEARIZABLE, outcomeCoverage, settleTime } from '../../harness/self/check-run.js';
-import { asRun, type Experiment } from '../../harness/self/experiment.js';
+import { BACKGROUND_RACES } from '../../harness/self/background-races.js';
+import { LINEARIZABLE, outcomeCoverage } from '../../harness/self/check-run.js';
+import {
+  asRun,
+  everyRequestTwice,
+  firstRequestTime,
+  settleTime,
+  type Experiment,
+} from '../../harness/self/experiment.js';
+import { whyLostEffectsGoUnnoticed } from '../../harness/self/lost-effects.js';
+import { freshRunner } from '../../harness/self/serial-runs.js';
 import { errorOf, isSuccess } from '../../harness/self/requests.js';
 import { reproOf } from '../../diagnosis/repro/repro.js';
 import type { RequestMatrix } from './request-matrix.js';
-import { recoveryTime, subjectOf, type PlannedRound } from './rounds.js';
+import { subjectOf, type PlannedRound } from './rounds.js';
 import { screen, type Screening } from './screen.js';
 import { screenedCell, seedMatrix, startedCell } from './seed-matrix.js';
 import type { Subject } from './subjects.js';
-import { groupBy } from '../../checkers/maps.js';
-import type { Finding, OutcomeVerdict } from '../../harness/self/judge-outcome.js';
+import { getOrInsert, groupBy } from '../../checkers/maps.js';
+import type { Finding, OutcomeVerdict } from '../../harness/self/finding.js';
 import { REPEATS_MAX } from './probes.js';
 
 /** Bounds the fresh starts for a pair in which a field depends on memory. */
 const MEMORY_STARTS_MAX = 2;
+
+const unnoticed = new WeakMap<Scenario, { readonly reason: string | null }>();
 
 export interface SubjectResult {
   /** The worst run from a fresh start. It is absent if screening has left no doubt. */
@@ -28,16 +41,16 @@ export interface SubjectResult {
 }
 
 /** Makes the experiments of one seed of a scenario with `model: self`. */
-export function trySubject(scenario: Scenario, seed: string, host: HostServices): SubjectResult {
+export function trySubject(scenario: Scenario, seed: string, host: HostServices, reach: ReachRecord): SubjectResult {
   const config = simulationConfig(scenario, { seed, host });
   const [round, subject] = subjectOf(scenario, config) ?? [];
   if (round === undefined || subject === undefined) {
     const run = runScenario(scenario, { seed, host });
+    reach.takeRun(run);
     return { run, coverage: run.coverage };
   }
-  const { family, prefix } = subject;
+  const { family, prefix, settle } = subject;
   const screening = screen(scenario, config, round, subject);
-  const settle: Micros = family ? settleTime(scenario.selfCheck!, true) + recoveryTime(scenario) : subject.settle;
   const start = (experiment: Experiment): ScenarioRun =>
     runScenario(scenario, {
       ...asRun(scenario, prefix, round.gap, experiment, settle),
@@ -48,6 +61,9 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices)
     });
   const unstarted = new Map(screening.passed);
   const runs = confirm(screening, (experiment) => (unstarted.delete(experiment), start(experiment)));
+  for (const run of runs) reach.takeRun(run);
+  const replies = round.requests.map(({ reply }) => reply);
+  for (const experiment of unstarted.keys()) reach.takeScreened(experiment, replies);
   const unrun = { scenario, seed, digest: null, bug: undefined, property: undefined, ...runtimeVersionOf(scenario) };
   const matrix = (settings: Settings): RequestMatrix =>
     seedMatrix(round, subject, [
@@ -57,16 +73,21 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices)
       ),
     ]);
   const entries = [
-    ...[...screening.passed.values()].flatMap((one) => outcomeCoverage({ ...one, unstable: [] })),
+    ...[...screening.passed.values()].flatMap((one) => outcomeCoverage({ ...one, unstable: [] }, scenario.selfCheck!)),
     ...runs.flatMap(({ coverage }) => coverage),
     ...openDoubts(screening.worst, [...unstarted.values()], runs),
     ...replicationCoverage(scenario),
+    ...backgroundCoverage(scenario, round),
   ];
   // A run takes a result with status 400 for a success, so the round's entries for requests replace its own.
   const ofRound = roundCoverage(round);
-  const others = entries.filter(({ check }) => !ofRound.some((one) => one.check === check));
-  const own = entries.filter(({ check }) => check === LINEARIZABLE);
-  const reason = own.some((one) => one.reason === null) ? null : (own[0]?.reason ?? 'the run failed');
+  const idle = whyNothingChanges(scenario, config, round);
+  const others = entries
+    .filter(({ check }) => !ofRound.some((one) => one.check === check))
+    .map((one) => (one.check === LINEARIZABLE && idle !== null ? { ...one, reason: idle } : one));
+  const own = others.filter(({ check }) => check === LINEARIZABLE);
+  const isChecked = own.some((one) => one.reason === null || subject.isBurst);
+  const reason = isChecked ? null : (own[0]?.reason ?? 'the run failed');
   const severity = ({ verdict, warnings }: ScenarioRun): number =>
     verdict === 'violation' ? 3 : warnings.length > 0 ? 2 : Number(verdict !== 'ok');
   return {
@@ -75,6 +96,17 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices)
     family,
     matrix,
   };
+}
+
+/** Returns the reason why the round would also pass for a server that drops every request's effects, or null. */
+function whyNothingChanges(scenario: Scenario, config: SimulationConfig, round: PlannedRound): string | null {
+  if (round.requests.some(({ hasComparedWrites }) => hasComparedWrites)) return null;
+  // The effects may still be in memory, or come late.
+  return getOrInsert(unnoticed, scenario, () => {
+    const runner = freshRunner(config, firstRequestTime(scenario));
+    const settings = { settle: round.settle, ignore: scenario.selfCheck!.ignore };
+    return { reason: whyLostEffectsGoUnnoticed(everyRequestTwice(scenario), runner, settings) };
+  }).reason;
 }
 
 /** Gives a fresh start to each experiment about which screening has left a doubt, up to the first finding. */
@@ -128,18 +160,18 @@ function replicationCoverage(scenario: Scenario): CheckCoverage[] {
   return failovers.flatMap((one) => [one, { check: 'stale reads from standbys', reason, isRequired: false }]);
 }
 
-function roundCoverage({ subjects, requests, servers, settle }: PlannedRound): CheckCoverage[] {
+function backgroundCoverage({ runtimeVersion }: Scenario, { requests, settle }: PlannedRound): CheckCoverage[] {
+  const limit = (reason: string): CheckCoverage[] => [{ check: BACKGROUND_RACES, reason, isRequired: false }];
+  const hasSlowJobs = settle > settleTime({}, false);
+  if (!rulesOf(runtimeVersion).laterWorkIsJudged)
+    return hasSlowJobs ? limit('they may overlap in serial runs too; add an invariant for their result') : [];
+  const unseen = hasSlowJobs ? undefined : requests.find((one) => one.hasLateSteps && one.writes.length === 0);
+  return unseen ? limit(`${unseen.name} continues after its reply but stores nothing; add an invariant`) : [];
+}
+
+function roundCoverage({ subjects, requests, servers }: PlannedRound): CheckCoverage[] {
   const reason = 'serial runs use the same servers, so a cache that is stale without any race passes';
   return [
-    ...(settle > settleTime({}, false)
-      ? [
-          {
-            check: 'races between background jobs',
-            reason: 'they may overlap in serial runs too; add an invariant for their result',
-            isRequired: false,
-          },
-        ]
-      : []),
     ...(servers.length > 1 ? [{ check: 'agreement between servers', reason, isRequired: false }] : []),
     {
       check: 'distant states',

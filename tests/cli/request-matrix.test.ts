@@ -33,13 +33,15 @@ it('adds up resumed shards to a matrix in which each cell opens its run', async 
   expect(matrix!.cells.map(({ requests, fault, worst }) => [...requests, fault ?? worst!.status].join(' '))).toEqual([
     'like like accepted',
     'like pay ok',
+    'like burst',
     'like crash',
     'pay pay violation',
+    'pay burst',
     'pay crash',
   ]);
   expect(causes[0]!.rows!.join()).toMatch(/this run .*content 1.*serial .*content 2/);
   const page = readFileSync(place.path('m.html'), 'utf8');
-  expect(page.match(/not tried/g)).toHaveLength(2);
+  expect(page.match(/not tried/g)).toHaveLength(4);
   const links = new Set(page.match(/(?<=href=")[^"#]+/g));
   expect([...links].map((link) => readFileSync(place.path(link), 'utf8').length > 0)).toEqual([true, true, true]);
 });

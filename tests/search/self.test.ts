@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runScenario, withSettings } from '../../harness/index.js';
-import { http, inMacrotask } from '../../runtime/index.js';
+import { http, inMacrotask, redis as redisService } from '../../runtime/index.js';
 import { fuzzSeed } from '../../search/index.js';
+import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import { scenarioOf } from '../runtime/programs.js';
 import { runs } from '../../api/fast-check.js';
 import { expectHoldsAsync } from '../../api/testing.js';
@@ -100,6 +101,25 @@ describe('concurrent requests', () => {
       {},
       'corrupted state in add + add',
     ],
+    [
+      'two jobs that race after the replies',
+      server(`(async () => { ${RACY} })();`),
+      {},
+      'background race in add + add',
+    ],
+    [
+      'two such jobs, three seconds later',
+      server('setTimeout(async () => { const n = get("n"); await sleep(2_000); set("n", n + 1); }, 1_000);'),
+      {},
+      'background race in add + add',
+    ],
+    ['two jobs under a lock', server(`locked(async () => { ${RACY} });`), {}, null],
+    [
+      'a job whose result the second reply reports',
+      server('if (get("n")) return "too late"; set("m", get("m") + 1); setTimeout(() => set("n", 1), 50);'),
+      {},
+      null,
+    ],
     ['a conflict', server(refusing(409)), {}, null],
     ['a false denial', server(refusing(404)), {}, 'wrong reply in add + add'],
     ['another refusal', server(refusing(400)), {}, '! minor difference in add + add'],
@@ -115,7 +135,7 @@ describe('concurrent requests', () => {
 
   it('compete for the last place below a limit', async () => {
     const scenario = service(server('if (get("n") >= 7) throw 410; await sleep(); set("n", get("n") + 1);'));
-    expect(await search(scenario, 4, 4)).toBe('corrupted state in add + add');
+    expect(await search(scenario, 6, 6)).toBe('corrupted state in add + add');
   });
 
   it('are undecided if nothing can be compared', async () => {
@@ -123,6 +143,110 @@ describe('concurrent requests', () => {
     expect((await inMacrotask(() => runScenario(scenario, { seed: '1' }))).undecided).toContain(
       'nothing could be compared',
     );
+  });
+});
+
+describe('a burst', () => {
+  const POOL = `let free = 10; const waiting = [];
+const acquire = () => (free > 0 ? free-- : new Promise((wake) => waiting.push(wake)));
+const release = () => (waiting.length > 0 ? waiting.shift()() : free++);
+const pooled = async (work) => { await acquire(); try { await sleep(); return await work(); } finally { release(); } };`;
+  it.each([
+    ['takes a second connection', 'await pooled(() => pooled(() => set("n", 1)));', 'deadlock in add'],
+    ['takes one at a time', 'await pooled(() => {}); await pooled(() => set("n", 1));', null],
+    ['sheds load', 'if (free === 0) throw 503; await pooled(() => set("n", 1));', null],
+    ['is too slow for the timeout', 'await locked(() => sleep(400)); set("n", 1);', null],
+  ])('on a server that %s', async (_, add, finding) => {
+    const scenario = service(POOL + server(add), {}, { clients: { count: 1, operations: [ADD] } });
+    expect(await search(scenario, 2, 2)).toBe(finding);
+  });
+});
+
+describe('requests after a recovery', () => {
+  const faulty = (code, family, more = {}) =>
+    service(code, {}, { clients: { count: 1, operations: [ADD], ...more }, swarm: { families: [family] } });
+  const firstFinding = (scenario) => search(scenario, 3, 4);
+
+  it.each([
+    ['a lock that a failure never releases', 'await locked(() => charge().catch(() => new Promise(() => {})));'],
+    [
+      'a client that never reconnects',
+      'if (memory) throw 500; await charge().catch(() => { memory = 1; throw 500; });',
+    ],
+  ])('find %s, unlike planner 4', async (_, add) => {
+    const scenario = faulty(server(add), 'link');
+    expect(await firstFinding(scenario)).toBe('no recovery in add');
+    expect(await search(withSettings(scenario, { 'swarm.planner': '4' }), 2, 2)).not.toBe('no recovery in add');
+  });
+
+  it('find a counter in memory that a failure leaves too high', async () => {
+    const add = 'memory++; await charge().catch(() => { memory++; throw 500; }); return memory;';
+    expect(await firstFinding(faulty(server(add), 'link'))).toBe('wrong reply in add');
+  });
+
+  it('allow a crash to lose a session', async () => {
+    const code = server('if (!memory) return "log in"; set("n", get("n") + 1);', 'memory = 1; return {};');
+    const scenario = faulty(code, 'crash', { setup: 'read', start: '1s' });
+    const { verdict, checks } = await inMacrotask(() => fuzzSeed(scenario, '3', { settings: {} }));
+    expect(verdict).toBe('ok');
+    expect(checks.find(({ check }) => check === 'requests after a crash').reason).toContain('a restart alone');
+  });
+});
+
+it('holds one of two statements that are sent at once', async () => {
+  const redis = `const sockets = [0, 1, 2].map(() => require('net').connect(6379, 'db'));
+const ask = (i, ...words) => new Promise((done) => sockets[i].once('data', (reply) => done(String(reply)))
+  .write(\`*\${words.length}\\r\\n\` + words.map((word) => \`$\${word.length}\\r\\n\${word}\\r\\n\`).join('')));`;
+  const read = 'const [a, b] = await Promise.all([ask(0, "GET", "a"), ask(1, "GET", "b")]); return a === b;';
+  const scenario = service(
+    redis + server('await ask(2, "MSET", "a", "1", "b", "1");', read),
+    {},
+    { nodes: ['db', 'web'], define: { programs: { web: 'server.cjs', db: redisService() }, client: 'client.mjs' } },
+  );
+  expect(await search(scenario, 2, 2)).toBe('wrong reply in add + read');
+});
+
+describe('a gap in a sequence', () => {
+  const SQLITE = `const db = new (require('node:sqlite').DatabaseSync)('shop.db');
+db.exec('create table if not exists orders (id integer primary key autoincrement, note text, sold int)');`;
+  const REPLACE = `const id = db.prepare('insert into orders default values').run().lastInsertRowid;
+db.exec(\`delete from orders where id < \${id}; update orders set note = 'Order no. \${id}'\`);`;
+  // The first attempt succeeds after its client has given up, so the retry draws a second number.
+  const verdictOf = (more) => {
+    const script = ['1s', '5s'].map((at) => ({ at, client: 'c1', ...ADD }));
+    const faults = [{ do: 'pause', target: 'web', at: '0.9s', for: '2s' }];
+    const scenario = service(
+      SQLITE + server(REPLACE + more),
+      { idempotent: ['add'], settle: '1s' },
+      { script, faults },
+    );
+    return inMacrotask(() => runScenario(scenario, { seed: '1' }).verdict);
+  };
+  it('is no violation in a text', async () => expect(await verdictOf('')).toBe('ok'));
+  it('does not excuse a count with the same value', async () =>
+    expect(await verdictOf('set("n", get("n") + 1);')).toBe('violation'));
+});
+
+describe('requests that change nothing', () => {
+  const campaignOf = (scenario) =>
+    inMacrotask(() => whyCampaignUndecided(fuzzSeed(scenario, '1', { settings: {} }).checks));
+
+  it.each([
+    ['drop their write', server('return 1;'), {}],
+    ['write only what is ignored', server('set("m", 1);'), { ignore: ['files'] }],
+  ])('are undecided if they %s', async (_, code, check) => {
+    const scenario = service(code, check);
+    expect(await campaignOf(scenario)).toContain('no request changed anything');
+    expect(await inMacrotask(() => runScenario(scenario, { seed: '1' }).undecided)).toContain('no request changed');
+  });
+
+  it.each([
+    ['with requireInput: false', server('return 1;'), { requireInput: false }],
+    ['but memory that a reply shows', server('memory = 1;', 'return memory'), {}],
+  ])('pass %s', async (_, code, check) => {
+    const scenario = service(code, check);
+    expect(await campaignOf(scenario)).toBeNull();
+    expect(await inMacrotask(() => runScenario(scenario, { seed: '1' }).verdict)).toBe('ok');
   });
 });
 
@@ -142,14 +266,14 @@ describe('a crash', () => {
       clients: { count: 1, operations: [ADD] },
       swarm: { families: ['crash'] },
     });
-    expect(await search(scenario, 2, 8)).toBe(finding);
+    expect(await search(scenario, 3, 9)).toBe(finding);
   });
 });
 
 it('loses the reply to a call that has taken effect', async () => {
   const more = { clients: { count: 1, operations: [ADD] }, swarm: { families: ['link'] } };
   const scenario = service(server('await charge().catch(() => charge());'), { exactlyOnce: ['bank'] }, more);
-  expect(await search(scenario, 2, 3)).toBe('corrupted state in add');
+  expect(await search(scenario, 3, 4)).toBe('corrupted state in add');
 });
 
 it('agrees with the checker that knows the model, on generated counters', async () => {

@@ -6,9 +6,9 @@ import type { Strategy } from '../strategy.js';
 export const selfModel: Strategy = {
   name: 'self-model',
   weight: () => 0,
-  search({ scenario, seed, host }) {
+  search({ scenario, seed, host, reach }) {
     if (!hasExperiments(scenario)) return null;
-    const { run, family, ...covered } = trySubject(scenario, seed, host);
+    const { run, family, ...covered } = trySubject(scenario, seed, host, reach);
     const families = family === undefined ? [] : [family];
     return { plan: { allowed: families, families, drawn: families, added: run?.added ?? {} }, run, ...covered };
   },

@@ -1,0 +1,25 @@
+import type { Round, Subject } from './subjects.js';
+
+/** Common pools have 5 to 20 connections. The larger burst stays below PostgreSQL's limit of 100. */
+const SIZES = [32, 64];
+
+/** Lists one burst for each request, which many clients send to one server at the same instant. */
+export function burstSubjects({ requests, servers: [server = ''], number, prefix, settle }: Round): Subject[] {
+  const size = SIZES[Number(number % 4 === 1)]!;
+  return requests.map((request) => {
+    // Requests with equal values of $unique are often refused, and the path of a refusal may leak a connection.
+    const chains = Array.from({ length: size }, (_, i) =>
+      request.steps(`c${i + 1}`, number % 3 === 2 ? 1 : 1 + i).map((step) => ({ ...step, target: server })),
+    );
+    return {
+      name: `${request.name} + burst`,
+      cell: { requests: [request.name], fault: 'burst' },
+      prefix: [...prefix, ...chains.flatMap((steps) => steps.slice(0, -1))],
+      experiments: [{ script: chains.map((steps) => ({ ...steps.at(-1)!, at: 0 })), faults: [] }],
+      settle,
+      isScreened: false,
+      isBurst: true,
+      succeeding: [],
+    };
+  });
+}

@@ -1,0 +1,102 @@
+import { targeted } from '../../engine/faults/target-key.js';
+import type { Fault, FaultFamily, Micros, ScriptedOperation } from '../../engine/index.js';
+import { oneByOne, type Step } from '../../harness/self/experiment.js';
+import { LOST_REPLY_DELAY } from '../../harness/self/holds.js';
+import { isSuccess } from '../../harness/self/requests.js';
+import { GAP } from '../../harness/self/serial-runs.js';
+import type { RequestProfile } from './profile.js';
+import { delayedReply, laterRequests, type Round, type Subject } from './subjects.js';
+
+const FAULT_POINTS_MAX = 24;
+
+/** The times of an experiment with a fault. */
+export interface FaultTiming {
+  /** Returns the time at which a request is sent again, if it is idempotent. */
+  readonly retryAt: (request: string) => Micros | undefined;
+  /** The clients' timeout. */
+  readonly timeout: Micros;
+  /** The time after a timeout within which the system has recovered and settled. */
+  readonly recovery: Micros;
+}
+
+/**
+ * Lists a crash before each system call of each request that changes data, and the loss of each reply that it awaits.
+ * From planner 5 on, the requests that only read follow, with resets alone: they may cache a failure or keep a lock.
+ */
+export function faultSubjects(round: Round, families: readonly FaultFamily[], timing: FaultTiming): Subject[] {
+  const {
+    servers: [server = ''],
+    random,
+    gap,
+  } = round;
+  const writing = round.requests.filter(({ writes }) => writes.length > 0);
+  const reading =
+    round.planner < 5 ? [] : round.requests.filter((one) => !writing.includes(one) && isSuccess(one.reply));
+  return [...writing, ...reading].flatMap((request) => {
+    const steps = request.steps('c1', 1).map((step) => ({ ...step, target: server }));
+    const { script, settle } = aroundFault(round, request, steps.at(-1)!, timing);
+    const subjects = (family: FaultFamily, name: string, faults: readonly Fault[]): Subject[] =>
+      random.sample(families.includes(family) ? faults : [], FAULT_POINTS_MAX).map((fault) => ({
+        name: `${request.name} + ${name}`,
+        cell: { requests: [request.name], fault: name },
+        prefix: [...round.prefix, ...steps.slice(0, -1)],
+        experiments: [{ script, faults: [fault] }],
+        family,
+        settle,
+        isScreened: false,
+        succeeding: [],
+      }));
+    // A fresh start may need a few more calls, to open its connections.
+    const crashes = Array.from({ length: request.systemCalls + 3 }, (_, i): Fault => {
+      const when = { systemCall: '*', node: server, nth: i + 1, until: gap } as const;
+      return targeted({ do: 'crash', target: server, scope: 'process', for: GAP, when });
+    });
+    const losses = request.effects.flatMap((effect): Fault[] => {
+      const late = delayedReply(server, effect, LOST_REPLY_DELAY, gap);
+      const reset = { do: 'reset', keep: 1, when: late.when! } as const;
+      return reading.includes(request) ? [reset] : [reset, late];
+    });
+    if (reading.includes(request)) return subjects('link', 'lost reply', losses);
+    const failovers = request.writes.map((_, i): Fault =>
+      targeted({
+        do: 'failover',
+        target: 'primary',
+        for: GAP,
+        when: { sent: 'WAL', nth: i + 1, until: gap },
+      }),
+    );
+    const byFamily = [
+      subjects('crash', 'crash', crashes),
+      subjects('link', 'lost reply', losses),
+      subjects('failover', 'failover', failovers),
+    ];
+    return round.planner < 5 ? byFamily.flat() : inTurns(byFamily);
+  });
+}
+
+/** Takes one subject from each list in turn, so that a short campaign tries every family. */
+function inTurns(lists: readonly Subject[][]): Subject[] {
+  const turns = Math.max(...lists.map(({ length }) => length));
+  return Array.from({ length: turns }, (_, i) => lists.flatMap((list) => list[i] ?? [])).flat();
+}
+
+/**
+ * Returns the request that a fault interrupts, and its retry. From planner 5 on, some reading requests and then the same
+ * request follow the recovery. The same arguments find a lock that is still held on their key.
+ */
+function aroundFault(
+  round: Round,
+  request: RequestProfile,
+  step: Step & { readonly target: string },
+  { retryAt, timeout, recovery }: FaultTiming,
+): { readonly script: ScriptedOperation[]; readonly settle: Micros } {
+  const attempts = [0, retryAt(request.name) ?? []].flat().map((at) => ({ ...step, at }));
+  if (round.planner < 5) return { script: attempts, settle: recovery };
+  const reads = laterRequests(round, []).filter((read) => read.request !== request.name);
+  const later = [...reads.map((read) => ({ ...read, target: step.target })), step];
+  return {
+    script: [...attempts, ...oneByOne(later, attempts.at(-1)!.at + timeout + recovery, round.gap)],
+    // If the reading requests hang, the last request starts only after their timeouts.
+    settle: reads.length * timeout + round.settle,
+  };
+}

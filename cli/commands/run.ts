@@ -42,6 +42,7 @@ interface RunFlags {
   readonly bug?: string;
   readonly bugNote?: string;
   readonly online?: boolean;
+  readonly skipSteady?: boolean;
   readonly slowest?: boolean;
   readonly logs?: boolean;
   readonly trace?: string;
@@ -74,6 +75,7 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
     .option('--online', 'check during the run and stop at the first violation, as fuzz does')
+    .option('--skip-steady', 'after each fault begins or ends, simulate only until the service is steady')
     .option('--slowest', 'show where the slowest 1% of requests spent their time')
     .option('--logs', LOGS_HELP)
     .option('--trace <file>', 'write a trace for `replay` and `open`')
@@ -122,6 +124,7 @@ async function runOne(
     withRepro: target !== '-',
     ...given,
     ...online,
+    ...(flags.skipSteady === true ? { skipsSteady: true } : {}),
     ...(flags.slowest === true ? { slowest: true } : {}),
     ...(flags.logs === true ? { logs: true } : {}),
     colour: terminal.colour && json !== true,
@@ -181,6 +184,8 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     if (flags[option] !== undefined)
       throw new UsageError('option', `--${option} applies to a single run, but --seeds asks for ${count}`);
   }
+  if (flags.skipSteady === true)
+    throw new UsageError('option', '--skip-steady applies to a single run', 'for many seeds, use a study');
   const { bug, online } = flags;
   const { runSeeds } = await import('../../runner/tasks/campaign/run-seeds.js');
   const job = { target, settings: flags.set ?? {}, ...(bug !== undefined && { bug }), ...(online && { online }) };

@@ -31,10 +31,7 @@ import { hasExperiments, plainRun } from '../self/experiment.js';
  *
  * @throws UsageError if the planted bug or an added option is unknown or invalid.
  */
-export function simulationConfig(
-  scenario: Scenario,
-  options: RunOptions & Pick<SimulationConfig, 'recordsQuorum'>,
-): SimulationConfig {
+export function simulationConfig(scenario: Scenario, options: RunOptions): SimulationConfig {
   const bug = bugOf(scenario, options);
   if (bug !== undefined) checkBugName(scenario, bug);
   const environment = withEnvironment(scenario, options);

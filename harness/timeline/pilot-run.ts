@@ -1,10 +1,14 @@
 import { isEndless } from '../../engine/faults/fault.js';
 import { Simulation, type Fault, type HistoryEvent, type Micros, type ObservedEvent } from '../../engine/index.js';
 import { simulationConfig } from '../run/run.js';
+import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { SkipOptions } from './skip-steady.js';
 import { Steadiness, type ServiceState } from './steadiness.js';
 import type { SteadySample } from './time-scale.js';
+
+export interface SkipOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'> {
+  readonly outageAfter?: Micros | undefined;
+}
 
 /** An instant of a plan at which faults begin or end. The faults are given by their indices in the plan. */
 export interface PlanChange {
@@ -24,6 +28,8 @@ export interface SkipLimits {
   sampledTime: Micros;
   /** The skipped time that counts as an outage, although a quorum was up or the protocol declares none. */
   presumedDownTime: Micros;
+  /** True if the network loses messages, which may cause outages that are too rare to occur in the samples. */
+  readonly isLossy: boolean;
 }
 
 /** These lengths are multiples of `Steadiness.unit`, which is usually a second. */
@@ -40,7 +46,7 @@ const OPERATION_EVENTS: readonly ObservedEvent['kind'][] = ['invoke', 'ok', 'fai
 /** A run that makes each change of a plan as soon as the service has become steady after the previous one. */
 export class PilotRun {
   readonly samples: SteadySample[] = [];
-  readonly limits: SkipLimits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0 };
+  readonly limits: SkipLimits;
   skipped: Micros = 0;
   readonly simulation: Simulation;
   private readonly steadiness: Steadiness;
@@ -60,7 +66,9 @@ export class PilotRun {
     { outageAfter, ...options }: SkipOptions,
     private readonly loadEnd: Micros,
   ) {
-    const { clients, script = [], until, budget } = scenario;
+    const { clients, script = [], until, budget, network = {} } = scenario;
+    const isLossy = [network, ...(network.links ?? [])].some(({ loss = 0 }) => loss > 0);
+    this.limits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0, isLossy };
     this.faults = scenario.faults ?? [];
     this.steadiness = new Steadiness(scenario, outageAfter);
     const preludeEnds = [clients?.start ?? 0, clients?.opening?.until ?? 0, ...script.map(({ at }) => at)];

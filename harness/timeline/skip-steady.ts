@@ -1,10 +1,9 @@
 import { setupEnd } from '../../engine/config.js';
 import { kindOf } from '../../engine/faults/fault.js';
 import { UsageError, type Fault, type Micros } from '../../engine/index.js';
-import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings, type Settings } from '../schema/settings.js';
-import { PilotRun, type PlanChange, type SkipLimits } from './pilot-run.js';
+import { PilotRun, type PlanChange, type SkipLimits, type SkipOptions } from './pilot-run.js';
 import { TimeScale } from './time-scale.js';
 
 /** A scenario whose steady periods have been cut out, for one seed. */
@@ -16,10 +15,6 @@ export interface ShortenedScenario {
   readonly limits: SkipLimits;
   /** The end of the pilot run, and the digest that the shortened scenario also has there. */
   readonly pilotEnd: { readonly time: Micros; readonly digest: string };
-}
-
-export interface SkipOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'> {
-  readonly outageAfter?: Micros | undefined;
 }
 
 /**

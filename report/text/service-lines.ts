@@ -46,14 +46,15 @@ export function serviceLines({ service, operations }: RunReport, terminal: Termi
 
 /** Describes the ways in which skipping steady periods may have affected a result. */
 export function skipLimitTexts(
-  { catchUps, sampledTime, presumedDownTime }: SkipLimits,
+  { catchUps, sampledTime, presumedDownTime, isLossy }: SkipLimits,
   service: ServiceSummary,
 ): string[] {
   const texts = [
     catchUps > 0 &&
-      `${counted(catchUps, 'shortened fault')} ended when its nodes were needed, and the time to catch up on the skipped updates is left out`,
+      `${counted(catchUps, 'shortened fault')} ended while the service needed the returning nodes, whose time to catch up on skipped updates is left out`,
     sampledTime > 0 &&
       `service was irregular for ${formatLongDuration(sampledTime)}, whose figures are estimated from samples`,
+    isLossy && 'message loss may cause rare outages in the skipped time, which are left out',
     // A stop has a warning of its own.
     presumedDownTime > 0 &&
       service.stopped === null &&

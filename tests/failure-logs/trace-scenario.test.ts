@@ -117,3 +117,15 @@ describe('a failure trace', () => {
     expect(() => relive(record, { ...wish, means: 'zone' })).toThrow('the failure trace has no zones');
   });
 });
+
+it('warns of a speed that distorts the downtime', () => {
+  const distortion = (log: string, speed: number): string | undefined =>
+    relive(readRecord(`0 a up\n0 b up\n0 c up\n${log}\n86400 c up\n`, 'day.log'), { speed }).distortion;
+  const minorityDown = '3600 a down\n7200 a up';
+  const majorityDown = '3600 a down\n3600 b down\n7200 a up\n7200 b up';
+  expect(distortion(minorityDown, 1)).toBeUndefined();
+  // Elections are the only downtime, so any speed-up multiplies it.
+  expect(distortion(minorityDown, 10)).toContain('an election of 300 ms stands for 3 s of the trace');
+  expect(distortion(majorityDown, 10)).toBeUndefined();
+  expect(distortion(majorityDown, 10_000)).toBeDefined();
+});

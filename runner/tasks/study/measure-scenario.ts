@@ -1,4 +1,4 @@
-import type { HostServices, Micros } from '../../../engine/index.js';
+import type { HostServices, Micros, Observer } from '../../../engine/index.js';
 import { runScenario, summaryOf, type Scenario } from '../../../harness/index.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
 import { totalsOf } from '../../../harness/run/summary.js';
@@ -25,17 +25,19 @@ export function measureScenario(scenario: Scenario, options: MeasureOptions, hos
   const { reached, ...quietHost } = host;
   const shortened = options.skipsSteady ? skipSteady(scenario, { seed, outageAfter, host: quietHost }) : undefined;
   const timers = options.timers.map((rule) => new MarkTimer(rule));
+  const trueTime = (time: Micros): Micros => shortened?.scale.trueTime(time) ?? time;
+  const observer: Observer = (event) => timers.forEach((timer) => timer.see({ ...event, time: trueTime(event.time) }));
   const run = runScenario(shortened?.scenario ?? scenario, {
     seed,
-    host: shortened ? { ...host, reached: (time) => reached?.(shortened.scale.trueTime(time)) } : host,
+    host: { ...host, reached: (time) => reached?.(trueTime(time)) },
     executionMode: 'direct',
     warnings: scenario.strict !== undefined,
-    ...{ recordsQuorum: true },
-    ...(timers.length > 0 && { observer: (event) => timers.forEach((timer) => timer.see(event)) }),
+    recordsQuorum: true,
+    ...(timers.length > 0 && { observer }),
   });
   const timeline = timelineOf(run, { outageAfter, scale: shortened?.scale });
   const hasHistory = scenario.history !== 'measured';
-  const until = timeline.scale.trueTime(beforeFinalReads(run.result).virtualTime);
+  const until = trueTime(beforeFinalReads(run.result).virtualTime);
   const totals = hasHistory ? totalsOf(timeline.requests, until) : summaryOf(run);
   const service = summarizeService(run, timeline);
   return {

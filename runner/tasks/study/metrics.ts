@@ -2,7 +2,6 @@ import { US_PER_MS } from '../../../engine/time.js';
 import type { WorkloadSummary } from '../../../harness/run/summary.js';
 import type { ServiceOutage, ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import type { Timeline } from '../../../harness/timeline/timeline.js';
-import type { Study } from './plan.js';
 
 /** The metrics that every study measures for scenarios. */
 export const METRICS = [
@@ -60,7 +59,11 @@ const SERVICE_METRICS: readonly ServiceMetric[] = [
 ];
 
 /** Returns the metrics of the time in service. Studies could name timers before these existed, so a timer keeps its name. */
-export function serviceMetricsOf({ timers }: Study): readonly ServiceMetric[] {
+export function serviceMetricsOf({
+  timers,
+}: {
+  readonly timers: readonly { readonly name: string }[];
+}): readonly ServiceMetric[] {
   return SERVICE_METRICS.filter(({ name }) => timers.every((timer) => timer.name !== name));
 }
 

@@ -49,6 +49,8 @@ function checkFlags({ name }: Experiment, job: RunJob): void {
     throw new UsageError('experiment-bug', `${name} is an experiment, so it does not accept --bug`);
   if (job.online === true)
     throw new UsageError('experiment-online', `${name} is an experiment, so it does not accept --online`);
+  if (job.skipsSteady === true)
+    throw new UsageError('option', `${name} is an experiment, so it does not accept --skip-steady`);
   if ((job.traceFile ?? job.historyFile ?? job.evidenceFile) !== undefined) {
     throw new UsageError(
       'experiment-output',

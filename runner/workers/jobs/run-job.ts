@@ -44,6 +44,8 @@ import type { Job, JobResults, RunOutputs } from '../pool/jobs.js';
 import { evidenceDrawing } from './evidence-drawing.js';
 import { executionModeNote } from './execution-mode-note.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
+import { withTrueScale } from './shortened-run.js';
+import { skipSteady } from '../../../harness/timeline/skip-steady.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -66,16 +68,19 @@ export async function executeRun(
   if (loaded.kind === 'experiment')
     return (await import('./experiment-job.js')).executeExperiment(loaded, job, progress);
   if (job.htmlFile !== undefined) pageHtml();
-  const scenario = withSettings(loaded, job.settings);
-  if (job.evidenceFile !== undefined && scenario.check === undefined)
-    throw new UsageError('no-evidence', `--evidence needs a history check, but ${scenario.name} has none`);
+  const whole = withSettings(loaded, job.settings);
+  if (job.evidenceFile !== undefined && whole.check === undefined)
+    throw new UsageError('no-evidence', `--evidence needs a history check, but ${whole.name} has none`);
   const given = {
     seed: job.seed,
     host,
     ...(job.bug === undefined ? {} : { bug: job.bug }),
     ...(job.online === undefined ? {} : { online: job.online }),
   };
-  const inFile = await errorsLocatedIn(scenario.file, job.source);
+  const inFile = await errorsLocatedIn(whole.file, job.source);
+  const shortened = job.skipsSteady === true ? await inFile(() => skipSteady(whole, given)) : undefined;
+  const scenario = shortened?.scenario ?? whole;
+  const settings = { ...job.settings, ...shortened?.settings };
   const page =
     scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile, host);
   const { verdictPage } = job.evidenceFile === undefined ? {} : await import('../../../report/html/verdict-page.js');
@@ -98,15 +103,16 @@ export async function executeRun(
   const lines = runLines(job.target, job.seed, job.settings, job.bug, job.online);
   const notes =
     level === 'states' ? executionModeNote(run, () => runScenario(scenario, { ...given, evidence: false })) : [];
-  const report = await inMacrotask(() => reportOf(run, job.settings, level, { ...outputs, notes }, lines));
+  const plain = await inMacrotask(() => reportOf(run, settings, level, { ...outputs, notes }, lines));
+  const report = shortened ? withTrueScale(plain, run, shortened) : plain;
   const [warning] = run.warnings;
   if (job.withRepro === true && warning !== undefined && run.verdict !== 'violation') {
     const { reproOfWarning } = await import('../../../search/fuzz/warned-runs.js');
-    return { ...report, repro: reproOfWarning(run, warning, job.settings) };
+    return { ...report, repro: reproOfWarning(run, warning, settings) };
   }
   if (job.withRepro !== true || run.expected || run.verdict !== 'violation') return report;
   const { makeRepro } = await import('../../../diagnosis/index.js');
-  return { ...report, repro: makeRepro(run, job.settings) };
+  return { ...report, repro: makeRepro(run, settings) };
 }
 
 /**

@@ -64,6 +64,8 @@ export type Job =
       readonly bug?: string;
       /** Stop the run at the first violation. */
       readonly online?: boolean;
+      /** Skip the steady periods between faults. */
+      readonly skipsSteady?: boolean;
       /** Report where the slowest requests spent their time. */
       readonly slowest?: boolean;
       /** Keep the console output of programs, even if the scenario has `history: measured`. */

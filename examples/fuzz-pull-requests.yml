@@ -1,6 +1,7 @@
 # A GitHub Actions workflow that fuzzes each pull request. Copy it to .github/workflows/, and name your scenario file.
 # If a seed fails, the run's artifact has the minimized repro and failure.html, which opens in any browser. A
 # handler that never returns has only the repro. Warnings fail the job only if the scenario has `strict: true`.
+# The artifact `coverage` is an lcov file with the functions and branches that ran.
 name: Fuzz
 
 on: pull_request
@@ -18,7 +19,12 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: npx splitbrain fuzz scenario.yaml --time 5m --out failure
+      - run: npx splitbrain fuzz scenario.yaml --time 5m --out failure --coverage
+      - if: always() && hashFiles('failure/lcov.info') != ''
+        uses: actions/upload-artifact@v4
+        with:
+          name: coverage
+          path: failure/lcov.info
       - if: failure() && hashFiles('failure/*.json') != ''
         # The status is 1 because the failure happens again.
         run: npx splitbrain replay --html failure/failure.html || test $? = 1

@@ -70,6 +70,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .option('--resume', 'continue an interrupted campaign that has the same options')
     .option('--no-shrink', 'do not shrink failures')
     .option('--yaml', 'write repros as commented YAML')
+    .option('--coverage', 'report which of your functions and branches never ran, and write lcov.info to --out')
     .option('--html <file>', MATRIX_HELP)
     .option('--junit <file>', 'write the result as JUnit XML, for a CI server')
     .addOption(

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import {
   count,
+  coverage,
   marks,
   notChecked,
   objects,
@@ -73,6 +74,7 @@ export const fuzzShape = z.object({
     'Checks that were disabled or had no data to examine in any run, followed by the gaps in the reach',
   ),
   reach,
+  coverage,
   marks,
   missed: z
     .object({

@@ -117,3 +117,20 @@ export const reach = z
   })
   .optional()
   .describe('The data from which the gaps in notChecked are computed. Absent if no run recorded it');
+
+const covered = z.object({ total: count, ran: count });
+const codeCoverage = z.object({
+  runs: count.describe('The number of runs that were measured'),
+  lcov: z.string().nullable().describe('The path of the lcov file, or null if none was written'),
+  files: strings.describe("The user's source files that were loaded"),
+  functions: covered,
+  branches: covered.describe('Each arm of an if, a switch, a conditional or a logical expression counts'),
+  lines: covered,
+  missedFunctions: objects({ file: z.string(), line: count, name: z.string() }),
+  missedBranches: objects({ file: z.string(), line: count, type: z.string(), arm: count }).describe(
+    'The arms that were never taken, of the branches that were evaluated',
+  ),
+});
+
+export const coverage = codeCoverage.optional().describe("With --coverage, the parts of the user's code that ran");
+export type CoverageReport = z.infer<typeof codeCoverage>;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { chartShape } from './chart-shape.js';
 import {
   count,
+  coverage,
   digest,
   listOf,
   marks,
@@ -135,6 +136,7 @@ export const runShape = z.object({
   marks,
   checked: strings,
   notChecked,
+  coverage,
   warnings,
   errors: objects({ error: z.string(), operations: count })
     .optional()
@@ -312,6 +314,7 @@ export const seedsShape = z.object({
   failures: listOf(outcome).describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
   notChecked: notChecked.optional(),
+  coverage,
   outcomes: listOf(outcome),
 });
 

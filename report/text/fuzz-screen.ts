@@ -5,6 +5,7 @@ import type { WarnedRuns } from '../../search/index.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import { shellWord } from '../reproduce.js';
 import type { Terminal } from './terminal.js';
+import { codeCoverageLines } from './code-coverage-lines.js';
 import { coverageLines, warningAdvice } from './coverage-lines.js';
 import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
@@ -78,6 +79,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   const faults = tallies(report.faults.struck);
   if (faults.length > 0) lines.push(...wrapped('faults', faults, terminal));
   else lines.push(label('faults', 'none injected in any run', terminal));
+  lines.push(...codeCoverageLines(report.coverage, runs, terminal));
   if (failures.length === 0 && !isUnchecked && !isIdle && !isSweep) lines.push(...failureBoundLines(report, terminal));
   return lines.join('\n');
 }

@@ -3,6 +3,7 @@ import { formatDuration, formatLongDuration, formatSeconds } from '../../engine/
 import type { Phase, RunReport, StoryLine } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { addedLines } from './added-lines.js';
+import { codeCoverageLines } from './code-coverage-lines.js';
 import { coverageLines, warningAdvice } from './coverage-lines.js';
 import { eventLines } from './explain-screen.js';
 import {
@@ -280,7 +281,7 @@ function figures(report: RunReport, terminal: Terminal): string {
 }
 
 function closing(report: RunReport, terminal: Terminal): string[] {
-  const lines = addedLines(report.added, terminal);
+  const lines = [...addedLines(report.added, terminal), ...codeCoverageLines(report.coverage, 1, terminal)];
   for (const file of report.files) lines.push(label('wrote', file, terminal));
   for (const note of report.notes) lines.push(...prose('note', note, terminal));
   if ('repro' in report && report.verdict !== 'violation') lines.push(...warningAdvice(terminal));

@@ -11,3 +11,15 @@ export const hashActivity = channel('splitbrain:hash');
 
 /** Publishes a message when the loader first reads a file of the real disk, which an endless loop cannot keep doing. */
 export const loadActivity = channel('splitbrain:load');
+
+/** Publishes a `CompiledScript` for each file that a loader passes to V8. Only `--coverage` subscribes. */
+export const compileActivity = channel('splitbrain:compile');
+
+/** The JavaScript that runs for a file. */
+export interface CompiledScript {
+  readonly file: string;
+  readonly code: string;
+  /** The numbers of characters that the loader puts before and after the code. */
+  readonly before: number;
+  readonly after: number;
+}

@@ -1,5 +1,6 @@
 import { addedReach, type Reach } from '../../harness/reach/reach.js';
 import { addedTotals, type CheckTotal } from './check-tally.js';
+import { addedCoverage, type CodeCoverage } from './code-coverage.js';
 import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { missedByBoth, type Missed } from './missed.js';
@@ -36,6 +37,8 @@ export interface CampaignTally {
   readonly checks?: readonly CheckTotal[];
   /** Absent if no run has recorded its reach, as in campaign files written by earlier versions. */
   readonly reach?: Reach;
+  /** Present only with `--coverage`. */
+  readonly code?: CodeCoverage;
   /** Present only with `model: self`. */
   readonly matrix?: RequestMatrix;
 }
@@ -86,6 +89,7 @@ export class TallySum {
   private missed: Missed | null = null;
   private checks: readonly CheckTotal[] = [];
   private reach: Reach | undefined;
+  private code: CodeCoverage | undefined;
   private matrix: RequestMatrix | undefined;
 
   constructor(from: CampaignTally = NO_RUNS) {
@@ -101,7 +105,7 @@ export class TallySum {
       runs: 1,
       undecided: verdict === 'undecided' ? [{ reason: message ?? '', runs: 1, first: seed }] : [],
       stalled: outcome.stall === undefined ? [] : [{ reason: outcome.stall, runs: 1, first: seed }],
-      failures: isKept ? [outcome] : [],
+      failures: isKept ? [withoutCode(outcome)] : [],
       alike: failed && !isKept ? { [this.firsts.get(campaignCause(outcome)) ?? OTHER_CAUSES]: 1 } : {},
       missed,
     });
@@ -132,6 +136,7 @@ export class TallySum {
     this.missed = missedByBoth(this.missed, missed);
     this.checks = addedTotals(this.checks, checks);
     if (tally.reach !== undefined) this.reach = addedReach(this.reach, tally.reach);
+    if (tally.code !== undefined) this.code = addedCoverage(this.code, tally.code);
     if (tally.matrix !== undefined) this.matrix = addedMatrices(this.matrix, tally.matrix);
   }
 
@@ -149,9 +154,14 @@ export class TallySum {
       missed: this.missed,
       checks: this.checks,
       ...(this.reach && { reach: this.reach }),
+      ...(this.code && { code: this.code }),
       ...(this.matrix && { matrix: this.matrix }),
     };
   }
+}
+
+function withoutCode({ code: _, ...outcome }: SeedOutcome): SeedOutcome {
+  return outcome;
 }
 
 function addByReason(groups: Map<string, UndecidedRuns>, added: readonly UndecidedRuns[]): void {

@@ -10,6 +10,7 @@ import type { Reach } from '../../harness/reach/reach.js';
 import { firstRows } from '../../harness/self/difference-text.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } from './check-tally.js';
+import type { CodeCoverage } from './code-coverage.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
@@ -69,6 +70,8 @@ export interface SeedOutcome {
   readonly checks?: readonly CheckTotal[];
   /** The faults and requests that the seed tried. Absent if the run did not finish. */
   readonly reach?: Reach;
+  /** With `--coverage`, the last outcome of each batch has the code that its worker has run. */
+  readonly code?: CodeCoverage;
   /** With `model: self`, the seed's part of the campaign's matrix. */
   readonly matrix?: RequestMatrix;
   /** A repro of the failure, or null if the run did not fail. */

@@ -6,6 +6,7 @@ import { createJiti } from 'jiti';
 import { UsageError } from '../../../engine/errors.js';
 import type { Experiment, Scenario } from '../../../harness/index.js';
 import { bridgeToMainRealm } from '../../../runtime/realms/from-main-realm.js';
+import { compileActivity, type CompiledScript } from '../../../runtime/system/tool-activity.js';
 import { codeProblem } from './code-problem.js';
 import { compileCached } from './compile-cache.js';
 import { isFolder, shown } from '../files/files.js';
@@ -93,10 +94,20 @@ function importer({ isCached }: { readonly isCached: boolean }): ReturnType<type
     transform(input) {
       const key = JSON.stringify([COMPILER_VERSION, input]);
       const output = isCached ? compileCached(key, () => compile(input)) : compile(input);
-      if (input.filename !== undefined) rememberSourceMap(input.filename, output.code);
-      return { ...output, code: withoutUnusedCatalogue(output.code) };
+      const code = withoutUnusedCatalogue(output.code);
+      if (input.filename !== undefined) {
+        rememberSourceMap(input.filename, output.code);
+        compileActivity.publish(asWrapped(input.filename, code, input.async === true));
+      }
+      return { ...output, code };
     },
   });
+}
+
+/** jiti runs the code of a file as the body of a function. */
+function asWrapped(file: string, code: string, isAsync: boolean): CompiledScript {
+  const head = `(${isAsync ? 'async ' : ''}function (exports, require, module, __filename, __dirname, jitiImport, jitiESMResolve) { `;
+  return { file, code, before: head.length, after: '\n});'.length };
 }
 
 /** Makes jiti usable if a test runner has loaded this module in a realm of its own. */

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { UsageError } from '../../../engine/errors.js';
 import type { FuzzReport } from '../../../report/json/campaign-reports.js';
 import { foundText, fuzzProgress } from '../../../report/text/fuzz-screen.js';
@@ -13,6 +14,7 @@ import { onCluster, runTask, type Task, type TaskOptions } from '../task.js';
 import { CampaignFile } from './campaign-file.js';
 import { CampaignFolder } from './campaign-folder.js';
 import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
+import { coverageOfCampaign } from './campaign-coverage.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
@@ -45,6 +47,8 @@ export interface FuzzOptions extends TaskOptions {
   readonly shrink?: boolean;
   /** Write repros as commented YAML instead of JSON. */
   readonly yaml?: boolean;
+  /** Measure which of the user's functions and branches run, and write `lcov.info` to `out`. */
+  readonly coverage?: boolean;
   /** Called for the first failure of each cause, in seed order, while the search goes on and before any shrinking. */
   readonly onFailure?: (failure: FuzzFailure) => void;
 }
@@ -76,6 +80,7 @@ const RULES = {
   keepGoing: rules.boolean,
   shrink: rules.boolean,
   yaml: rules.boolean,
+  coverage: rules.boolean,
   onFailure: rules.callback,
 };
 
@@ -128,9 +133,11 @@ export function fuzzKnownFirst(
     if (failing === null) file.save(state, !task.signal.aborted);
     const failures = state.failures.map((failure) => repros.save(failure));
     const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
+    const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const { writeErrors } = folder;
     return {
       ...fuzzReport(failing?.key ?? file.key, state, failures, small),
+      ...coverage,
       interrupted: task.signal.aborted,
       campaign: file.path,
       writeErrors,
@@ -236,7 +243,8 @@ async function search(
 
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
   return withTimeLimit(task.signal, timeMs - 1_000 * (from?.seconds ?? 0), (signal, stop) => {
-    const seeds = new SeedRunner(key, { ...task, signal }, file.readLog);
+    const coverageId = options.coverage === true ? randomUUID() : undefined;
+    const seeds = new SeedRunner(key, { ...task, signal }, file.readLog, [], coverageId);
 
     return runCampaign(
       {

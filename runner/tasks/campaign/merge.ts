@@ -10,6 +10,7 @@ import { ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { CampaignFolder } from './campaign-folder.js';
 import { campaignName, differenceFrom, plannerFlagFor, shardText, withPlanner, type Shard } from './campaign-key.js';
+import { coverageOfCampaign } from './campaign-coverage.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { seedSeries } from './seeds.js';
@@ -63,6 +64,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
       state,
       tally.failures.map((failure) => repros.save(failure)),
     ),
+    ...coverageOfCampaign(tally, folder),
     interrupted: shards.some(({ isOver }) => !isOver),
     shards: shards.map((shard) => ({
       shard: shardText(shard.place),

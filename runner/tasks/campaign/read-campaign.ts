@@ -23,6 +23,19 @@ const checks = z.array(
   }),
 );
 
+const codePoint = z.object({
+  kind: z.enum(['line', 'function', 'branch']),
+  line: count,
+  column: count,
+  name: z.string(),
+  arm: count,
+  hasRun: z.boolean(),
+});
+export const codeCoverageShape = z.object({
+  runs: count,
+  files: z.array(z.object({ file: z.string(), points: z.array(codePoint) })),
+});
+
 /** The outcome of a failing seed. */
 export const failureShape = z.object({
   seed: z.string(),
@@ -77,6 +90,7 @@ const campaign = z.object({
     missed: missed.nullable(),
     checks: checks.optional(),
     reach,
+    code: codeCoverageShape.optional(),
   }),
 });
 

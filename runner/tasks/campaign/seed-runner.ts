@@ -45,6 +45,7 @@ export class SeedRunner {
     private readonly task: Task,
     private readonly readLog?: ReadLog,
     private readonly stored: readonly Repro[] = [],
+    private readonly coverageId?: string,
   ) {}
 
   /** The number of seeds that a remote worker runs in `REMOTE_BATCH_MS`; undefined if that is not known. */
@@ -89,6 +90,7 @@ export class SeedRunner {
     const optional = {
       ...(this.stored.length > 0 && { stored: this.stored }),
       ...(bug !== undefined && { bug }),
+      ...(this.coverageId !== undefined && { coverageId: this.coverageId }),
       ...(isolated && { announcesSteps: true }),
       ...(executor.cluster && { limitMs: 2 * REMOTE_BATCH_MS }),
     };

@@ -27,6 +27,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     swarm: z.literal(true),
     limitMs: count.optional(),
     announcesSteps: z.boolean().optional(),
+    coverageId: name.optional(),
   }),
   z.strictObject({
     kind: z.literal('measure'),

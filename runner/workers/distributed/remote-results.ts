@@ -5,7 +5,7 @@ import { bugMeasurementShape, genericControlShape } from '../../../report/json/g
 import { zooRowShape } from '../../../report/json/zoo-report.js';
 import type { SeedOutcome } from '../../../search/index.js';
 import type { TrialOutcome } from '../../../search/mutate/trial.js';
-import { failureShape } from '../../tasks/campaign/read-campaign.js';
+import { codeCoverageShape, failureShape } from '../../tasks/campaign/read-campaign.js';
 import type { JobResults } from '../pool/jobs.js';
 import { invalidMessage, validated } from './encoding.js';
 import { isScenarioFile, type RemoteJob } from './remote-jobs.js';
@@ -25,7 +25,7 @@ const clientLoad = z.object({
 });
 
 const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
-  seeds: z.array(failureShape.extend({ verdict, repro: repro.nullable() })).min(1),
+  seeds: z.array(failureShape.extend({ verdict, repro: repro.nullable(), code: codeCoverageShape.optional() })).min(1),
   measure: z.strictObject({
     verdict,
     values: z.record(text, number.nullable()),

@@ -12,6 +12,7 @@ import type { RunningJob } from './job-runner.js';
 import { JobWatchdog, POLL_MS } from './job-watchdog.js';
 import { budgetOf, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { smallHeapError, startThread } from './start-thread.js';
+import { coverageIdOf } from '../coverage/measured-job.js';
 
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const TERMINATE_MS = 500;
@@ -34,6 +35,8 @@ interface PoolState {
  * the next job.
  */
 class WatchedWorker {
+  /** The measurement of code coverage to which the thread's jobs belong. */
+  coverageId: string | undefined;
   private worker: Worker | null = null;
   private readonly shared = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
   private readonly handlers = new Map<number, string>();
@@ -228,7 +231,8 @@ export class WorkerPool implements Executor {
     const idle = this.idle.findLastIndex((one) => one.file === file);
     let worker = idle === -1 ? undefined : this.idle.splice(idle, 1)[0];
     if (worker === undefined) this.all.push((worker = new WatchedWorker(this.state, file)));
-    if (options.isolated === true) await worker.end();
+    if (options.isolated === true || worker.coverageId !== coverageIdOf(job)) await worker.end();
+    worker.coverageId = coverageIdOf(job);
     for (const output of outputsOf(job)) {
       removeAbandoned(output);
       this.outputs.add(output);

@@ -1,5 +1,6 @@
 import { extname } from 'node:path';
 import { compileFunction } from 'node:vm';
+import { compileActivity, type CompiledScript } from '../../system/tool-activity.js';
 import { withCachedBcryptjs } from '../addons/bcryptjs.js';
 import { programFiles } from '../process/call-site.js';
 import { outsideProcess } from '../process/simulated-process.js';
@@ -9,6 +10,7 @@ import { LoadFailure, syntaxFailure } from './load-failure.js';
 import { ModuleInterface } from './module-interface.js';
 import {
   DYNAMIC_IMPORT,
+  MODULE_END,
   MODULE_PARAMETERS,
   mayImport,
   REWRITER_CODE,
@@ -136,6 +138,7 @@ function compileCommonJs(file: string, text: string): CompiledCommonJs {
   // V8 checks the syntax first: it rejects an ES module at its first import, with a message that names the cause.
   const unchanged = compile(file, '', text, parameters);
   const code = mayImport(text) ? rewritten(file, text, () => rewriteCommonJs(file, text)) : text;
+  announce({ file, code, before: 0, after: 0 });
   return { format: 'commonjs', text, run: code === text ? unchanged : compile(file, '', code, parameters) };
 }
 
@@ -152,10 +155,9 @@ function compileEsModule(file: string, text: string, isCommonJsLike: boolean): C
     return { ...rewriteModule(text, program, found), ...lists };
   });
   const face = { requests, stars, imports: new Map(imports), exports: new Map(exports) };
-  const instantiate = compile(file, prefix, code, [
-    ...MODULE_PARAMETERS,
-    ...(isCommonJsLike ? COMMONJS_PARAMETERS : []),
-  ]);
+  const parameters = [...MODULE_PARAMETERS, ...(isCommonJsLike ? COMMONJS_PARAMETERS : [])];
+  const instantiate = compile(file, prefix, code, parameters);
+  announce({ file, code: code.slice(0, -MODULE_END.length), before: prefix.length, after: MODULE_END.length });
   return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, isCommonJsLike };
 }
 
@@ -164,6 +166,10 @@ function rewritten<T>(file: string, text: string, rewrite: () => T): T {
   const isStored =
     !isTypeScript(file) && text.length >= (file.includes('/node_modules/') ? PACKAGE_CHARS_MIN : BUNDLE_CHARS_MIN);
   return isStored ? storedResult(file + String(rewrite) + REWRITER_CODE, text, rewrite) : rewrite();
+}
+
+function announce(script: CompiledScript): void {
+  compileActivity.publish(script);
 }
 
 function compile(file: string, prefix: string, code: string, parameters: string[]): Wrapper {

@@ -29,6 +29,8 @@ const LIVE = '$sbLive';
 const LINK = '$sbLink';
 /** The parameters of the function whose body is a rewritten module. */
 export const MODULE_PARAMETERS = [LINK, LIVE, DYNAMIC_IMPORT, IMPORT_META];
+/** Closes the generator function that the prefix of a rewritten module opens. */
+export const MODULE_END = '\n}';
 
 const TRIVIA = String.raw`\s|//.*|/\*[^]*?\*/`;
 const EXPORT_DEFAULT = new RegExp(`export(?:${TRIVIA})*default`, 'y');
@@ -62,7 +64,7 @@ export function rewriteModule(text: string, program: Program, face: ModuleInterf
       : '',
     `${LIVE}(0,${rewriter.indicesOf(hoisted)});yield;`,
   ].join('');
-  return { prefix, code: `${edits.apply()}\n}`, isAsync, usesImportMeta };
+  return { prefix, code: edits.apply() + MODULE_END, isAsync, usesImportMeta };
 }
 
 /** False if the text certainly has no `import()`, so that it need not be parsed. */

@@ -51,6 +51,7 @@ export function commandProgram(line: string, scenario: string): StartableProgram
     inputs: [...new Set([projectFile, ...calls.flatMap(inputsOf)])].filter(isFile),
     start(process) {
       const shell: CommandLineShell = {
+        onlyLogs: true,
         print: (fd, text) => void (fd && outputOf(process, fd).write(text)),
         filesAt: (place) => hostFiles(process, place),
         fail(error, { scripts }) {
@@ -90,6 +91,7 @@ function dryRun(line: string, start: Pick<CommandContext, 'project' | 'base' | '
     line,
     { ...start, cwd: WORKING_DIRECTORY, outputs: { 1: 1, 2: 2 }, isLast: true, hasExactShell: true, scripts: [] },
     {
+      onlyLogs: true,
       print() {},
       filesAt: (place) => files.at(place),
       fail(error, { scripts }, usesUnset) {

@@ -242,6 +242,7 @@ const LONG_RUNNING = [
   'tests/runtime/services/redis/comparison.test.ts',
   'tests/runtime/services/redis/newer-features.test.ts',
   'tests/runtime/services/redis/snapshots.test.ts',
+  'tests/runtime/shell/real-shells.test.ts',
   'tests/runtime/stacks/stacks.test.ts',
   'tests/runtime/state/stores.test.ts',
   'tests/runtime/system/disk-crashes.test.ts',

@@ -11,7 +11,7 @@ export function expandBraces(word: Bash.Word): Bash.Word[] {
   const [done, pending] = [[] as Bash.Word[], [word]];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const braces = next.parts?.find(({ type }) => type === 'BraceExpansion');
-    if (braces === undefined) done.push(next);
+    if (braces === undefined) done.push(withoutList(next));
     else {
       const [before, after] = [next.text.slice(0, braces.pos - next.pos), next.text.slice(braces.end - next.pos)];
       const texts = alternatives(braces.text).map((one) => before + one + after);
@@ -25,6 +25,13 @@ export function expandBraces(word: Bash.Word): Bash.Word[] {
     }
   }
   return done;
+}
+
+/** The parser ends a list at the first closing brace, but to bash `{a}b,c}` is a list of `a}b` and `c`. */
+function withoutList(word: Bash.Word): Bash.Word {
+  const unquoted = word.parts?.map(({ type, text }) => (type === 'Literal' ? text : '')).join('') ?? word.text;
+  if (/^[^{]*\{[^}]*\}[^,]*,.*\}/s.test(unquoted.replace(/\\[^]/g, ''))) throw unsupportedSyntax(word.text);
+  return word;
 }
 
 function alternatives(braces: string): string[] {

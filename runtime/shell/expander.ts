@@ -12,7 +12,7 @@ import { withDefault } from './with-default.js';
 
 /** The variables that bash sets by itself, and whose values only a real process has. */
 const RESERVED =
-  /^(_|BASH\w*|EPOCH\w+|E?UID|FUNCNAME|LINENO|(HOST|MACH|OS)TYPE|PIPESTATUS|PPID|S?RANDOM|SECONDS|SHLVL)$/;
+  /^(_|BASH\w*|EPOCH\w+|E?UID|FUNCNAME|LINENO|(HOST|MACH|OS)TYPE|OPTIND|PIPESTATUS|PPID|S?RANDOM|SECONDS|SHLVL)$/;
 const ESCAPE_OR_TEXT = /\\([^])|[^\\]+|\\/g;
 /** The escapes of `$'…'` that stand for a character of ASCII. */
 const ASCII_ESCAPES = /^(\\[abeEfnrtv\\'"?]|\\(0[1-7]|1[0-7])[0-7]|\\x[1-7][\da-f]|[^\\])*$/;

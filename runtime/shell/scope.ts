@@ -7,6 +7,7 @@ export interface Variable {
   readonly value?: string | undefined;
   readonly isExported?: boolean;
   readonly isReadonly?: boolean;
+  readonly isLocal?: boolean;
 }
 
 export const DEFAULT_IFS = ' \t\n';

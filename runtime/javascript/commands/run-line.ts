@@ -26,6 +26,8 @@ export type Execution = ShellExecution<NodeCall>;
 
 /** The effects of a shell, which differ between a process and the check before a run. */
 export interface CommandLineShell {
+  /** True if no program reads the line's output. */
+  readonly onlyLogs?: boolean;
   print(fd: 1 | 2 | null, text: string): void;
   filesAt(place: Place): ShellFiles;
   /**
@@ -76,6 +78,7 @@ export function* runLine(line: string, inherited: CommandContext, host: CommandL
   });
   const shell: Shell<NodeCall> = new Shell({
     dialect: inherited.hasExactShell ? dialect : SIMPLE_LINE,
+    onlyLogs: host.onlyLogs === true,
     canBeReplaced: inherited.isLast,
     print: (fd, text) => host.print(fd, text),
     filesAt: ({ cwd }) => host.filesAt({ project: inherited.project, cwd }),

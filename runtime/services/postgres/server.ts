@@ -238,7 +238,9 @@ export class PostgresServer {
             if (given.command === 'create' || given.command === 'do') database.noteDefinition(given.text);
             if (given.createsDatabase) database.expectNewDatabase();
             const statement = inspector.withVirtualConstants(database.member ? withServerSettings(given) : given, real);
-            return statement.refusal === undefined ? statement : refuse(statement.refusal, statement);
+            const isHarmless =
+              statement.refusal?.isTimeout === true && given.command === 'do' && database.setup.keep !== undefined;
+            return statement.refusal === undefined || isHarmless ? statement : refuse(statement.refusal, statement);
           },
           parameter(statement, index, value, type) {
             const result = inspector.virtualParameter(statement, index, value, real, type);

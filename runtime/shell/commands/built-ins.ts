@@ -3,11 +3,12 @@
 import type { Option } from '../scope.js';
 import { Jump, type Command, type Invocation } from './invocation.js';
 
-/** The options of `set`, by letter and by name. Null stands for one that affects only logs, or traps, which are refused. */
+const BASH_OPTIONS = ['E', 'errtrace', 'T', 'functrace', 'H', 'histexpand'];
+/** The options of `set`. Null stands for one that affects only logs, terminals, or traps, which are refused. */
 const OPTIONS = new Map<string, Option | null>([
   ...(['errexit', 'nounset', 'pipefail', 'allexport', 'noglob'] as const).map((name) => [name, name] as const),
   ...Object.entries({ e: 'errexit', u: 'nounset', a: 'allexport', f: 'noglob' } as const),
-  ...['x', 'xtrace', 'v', 'verbose', 'E', 'errtrace'].map((name) => [name, null] as const),
+  ...['x', 'xtrace', 'v', 'verbose', 'm', 'monitor', ...BASH_OPTIONS].map((name) => [name, null] as const),
 ]);
 
 const DECLARATION_FLAGS: Readonly<Record<string, string>> = { declare: 'rx', local: 'rx', export: 'f', readonly: '' };
@@ -59,14 +60,15 @@ function shift(call: Invocation): number {
 
 function cd(call: Invocation): number {
   const { scope } = call;
-  const [path, ...rest] = call.parse('LP').operands;
-  if (!path || path === '-' || rest.length > 0 || scope.get('CDPATH')) refuse(call);
+  const [given, ...rest] = call.parse('LP').operands;
+  const path = given === '-' ? scope.get('OLDPWD') : given;
+  if (!path || rest.length > 0 || scope.get('CDPATH')) refuse(call);
   const folder = call.files.enter(path);
   if (folder === undefined) return call.fail(`there is no folder ${path}`, call.host.dialect.isDash === true ? 2 : 1);
   scope.update('OLDPWD', { value: scope.cwd });
   scope.update('PWD', { value: folder });
   Object.assign(scope, { cwd: folder, hasMoved: true });
-  return 0;
+  return given === '-' ? call.print(`${folder}\n`) : 0;
 }
 
 function set(call: Invocation): number {
@@ -79,7 +81,7 @@ function set(call: Invocation): number {
       const name = letter === 'o' ? (words.shift() ?? '') : letter;
       const option = OPTIONS.get(name);
       const isTraceRead = /^[xv]/.test(name) && Array.isArray(call.frame.outputs[2]);
-      const isMissingInDash = call.host.dialect.isDash === true && ['pipefail', 'E', 'errtrace'].includes(name);
+      const isMissingInDash = call.host.dialect.isDash === true && ['pipefail', ...BASH_OPTIONS].includes(name);
       if (option === undefined || isTraceRead || isMissingInDash) refuse(call);
       if (option !== null) scope.options[sign === '-' ? 'add' : 'delete'](option);
     }
@@ -92,7 +94,9 @@ function set(call: Invocation): number {
 function unset(call: Invocation): number {
   const { scope } = call;
   for (const name of call.parse('v').operands) {
-    if (!/^[a-z_]\w*$/i.test(name) || scope.functions.has(name)) refuse(call);
+    // Unsetting a caller's local variable would uncover the one that it hides.
+    const isCallers = scope.variables.get(name)?.isLocal === true && scope.hidden?.has(name) !== true;
+    if (!/^[a-z_]\w*$/i.test(name) || scope.functions.has(name) || isCallers) refuse(call);
     scope.requireWritable(name);
     scope.variables.delete(name);
   }
@@ -112,7 +116,7 @@ function declare(call: Invocation): number {
     if (canBeLocal && scope.hidden?.has(name!) === false) {
       scope.requireWritable(name!);
       scope.hidden.set(name!, scope.variables.get(name!));
-      if (call.host.dialect.isDash !== true) scope.update(name!, { value: undefined });
+      scope.update(name!, { isLocal: true, ...(call.host.dialect.isDash !== true && { value: undefined }) });
     }
     if (value !== undefined) scope.assign(name!, value);
     if (command === 'export' || flags.has('x')) scope.update(name!, { isExported: true });

@@ -39,7 +39,7 @@ const CASES: [check: string, code: string, isAvailable?: boolean][] = [
 test.for(CASES.filter(([, , isAvailable = true]) => isAvailable))('the result lists %s', async ([check, code]) => {
   for (const isSet of [true, false]) {
     const run = await runPrograms(
-      { ...FILES, 'main.js': `const isSet = ${isSet}; ${PRELUDE} ${code}` },
+      { 'main.js': `const isSet = ${isSet}; ${PRELUDE} ${code}`, ...FILES },
       { until: '1s' },
     );
     expect(run.violations).toEqual([]);

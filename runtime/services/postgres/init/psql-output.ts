@@ -19,7 +19,6 @@ export interface PsqlFormat {
  */
 export function formatResult(result: QueryResult, format: PsqlFormat): string {
   const { columns, rows, tag = '' } = result;
-  if (tag.startsWith('COPY')) throw new Unsupported("reading psql's output for COPY");
   const status = format.isQuiet || tag === '' ? '' : `${tag}\n`;
   if (columns.length === 0) return status;
   const cells = rows.map((row) => row.map((value) => value ?? ''));

@@ -137,6 +137,7 @@ export class Psql {
     // The server's files are those that a container would have mounted, so they are read as `\copy` reads them.
     if (/^copy\s[^']*\bfrom\s+'/i.test(query.text))
       return this.perform({ ...query, name: 'copy', args: [query.text.slice(5).replaceAll('\n', ' ')] }, scanner, 0);
+    if (/^copy\b[^]*\bto\s+stdout\b/i.test(query.text)) this.printed.push('copy');
     const result = this.send(query, () => scanner.takeCopyData());
     const { rows, columns } = result;
     if (!/^g(set|exec)/.test(name) || !this.context.isExact) this.printed.push(result);

@@ -84,6 +84,8 @@ test.each([
   '\necho `echo \\`nope\\``',
   '\necho ${x:1}',
   '\ncd /none',
+  '\necho {a}b,c}',
+  'f() { local a; g; }\ng() { unset a; }; f',
   '\necho {1..99999999}',
   '\nwhile :; do x=$x$x; done',
   '\nf() { f; }; f',

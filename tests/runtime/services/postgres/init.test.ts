@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -85,6 +85,13 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     const real = realOutput('psql -qf timeouts.sql; psql -Atc "select string_agg(line, \' \') from log"');
     expect(real).toContain('2s');
     expect(await linesOf(query('table log'), { db: { init: `${FIXTURES}/timeouts.sql` } })).toEqual([real.trim()]);
+  });
+
+  test('so can a migration that a program runs', async () => {
+    const sql = JSON.stringify(readFileSync(`${FIXTURES}/timeouts.sql`, 'utf8'));
+    const migrate = `const client = new (require('pg').Client)(); client.connect().then(() => client.query(${sql})).then(() => client.end())`;
+    const setup = { files: { 'migrate.cjs': migrate }, db: { init: 'migrate.cjs' } };
+    expect(await linesOf(query('table log limit 2'), setup)).toEqual(['false 2s']);
   });
 
   test('a timeout that a block sets takes effect during a run', async () => {

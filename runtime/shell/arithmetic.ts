@@ -1,6 +1,6 @@
 import type * as Bash from 'unbash';
 import { CommandError, Unsupported, unsupportedSyntax } from './command-error.js';
-import { textOf } from './source.js';
+import { textOf } from './syntax.js';
 
 const OPERATORS = new Map<string, (left: bigint, right: bigint) => bigint>([
   ['+', (left, right) => left + right],

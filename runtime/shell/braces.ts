@@ -1,6 +1,6 @@
 import type * as Bash from 'unbash';
 import { CommandError, unsupportedSyntax } from './command-error.js';
-import { parseWord } from './source.js';
+import { parseWord } from './syntax.js';
 
 const WORDS_MAX = 10_000;
 /** Two integers without leading zeros. */

@@ -4,9 +4,8 @@ import { BUILT_INS } from './commands/built-ins.js';
 import { test } from './commands/conditions.js';
 import { basename, cat, dirname, mkdir } from './commands/files.js';
 import { grep, seq, tr } from './commands/filters.js';
-import type { Command } from './commands/invocation.js';
 import { echo, posixEcho, printf } from './commands/printing.js';
-import type { Option } from './scope.js';
+import type { Dialect } from './dialect.js';
 
 /** Each form is a type of node in the syntax tree, or an operator of `${…}`. */
 const POSIX_FORMS = [
@@ -29,19 +28,6 @@ const BASH_FORMS = [
   '^^',
   ',,',
 ];
-
-export interface Dialect {
-  readonly forms: ReadonlySet<string>;
-  /** The forms that the real shell cannot even parse. */
-  readonly invalid?: readonly string[];
-  readonly commands: Readonly<Record<string, Command>>;
-  /** The options that are set at the start. */
-  readonly options?: readonly Option[];
-  /** True to follow dash in the details in which it differs from bash. */
-  readonly isDash?: boolean;
-  /** The rules of bash that do not apply, so that a stored repro sees the results with which it failed. */
-  readonly omits?: ReadonlySet<'braces' | 'patterns without a star' | 'subshells' | 'reserved names' | 'tilde'>;
-}
 
 /** The commands that are also executables, so that `env` and a child process can run them. */
 export const UTILITIES: Dialect['commands'] = {

@@ -2,12 +2,12 @@ import type * as Bash from 'unbash';
 import { evaluate } from './arithmetic.js';
 import { expandBraces } from './braces.js';
 import { CommandError, requireAscii, Unsupported, unsupportedSyntax } from './command-error.js';
-import type { ShellFiles } from './commands/invocation.js';
-import type { Dialect } from './dialects.js';
+import type { ShellFiles } from './shell-files.js';
+import type { Dialect } from './dialect.js';
 import { joined, patternOf, splitFields, type Piece } from './fields.js';
 import { matches, matchingPaths, patternSource } from './patterns.js';
 import { DEFAULT_IFS, type Scope } from './scope.js';
-import { locating, parseWord } from './source.js';
+import { locating, parseWord } from './syntax.js';
 import { withDefault } from './with-default.js';
 
 /** The variables that bash sets by itself, and whose values only a real process has. */

@@ -6,8 +6,10 @@ import type * as Bash from 'unbash';
 import { unsupportedSyntax } from './command-error.js';
 import { BUILT_INS } from './commands/built-ins.js';
 import type { Command, Invocation } from './commands/invocation.js';
-import { BASH, type Dialect } from './dialects.js';
-import { parseScript, textOf, type Script } from './source.js';
+import type { Dialect } from './dialect.js';
+import { BASH } from './dialects.js';
+import type { Script } from './source.js';
+import { parseScript, textOf } from './syntax.js';
 
 /** Every variable is exported, and patterns stay as they are. The line of a Go program still has these limits. */
 export const SIMPLE_LINE: Dialect = {

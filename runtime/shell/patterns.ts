@@ -1,7 +1,7 @@
 // Patterns such as `*.sql`, in which a backslash takes away the meaning of the next character.
 
 import { requireAscii, Unsupported } from './command-error.js';
-import type { ShellFiles } from './commands/invocation.js';
+import type { ShellFiles } from './shell-files.js';
 
 /** An escaped character, a run of stars, a bracket expression, or any other character. */
 const TOKEN = /\\[^]|\*+|\[[!^]?\]?(?:\\[^]|[^\]\\])*\]|[^]/g;

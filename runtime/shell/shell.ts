@@ -4,13 +4,15 @@
 import type * as Bash from 'unbash';
 import { CommandError, unsupportedSyntax } from './command-error.js';
 import { holds } from './commands/conditions.js';
-import { Invocation, Jump, type ShellFiles } from './commands/invocation.js';
-import type { Dialect } from './dialects.js';
+import { Invocation, Jump, type CommandHost } from './commands/invocation.js';
+import type { Dialect } from './dialect.js';
 import { Expander } from './expander.js';
+import { drain, type Frame } from './frame.js';
 import { matches } from './patterns.js';
-import type { Scope, Variable } from './scope.js';
-import { locationOf, parseScript, textOf, type Location, type Script } from './source.js';
-import { drain, redirected, type Streams } from './streams.js';
+import { redirected } from './redirect.js';
+import type { Variable } from './scope.js';
+import type { Location, Script } from './source.js';
+import { locationOf, parseScript, textOf } from './syntax.js';
 
 const COMMANDS_MAX = 50_000;
 const DEPTH_MAX = 200;
@@ -18,31 +20,12 @@ const DEPTH_MAX = 200;
 /** Commands in progress. They yield each call that takes time, are resumed with its status, and return their own. */
 export type Execution<Call> = Generator<Call, number, number>;
 
-/** The circumstances in which a command runs. */
-export interface Frame extends Streams {
-  readonly scope: Scope;
-  /** True where `set -e` does not apply: in a condition, after `!`, and before `&&` or `||`. */
-  readonly ignoresErrexit?: boolean;
-  /** True if the script has a plan for a failure, as in `createdb shop || true`. */
-  readonly handlesFailure?: boolean;
-  /** True if no command can follow. */
-  readonly isLast?: boolean;
-  /** True before `&&`. */
-  readonly isAwaited?: boolean;
-  readonly isSubshell?: boolean;
-  readonly depth?: number;
-}
-
-export interface ShellHost<Call> {
+export interface ShellHost<Call> extends CommandHost {
   readonly dialect: Dialect;
-  /** True if nothing reads the shell's own output. */
-  readonly onlyLogs?: boolean;
   /** True if nothing follows the script, so that `exec` can take over its process. */
   readonly canBeReplaced?: boolean;
-  filesAt(scope: Scope): ShellFiles;
   /** Runs a command that the dialect does not have. It must not yield a call whose output goes to a list. */
   run(invocation: Invocation): Execution<Call> | number;
-  print(fd: 1 | 2, text: string): void;
   /** Reports a command that cannot run, and returns its exit status, or throws. */
   fail(error: CommandError, at: Location, frame: Frame): number;
 }

@@ -18,7 +18,8 @@ const EVAL_FLAG = /^(-e|-pe?|--eval|--print)$/;
 export function childProcessModule(process: SimulatedProcess): object {
   const requestOf = ([file, ...rest]: unknown[], overrides?: SpawnOptions): SpawnRequest => {
     const { args, options } = optionalArguments(rest);
-    return new SpawnRequest(process, file, args, { ...options, ...overrides });
+    const namedShell = typeof options.shell === 'string' && options.shell !== '' && { shell: options.shell };
+    return new SpawnRequest(process, file, args, { ...options, ...overrides, ...namedShell });
   };
   const buffered = (overrides: SpawnOptions) => {
     const run = (...given: unknown[]) => execFile(requestOf(given, overrides), optionalArguments(given).callback);

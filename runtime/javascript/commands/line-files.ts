@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { CommandError } from '../../shell/command-error.js';
-import type { ShellFiles } from '../../shell/commands/invocation.js';
+import type { ShellFiles } from '../../shell/shell-files.js';
 import { Directory } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';

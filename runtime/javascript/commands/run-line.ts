@@ -1,11 +1,14 @@
 import { resolve } from 'node:path';
 import realProcess from 'node:process';
 import { CommandError, Unsupported } from '../../shell/command-error.js';
-import type { Invocation, ShellFiles } from '../../shell/commands/invocation.js';
-import { BASH, SH, UTILITIES, type Dialect } from '../../shell/dialects.js';
+import type { Invocation } from '../../shell/commands/invocation.js';
+import type { ShellFiles } from '../../shell/shell-files.js';
+import type { Dialect } from '../../shell/dialect.js';
+import { BASH, SH, UTILITIES } from '../../shell/dialects.js';
 import { SIMPLE_LINE, simpleCommands } from '../../shell/former-dialects.js';
 import { Scope } from '../../shell/scope.js';
-import { Shell, type Execution as ShellExecution, type Frame } from '../../shell/shell.js';
+import { Shell, type Execution as ShellExecution } from '../../shell/shell.js';
+import type { Frame } from '../../shell/frame.js';
 import { LoadFailure } from '../loader/load-failure.js';
 import { kindOf } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';

@@ -5,8 +5,9 @@ import { integerOf } from '../arithmetic.js';
 import { unsupportedSyntax } from '../command-error.js';
 import type { Expander } from '../expander.js';
 import { matches } from '../patterns.js';
-import { textOf } from '../source.js';
-import type { Invocation, ShellFiles } from './invocation.js';
+import type { ShellFiles } from '../shell-files.js';
+import { textOf } from '../syntax.js';
+import type { Invocation } from './invocation.js';
 
 const UNARY = new Map<string, (operand: string, files: ShellFiles) => boolean>([
   ['-n', (text) => text !== ''],

@@ -1,22 +1,16 @@
 import { Unsupported } from '../command-error.js';
+import { drain, type Frame } from '../frame.js';
 import type { Scope } from '../scope.js';
-import type { Frame, ShellHost } from '../shell.js';
+import type { ShellFiles } from '../shell-files.js';
 import type { Location, Script } from '../source.js';
-import { drain } from '../streams.js';
 
-/** The files that a shell sees. Paths are relative to its working directory. */
-export interface ShellFiles {
-  kindOf(path: string): 'file' | 'folder' | undefined;
-  /** Returns the names in a folder, or none if it does not exist. */
-  list(path: string): string[];
-  /** @throws CommandError if the file cannot be read */
-  read(path: string): Script;
-  /** Creates one folder, and returns the reason if that fails. */
-  makeFolder(path: string): string | undefined;
-  /** Returns the absolute path of a folder for `cd`, or undefined if there is none. */
-  enter(path: string): string | undefined;
-  /** True for a file whose content cannot matter, so that output to it can be discarded. */
-  isIrrelevant?(path: string): boolean;
+/** The surroundings of a shell, as far as commands use them. */
+export interface CommandHost {
+  readonly dialect: { readonly isDash?: boolean };
+  /** True if nothing reads the shell's own output. */
+  readonly onlyLogs?: boolean;
+  filesAt(scope: Scope): ShellFiles;
+  print(fd: 1 | 2, text: string): void;
 }
 
 /** Runs a command, and returns its exit status. */
@@ -42,7 +36,7 @@ export class Invocation {
     readonly args: readonly string[],
     readonly at: Location,
     readonly frame: Frame,
-    readonly host: ShellHost<unknown>,
+    readonly host: CommandHost,
   ) {
     this.scope = frame.scope;
     this.files = host.filesAt(frame.scope);

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { CommandError } from '../../../shell/command-error.js';
-import type { ShellFiles } from '../../../shell/commands/invocation.js';
+import type { ShellFiles } from '../../../shell/shell-files.js';
 import type { Scope } from '../../../shell/scope.js';
 import { onWire, readable } from '../wire.js';
 import { candidatePaths, readScript } from './script.js';

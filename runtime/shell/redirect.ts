@@ -1,25 +1,11 @@
 import type * as Bash from 'unbash';
 import { CommandError, unsupportedSyntax } from './command-error.js';
+import type { Dialect } from './dialect.js';
 import type { Expander } from './expander.js';
-import { locating, locationOf, textOf, type Location, type Script } from './source.js';
-import type { ShellFiles } from './commands/invocation.js';
-import type { Dialect } from './dialects.js';
-
-/** A descriptor of the shell itself, null for `/dev/null`, or the list that collects a pipe or a substitution. */
-export type Sink = 1 | 2 | null | Script[];
-
-export interface Streams {
-  /** The text that no command has read yet. Undefined for the standard input of a process. */
-  readonly input: Script[] | undefined;
-  readonly outputs: Readonly<Record<1 | 2, Sink>>;
-}
-
-/** Empties a stream. The text keeps the location of its start, so that an error in SQL has a line. */
-export function drain(stream: Script[], at: Location): Script {
-  const pieces = stream.splice(0);
-  const { file, line } = pieces[0] ?? at;
-  return { file, line, text: pieces.map(({ text }) => text).join('') };
-}
+import type { Sink, Streams } from './frame.js';
+import type { ShellFiles } from './shell-files.js';
+import type { Script } from './source.js';
+import { locating, locationOf, textOf } from './syntax.js';
 
 interface RedirectContext {
   readonly expander: Expander;

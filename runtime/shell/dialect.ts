@@ -1,0 +1,16 @@
+import type { Command } from './commands/invocation.js';
+import type { Option } from './scope.js';
+
+/** A variant of the shell's language. */
+export interface Dialect {
+  readonly forms: ReadonlySet<string>;
+  /** The forms that the real shell cannot even parse. */
+  readonly invalid?: readonly string[];
+  readonly commands: Readonly<Record<string, Command>>;
+  /** The options that are set at the start. */
+  readonly options?: readonly Option[];
+  /** True to follow dash in the details in which it differs from bash. */
+  readonly isDash?: boolean;
+  /** The rules of bash that do not apply, so that a stored repro sees the results with which it failed. */
+  readonly omits?: ReadonlySet<'braces' | 'patterns without a star' | 'subshells' | 'reserved names' | 'tilde'>;
+}

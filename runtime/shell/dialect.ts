@@ -7,6 +7,8 @@ export interface Dialect {
   /** The forms that the real shell cannot even parse. */
   readonly invalid?: readonly string[];
   readonly commands: Readonly<Record<string, Command>>;
+  /** True for a command whose redirections are expanded in a child process, so that `${A:=b}` in them does not last. */
+  readonly forks?: (command: string) => boolean;
   /** The options that are set at the start. */
   readonly options?: readonly Option[];
   /** True to follow dash in the details in which it differs from bash. */

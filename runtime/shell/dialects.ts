@@ -41,6 +41,7 @@ export const UTILITIES: Dialect['commands'] = {
 export const BASH: Dialect = {
   forms: new Set([...POSIX_FORMS, ...BASH_FORMS]),
   commands: { ...UTILITIES, ...BUILT_INS },
+  forks: (name) => !Object.hasOwn(BUILT_INS, name) && !['true', 'false', '[', 'test', 'echo', 'printf'].includes(name),
 };
 
 /** Command lines run as in dash, which is the `sh` of Debian and Ubuntu. */

@@ -115,6 +115,9 @@ export class Expander {
     const pieces = parts.flatMap((part) => this.piecesOfPart(part, 'quoted'));
     // Without arguments, `"$@"` is no field at all, whereas `""` is an empty one.
     const hasArguments = parts.some(({ text }) => text === '$@' || text === '${@}');
+    // Next to `$@`, bash splits an operand at an escaped space, although it is quoted.
+    const escaped = parts.find(({ type, text }) => type === 'ParameterExpansion' && text.includes('\\'));
+    if (hasArguments && escaped !== undefined) throw unsupportedSyntax(escaped.text);
     if (hasArguments && this.scope.args.length === 0) return pieces.filter(({ text }) => text !== '');
     return [{ text: '', kind: 'quoted' }, ...pieces];
   }

@@ -189,7 +189,9 @@ export class Shell<Call> {
     const [name, ...args] = [...(command.name ? [command.name] : []), ...command.args].flatMap((word) =>
       word.type === 'Word' ? expander.fields(word) : `${word.name}=${expander.assigned(word)}`,
     );
-    const frame = this.redirected(command.redirects, outer);
+    const forks = name !== undefined && !scope.functions.has(name) && this.host.dialect.forks?.(name) === true;
+    const expanding = forks && command.redirects.length > 0 ? { ...outer, scope: scope.copy() } : outer;
+    const frame = { ...this.redirected(command.redirects, expanding), scope };
     // Assignments before the name of a command last only for that command.
     const saved = new Map<string, Variable | undefined>();
     try {

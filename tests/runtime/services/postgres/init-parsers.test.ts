@@ -73,6 +73,7 @@ test.each([
   ['cat <<-E\n\t\\$a\n\tE', '$a'],
   ["cat <<-E\n\t'^a$' $x\t\\$\n\tb\n\tE", "'^a$' 1 2\t$\nb"],
   ["cat <<'E'\n$x \\$\nE", '$x \\$'],
+  ['cat <<E\n${a:=1}\nE\n: <<E\n${b:=2}\nE\necho $a$b', '1\n2'],
   ['echo a[$x] ${x// /,}', 'a[1 2] 1,2'],
   ['[[ -z $x || ! $x == "1 2" ]] && echo no || echo $?', '1'],
 ])('the output of the shell script %j', (text, output) => {

@@ -34,7 +34,7 @@ export interface SkipLimits {
 
 /** These lengths are multiples of `Steadiness.unit`, which is usually a second. */
 const FIRST_LOOK = 2;
-/** The time for which the pilot waits for a state that contradicts the quorum to change. */
+/** The time for which the pilot waits for a state that contradicts the quorum to change, or for more requests. */
 const PATIENCE = 32;
 /** The time that is shared among all mixed periods, in proportion to their true lengths. */
 const SAMPLING_BUDGET = 8_000;
@@ -98,7 +98,7 @@ export class PilotRun {
         previous = this.freeInstant(Math.max(previous + 1, change.time - this.skipped));
         times.set(change.time, previous);
         isCatchingUp = this.apply(change, previous);
-        if (isCatchingUp && state !== undefined && state !== 'serving') this.limits.catchUps++;
+        if (isCatchingUp && (state === 'down' || state === 'mixed')) this.limits.catchUps++;
       }
       this.runUntilSteady(Math.max(0, previous), this.loadEnd);
     } finally {
@@ -135,6 +135,7 @@ export class PilotRun {
   private isSteady(state: ServiceState, units: number, length: Micros, mixedLooks: number): boolean {
     if (state === 'idle' || units < FIRST_LOOK) return false;
     if (state === 'mixed') return mixedLooks >= MIXED_LOOKS_MIN && units >= (SAMPLING_BUDGET * length) / this.loadEnd;
+    if (state === 'sparse') return units >= PATIENCE;
     const { quorum } = this.simulation.system.faults;
     const hasQuorum = quorum?.hasQuorum ?? true;
     if (state === 'serving') return (hasQuorum && !quorum?.record().unrecovered.length) || units >= PATIENCE;

@@ -84,8 +84,9 @@ export function summarizeService(run: ScenarioRun, timeline: Timeline): ServiceS
 function outageOf(silence: Silence, { scale }: Timeline, quorumLosses: readonly Period[]): ServiceOutage {
   const { from, to } = scale.truePeriod(silence);
   const length = scale.lengthOf(silence);
-  const quorumReturned = quorumLosses.findLast((loss) => loss.to <= to)?.to ?? from;
-  const recovery = silence.hasEnded ? Math.min(length, to - quorumReturned) : null;
+  const quorumReturned = quorumLosses.findLast((loss) => loss.from < to)?.to ?? from;
+  // Nodes that take turns can serve a request between them, although no quorum is ever up at once.
+  const recovery = silence.hasEnded ? Math.min(length, Math.max(0, to - quorumReturned)) : null;
   return { from, to, length, count: (to - from) / length, recovery };
 }
 

@@ -25,7 +25,7 @@ export interface Silence extends Period {
 export function silencesOf(requests: readonly TimedRequest[], period: Period): Silence[] {
   const isWithin = (time: Micros): boolean => time >= period.from && time <= period.to;
   const served = requests.filter(({ isServed, to }) => isServed && isWithin(to));
-  const replies = Float64Array.from(served, ({ to }) => to).sort();
+  const replies = Float64Array.from(served, ({ to }) => to).sort((a, b) => a - b);
   const silences: Silence[] = [];
   let current: Silence | undefined;
   const extended = (from: Micros, to: Micros, hasEnded: boolean): Silence => ({

@@ -7,11 +7,17 @@ import { defaultOutageAfter } from './silences.js';
 import { Timeline } from './timeline.js';
 
 /**
- * The service in a period. `serving`: every request ended promptly, and there was no outage. `down`: one outage covered
- * it. `idle`: no client sent anything. `mixed`: anything else, as when only some keys are available.
+ * The service in a period:
+ * - `serving`: every request was served promptly;
+ * - `sparse`: the same, but with so few requests that it may have been a coincidence;
+ * - `down`: one outage covered the period;
+ * - `idle`: no client sent anything;
+ * - `mixed`: anything else, as when only some keys are available.
  */
-export type ServiceState = 'serving' | 'down' | 'idle' | 'mixed';
+export type ServiceState = 'serving' | 'sparse' | 'down' | 'idle' | 'mixed';
 
+/** If one request in ten fails, this many are all served in only 4 % of the cases. */
+const EVIDENCE_REQUESTS = 30;
 const UNIT_MIN = seconds(1);
 const OUTAGES_PER_UNIT = 4;
 /** The number of served requests from which the usual latency and load are estimated. */
@@ -54,8 +60,8 @@ export class Steadiness {
     if (inside.length === 0) return 'idle';
     const last = silences.at(-1)!;
     if (!last.hasEnded && last.from <= period.from && outages.at(-1) === last) return 'down';
-    const isPrompt = inside.every(({ from, to }) => to - from <= outageAfter);
-    const hasOutage = outages.some(({ to }) => to > period.from);
-    return isPrompt && !hasOutage && inside.some(({ isServed }) => isServed) ? 'serving' : 'mixed';
+    const isPrompt = inside.every((one) => (one.isServed || !one.hasEnded) && one.to - one.from <= outageAfter);
+    if (!isPrompt || outages.some(({ to }) => to > period.from)) return 'mixed';
+    return inside.length < EVIDENCE_REQUESTS ? 'sparse' : 'serving';
   }
 }

@@ -34,7 +34,7 @@ export function serviceLines({ service, operations }: RunReport, terminal: Termi
   const servedRequests = operations.served / Math.max(1, operations.total - operations.inFlight);
   const remarks = [
     fractionsDiffer(servedRequests, service) &&
-      `${fractionText(servedRequests)} of the requests were served, which is not the fraction of time`,
+      `this differs from the fraction of requests that were served, ${fractionText(servedRequests)}`,
     exceedsQuorum(service) && `The uptime exceeds the time with a quorum. ${SERVICE_ADVICE.exceedsQuorum}`,
   ];
   return [

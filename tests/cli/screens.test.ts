@@ -23,7 +23,7 @@ describe('terminal output', () => {
     const [figures] = stdout.slice(stdout.indexOf('  clients ')).split('  reproduce:');
     expect(figures!.split('\n').filter((line) => line.length > 43)).toEqual([]);
     expect(figures).toMatch(
-      /\n {2}latency .* p90 .*\n {15}p99 .*\n {2}availability sent, served, longest gap\n {2}0\.00 s – 2\.00 s /,
+      /\n {2}latency .* p90 .*\n {15}p99 .*\n {2}uptime .*(\n {15}.*)+\n {2}availability sent, served, longest gap\n {2}0\.00 s – 2\.00 s /,
     );
     expect(figures).toMatch(/\n {6}crash n\d\n/);
   });

@@ -17,7 +17,7 @@ interface WarningRule {
 }
 
 const RULES: readonly WarningRule[] = [
-  { kind: 'stopped', find: findStop, advice: 'No check was violated, so the verdict does not show this.' },
+  { kind: 'stopped', find: findStop, advice: 'A verdict of ok does not rule this out.' },
   { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
   { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
   { kind: 'shortened', find: findSkipLimits, advice: 'Set skipSteady: false to simulate all of the time.' },
@@ -42,7 +42,7 @@ function findStop(runs: readonly ServiceRun[]): string | null {
   const [first] = stopped;
   if (first === undefined) return null;
   const count = `${stopped.length} of ${counted(runs.length, 'run')}`;
-  return `service stopped for good in ${count}; with seed ${first.seed}, ${first.service.stopped!.message}`;
+  return `service stopped until the end in ${count}; with seed ${first.seed}, ${first.service.stopped!.message}`;
 }
 
 function findExcess(runs: readonly ServiceRun[]): string | null {

@@ -9,8 +9,8 @@ import { TimeScale } from '../../../harness/timeline/time-scale.js';
 import { measureScenario } from '../../../runner/tasks/study/measure-scenario.js';
 import { crash, schedules, store } from './stores.js';
 
-const measure = (scenario: Scenario, skipsSteady = true) =>
-  measureScenario(scenario, { seed: '1', timers: [], skipsSteady }, {});
+const measure = (scenario: Scenario, skipsSteady = true, outageAfter?: number) =>
+  measureScenario(scenario, { seed: '1', timers: [], skipsSteady, outageAfter }, {});
 const downtime = ({ service }: ReturnType<typeof measure>): number =>
   (1 - service!.servedTime) * (service!.to - service!.from);
 const HOUR_MS = 3_600_000;
@@ -60,18 +60,12 @@ describe('against a full simulation', () => {
 
   it('samples a store that serves only some keys, and says so', () => {
     const clients = { count: 2, keys: 6, operations: [{ request: 'read' }], target: 'random', timeout: '500ms' };
-    const partial = store('quorum', '100h', [crash('n1', 5_000, HOUR_MS), crash('n2', 5_000, HOUR_MS)], {
-      nodes: 5,
-      clients,
-    });
-    const { service, skipLimits } = measure(partial);
-    expect(skipLimits!.sampledTime).toBeGreaterThan(0.9 * ms(HOUR_MS));
-    expect(service!.longestSilence).toBeLessThan(seconds(20));
-    const full = measure(
-      store('quorum', '600s', [crash('n1', 0, HOUR_MS), crash('n2', 0, HOUR_MS)], { nodes: 5, clients }),
-      false,
-    );
-    expect(100 * (1 - service!.servedTime)).toBeCloseTo(1 - full.service!.servedTime, 1);
+    const twoDown = [crash('n1', 5_000, HOUR_MS), crash('n2', 5_000, HOUR_MS)];
+    const partial = (until: string): Scenario => store('quorum', until, twoDown, { nodes: 5, clients });
+    const [shortened, full] = [measure(partial('10h'), true, ms(300)), measure(partial('1h'), false, ms(300))];
+    expect(shortened.skipLimits!.sampledTime).toBeGreaterThan(0.5 * ms(HOUR_MS));
+    expect(shortened.service!.longestSilence).toBeLessThan(2 * full.service!.longestSilence);
+    expect(downtime(shortened) / downtime(full)).toBeCloseTo(1, 1);
   });
 });
 

@@ -69,6 +69,8 @@ export interface Relived {
   readonly until: Micros;
   /** Pairs of simulated and original node names. */
   readonly nodes: readonly (readonly [simulated: string, recorded: string])[];
+  /** The period of each fault in the run, in microseconds, with the simulated node whose outage it replays. */
+  readonly outages: readonly { readonly node: string; readonly from: Micros; readonly to: Micros }[];
   /** Notes about outages that the plan omits or changes. */
   readonly remarks: readonly string[];
   /** A warning, if the speed-up is likely to change the time without service by more than 5 %. */
@@ -104,7 +106,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
   const replayed = new Map<string | null, (readonly [index: number, shift: number])[]>();
   for (const [index, { node, shift }] of [...chosen.map((name) => ({ node: name, shift: 0 })), ...added].entries())
     replayed.set(node, [...(replayed.get(node) ?? []), [index, shift]]);
-  const timed: (ReplayedOutage & { readonly fault: Faults[number] })[] = [];
+  const timed: (ReplayedOutage & { readonly node: string; readonly fault: Faults[number] })[] = [];
   let [tooShort, cut, harmless] = [0, 0, 0];
   for (const outage of within(record, begin, end)) {
     if (!simulated.has(outage.node)) continue;
@@ -118,6 +120,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
         timed.push({
           at,
           length,
+          node: nameOf(index),
           fault: { ...toFault(nameOf(index), outage.node, share), at: msText(at), for: msText(length) },
         });
       }
@@ -138,7 +141,8 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
   const nodes = [...chosen, ...added.map(({ label }) => label)].map((name, index) => [nameOf(index), name] as const);
   const faults = timed.sort((a, b) => a.at - b.at).map(({ fault }) => fault);
   const distortion = speedDistortion(speed, timed, nodes.length, tooShort);
-  return { faults, until: seconds((end - begin) / speed), nodes, remarks, ...(distortion && { distortion }) };
+  const outages = timed.map(({ node, at, length }) => ({ node, from: at, to: at + length }));
+  return { faults, until: seconds((end - begin) / speed), nodes, outages, remarks, ...(distortion && { distortion }) };
 }
 
 /** Returns the nodes that `fill` adds. Each replays `node`, `shift` seconds later; a healthy node replays nothing. */

@@ -1,17 +1,23 @@
+import { dirname, join } from 'node:path';
 import type { StudyResult } from '../../runner/tasks/study/run-study.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import { estimateLines } from '../../report/html/estimate.js';
 import { failureGroups, outcomeLines } from '../../report/html/failure-groups.js';
 import type { FigureTable } from '../../report/html/figure-table.js';
 import { aligned, flowed, paragraph, roundText } from '../../report/text/layout.js';
+import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
+import { traceLines } from '../../report/text/trace-lines.js';
 
 /** Formats a study's results: a table of configurations, any experiment metrics out of tolerance, and warnings. */
 export function studyScreen(result: StudyResult, terminal: Terminal): string {
-  const { name, seeds, scenarios, experiments, warnings, failures, resumed, files, interrupted } = result;
+  const { name, seeds, trace, scenarios, experiments, warnings, failures, resumed, files, interrupted } = result;
   const again = resumed === 0 ? '' : `, ${resumed} runs reused`;
-  const end = interrupted ? '  interrupted: repeat the command to resume' : `  wrote  ${files.join(', ')}`;
+  const end = interrupted ? '  interrupted: repeat the command to resume' : `  wrote  ${filesText(files)}`;
   const tables = [
+    trace === undefined
+      ? []
+      : traceLines(legibleReport(trace)).flatMap((line, i) => flowed(i === 0 ? 'trace' : '', line, terminal)),
     scenarios.length === 0 ? [] : metricLines(result, terminal),
     experiments.length === 0 ? [] : figureLines(experiments),
     ...failureGroups(failures).map(({ title, first }) => [
@@ -54,6 +60,10 @@ function tableLines(scenarios: StudyResult['scenarios'], names: readonly string[
     return Array.from({ length: height }, (_, line) => cells.map((lines) => lines[line] ?? ''));
   });
   return indented([heading, ...rows]);
+}
+
+function filesText(files: readonly string[]): string {
+  return [...new Set(files.map((file) => (file.endsWith('.svg') ? join(dirname(file), '*.svg') : file)))].join(', ');
 }
 
 function figureLines(tables: readonly FigureTable[]): string[] {

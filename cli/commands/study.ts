@@ -18,11 +18,11 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     .command('study')
     .summary('run a parameter sweep or reproduce published results')
     .description(
-      'Runs scenarios with every combination of settings, using many seeds for each. A study can also include experiments. Writes tables with confidence intervals, a manifest and a page of plots. Warns if the configurations had different offered loads. An interrupted study resumes where it stopped. Exits with status 1 if an experiment has a metric that is out of tolerance. A run that hangs or fails is reported, makes the exit status nonzero, and is tried again on resume.',
+      'Runs scenarios with every combination of settings, using many seeds for each. A study can also replay a failure trace on several protocols, or include experiments. Writes tables with confidence intervals, SVG figures, a manifest and a page. Warns if the configurations had different offered loads. An interrupted study resumes where it stopped. Exits with status 1 if an experiment has a metric that is out of tolerance. A run that hangs or fails is reported, makes the exit status nonzero, and is tried again on resume.',
     )
     .argument(
       '<study>',
-      'a YAML file with the keys name, scenarios, set, experiments, seeds, metrics, timeUntil and warnAboutLoad',
+      'a YAML file with the keys name, scenarios (or trace, protocols, clients and network), set, experiments, seeds, metrics, timeUntil, outageAfter, skipSteady and warnAboutLoad',
     )
     .option('-o, --out <folder>', 'output folder (default: the file name without its extension)')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
@@ -31,6 +31,12 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     .addHelpText(
       'after',
       `
+Example, week.yaml:
+  name: Two protocols, one week of failures
+  trace: { file: failures.csv, nodes: 5, for: 7d }
+  protocols: [raft, multi-paxos]
+  seeds: 5
+
 Example, loss.yaml:
   name: What loss costs
   scenarios: [raft/happy-path, abd/happy-path]

@@ -195,12 +195,12 @@ function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Elem
 }
 
 /** A circle, a square, a triangle and a diamond, each as a path that starts at the marker's centre. */
-const SHAPES = [
+export const SHAPES = [
   'm-3.3 0a3.3 3.3 0 1 0 6.6 0a3.3 3.3 0 1 0-6.6 0',
   'm-3-3h6v6h-6z',
   'm0-4l4 7.3h-8z',
   'm0-4l4 4l-4 4l-4-4z',
-];
+] as const;
 
 interface MarkerProps {
   /** The index of the series, which selects the shape. */

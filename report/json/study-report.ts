@@ -89,10 +89,19 @@ const failure = z.object({
   reproduce: z.string(),
 });
 
+const trace = z.object({
+  files: objects({ path: z.string().describe('Relative to the study file'), sha256: z.string() }),
+  nodes: strings.describe('The nodes of the trace that n1, n2, … replay'),
+  faults: count,
+  length: z.number().describe('The length of the replayed window, in microseconds'),
+  notes: strings.describe('How the file was read, and which outages were omitted or changed'),
+});
+
 /** The output of `study --json`. */
 export const studyShape = z.object({
   name: z.string(),
   seeds: count,
+  trace: trace.optional().describe('The failure trace that the protocols faced, if the study names one'),
   metrics: objects({ name: z.string(), says: z.string(), unit: z.string().optional() }),
   scenarios: listOf(scenario),
   experiments: listOf(experiment),
@@ -105,6 +114,8 @@ export const studyShape = z.object({
 
 /** A run of a study that ended without measurements. */
 export type StudyFailure = z.infer<typeof failure>;
+/** The failure trace of a study, and the part of it that was replayed. */
+export type StudyTrace = z.infer<typeof trace>;
 export type TimingCounts = z.infer<typeof timingCounts>;
 export type LoadWarning = z.infer<typeof loadWarning>;
 export type MarkWarning = z.infer<typeof markWarning>;

@@ -111,8 +111,8 @@ describe('a study', () => {
     expect(result.scenarios[0]!.estimates['<b>elected']!.mean).toBeGreaterThan(150);
     expect(output('index.html')).toContain('<code>clients.stop: 1s</code>');
     expect(output('index.html')).toContain('<h2>&lt;b>elected: time from the start of the run to became-leader');
-    expect(output('table.csv')).toMatch(/"<b>elected runs without start"\r\n.*,2,0,0\r\n/);
-    expect(output('runs.csv')).toMatch(/"<b>elected unfinished"\r\n.*",[\d.]+,1,1,0\r\n/);
+    expect(output('table.csv')).toMatch(/"<b>elected runs without start","uptime",.*\r\n.*,2,0,0,100,/);
+    expect(output('runs.csv')).toMatch(/"<b>elected unfinished","uptime",.*\r\n.*",[\d.]+,1,1,0,100,/);
     for (const timers of ['timeUntil: { renamed: { mark: became-leader } }', '']) {
       place.write('small.yaml', head + timers);
       expect((await run()).stdout).toContain('8 runs reused');

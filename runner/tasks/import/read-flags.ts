@@ -16,12 +16,15 @@ const ROLE_ALIASES: Readonly<Record<string, string>> = {
   share: 'severity',
 };
 
+/** The options of `import` that do not concern the scenario. */
+export type ReadFlags = Omit<ImportOptions, 'scenario' | 'nodes' | 'means' | 'partial' | 'slowness'>;
+
 /**
  * Converts the flags of `import` to options for the readers.
  *
  * @throws UsageError if a flag is malformed
  */
-export function readOptions(flags: ImportOptions): ReadOptions {
+export function readOptions(flags: ReadFlags): ReadOptions {
   const { as, every, unit, durationUnit, dayFirst, monthFirst, timeZone, lasts, zone, from = 0, for: length } = flags;
   const { columns, records, where, skipBadRows, down, severity, unsorted } = flags;
   return {

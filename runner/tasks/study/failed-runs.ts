@@ -2,7 +2,7 @@ import { UsageError } from '../../../engine/errors.js';
 import type { StudyFailure } from '../../../report/json/study-report.js';
 import { commandLine } from '../../../report/reproduce.js';
 import { FatalJob, isWorkerLost, OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
-import type { Study } from './plan.js';
+import { targetOf, type Study } from './plan.js';
 
 /** The codes of the errors that concern the executor, rather than one run. */
 const EXECUTOR_ERROR = /^(closed$|pool-|queue-)/;
@@ -26,12 +26,14 @@ export function causeOf(error: Error): StudyFailure['cause'] {
   return error instanceof UsageError ? 'input' : 'internal';
 }
 
-export function failureOf({ configurations }: Study, { configuration, seed, error }: FailedRun): StudyFailure {
-  const { scenario, settings } = configurations[configuration]!;
+export function failureOf(study: Study, { configuration, seed, error }: FailedRun): StudyFailure {
+  const one = study.configurations[configuration]!;
+  const { scenario, settings } = one;
+  const mode = study.measuring.skipsSteady && one.kind === 'scenario' ? ' --skip-steady' : '';
   const hint = error instanceof UsageError ? error.hint : undefined;
   return {
     ...{ scenario, settings, seed, cause: causeOf(error) },
     message: hint === undefined ? error.message : `${error.message}; ${hint}`,
-    reproduce: commandLine('run', scenario, String(seed), settings),
+    reproduce: commandLine('run', targetOf(study, one), String(seed), settings) + mode,
   };
 }

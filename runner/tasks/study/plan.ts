@@ -1,11 +1,14 @@
 import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
+import type { Micros } from '../../../engine/time.js';
 import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { parseWith, type Problem } from '../../../harness/schema/problems.js';
 import { eventPattern, type EventPattern } from '../../../harness/schema/property-schema.js';
+import { duration } from '../../../harness/schema/schema-parts.js';
 import type { TimerRule } from './mark-timer.js';
 import { COLUMNS } from './metrics.js';
 import { partMetricProblem, type PartMetric } from './part-metrics.js';
+import { protocolSchema, scenarioFields, traceSchema, type TracePlan } from './trace-plan.js';
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
@@ -47,6 +50,10 @@ const timer = z
 const studySchema = z.strictObject({
   name: z.string().min(1),
   scenarios: z.array(z.string()).min(1).optional().describe('Catalogue names or files'),
+  trace: traceSchema.optional().describe('A failure trace, which is replayed on each of the protocols'),
+  protocols: z.array(protocolSchema).min(1).optional(),
+  clients: scenarioFields.optional().describe('Changes to the load that all protocols get'),
+  network: scenarioFields.optional().describe('Changes to the network that all protocols get'),
   experiments: z
     .array(experiment)
     .min(1)
@@ -58,9 +65,16 @@ const studySchema = z.strictObject({
     .describe('Values for scenario settings, as with --set; every combination is run'),
   metrics: z.array(z.string()).optional().describe('Further metrics: figures of parts, such as db/goodput'),
   timeUntil: z.record(z.string().min(1), timer).optional().describe('Further metrics: the time until a mark, by name'),
+  outageAfter: duration.optional().describe('The length above which a silence is an outage; default: from the load'),
+  skipSteady: z
+    .boolean()
+    .optional()
+    .describe('Whether to simulate only the time around changes; default: true for a trace'),
   warnAboutLoad: z.boolean().optional().describe('Whether to warn if the offered loads differ; default: true'),
   seeds: z.int().min(2).max(100_000).optional().describe('The number of seeds, starting from 1; default: 20'),
 });
+
+type StudyFields = z.output<typeof studySchema>;
 
 /** A parsed study. Every configuration runs with every seed. */
 export interface Study {
@@ -70,6 +84,12 @@ export interface Study {
   readonly partMetrics: readonly PartMetric[];
   readonly timers: readonly Timer[];
   readonly warnAboutLoad: boolean;
+  /** The settings that affect the measurements of every scenario. */
+  readonly measuring: { readonly outageAfter?: Micros; readonly skipsSteady?: true };
+  /** Present if the configurations are protocols that face a failure trace. */
+  readonly tracePlan?: TracePlan;
+  /** The scenario files that were written for those protocols, by name. */
+  readonly traceFiles?: ReadonlyMap<string, string>;
 }
 
 /** An entry in `timeUntil`. Its name becomes the name of a metric. */
@@ -80,9 +100,14 @@ export interface Timer {
 
 export interface Configuration {
   readonly kind: 'scenario' | 'experiment';
-  /** A catalogue name or a path. */
+  /** A catalogue name, a path, or the name of a protocol that faces the study's trace. */
   readonly scenario: string;
   readonly settings: Readonly<Record<string, string>>;
+}
+
+/** Returns the catalogue name or the path from which a configuration is loaded. */
+export function targetOf({ traceFiles }: Study, { kind, scenario }: Configuration): string {
+  return (kind === 'scenario' ? traceFiles?.get(scenario) : undefined) ?? scenario;
 }
 
 const SEEDS_DEFAULT = 20;
@@ -102,19 +127,12 @@ export function readStudy(text: string, file: string): Study {
   if (document.errors.length > 0) fail(document.errors);
   const parsed = parseWith(studySchema, document.content);
   if ('problems' in parsed) return fail(parsed.problems.map((problem) => document.located(problem)));
-  const { name, scenarios = [], experiments = [], set = {}, seeds = SEEDS_DEFAULT } = parsed.data;
-  const wrong = (key: string, message: string): never => fail([document.located({ path: [key], message })]);
-  if (scenarios.length + experiments.length === 0)
-    wrong('scenarios', 'missing; a study needs a list of scenarios or experiments');
-  if (scenarios.length === 0 && parsed.data.set !== undefined)
-    wrong(
-      'set',
-      'this applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }',
-    );
+  const { name, experiments = [], set = {}, seeds = SEEDS_DEFAULT } = parsed.data;
   const { metrics = [], timeUntil = {}, warnAboutLoad = true } = parsed.data;
+  const scenarios = scenarioNames(parsed.data);
   const timers = Object.entries(timeUntil).map(([name, rule]) => ({ name, rule }));
-  if (scenarios.length === 0 && timers.length > 0) wrong('timeUntil', 'this applies only to scenarios');
   const problems = [
+    ...keyProblems(parsed.data),
     ...metricProblems(metrics),
     ...timers.flatMap((one) => timerProblems(one, [...Object.keys(set), ...metrics])),
   ];
@@ -133,7 +151,59 @@ export function readStudy(text: string, file: string): Study {
     const { line, column } = document.located({ path: ['metrics', i], message: '' });
     return { name: metric, position: `${file}:${line}:${column}` };
   });
-  return { name, seeds, configurations, partMetrics, timers, warnAboutLoad };
+  return { name, seeds, configurations, partMetrics, timers, warnAboutLoad, ...replayOf(parsed.data) };
+}
+
+function scenarioNames({ scenarios, protocols }: StudyFields): readonly string[] {
+  return scenarios ?? protocols?.map(({ name }) => name) ?? [];
+}
+
+function replayOf(fields: StudyFields): Pick<Study, 'measuring' | 'tracePlan'> {
+  const { trace, protocols = [], clients = {}, network = {}, outageAfter, skipSteady = trace !== undefined } = fields;
+  return {
+    measuring: { ...(outageAfter !== undefined && { outageAfter }), ...(skipSteady && { skipsSteady: true }) },
+    ...(trace && { tracePlan: { trace, protocols, clients, network } }),
+  };
+}
+
+/** Reports the first key that is missing, or that does not go with the others. */
+function keyProblems(fields: StudyFields): Problem[] {
+  const has = (key: keyof StudyFields): boolean => fields[key] !== undefined;
+  const names = scenarioNames(fields);
+  const repeated = has('protocols') ? names.find((name, i) => names.indexOf(name) < i) : undefined;
+  const onlyIf = (
+    isAllowed: boolean,
+    keys: readonly (keyof StudyFields)[],
+    message: string,
+  ): [string, boolean, string][] => keys.map((key) => [key, has(key) && !isAllowed, message]);
+  const rules: readonly (readonly [key: string, isBroken: boolean, message: string])[] = [
+    ...onlyIf(
+      has('trace'),
+      ['protocols', 'clients', 'network'],
+      'this applies only to a `trace`; for scenarios, use `set`',
+    ),
+    ...onlyIf(!has('trace'), ['scenarios'], 'a study with a `trace` lists `protocols` instead'),
+    ...onlyIf(has('protocols'), ['trace'], 'list the protocols that face it, as in `protocols: [raft, multi-paxos]`'),
+    ['protocols', repeated !== undefined, `${repeated} is listed twice; give each entry its own \`name\``],
+    [
+      'scenarios',
+      names.length === 0 && !has('experiments'),
+      'missing; a study needs a list of scenarios or experiments, or a trace',
+    ],
+    ...onlyIf(
+      names.length > 0,
+      ['set'],
+      'this applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }',
+    ),
+    ...onlyIf(names.length > 0, ['outageAfter', 'skipSteady'], 'this applies only to scenarios'),
+    [
+      'timeUntil',
+      names.length === 0 && Object.keys(fields.timeUntil ?? {}).length > 0,
+      'this applies only to scenarios',
+    ],
+  ];
+  const broken = rules.find(([, isBroken]) => isBroken);
+  return broken === undefined ? [] : [{ path: [broken[0]], message: broken[2] }];
 }
 
 function metricProblems(metrics: readonly string[]): Problem[] {

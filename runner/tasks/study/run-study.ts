@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { FigureTable } from '../../../report/html/figure-table.js';
-import type { StudyFailure, StudyWarning } from '../../../report/json/study-report.js';
+import type { StudyFailure, StudyTrace, StudyWarning } from '../../../report/json/study-report.js';
 import { VERSION } from '../../../harness/version.js';
 import { checkArgument, rules } from '../check-options.js';
 import { checkFolder, readText, shown, writeAtomically } from '../../input/files/files.js';
@@ -13,15 +14,17 @@ import { programFiles } from '../../input/loading/program-files.js';
 import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
 import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '../task.js';
 import { causeOf, failureOf, isRunError, type FailedRun } from './failed-runs.js';
+import { figureFiles, FIGURES_FOLDER } from './figure-files.js';
 import { figuresCsv, sumUpFigures } from './figures.js';
 import { loadWarnings } from './load-warnings.js';
 import type { Measured } from './measured.js';
 import { checkPartsExist } from './part-metrics.js';
-import { readStudy, type Study } from './plan.js';
+import { readStudy, targetOf, type Study } from './plan.js';
 import { metricsOf, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
 import { SavedRuns, type RunsHeader } from './saved-runs.js';
 import { serviceWarnings } from './service-warnings.js';
 import { markWarnings } from './time-until.js';
+import type { TraceScenarios } from './trace-scenarios.js';
 
 type Run = Measured | FailedRun;
 
@@ -36,6 +39,8 @@ export interface StudyResult {
   readonly name: string;
   /** The number of seeds per configuration. */
   readonly seeds: number;
+  /** The failure trace that the protocols faced, if the study names one. */
+  readonly trace?: StudyTrace;
   /** The metrics of the scenarios, including the entries in `timeUntil` and `metrics`, each with a description. */
   readonly metrics: readonly { readonly name: string; readonly says: string; readonly unit?: string }[];
   /** One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric. */
@@ -49,7 +54,7 @@ export interface StudyResult {
   /** The number of runs that were reused from an earlier attempt. */
   readonly resumed: number;
   /**
-   * The paths of the files written: the tables, the manifest and the page of plots. Empty if the study was interrupted.
+   * The paths of the files written: the tables, the manifest, the page and the SVG figures. Empty if the study was interrupted.
    */
   readonly files: readonly string[];
   /** True if the signal was aborted. The results then cover only the runs that finished. */
@@ -57,7 +62,7 @@ export interface StudyResult {
 }
 
 /**
- * Runs the study described in a YAML file, and writes its tables, a manifest and a page of plots. Runs that are already
+ * Runs the study described in a YAML file, and writes its tables, figures, manifest and page. Runs that are already
  * in the output folder are reused, so calling this function again resumes an interrupted study. A run that fails is
  * reported in the result, and does not affect the others.
  *
@@ -68,10 +73,14 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
   return runTask(options, { out: rules.string }, async (task) => {
     checkArgument('file', file, rules.string);
     const text = readText(file);
-    const study = readStudy(text, shown(file));
+    const planned = readStudy(text, shown(file));
     const out = options.out ?? file.replace(/\.\w+$/, '');
     const folder = out === file ? `${file}-results` : out;
     checkFolder(folder);
+    const replay =
+      planned.tracePlan &&
+      (await (await import('./trace-scenarios.js')).writeTraceScenarios(planned.tracePlan, file, folder));
+    const study = { ...planned, ...(replay && { traceFiles: replay.files }) };
     const parts = study.partMetrics.length > 0 ? await partsOf(study, task) : undefined;
     if (parts !== undefined) checkPartsExist(study.partMetrics, parts);
     const header = await headerOf(study, task);
@@ -85,6 +94,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
       throw failed[0]!.error;
 
     const results = {
+      ...(replay && { trace: replay.summary }),
       metrics: metricsOf(study),
       scenarios: sumUp(study, measured, failed),
       // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
@@ -100,7 +110,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const checksums = { [study.name]: createHash('sha256').update(text).digest('hex'), ...scenarios };
     const inputs = { version, build, node: process.version, checksums };
     const interrupted = task.signal.aborted;
-    const files = interrupted ? [] : await writeResults(study, inputs, folder, runs, results);
+    const files = interrupted ? [] : await writeResults(study, inputs, folder, runs, results, replay?.lanes ?? []);
     return { name: study.name, seeds: study.seeds, ...results, resumed: earlier.length, files, interrupted };
   });
 }
@@ -111,10 +121,10 @@ function leaveToRuns(error: unknown): undefined {
 }
 
 /** Returns the names of the parts of all configurations, or undefined if one of them cannot be loaded. */
-async function partsOf({ configurations }: Study, { executor }: Task): Promise<string[] | undefined> {
+async function partsOf(study: Study, { executor }: Task): Promise<string[] | undefined> {
   const names = new Set<string>();
-  for (const { kind, scenario: target, settings } of configurations) {
-    if (kind !== 'scenario') continue;
+  for (const configuration of study.configurations.filter(({ kind }) => kind === 'scenario')) {
+    const [target, { settings }] = [targetOf(study, configuration), configuration];
     const found = await executor.submit({ kind: 'part-names', target, settings }).catch(leaveToRuns);
     if (found === undefined) return undefined;
     for (const name of found) names.add(name);
@@ -144,7 +154,16 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
 
   return mapInParallel(missing, task, async ({ configuration, seed }, index): Promise<Run | undefined> => {
     const { kind, scenario, settings } = study.configurations[configuration]!;
-    const job = { kind: 'measure', target: scenario, listedAs: kind, settings, seed: String(seed), timers } as const;
+    const target = targetOf(study, study.configurations[configuration]!);
+    const job = {
+      kind: 'measure',
+      target,
+      listedAs: kind,
+      settings,
+      seed: String(seed),
+      timers,
+      ...study.measuring,
+    } as const;
     const onProgress = (fraction: number | null): void => {
       fractions.set(index, fraction ?? 0);
       reportProgress();
@@ -183,9 +202,11 @@ interface Inputs extends Omit<RunsHeader, 'scenarios'> {
   readonly checksums: Readonly<Record<string, string>>;
 }
 
-async function headerOf({ configurations }: Study, { executor }: Task): Promise<RunsHeader> {
+async function headerOf({ configurations, traceFiles }: Study, { executor }: Task): Promise<RunsHeader> {
   const scenarios: Record<string, string> = {};
   for (const scenario of new Set(configurations.map(({ scenario }) => scenario))) {
+    // Each saved run has the version of such a scenario, so that a changed trace repeats the runs.
+    if (traceFiles?.has(scenario)) continue;
     const programs = await programFiles(scenario, executor).catch(leaveToRuns);
     const version = programs && codeVersion(scenario, programs);
     if (version !== undefined) scenarios[shown(scenario)] = version;
@@ -198,16 +219,30 @@ async function writeResults(
   inputs: Inputs,
   folder: string,
   runs: readonly Run[],
-  results: Pick<StudyResult, 'metrics' | 'scenarios' | 'experiments' | 'warnings' | 'failures'>,
+  results: Pick<StudyResult, 'trace' | 'metrics' | 'scenarios' | 'experiments' | 'warnings' | 'failures'>,
+  lanes: TraceScenarios['lanes'],
 ): Promise<readonly string[]> {
-  const { metrics, scenarios: summed, experiments: figures, warnings, failures } = results;
+  const { trace, metrics, scenarios: summed, experiments: figures, warnings, failures } = results;
   const measured = runs.filter((run) => 'verdict' in run);
   const { studyPage } = await import('../../../report/html/study-page.js');
+  const { studyFigures } = await import('../../../report/html/study-figures/study-figures.js');
+  const { pictureText } = await import('../../../report/html/picture.js');
+  const { servicesOfRuns } = await import('./services-of-runs.js');
+  const services = servicesOfRuns(study, measured);
+  const plots = studyFigures({
+    seeds: study.seeds,
+    metrics,
+    rows: summed,
+    services,
+    trace: lanes,
+    experiments: figures,
+  });
   const digest = createHash('sha256');
   for (const one of measured) digest.update(one.digest);
   const manifest = {
     name: study.name,
     ...inputs,
+    trace,
     seeds: study.seeds,
     runs: measured.length,
     digest: digest.digest('hex'),
@@ -219,8 +254,10 @@ async function writeResults(
     ...(figures.length === 0 ? {} : { 'figures.csv': figuresCsv(figures) }),
     'runs.csv': runsCsv(study, runs),
     'manifest.json': [`${JSON.stringify(manifest, null, 2)}\n`],
-    'index.html': [studyPage({ ...manifest, metrics, rows: summed, figures })],
+    'index.html': [studyPage({ ...manifest, metrics, rows: summed, figures, plots })],
+    ...Object.fromEntries(plots.map(({ name, svg }) => [join(FIGURES_FOLDER, `${name}.svg`), [pictureText(svg)]])),
   };
+  for (const outdated of figureFiles(folder)) rmSync(join(folder, outdated));
   for (const [name, pieces] of Object.entries(parts)) writeAtomically(join(folder, name), pieces);
   return Object.keys(parts).map((name) => shown(join(folder, name)));
 }

@@ -4,9 +4,11 @@ import { jsonOr } from '../../../checkers/values.js';
 import { UsageError } from '../../../engine/errors.js';
 import { configurationText } from '../../../report/html/configuration-text.js';
 import { readText, shown, writeAtomically } from '../../input/files/files.js';
+import { codeVersion } from '../../input/loading/code-version.js';
 import { changedFiles, ReadLog, type FileReads } from '../../input/loading/file-reads.js';
 import { someOf, type Measured } from './measured.js';
-import type { Study } from './plan.js';
+import type { Configuration, Study } from './plan.js';
+import { FIGURES_FOLDER, figureFiles } from './figure-files.js';
 import { timingOf } from './time-until.js';
 
 /** The files that a study writes. */
@@ -25,6 +27,8 @@ export interface RunsHeader {
 interface Line extends Omit<Measured, 'configuration'> {
   readonly of: string;
   readonly scenario: string;
+  /** Identifies the failure trace, the load and the way of measuring. Absent for a scenario with the defaults. */
+  readonly variant?: string;
   /** The files that the run read, apart from those in the scenario's earlier lines. */
   readonly reads?: FileReads;
 }
@@ -33,6 +37,7 @@ interface Line extends Omit<Measured, 'configuration'> {
 export class SavedRuns {
   private readonly file: string;
   private readonly logs = new Map<string, ReadLog>();
+  private readonly traceVersions: ReadonlyMap<string, string | undefined>;
 
   constructor(
     private readonly folder: string,
@@ -40,10 +45,12 @@ export class SavedRuns {
     private readonly log: (text: string) => void,
   ) {
     this.file = join(folder, 'runs.jsonl');
+    this.traceVersions = new Map([...(study.traceFiles ?? [])].map(([name, file]) => [name, codeVersion(file)]));
   }
 
   /**
-   * Reads the runs saved by an earlier attempt. Runs that lack one of the study's timers are left out and repeated.
+   * Reads the runs saved by an earlier attempt. Runs that lack one of the study's timers, or were measured in another way or
+   * under another trace, are left out and repeated.
    *
    * @throws UsageError if they came from different scenario files
    */
@@ -59,9 +66,10 @@ export class SavedRuns {
     const indices = new Map(study.configurations.map((one, index) => [configurationText(one), index]));
     // A repeated run has several lines, of which the last usable one counts.
     const runs = new Map<string, Measured>();
-    for (const { of: text, scenario: _, reads: __, ...saved } of lines) {
+    for (const { of: text, scenario: _, reads: __, variant, ...saved } of lines) {
       const configuration = indices.get(text);
       if (configuration === undefined || saved.seed > study.seeds) continue;
+      if (variant !== this.variantOf(study.configurations[configuration]!)) continue;
       const run = { configuration, ...saved };
       if (run.experiment !== undefined || study.timers.every((timer) => timingOf(run, timer) !== undefined))
         runs.set(`${configuration}/${run.seed}`, run);
@@ -73,8 +81,14 @@ export class SavedRuns {
     const one = this.study.configurations[configuration]!;
     const scenario = shown(one.scenario);
     const added = this.logOf(scenario).add(reads, this.log);
-    const line: Line = { of: configurationText(one), scenario, ...rest };
+    const variant = this.variantOf(one);
+    const line: Line = { of: configurationText(one), scenario, ...(variant !== undefined && { variant }), ...rest };
     appendFileSync(this.file, `${JSON.stringify(Object.keys(added).length > 0 ? { ...line, reads: added } : line)}\n`);
+  }
+
+  private variantOf({ kind, scenario }: Configuration): string | undefined {
+    const variant = JSON.stringify({ ...this.study.measuring, trace: this.traceVersions.get(scenario) });
+    return kind === 'experiment' || variant === '{}' ? undefined : variant;
   }
 
   private logOf(scenario: string): ReadLog {
@@ -120,7 +134,9 @@ export class SavedRuns {
   /** Moves the results to a new subfolder, and returns its name. The file of runs stays until it is rewritten. */
   private setAside(): string {
     const kept = mkdtempSync(join(this.folder, 'earlier-'));
-    for (const name of readdirSync(this.folder).filter((one) => RESULTS.test(one))) {
+    const figures = figureFiles(this.folder);
+    if (figures.length > 0) mkdirSync(join(kept, FIGURES_FOLDER));
+    for (const name of [...readdirSync(this.folder).filter((one) => RESULTS.test(one)), ...figures]) {
       copyFileSync(join(this.folder, name), join(kept, name));
       if (join(this.folder, name) !== this.file) rmSync(join(this.folder, name));
     }

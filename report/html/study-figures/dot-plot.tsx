@@ -1,0 +1,96 @@
+import type { JSX } from 'preact';
+import {
+  acrossOf,
+  AXIS_HEIGHT,
+  FONT,
+  Frame,
+  LEADING,
+  PRINT,
+  RowLabel,
+  rowLabels,
+  stacked,
+  textWidth,
+  WIDTH,
+  XAxis,
+} from './frame.js';
+import { valueAxis, valueText } from './value-axis.js';
+
+/** A mean, with its interval unless it comes from a single run. */
+export interface Mean {
+  readonly mean: number;
+  readonly range?: readonly [low: number, high: number];
+}
+
+export interface DotRow {
+  readonly label: string;
+  /** Null if nothing was measured. */
+  readonly value: Mean | null;
+  /** A value to compare with, such as an upper bound. It is drawn as a hollow triangle. */
+  readonly reference?: number | undefined;
+}
+
+interface DotPlotProps {
+  readonly quantity: string;
+  readonly unit: string;
+  readonly rows: readonly DotRow[];
+  readonly note: string;
+  readonly labelWidth?: number;
+}
+
+export function extentOf(value: Mean | null): number[] {
+  return value === null ? [] : [value.mean, ...(value.range ?? [])];
+}
+
+/** Plots one mean and its interval per row, and prints the means at the right. */
+export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps): JSX.Element {
+  const { left, lines } = rowLabels(
+    rows.map(({ label }) => label),
+    labelWidth,
+  );
+  const { middles, bottom } = stacked(
+    lines.map(({ length }) => length * LEADING + 8),
+    4,
+  );
+  const texts = rows.map(({ value }) => (value === null ? 'no data' : valueText(value.mean, unit)));
+  const right = WIDTH - 12 - Math.max(...texts.map((text) => textWidth(text, FONT.small)));
+  const box = { left: left + 4, right, top: 4, bottom };
+  const axis = valueAxis(
+    quantity,
+    unit,
+    rows.flatMap(({ value, reference }) => extentOf(value).concat(reference ?? [])),
+  );
+  const across = acrossOf(axis, box);
+  return (
+    <Frame title={axis.says!} height={bottom + AXIS_HEIGHT} note={note}>
+      <XAxis axis={axis} box={box} />
+      {rows.map(({ value, reference }, i) => {
+        const y = middles[i]!;
+        return (
+          <>
+            <RowLabel lines={lines[i]!} x={left} y={y} />
+            <path d={`M${box.left} ${y}H${right}`} stroke={PRINT.grey} stroke-width="0.6" stroke-dasharray="1 3" />
+            {reference === undefined ? null : (
+              <path
+                d={`M${across(reference)} ${y - 3}l-3.5-6h7z`}
+                fill="#ffffff"
+                stroke={PRINT.black}
+                stroke-width="0.9"
+              />
+            )}
+            {value?.range === undefined ? null : (
+              <path
+                d={`M${across(value.range[0])} ${y}m0-4v8m0-4H${across(value.range[1])}m0-4v8`}
+                fill="none"
+                stroke={PRINT.black}
+              />
+            )}
+            {value === null ? null : <circle cx={across(value.mean)} cy={y} r="2.8" fill={PRINT.blue} />}
+            <text x={WIDTH - 2} y={y + 3.5} font-size={FONT.small} text-anchor="end">
+              {texts[i]}
+            </text>
+          </>
+        );
+      })}
+    </Frame>
+  );
+}

@@ -1,0 +1,148 @@
+import type { JSX } from 'preact';
+import { groupBy } from '../../../checkers/maps.js';
+import { parseDuration } from '../../../engine/index.js';
+import { US_PER_MS } from '../../../engine/time.js';
+import type { Estimates } from '../estimate.js';
+import type { PlotAxis } from '../plot.js';
+import { DotPlot, type Mean } from './dot-plot.js';
+import { SWEEP_SERIES_MAX, SweepPlot } from './sweep-plot.js';
+import { shownUnit, withUnit } from './value-axis.js';
+
+export interface Configured {
+  readonly scenario: string;
+  readonly settings: Readonly<Record<string, string>>;
+}
+
+export interface FigureMetric {
+  readonly name: string;
+  readonly says: string;
+  readonly unit?: string;
+}
+
+/** Axis titles for the built-in metrics. Other metrics are titled with their names. */
+const QUANTITIES: ReadonlyMap<string, string> = new Map([
+  ['availability', 'Requests served'],
+  ['throughput', 'Throughput'],
+  ['p50', 'Median latency'],
+  ['p99', 'Latency, p99'],
+  ['silence', 'Longest silence'],
+  ['uptime', 'Time in service'],
+  ['quorum', 'Time with a quorum'],
+  ['downtime', 'Time without service'],
+  ['outages', 'Outages per run'],
+  ['recovery', 'Time to recover'],
+]);
+
+/** More rows would not fit on a page. */
+export const ROWS_MAX = 36;
+
+/** Says so if a figure has room for only some of the rows. */
+export function omissionNote(shown: number, all: number, noun: string): string {
+  return all > shown ? ` The first ${shown} of ${all} ${noun} are shown.` : '';
+}
+
+/**
+ * Names each configuration by what distinguishes it from the others.
+ *
+ * @param leftOut a setting that the figure shows in another way
+ */
+export function labelsOf(rows: readonly Configured[], leftOut?: string): string[] {
+  const varies = (valueOf: (row: Configured) => unknown): boolean => new Set(rows.map(valueOf)).size > 1;
+  const names = Object.keys(rows[0]?.settings ?? {}).filter(
+    (name) => name !== leftOut && varies((row) => row.settings[name]),
+  );
+  const showsScenario = names.length === 0 || varies((row) => row.scenario);
+  const scenarios = shortened(
+    rows.map(({ scenario }) => scenario),
+    /^(?:.*[/\\])?(.+)\.(?:ya?ml|m?[jt]s)$/,
+  );
+  const titles = shortened(names, /([^.]+)$/);
+  return rows.map(({ settings }, row) =>
+    [...(showsScenario ? [scenarios[row]] : []), ...names.map((name, i) => `${titles[i]}=${settings[name]}`)].join(' '),
+  );
+}
+
+/** Keeps the part of each name that the pattern captures, such as `timeout` of `clients.timeout`, if they stay distinct. */
+function shortened(names: readonly string[], pattern: RegExp): readonly string[] {
+  const short = names.map((name) => pattern.exec(name)?.[1] ?? name);
+  return new Set(short).size === new Set(names).size ? short : names;
+}
+
+/** A setting that takes several numbers or durations, with its value in each configuration. */
+interface Sweep {
+  readonly name: string;
+  readonly unit: string;
+  readonly values: readonly number[];
+}
+
+function sweepOf(rows: readonly Configured[]): Sweep | undefined {
+  const sweeps = Object.keys(rows[0]?.settings ?? {}).map((name) => {
+    const texts = rows.map(({ settings }) => settings[name]!);
+    if (texts.every((text) => text !== '' && Number.isFinite(Number(text))))
+      return { name, unit: '', values: texts.map(Number) };
+    // As in a scenario, a plain number among durations is in microseconds.
+    const valuesMs = texts.map((text) => (parseDuration(text) ?? Number(text)) / US_PER_MS);
+    const unit = shownUnit('ms', valuesMs);
+    return { name, unit: unit.name, values: valuesMs.map((value) => value / unit.size) };
+  });
+  return sweeps.find(({ values }) => values.every(Number.isFinite) && new Set(values).size > 1);
+}
+
+/** Settings that span at least this factor get a logarithmic axis. */
+const LOG_RATIO = 30;
+const LABELLED_VALUES_MAX = 8;
+
+function sweepAxis({ name, unit, values }: Sweep): PlotAxis {
+  const distinct = [...new Set(values)].sort((a, b) => a - b);
+  const [from, to] = [distinct[0]!, distinct.at(-1)!];
+  const log = from > 0 && to >= LOG_RATIO * from;
+  const ticks = distinct.map((at) => ({ at, says: String(Number(at.toPrecision(6))) }));
+  const says = withUnit(name, [unit, log ? 'log scale' : ''].filter((part) => part !== '').join(', '));
+  return { from, to, log, says, ...(distinct.length <= LABELLED_VALUES_MAX && { ticks }) };
+}
+
+/**
+ * Plots a metric against the first swept setting, or else by configuration.
+ *
+ * @returns null if no configuration has a value
+ */
+export function metricFigure(
+  metric: FigureMetric,
+  rows: readonly (Configured & Estimates)[],
+  note: string,
+): JSX.Element | null {
+  const means = rows.flatMap(({ estimates }) => estimates[metric.name]?.mean ?? []);
+  if (means.length === 0) return null;
+  const { name: unit, size } = shownUnit(metric.unit ?? '', means);
+  const quantity = QUANTITIES.get(metric.name) ?? metric.name;
+  const values = rows.map(({ estimates, measuredRuns }): Mean | null => {
+    const estimate = estimates[metric.name] ?? null;
+    if (estimate === null) return null;
+    const hasInterval = measuredRuns[metric.name]! > 1;
+    return { mean: estimate.mean / size, ...(hasInterval && { range: [estimate.low / size, estimate.high / size] }) };
+  });
+  const sweep = sweepOf(rows);
+  const seriesLabels = labelsOf(rows, sweep?.name);
+  if (sweep !== undefined && new Set(seriesLabels).size <= SWEEP_SERIES_MAX) {
+    const points = sweep.values.map((x, i) => ({ x, value: values[i]!, label: seriesLabels[i]! }));
+    const series = [...groupBy(points, ({ label }) => label)].map(([label, own]) => ({
+      label,
+      points: own.toSorted((a, b) => a.x - b.x),
+    }));
+    return <SweepPlot {...{ quantity, unit, series, note }} x={sweepAxis(sweep)} />;
+  }
+  const boundOf = (i: number): number | undefined =>
+    metric.name === 'uptime' ? rows[i]!.estimates['quorum']?.mean : undefined;
+  const dots = labelsOf(rows)
+    .slice(0, ROWS_MAX)
+    .map((label, i) => ({ label, value: values[i]!, reference: boundOf(i) }));
+  if (dots.every(({ value }) => value === null)) return null;
+  const bound = dots.some(({ reference }) => reference !== undefined) ? ' Triangles mark the time with a quorum.' : '';
+  return (
+    <DotPlot
+      {...{ quantity, unit }}
+      rows={dots}
+      note={note + bound + omissionNote(ROWS_MAX, rows.length, 'configurations')}
+    />
+  );
+}

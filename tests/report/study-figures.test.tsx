@@ -1,0 +1,87 @@
+import { describe, expect, it } from 'vitest';
+import { pictureText } from '../../report/html/picture.js';
+import { textWidth, wrapped } from '../../report/html/study-figures/frame.js';
+import { BIN_COUNT, binOf } from '../../report/html/study-figures/outage-histogram.js';
+import { studyFigures, type FigureData } from '../../report/html/study-figures/study-figures.js';
+import { valueAxis, valueText } from '../../report/html/study-figures/value-axis.js';
+
+const SECOND = 1_000_000;
+
+function row(scenario: string, mean: number, settings: Record<string, string> = {}): FigureData['rows'][number] {
+  const estimates = { silence: { mean, low: mean / 2, high: 2 * mean } };
+  return { scenario, settings, runs: 3, estimates, measuredRuns: { silence: 3 } };
+}
+
+function figures(data: Partial<FigureData>): Record<string, string> {
+  const metrics = [{ name: 'silence', says: 'longest silence', unit: 'ms' }];
+  const all = studyFigures({ seeds: 3, metrics, rows: [], services: [], trace: [], experiments: [], ...data });
+  return Object.fromEntries(all.map(({ name, svg }) => [name, pictureText(svg)]));
+}
+
+const textsOf = (svg = '') => Array.from(svg.matchAll(/<text[^>]*>([^<]*)</g), ([, text]) => text);
+const xOfTick = (svg: string, label: string) =>
+  Number(new RegExp(`<text x="([\\d.]+)"[^>]*middle">${label}<`).exec(svg)![1]);
+
+describe('the figure of a metric', () => {
+  it('is one column wide, and puts each mean and its interval on an axis with a unit', () => {
+    const svg = figures({ rows: [row('a.yaml', 2_000), row('<b>', 4_000)] })['metric-silence']!;
+    expect(svg).toContain('width="85mm"');
+    expect(textsOf(svg)).toEqual(expect.arrayContaining(['Longest silence (s)', 'a', '&lt;b>', '2.00', '4.00']));
+    expect(svg).toContain(`<circle cx="${xOfTick(svg, '4')}"`);
+    expect(svg).toMatch(new RegExp(`d="M${xOfTick(svg, '2')} [^"]*H${xOfTick(svg, '8')}m`));
+  });
+
+  it('has swept durations on the x axis, and series that differ without colour', () => {
+    const rows = ['a', 'b'].flatMap((name) => ['1s', '250ms'].map((time) => row(name, 9, { 'clients.timeout': time })));
+    const svg = figures({ rows })['metric-silence']!;
+    expect(textsOf(svg)).toEqual(expect.arrayContaining(['clients.timeout (ms)', '250', '1000', 'a', 'b']));
+    expect(new Set(svg.match(/stroke-dasharray="[^"]*"/g)).size).toBe(2);
+  });
+
+  it('says so if it has no room for all configurations', () => {
+    const rows = Array.from({ length: 50 }, (_, i) => row(`s${i}`, 1));
+    expect(textsOf(figures({ rows })['metric-silence']).join(' ')).toContain('The first 36 of 50 configurations');
+  });
+
+  it.each([[[0, 0]], [[100, 100]], [[99.99991, 99.99993]], [[0.001, 90]]])('has an axis that covers %j', (values) => {
+    for (const unit of ['%', 'ms']) {
+      const { from, to } = valueAxis('x', unit, values);
+      expect([from <= values[0]!, to >= values[1]!, from < to]).toEqual([true, true, true]);
+    }
+  });
+
+  it('keeps the nines of a percentage', () => {
+    expect([99.99612, 47.61, 100].map((value) => valueText(value, '%'))).toEqual(['99.99612', '47.6', '100']);
+  });
+});
+
+describe('the figures of outages', () => {
+  const outages = [
+    { from: 2 * SECOND, to: 8 * SECOND },
+    { from: 9 * SECOND, to: 9 * SECOND + 100 },
+  ];
+  const bins = Array.from({ length: BIN_COUNT }, (_, bin) => ({ mean: bin === binOf(6 * SECOND) ? 7 : 0 }));
+  const example = { seed: 1, to: 10 * SECOND, outageAfter: 200_000, outages, quorumLosses: [] };
+  const drawn = figures({
+    services: [{ scenario: 'raft', settings: {}, bins, example }],
+    trace: [{ label: 'web1', periods: [{ from: 4 * SECOND, to: 6 * SECOND }] }],
+  });
+
+  it('show the service and the trace on one time axis, and keep short outages visible', () => {
+    const svg = drawn['timeline']!;
+    expect(svg).toMatch(new RegExp(`d="M${xOfTick(svg, '4')} [\\d.]+H${xOfTick(svg, '6')}V`));
+    expect(svg).toMatch(new RegExp(`d="M${xOfTick(svg, '2')} [\\d.]+H${xOfTick(svg, '8')}V`));
+    expect(textsOf(svg).join(' ')).toContain('too short to draw to scale');
+  });
+
+  it('count an outage between the right edges', () => {
+    const svg = drawn['outage-lengths']!;
+    expect(xOfTick(svg, '7')).toBeCloseTo((xOfTick(svg, '3 s') + xOfTick(svg, '10 s')) / 2, 0);
+  });
+});
+
+it('a label without spaces is wrapped to its width, and loses nothing', () => {
+  const label = 'viewstamped-replication/happy-path';
+  const lines = wrapped(label, 70);
+  expect([lines.join(''), lines.every((line) => textWidth(line) <= 70)]).toEqual([label, true]);
+});

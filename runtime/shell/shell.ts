@@ -280,6 +280,8 @@ export class Shell<Call> {
     const frame = {
       ...this.subshell(outer),
       outputs: { ...outer.outputs, 1: output },
+      // In dash, `set -e` applies within `$(…)` even if that is part of a condition.
+      ignoresErrexit: outer.ignoresErrexit === true && this.host.dialect.isDash !== true,
       handlesFailure: false,
       isLast: false,
     };

@@ -136,6 +136,7 @@ const LONG_RUNNING = [
   'tests/harness/properties.test.ts',
   'tests/harness/recovery-period.test.ts',
   'tests/harness/stability.test.ts',
+  'tests/harness/timeline/skip-steady.test.ts',
   'tests/harness/warnings.test.ts',
   'tests/laws/state-stays-bounded.test.ts',
   'tests/laws/structured-values.test.ts',

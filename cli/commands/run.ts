@@ -34,6 +34,11 @@ import { runGaps } from '../../harness/reach/gaps.js';
 import { addedReach } from '../../harness/reach/reach.js';
 import { uncheckedLines } from '../../report/text/coverage-lines.js';
 import { addedTotals, concludedTotals } from '../../search/fuzz/check-tally.js';
+import { codeCoverageLines } from '../../report/text/code-coverage-lines.js';
+import type { Terminal } from '../../report/text/terminal.js';
+import type { MeasuredJob } from '../../runner/workers/code-coverage/measured-job.js';
+import { CAMPAIGN_FOLDER } from '../../runner/tasks/defaults.js';
+import { addedCoverage, type CodeCoverage } from '../../search/fuzz/code-coverage.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -45,6 +50,7 @@ interface RunFlags {
   readonly skipSteady?: boolean;
   readonly slowest?: boolean;
   readonly logs?: boolean;
+  readonly coverage?: boolean;
   readonly trace?: string;
   readonly traceLevel: string;
   readonly history?: string;
@@ -78,6 +84,10 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     .option('--skip-steady', 'after each fault begins or ends, simulate only until the service is steady')
     .option('--slowest', 'show where the slowest 1% of requests spent their time')
     .option('--logs', LOGS_HELP)
+    .option(
+      '--coverage',
+      `report which of your functions and branches never ran, and write ${CAMPAIGN_FOLDER}/lcov.info`,
+    )
     .option('--trace <file>', 'write a trace for `replay` and `open`')
     .option(
       '--trace-level <level>',
@@ -124,6 +134,7 @@ async function runOne(
     withRepro: target !== '-',
     ...given,
     ...online,
+    ...measurement(flags),
     ...(flags.skipSteady === true ? { skipsSteady: true } : {}),
     ...(flags.slowest === true ? { slowest: true } : {}),
     ...(flags.logs === true ? { logs: true } : {}),
@@ -146,7 +157,9 @@ async function runOne(
       ),
     );
   if (ended.kind === 'scenario' && ended.repro !== undefined) await rememberRun(ended.repro);
-  const report = ended.kind === 'scenario' ? { ...ended, notes: [...noteOf(flags), ...ended.notes] } : ended;
+  if (ended.kind === 'experiment' && flags.coverage === true)
+    terminal.err('splitbrain: warning: --coverage does not apply to an experiment');
+  const report = ended.kind === 'scenario' ? await completed(ended, flags, terminal) : ended;
   terminal.settle();
   if (json === true) terminal.out(JSON.stringify(publicReport(report), null, 2));
   else if (report.kind === 'stray') terminal.out(runawayScreen(report, terminal));
@@ -156,6 +169,26 @@ async function runOne(
     );
   if (report.kind === 'stray') warnOfUnwritten([trace, history, evidence, html], terminal);
   return exitOf(report);
+}
+
+async function completed(
+  { code, ...report }: RunReport & { readonly code?: CodeCoverage },
+  flags: RunFlags,
+  terminal: Terminal,
+): Promise<RunReport> {
+  return { ...report, notes: [...noteOf(flags), ...report.notes], ...(await writeCoverage(code, terminal)) };
+}
+
+/** A command makes only one measurement, so any id will do. */
+function measurement({ coverage }: RunFlags): MeasuredJob {
+  return coverage === true ? { coverageId: 'run' } : {};
+}
+
+async function writeCoverage(code: CodeCoverage | undefined, terminal: Terminal): Promise<Pick<RunReport, 'coverage'>> {
+  if (code === undefined) return {};
+  const { CampaignFolder } = await import('../../runner/tasks/campaign/campaign-folder.js');
+  const { coverageOfCampaign } = await import('../../runner/tasks/campaign/campaign-coverage.js');
+  return coverageOfCampaign({ code }, new CampaignFolder(CAMPAIGN_FOLDER, (text) => terminal.err(text)));
 }
 
 function noteOf({ bugNote }: RunFlags): string[] {
@@ -189,7 +222,9 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const { bug, online } = flags;
   const { runSeeds } = await import('../../runner/tasks/campaign/run-seeds.js');
   const job = { target, settings: flags.set ?? {}, ...(bug !== undefined && { bug }), ...(online && { online }) };
-  const outcomes = await runSeeds({ ...job, seeds: seedsFrom(flags.seed, count) }, taskOptions(context));
+  const seeds = seedsFrom(flags.seed, count);
+  const outcomes = await runSeeds({ ...job, ...measurement(flags), seeds }, taskOptions(context));
+  const measured = outcomes.flatMap(({ code }) => code ?? []);
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
   const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
@@ -209,6 +244,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     failures: failures.map(publicOutcome),
     undecided,
     ...(notChecked.length > 0 && { notChecked }),
+    ...(await writeCoverage(measured.reduce<CodeCoverage | undefined>(addedCoverage, undefined), terminal)),
     outcomes: outcomes.map(publicOutcome),
   };
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, isIdle, flags, context));
@@ -230,7 +266,7 @@ function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
 }
 
 function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { terminal }: CommandContext): string {
-  const { scenario, failures, undecided, runs, outcomes, notChecked = [] } = legibleReport(report);
+  const { scenario, failures, undecided, runs, outcomes, notChecked = [], coverage } = legibleReport(report);
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
@@ -251,6 +287,7 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
   if (failures.length > SHOWN_MAX) lines.push(`    and ${failures.length - SHOWN_MAX} more`);
   for (const { seed, warning } of warned.slice(0, SHOWN_MAX)) lines.push(`    seed ${seed}   ${warning}`);
   if (failures.length === 0) lines.push(...uncheckedLines(notChecked, terminal));
+  lines.push(...codeCoverageLines(coverage, runs, terminal));
   for (const note of noteOf(flags)) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
   const [first] = failures;
   if (first !== undefined) {

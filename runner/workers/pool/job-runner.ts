@@ -5,7 +5,7 @@ import { executeRun } from '../jobs/run-job.js';
 import { loadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import { toolActivity } from '../../../runtime/system/tool-activity.js';
-import { coverageIdOf } from '../coverage/measured-job.js';
+import { coverageIdOf } from '../code-coverage/measured-job.js';
 import { LOADING, PROGRAM_KEYS, SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { awaitLateHandlers } from './late-handlers.js';
 
@@ -66,7 +66,7 @@ export async function runJob(job: RunningJob, context: JobContext): Promise<unkn
     return result;
   };
   const id = coverageIdOf(job);
-  return id === undefined ? run() : (await import('../coverage/with-coverage.js')).withCoverage(id, run);
+  return id === undefined ? run() : (await import('../code-coverage/with-coverage.js')).withCoverage(id, run);
 }
 
 /**

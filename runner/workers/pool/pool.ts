@@ -12,7 +12,7 @@ import type { RunningJob } from './job-runner.js';
 import { JobWatchdog, POLL_MS } from './job-watchdog.js';
 import { budgetOf, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { smallHeapError, startThread } from './start-thread.js';
-import { coverageIdOf } from '../coverage/measured-job.js';
+import { coverageIdOf } from '../code-coverage/measured-job.js';
 
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const TERMINATE_MS = 500;

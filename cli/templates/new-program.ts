@@ -24,10 +24,15 @@ createServer(async (request, response) => {
 `;
 
 const CLIENT = `export async function add(_, { host }) {
-  await fetch(\`http://\${host}:3000/likes\`, { method: 'POST' });
+  await send(host, 'POST');
 }
 export async function read(_, { host }) {
-  return (await fetch(\`http://\${host}:3000/likes\`)).json();
+  return (await send(host, 'GET')).json();
+}
+async function send(host, method) {
+  const response = await fetch(\`http://\${host}:3000/likes\`, { method });
+  if (!response.ok) throw new Error(\`status \${response.status}\`);
+  return response;
 }
 `;
 

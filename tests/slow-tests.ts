@@ -64,6 +64,7 @@ const LONG_RUNNING = [
   'tests/cli/capacity.test.ts',
   'tests/cli/check-command.test.ts',
   'tests/cli/check-store.test.ts',
+  'tests/cli/coverage.test.ts',
   'tests/cli/debugging.test.ts',
   'tests/cli/explore-command.test.ts',
   'tests/cli/export-command.test.ts',

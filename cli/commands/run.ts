@@ -30,7 +30,6 @@ import {
 import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { checksNothing } from '../../harness/check/coverage.js';
-import { runGaps } from '../../harness/reach/gaps.js';
 import { addedReach } from '../../harness/reach/reach.js';
 import { uncheckedLines } from '../../report/text/coverage-lines.js';
 import { addedTotals, concludedTotals } from '../../search/fuzz/check-tally.js';
@@ -232,6 +231,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const totals = concludedTotals(outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []));
   const isIdle = checksNothing(totals.flatMap(({ check, runs }) => (runs > 0 ? check : [])));
   const idle = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
+  const { runGaps } = await import('../../harness/reach/gaps.js');
   const reaches = outcomes.flatMap(({ reach }) => reach ?? []);
   const hasGaps = failures.length === 0 && reaches.length > 0;
   const notChecked = hasGaps ? [...idle, ...runGaps(reaches.reduce(addedReach), idle)] : idle;

@@ -1,3 +1,4 @@
+import { isFaultKind, kindOf } from '../../engine/faults/fault.js';
 import type { NotChecked } from '../../engine/index.js';
 import { SCALE_METRICS, type Reach, type ReachDimension, type ScaleMetric } from './reach.js';
 
@@ -11,6 +12,8 @@ interface GapRule {
   readonly among?: ReachDimension;
   /** The gap is reported only if this holds, for the same reason. */
   readonly applies?: (reach: Reach) => boolean;
+  /** Selects the names for this rule, if a dimension has several. */
+  readonly only?: (name: string, reach: Reach) => boolean;
   readonly some: (names: string) => string;
   /** Replaces `some` if nothing was done in the dimension. */
   readonly none?: string;
@@ -20,12 +23,25 @@ const hasHistory = ({ scale }: Reach): boolean => scale.overlappingRequests !== 
 const hasFaults = ({ done }: Reach): boolean => done.faults !== undefined;
 const hasCrashes = ({ done }: Reach): boolean => done.faults?.includes('crash') === true;
 
+/** True for a variant within a family that was injected, as `slow` is of `pause`. The planner seldom draws those. */
+function isRareFault(name: string, { done }: Reach): boolean {
+  const family = isFaultKind(name) ? kindOf({ do: name }).family : name;
+  return family !== name && done.faults?.includes(family) === true;
+}
+
 /** The most important gap comes first. */
 const RULES: readonly GapRule[] = [
+  {
+    dimension: 'compared',
+    among: 'succeeded',
+    check: 'replies',
+    some: () => 'no check compares the replies that the clients got (add "check")',
+  },
   { dimension: 'succeeded', among: 'sent', check: 'successful requests', some: (names) => `${names} never succeeded` },
   { dimension: 'sent', check: 'requests', some: (names) => `no client sent ${names}`, none: 'no request was sent' },
   {
     dimension: 'faults',
+    only: (name, reach) => !isRareFault(name, reach),
     check: 'faults',
     some: (names) => `no ${names} fault was injected`,
   },
@@ -71,6 +87,12 @@ const RULES: readonly GapRule[] = [
     some: (names) => `no ${names} was sent again after a fault`,
     none: 'no request was sent again after a fault',
   },
+  {
+    dimension: 'faults',
+    only: isRareFault,
+    check: 'rare faults',
+    some: (names) => `no ${names} fault was injected (see swarm.kinds)`,
+  },
 ];
 
 /** The words for a maximum of one, and the noun for a higher one. */
@@ -90,9 +112,9 @@ const SCALE_WORDS: Readonly<Record<ScaleMetric, readonly [one: string, many: str
 export function reachGaps(reach: Reach, listed: readonly NotChecked[]): NotChecked[] {
   const { possible, done } = reach;
   const isListed = (request: string): boolean => listed.some(({ check }) => check === `request ${request}`);
-  return RULES.flatMap(({ dimension, check, among, applies, some, none }) => {
+  return RULES.flatMap(({ dimension, check, among, only, applies, some, none }) => {
     const missing = (possible[dimension] ?? [])
-      .filter((name) => done[dimension]?.includes(name) !== true)
+      .filter((name) => done[dimension]?.includes(name) !== true && only?.(name, reach) !== false)
       .filter((name) => among === undefined || done[among]?.includes(name) === true)
       .filter((name) => dimension !== 'succeeded' || !isListed(name));
     if (missing.length === 0 || applies?.(reach) === false) return [];

@@ -2,6 +2,7 @@ import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { namesOfChecks } from '../check/checks.js';
 import { entryProtocol } from '../schema/parts.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/swarm-schema.js';
@@ -23,7 +24,10 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
   const faults = possibleFaults(scenario);
   const mayCrash = faults.includes('crash');
   const mayStayDown = swarm?.permanent === true || protocol.faultModel?.permanent !== false;
+  // The result of a scenario without any check already says that it checked nothing.
+  const hasChecks = (protocol.invariants ?? []).length + namesOfChecks(scenario).length > 0;
   const sets: ReachSets = {
+    compared: hasChecks ? requests : [],
     sent: [...requests, ...declared.filter((name) => name !== clients?.setup)],
     succeeded: requests,
     succeededAfterFault: requests,

@@ -5,6 +5,7 @@ import { plainEquals } from '../../engine/content/plain.js';
 import { isEndless, kindOf } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOperation } from '../../engine/index.js';
+import { entryOf } from '../../engine/parts/parts-of.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Experiment } from '../self/experiment.js';
@@ -21,12 +22,15 @@ const known = new WeakMap<Scenario, { readonly possible: ReachSets; readonly ser
 /** Collects the reach of the runs of one seed. */
 export class ReachRecord {
   private readonly done = new Map<ReachDimension, Set<string>>();
+  /** True if a check has examined the calls to the part that the clients use. */
+  private isEntryChecked = false;
   private readonly offered = new Set<string>();
   private readonly scale: Partial<Record<ScaleMetric, number>> = {};
 
   constructor(private readonly scenario: Scenario) {}
 
-  takeRun({ result, added }: Pick<ScenarioRun, 'result' | 'added'>): this {
+  takeRun({ result, added, boundaries }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries'>): this {
+    this.isEntryChecked ||= boundaries?.some(({ part }) => part === entryOf(this.scenario).name) === true;
     this.take(result);
     this.takeRepeats([...(this.scenario.script ?? []), ...(added.script ?? [])], result);
     if (this.scenario.history === 'measured')
@@ -65,6 +69,8 @@ export class ReachRecord {
       possible: possibleReach(scenario),
       servers: serversOf(scenario).length,
     }));
+    if (this.isEntryChecked || (scenario.check ?? scenario.selfCheck) !== undefined)
+      this.done.set('compared', this.set('sent'));
     return {
       runs: 1,
       possible: offered.size === 0 ? possible : possibleReach(scenario, offered),

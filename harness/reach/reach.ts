@@ -2,6 +2,7 @@ import { compareText } from '../../checkers/values.js';
 
 /** The sets in which a run records what it did. `gaps.ts` describes the difference in each of them. */
 export const REACH_DIMENSIONS = [
+  'compared',
   'sent',
   'succeeded',
   'succeededAfterFault',

@@ -51,6 +51,20 @@ describe('the reach of a campaign', () => {
     ]);
   });
 
+  it('says first that only invariants were checked, and no replies', () => {
+    const invariants = [{ name: 'True', says: 'Always holds.', memory: () => null, afterStep: () => null }];
+    const protocol = { ...counter, invariants };
+    expect(Object.keys(gapsOf(counting({ protocol })))[0]).toBe('replies');
+    const check = { consistency: 'linearizable', model: 'counter', leaveOut: ['add'], requireInput: false };
+    expect(gapsOf(counting({ protocol, check }))).not.toHaveProperty('replies');
+  });
+
+  it('lists a variant of a fault that was injected after the other gaps', () => {
+    const gaps = gapsOf(counting({ faults: [{ do: 'pause', target: 'n1', at: '50ms', for: '10ms' }] }));
+    expect(gaps['faults']).toBe('no clock, crash, link or partition fault was injected');
+    expect(Object.entries(gaps).at(-2)).toEqual(['rare faults', 'no slow fault was injected (see swarm.kinds)']);
+  });
+
   it('names a request that never succeeded', () => {
     const clients = { count: 1, operations: [{ request: 'add' }, { request: 'refuse' }], think: '1ms' };
     const gaps = gapsOf(counting({ clients, nodes: 1 }));

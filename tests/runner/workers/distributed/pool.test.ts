@@ -84,13 +84,6 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     expect(log.at(-1)).toMatch(/^\d workers? {3}abd\/\S+ {3}6 of 6 runs .* runs\/s {3}0 s left$/);
   });
 
-  it('measures the same code coverage', async () => {
-    const toy = place.write('covered.ts', toyScenario({ onTimer: 'if (node.id === "n9") return;' }));
-    const [remote, expected] = await onBoth((executor) => campaign(toy, { runs: 2, coverage: true, executor }));
-    expect(remote).toBe(expected);
-    expect(remote).toContain('"missedBranches":[{"file":"covered.ts","line":11,"type":"if","arm":0}]');
-  });
-
   it('gives plans that depend on the code the same results as one thread, shards and a resumed campaign', async () => {
     const onTimer = 'if (node.random.integer("luck", 1, 20) === 1) throw new Error("bad luck");';
     const toy = place.write('observed.ts', toyScenario({ onTimer, world: 'swarm: {}' }));
@@ -158,6 +151,13 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     expect(notes.flatMap(([, fields]) => (fields[1] === 'progress' ? [fields.at(-1)] : []))).toEqual(['1', '2', '3']);
     expect((await replyTo(request, { stc: '3', progress: '2' })).error).toEqual({ kind: 'fatal', seedIndex: 1 });
     await redis.client.hdel(OFFERS_KEY, 'f'.repeat(16));
+  });
+
+  it('measures the same code coverage', async () => {
+    const toy = place.write('covered.ts', toyScenario({ onTimer: 'if (node.id === "n9") return;' }));
+    const [remote, expected] = await onBoth((executor) => campaign(toy, { runs: 2, coverage: true, executor }));
+    expect(remote).toBe(expected);
+    expect(remote).toContain('"missedBranches":[{"file":"covered.ts","line":11,"type":"if","arm":0}]');
   });
 
   it('gives the mutants of a file the same fates', async () => {

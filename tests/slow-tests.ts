@@ -97,6 +97,7 @@ const LONG_RUNNING = [
   'tests/cli/search-from-script.test.ts',
   'tests/cli/seeds-and-files.test.ts',
   'tests/cli/start-up.test.ts',
+  'tests/cli/study-trace.test.ts',
   'tests/cli/study.test.ts',
   'tests/cli/usage-errors.test.ts',
   'tests/cli/zoo-command.test.ts',

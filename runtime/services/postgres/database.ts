@@ -11,7 +11,7 @@ import { LimitNotes } from './limits/limit-notes.js';
 import { readSchemaSummary } from './limits/schema-summary.js';
 import { Observers } from './observers.js';
 import { DATABASE } from './real/catalog.js';
-import { acquireCluster, releaseCluster } from './real/cluster-pool.js';
+import { acquireCluster, releaseCluster, resetCluster } from './real/cluster-pool.js';
 import type { RealCluster } from './real/cluster.js';
 import type { Snapshot } from './real/data-directory.js';
 import type { RealSession } from './real/real-session.js';
@@ -138,7 +138,9 @@ export class Database implements Device {
     }
     const isRestart = this.cluster !== undefined;
     const { initial, schema, keep, maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
-    this.cluster ??= acquireCluster(member?.initialFiles(initial) ?? initial);
+    const files = member?.initialFiles(initial) ?? initial;
+    this.cluster ??= acquireCluster(files);
+    if (member?.discardsFiles()) resetCluster(this.cluster, files);
     this.running = new RunningCluster(this.cluster, () => EPOCH_MS * US_PER_MS + Math.floor(this.host.machine.wall()), {
       // An init program must produce the same state for all runtime versions. A login trigger would commit before its
       // backend is known.
@@ -152,6 +154,7 @@ export class Database implements Device {
   }
 
   stop(): void {
+    this.member?.makeRestartpoint();
     this.end('stop');
   }
 

@@ -1,4 +1,4 @@
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../../engine/errors.js';
 import { outsideProcess } from '../../../javascript/process/simulated-process.js';
@@ -8,6 +8,7 @@ import { RealCluster } from './cluster.js';
 import type { Snapshot } from './data-directory.js';
 
 const CLUSTERS_MAX = 64;
+const AUTO_CONF = '/postgresql.auto.conf';
 
 // Each thread has its own clusters, one for each node that is in use. They are kept until the thread ends.
 const idle: RealCluster[] = [];
@@ -22,6 +23,11 @@ export function acquireCluster(snapshot: Snapshot): RealCluster {
     cluster.data.restore(snapshot);
     return cluster;
   });
+}
+
+/** Returns a stopped cluster to a snapshot, but keeps the settings of `ALTER SYSTEM`. */
+export function resetCluster({ data }: RealCluster, snapshot: Snapshot): void {
+  outsideProcess(() => data.restore(new Map([...snapshot, [AUTO_CONF, readFileSync(data.path + AUTO_CONF)]])));
 }
 
 export function releaseCluster(cluster: RealCluster): void {

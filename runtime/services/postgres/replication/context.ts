@@ -39,7 +39,7 @@ export class ReplicationContext {
 
   /** Faults change a member between steps, and `action` then runs in a step of its own. */
   onWake(action: () => void): void {
-    this.member.wake = () => {
+    this.member.volatile.wake = () => {
       this.after(0, 'a change of role', action);
       this.process.timers.flush();
     };

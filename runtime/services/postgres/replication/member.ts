@@ -9,6 +9,7 @@ import { flushedLsn, readWal, recordsIn, type RealPosition, type WalWrite } from
 import { WritingTransactions } from '../real/writing-transactions.js';
 import type { ServerSettingName, ServerSettings } from '../sql/server-settings.js';
 import { durationMs } from '../sql/virtual-settings.js';
+import { VolatileState } from './volatile-state.js';
 
 /** The real log from the end of the previous entry up to a commit, or up to another moment at which it was flushed. */
 export interface LogEntry {
@@ -22,6 +23,8 @@ export interface LogEntry {
   readonly node: string;
   readonly content: string;
   readonly changesData: boolean;
+  /** True for a commit whose replay advances the minimum recovery point, because it removes or creates files. */
+  readonly changesFiles: boolean;
   /** The time of a commit on its server's clock, in microseconds since 1970. */
   readonly committedAt: Micros | undefined;
   /** The true time at which the server answered the commit, if its loss would matter. */
@@ -47,33 +50,41 @@ export interface Peers {
   promoted(member: Member): void;
 }
 
-/** The state of replication that outlives a server's processes. */
+/** A server in a group. Its own fields survive a restart, as its files do, and `volatile` does not. */
 export class Member {
   /** A server that is `rejoining` is stopped until it has been rewound. */
   role: 'primary' | 'standby' | 'rejoining';
   log: LogEntry[] = [];
   /** The number of entries that have been synced. Only those are sent or replayed. */
   flushed = 0;
-  /** The number of entries that queries on a standby see. The real server replays them when it is next used. */
-  replayed = 0;
+  /**
+   * The position at which a standby opens after a crash. Replay changes pages in memory, so this advances only when
+   * they are written. If a standby has replayed five commits since then, queries see none of them, and then each in turn.
+   */
+  minRecoveryPoint = 0;
   settings: ServerSettings;
   /** The values of `ALTER SYSTEM` at the last reload. */
   overrides: Partial<ServerSettings> = {};
-  isPromoting = false;
   /** True if a fault has told the standby to follow a server even if their logs have diverged. */
   mayRewind = false;
+  /** True if a fault has told the standby to become a primary. Unlike `pg_promote`, a cluster manager insists. */
+  mustPromote = false;
+  volatile = new VolatileState(0);
+  /** It is replaced at each start of the real server. */
   recovery: Recovery | undefined;
-  /** Makes the node's process act on a change of these fields. It is undefined while the node is down. */
-  wake: (() => void) | undefined;
   /** The number of entries in the files of a standby. */
   private copied = 0;
   private writers = new WritingTransactions();
 
-  /** @param base a position at or shortly before the end of the initial state */
+  /**
+   * @param base a position at or shortly before the end of the initial state
+   * @param forgetsAtRestart the runtime rule `standbyRestarts`
+   */
   constructor(
     readonly options: MemberOptions,
     readonly peers: Peers,
     private readonly base: RealPosition,
+    readonly forgetsAtRestart: boolean,
   ) {
     this.settings = options.settings;
     this.role = options.settings.primary_conninfo === '' ? 'primary' : 'standby';
@@ -97,13 +108,23 @@ export class Member {
     return this.role === 'primary' ? snapshot : new Map([...snapshot, ['/standby.signal', Buffer.alloc(0)]]);
   }
 
+  /**
+   * Call this before the real server restarts. Returns true if its files must first return to the initial state, because
+   * it would replay all that they contain at once.
+   */
+  discardsFiles(): boolean {
+    const isAhead = this.forgetsAtRestart && this.role === 'standby' && this.copied > this.volatile.replayed;
+    if (isAhead) this.copied = 0;
+    return isAhead;
+  }
+
   /** Call this whenever the real server has started. */
   started(running: RunningCluster, isRestart: boolean): void {
     this.writers = new WritingTransactions();
     this.recovery = this.role === 'standby' ? new Recovery(running) : undefined;
     if (isRestart && this.role === 'primary') this.append(running, 'a restart');
     if (this.copied > 0) this.recovery?.replay([], this.endOf(this.copied));
-    this.replayed = Math.max(this.replayed, this.copied);
+    this.volatile.replayed = Math.max(this.volatile.replayed, this.copied);
     this.flushed = this.log.length;
   }
 
@@ -113,8 +134,8 @@ export class Member {
     const end = { timeline, lsn: flushedLsn(running.monitor) };
     const writes = readWal(running.cluster.data, this.endOf(log.length), end);
     const order = { id: peers.entries.length, previous: log.at(-1), position: log.length + 1 };
-    const changesData = timeline === this.timeline && this.writers.read(recordsIn(writes));
-    const entry = { ...order, end, writes, changesData, node: options.name, content, committedAt };
+    const effects = this.writers.read(recordsIn(timeline === this.timeline ? writes : []));
+    const entry = { ...order, end, writes, ...effects, node: options.name, content, committedAt };
     peers.entries.push(entry);
     log.push(entry);
     return entry;
@@ -129,14 +150,26 @@ export class Member {
 
   /** Brings the real standby up to `replayed`. It falls behind only while no transaction is open. */
   catchUp(): void {
-    if (this.recovery !== undefined && this.copied < this.replayed)
-      assert(this.replayTo(this.replayed) === undefined, 'recovery conflicts with an idle session');
+    const { replayed } = this.volatile;
+    if (this.recovery !== undefined && this.copied < replayed)
+      assert(this.replayTo(replayed) === undefined, 'recovery conflicts with an idle session');
+  }
+
+  /** Makes the next entry visible on a standby. */
+  advanceReplay(): void {
+    if (this.log[this.volatile.replayed++]!.changesFiles) this.makeRestartpoint();
+  }
+
+  /** Writes all that a standby has replayed to its disk. */
+  makeRestartpoint(): void {
+    this.minRecoveryPoint = this.volatile.replayed;
   }
 
   promote(running: RunningCluster): void {
     this.catchUp();
     this.recovery!.promote();
-    [this.role, this.recovery, this.isPromoting] = ['primary', undefined, false];
+    [this.role, this.recovery] = ['primary', undefined];
+    this.volatile.isPromoting = this.mustPromote = false;
     this.flushed = this.append(running, 'a promotion', undefined, this.timeline + 1).position;
     this.peers.promoted(this);
   }
@@ -145,11 +178,15 @@ export class Member {
     this.settings = { ...this.settings, primary_conninfo: `host=${name} port=${port}` };
     this.mayRewind = true;
     if (this.role === 'primary') this.role = 'rejoining';
-    this.wake?.();
+    this.volatile.wake?.();
   }
 
   crashed(scope: CrashScope): void {
-    this.wake = undefined;
+    const { forgetsAtRestart, volatile: old } = this;
+    this.volatile = new VolatileState(
+      forgetsAtRestart && this.role === 'standby' ? this.minRecoveryPoint : old.replayed,
+    );
+    this.volatile.isPromoting = forgetsAtRestart ? this.mustPromote : old.isPromoting;
     if (scope === 'machine' && this.role === 'standby') this.log.length = this.flushed;
   }
 
@@ -157,7 +194,8 @@ export class Member {
   reset(last?: LogEntry): void {
     this.log = [];
     for (let entry = last; entry !== undefined; entry = entry.previous) this.log.push(entry);
-    this.flushed = this.replayed = this.log.reverse().length;
+    this.flushed = this.minRecoveryPoint = this.volatile.replayed = this.log.reverse().length;
+    this.volatile.receiver = 'not started';
     [this.copied, this.overrides] = [0, {}];
     this.settings = { ...this.options.settings, primary_conninfo: this.settings.primary_conninfo };
   }

@@ -12,6 +12,7 @@ export const SIMULATED_STANDBY = 'splitbrain';
 const REPLICATION_MESSAGE = 'w';
 /** The distance between the LSNs that programs see for two consecutive entries. */
 const ENTRY_BYTES = 256;
+const SEGMENT_ENTRIES = 2 ** 24 / ENTRY_BYTES;
 
 /** The numbers of entries that a standby has received, synced and replayed. */
 export type Progress = Readonly<Record<'write' | 'flush' | 'replay', number>>;
@@ -28,6 +29,11 @@ export type ReplicationMessage =
 
 export function lsnOf(position: number): string {
   return lsnText(FIRST_LSN + ENTRY_BYTES * position);
+}
+
+/** Returns the first position of the 16 MB segment that contains a position. */
+export function segmentStart(position: number): number {
+  return position - (position % SEGMENT_ENTRIES);
 }
 
 export function startupPacket(): Buffer {

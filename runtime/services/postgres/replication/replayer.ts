@@ -20,6 +20,8 @@ export class Replayer {
   /** The last position whose delay has passed. */
   private due = 0;
   private busyUntil: Micros = 0;
+  /** The value of `recovery_min_apply_delay` with which the waiting entries were scheduled. */
+  private minimum: Micros | undefined;
   private readonly receivedAt = new Map<number, Micros>();
   private conflict: RecoveryConflict | undefined;
   private deadline: Timeout | undefined;
@@ -37,27 +39,41 @@ export class Replayer {
     const { instantFraction, max } = REPLAY_TIME;
     const slowness =
       Math.max(0, process.host.machine.draw('postgres.replay') - instantFraction) / (1 - instantFraction);
-    const minimum = member.duration('recovery_min_apply_delay');
+    const minimum = (this.minimum = member.duration('recovery_min_apply_delay'));
     const delay = Math.max(Math.ceil(slowness * slowness * slowness * max), minimum && minimum - age);
     this.receivedAt.set(position, now);
     this.busyUntil = Math.max(this.busyUntil, now + delay);
     this.context.at(this.busyUntil, 'the replay of WAL', () => {
+      if (minimum !== this.minimum && member.forgetsAtRestart) return;
       this.due = Math.max(this.due, position);
       this.advance();
     });
+  }
+
+  /** Returns true if `recovery_min_apply_delay` has changed, so that the waiting entries must be scheduled again. */
+  adoptDelay(): boolean {
+    const [old, current] = [this.minimum, this.context.member.duration('recovery_min_apply_delay')];
+    if (old === undefined || old === current) return false;
+    [this.minimum, this.busyUntil] = [current, 0];
+    return true;
   }
 
   /** A promotion ends all delays and a pause, but not the wait for a conflict. */
   advance(): void {
     const { context, lockstep } = this;
     const { member } = context;
-    const limit = member.isPromoting ? member.flushed : this.isPaused ? 0 : this.due;
-    while (member.role === 'standby' && (this.conflict ? this.blockers().length === 0 : member.replayed < limit)) {
+    const limit = member.volatile.isPromoting ? member.flushed : this.isPaused ? 0 : this.due;
+    while (
+      member.role === 'standby' &&
+      (this.conflict ? this.blockers().length === 0 : member.volatile.replayed < limit)
+    ) {
       this.deadline?.close();
       const isIdle = !this.conflict && [...lockstep.sessions].every(({ backend }) => !backend.isInTransaction);
-      if (!isIdle) this.conflict = member.replayTo(member.replayed + 1);
-      if (this.conflict === undefined) this.receivedAt.delete(++member.replayed);
-      else this.awaitConflict(this.conflict);
+      if (!isIdle) this.conflict = member.replayTo(member.volatile.replayed + 1);
+      if (this.conflict === undefined) {
+        member.advanceReplay();
+        this.receivedAt.delete(member.volatile.replayed);
+      } else this.awaitConflict(this.conflict);
       lockstep.resumeGranted();
     }
     this.advanced();
@@ -79,7 +95,8 @@ export class Replayer {
     machine.mark('recovery-conflict', { reason, sessions: this.blockers().map(({ backend }) => backend.real.number) });
     if (reason === 'buffer pin')
       machine.reportNotChecked('pinned pages on a standby', 'replay waited for every session that had a snapshot');
-    const end = (this.receivedAt.get(member.replayed + 1) ?? now) + member.duration('max_standby_streaming_delay');
+    const end =
+      (this.receivedAt.get(member.volatile.replayed + 1) ?? now) + member.duration('max_standby_streaming_delay');
     if (end === Infinity) return;
     this.deadline = this.context.after(end - now, 'max_standby_streaming_delay', () => {
       for (let session; (session = this.blockers()[0]) !== undefined;) this.evict(session, DETAILS[reason]);

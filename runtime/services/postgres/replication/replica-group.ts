@@ -29,7 +29,12 @@ export class ReplicaGroup implements Device, Peers {
     if (this.databases.size > 0) return;
     this.endpointDelay = endpointDelay;
     for (const options of members) {
-      const member = new Member(options, this, { timeline: 1, lsn: setup.lsn! });
+      const member = new Member(
+        options,
+        this,
+        { timeline: 1, lsn: setup.lsn! },
+        this.host.cluster.rules.standbyRestarts,
+      );
       const database = this.host.resolve(options.name)!.device(Database);
       database.install(setup, member);
       // The tables keep their names in a failover, so that runs with and without one can be compared.
@@ -54,7 +59,7 @@ export class ReplicaGroup implements Device, Peers {
     const { members, primary } = this;
     const member = members.find(({ options }) => options.name === node);
     if (member === undefined) return false;
-    const leader = members.find(({ isPromoting }) => isPromoting) ?? primary;
+    const leader = members.find(({ volatile }) => volatile.isPromoting) ?? primary;
     if (change === 'promote') promote(member);
     else if (change === 'rejoin' && member !== leader) member.follow(leader);
     else if (change === 'failover' && member === primary && member === leader) this.failOver();
@@ -104,19 +109,20 @@ export class ReplicaGroup implements Device, Peers {
       primary.flushed = primary.append(current.start(), 'restored rows').position;
       for (const standby of standbys) {
         standby.log = [...primary.log];
-        standby.flushed = standby.replayed = primary.flushed;
+        standby.flushed = standby.volatile.replayed = primary.flushed;
+        standby.makeRestartpoint();
       }
       return true;
     };
   };
 }
 
-function isRunningStandby({ role, wake }: Member): boolean {
-  return role === 'standby' && wake !== undefined;
+function isRunningStandby({ role, volatile }: Member): boolean {
+  return role === 'standby' && volatile.wake !== undefined;
 }
 
 function promote(member: Member): void {
   if (!isRunningStandby(member)) return;
-  member.isPromoting = true;
-  member.wake!();
+  member.volatile.isPromoting = member.mustPromote = true;
+  member.volatile.wake!();
 }

@@ -66,7 +66,7 @@ export class Replication implements ReplicationHooks {
     const { context, running, standby } = this;
     const { member } = context;
     context.after(0, `the request to ${action}`, () => {
-      if (action === 'promote') member.isPromoting = member.role === 'standby';
+      if (action === 'promote') member.volatile.isPromoting = member.role === 'standby';
       else if (action !== 'reload') standby!.replayer.isPaused = action === 'pause';
       else {
         running.reloadConfiguration();
@@ -82,8 +82,11 @@ export class Replication implements ReplicationHooks {
   }
 
   ran(session: Scheduled): void {
-    if (this.recoveryPid === undefined) this.commits.ran(session);
-    else this.standby!.replayer.reconsider();
+    if (this.recoveryPid === undefined) return this.commits.ran(session);
+    const { batch, output } = session.backend;
+    const hasCheckpoint = batch?.statements.some(({ command }) => command === 'checkpoint') === true;
+    if (hasCheckpoint && output.every(({ type }) => type !== 'E')) this.context.member.makeRestartpoint();
+    this.standby!.replayer.reconsider();
   }
 
   flush(session: Scheduled): boolean {

@@ -5,10 +5,13 @@ import type { RunningCluster } from '../real/running-cluster.js';
 import { oldestXmin } from '../real/standby-feedback.js';
 import type { ReplicationContext } from './context.js';
 import type { LogEntry } from './member.js';
-import type { Progress, ReplicationMessage } from './messages.js';
+import { segmentStart, type Progress, type ReplicationMessage } from './messages.js';
 import { Replayer } from './replayer.js';
 import { Upstream } from './upstream.js';
 import type { WalSenders } from './wal-senders.js';
+
+/** The default of `checkpoint_timeout`. */
+const RESTARTPOINT_INTERVAL: Micros = 300_000_000;
 
 /** Receives, syncs and replays the log of another server, until it is promoted. */
 export class Standby {
@@ -30,14 +33,17 @@ export class Standby {
     const { member } = context;
     this.upstream = new Upstream(context, {
       greeting: ({ applicationName: name = member.options.name }) => {
-        this.start = { position: member.log.length, timeline: member.timeline };
+        const { length } = member.log;
+        this.start = { position: member.forgetsAtRestart ? segmentStart(length) : length, timeline: member.timeline };
+        if (member.volatile.receiver === 'not started') member.volatile.receiver = 'started';
         return { type: 'follow', entry: member.log.at(-1)?.id ?? -1, name };
       },
       receive: (message) => this.receive(message),
       heartbeat: (wantsReply) => this.status(wantsReply),
     });
     this.replayer = new Replayer(context, lockstep, () => {
-      if (!member.isPromoting || member.replayed < member.log.length) return this.report();
+      if (member.volatile.receiver === 'not started' && member.forgetsAtRestart) this.connect();
+      if (!member.volatile.isPromoting || member.volatile.replayed < member.log.length) return this.report();
       this.upstream.close();
       member.promote(running);
       ended();
@@ -46,23 +52,42 @@ export class Standby {
 
   /** Replays the entries that an earlier process has received. */
   recover(): void {
-    const { log, replayed } = this.context.member;
-    for (const entry of log.slice(replayed)) this.schedule(entry);
+    const { log, volatile, forgetsAtRestart } = this.context.member;
+    if (forgetsAtRestart) this.awaitRestartpoint();
+    for (const entry of log.slice(volatile.replayed)) this.schedule(entry);
   }
 
   /** Acts on a change of the settings, or on a request for promotion. */
   update(): void {
     const { member } = this.context;
-    if (member.isPromoting) {
+    if (member.volatile.isPromoting) {
       this.upstream.close();
       member.flushed = member.log.length;
-    } else this.upstream.update();
+    } else this.connect();
+    if (member.forgetsAtRestart && this.replayer.adoptDelay())
+      for (const entry of member.log.slice(member.volatile.replayed, member.flushed)) this.schedule(entry);
     this.replayer.advance();
   }
 
+  /** Follows `primary_conninfo`. After a start, the log on the disk comes first. */
+  private connect(): void {
+    const { role, log, volatile, forgetsAtRestart } = this.context.member;
+    const isReadingDisk = forgetsAtRestart && volatile.receiver === 'not started' && volatile.replayed < log.length;
+    if (role === 'standby' && !isReadingDisk && !volatile.isPromoting) this.upstream.update();
+  }
+
+  private awaitRestartpoint(): void {
+    const { context } = this;
+    context.after(RESTARTPOINT_INTERVAL, 'checkpoint_timeout', () => {
+      if (context.member.role !== 'standby') return;
+      context.member.makeRestartpoint();
+      this.awaitRestartpoint();
+    });
+  }
+
   private get progress(): Progress {
-    const { log, flushed, replayed } = this.context.member;
-    return { write: log.length, flush: flushed, replay: replayed };
+    const { log, flushed, volatile } = this.context.member;
+    return { write: log.length, flush: flushed, replay: volatile.replayed };
   }
 
   private receive(message: ReplicationMessage): void {
@@ -70,7 +95,7 @@ export class Standby {
     if (message.type === 'WAL') return this.write(member.peers.entries[message.entry]!);
     if (message.type !== 'follow reply' || !message.hasDiverged) return this.upstream.send(this.status(false));
     process.host.machine.mark('diverged', { from: this.upstream.connected!.host });
-    if (!member.mayRewind || member.isPromoting) return this.upstream.retry();
+    if (!member.mayRewind || member.volatile.isPromoting) return this.upstream.retry();
     member.role = 'rejoining';
     this.ended();
   }
@@ -82,6 +107,7 @@ export class Standby {
     this.syncedAt = Math.max(this.syncedAt, now + (process.host.machine.syncTime() ?? 0));
     this.context.at(this.syncedAt, 'the sync of WAL', () => {
       member.flushed = Math.max(member.flushed, entry.position);
+      member.volatile.receiver = 'has synced';
       this.senders.send();
       this.schedule(entry);
       this.report();

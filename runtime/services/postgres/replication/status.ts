@@ -1,7 +1,7 @@
 import { US_PER_MS, type Micros } from '../../../../engine/time.js';
 import { SUPERUSER } from '../real/catalog.js';
 import type { Member } from './member.js';
-import { lsnOf } from './messages.js';
+import { lsnOf, segmentStart } from './messages.js';
 import type { Standby } from './standby.js';
 import { STAGES, type WalSenders } from './wal-senders.js';
 
@@ -20,7 +20,7 @@ export function replicationStatus(
   standby: Standby | undefined,
   bootTime: Micros,
 ): object {
-  const { log, flushed, replayed, settings, role } = member;
+  const { log, flushed, settings } = member;
   const committedAt = standby && lastCommitTime(member);
   return {
     settings,
@@ -28,8 +28,8 @@ export function replicationStatus(
     flushed: lsnOf(flushed),
     pg_stat_replication: senderRows(senders, bootTime),
     ...(standby && {
-      received: lsnOf(role === 'standby' ? flushed : replayed),
-      replayed: lsnOf(replayed),
+      received: receivedLsn(member),
+      replayed: lsnOf(member.volatile.replayed),
       replayedCommit: committedAt && timestamp(committedAt),
       isPaused: standby.replayer.isPaused,
       pg_stat_wal_receiver: receiverRows(member, standby, bootTime),
@@ -40,9 +40,16 @@ export function replicationStatus(
 /** Returns the exposed state. It changes only in the node's own steps, so the primary shows the lag too. */
 export function exposedStatus(member: Member): object {
   const { role, timeline: term, peers } = member;
-  if (role === 'standby') return { role, term, lag: lagOf(member), position: lsnOf(member.replayed) };
+  if (role === 'standby') return { role, term, lag: lagOf(member), position: lsnOf(member.volatile.replayed) };
   const lags = member === peers.primary ? peers.members.filter((one) => one.role === 'standby').map(lagOf) : [];
   return { role, term, ...(lags.length > 0 && { standbyLag: Math.max(...lags) }), position: lsnOf(member.flushed) };
+}
+
+/** The WAL receiver does not look at the disk. It asks for the last segment again, and reports only new entries. */
+function receivedLsn({ role, flushed, volatile, forgetsAtRestart }: Member): string | null {
+  const position = role === 'standby' ? flushed : volatile.replayed;
+  if (volatile.receiver === 'has synced' || !forgetsAtRestart) return lsnOf(position);
+  return volatile.receiver === 'started' ? lsnOf(segmentStart(position)) : null;
 }
 
 /** Returns the number of the current primary's commits that a standby does not show. */
@@ -50,14 +57,14 @@ function lagOf(standby: Member): number {
   const { log, flushed } = standby.peers.primary;
   let lag = 0;
   for (let entry = log[flushed - 1]; entry !== undefined; entry = entry.previous) {
-    if (entry.position <= standby.replayed && standby.has(entry)) break;
+    if (entry.position <= standby.volatile.replayed && standby.has(entry)) break;
     if (entry.committedAt !== undefined) lag++;
   }
   return lag;
 }
 
-function lastCommitTime({ log, replayed }: Member): Micros | undefined {
-  let entry = log[replayed - 1];
+function lastCommitTime({ log, volatile }: Member): Micros | undefined {
+  let entry = log[volatile.replayed - 1];
   while (entry !== undefined && entry.committedAt === undefined) entry = entry.previous;
   return entry?.committedAt;
 }
@@ -101,7 +108,7 @@ function receiverRows(member: Member, { upstream, start }: Standby, bootTime: Mi
     receive_start_lsn: lsnOf(start.position),
     receive_start_tli: start.timeline,
     written_lsn: written,
-    flushed_lsn: lsnOf(member.flushed),
+    flushed_lsn: receivedLsn(member),
     received_tli: member.timeline,
     last_msg_send_time: heardAt,
     last_msg_receipt_time: heardAt,

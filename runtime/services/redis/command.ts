@@ -23,14 +23,21 @@ export class CommandTable<Command extends CommandInfo> {
     this.containers = new Set(commands.flatMap(({ name }) => (name.includes('|') ? name.split('|')[0]! : [])));
   }
 
+  /** Finds a command or subcommand, whatever its number of arguments. */
+  find([first, second]: readonly string[]): Command | undefined {
+    const name = first!.toLowerCase();
+    if (name.includes('|')) return undefined;
+    return this.byName.get(
+      this.containers.has(name) && second !== undefined ? `${name}|${second.toLowerCase()}` : name,
+    );
+  }
+
   /** @throws RedisError if the command is unknown, or has the wrong number of arguments */
   resolve(words: readonly string[]): Command {
     const name = words[0]!.toLowerCase();
     const isContainer = this.containers.has(name);
     const hasSubcommand = isContainer && words.length > 1;
-    const command = name.includes('|')
-      ? undefined
-      : this.byName.get(hasSubcommand ? `${name}|${words[1]!.toLowerCase()}` : name);
+    const command = this.find(words);
     if (command === undefined) {
       if (hasSubcommand) fail(`unknown subcommand '${quotable(words[1]!)}'. Try ${name.toUpperCase()} HELP.`);
       return isContainer ? failArity(name) : failUnknown(words);

@@ -2,9 +2,12 @@
 // feature would cause a false violation, or pass unnoticed, so such a feature ends the run. The lists come from
 // COMMAND DOCS of Redis 8.8 and Valkey 9.1.
 
+import { shorten } from '../../../engine/content/format-plain.js';
+import type { CommandInfo } from './command.js';
 import type { Environment } from './environment.js';
-import { OK } from './reply.js';
-import type { Command } from './server.js';
+import { OK, type Reply } from './reply.js';
+
+const NAME_SHOWN_MAX = 40;
 
 const setOf = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
 
@@ -69,8 +72,12 @@ const NEWER_OPTIONS = new Map<string, OptionFinder>([
   ['zunionstore', countAggregate],
 ]);
 
+interface HandshakeCommand extends CommandInfo {
+  run(call: { readonly server: { readonly env: Environment } }): Reply;
+}
+
 /** The newer commands that clients send while they connect. They are accepted, because they change little or nothing. */
-const HANDSHAKE_COMMANDS: readonly Command[] = [
+const HANDSHAKE_COMMANDS: readonly HandshakeCommand[] = [
   // It affects only eviction.
   { name: 'client|no-touch', arity: 3, isWrite: false, isScriptable: false, run: () => OK },
   {
@@ -124,7 +131,19 @@ export function examineFailure(env: Environment, words: readonly string[]): void
   } else refuseNewer(env, `the Redis command ${shown(name)}`);
 }
 
-export function handshakeCommand(env: Environment, words: readonly string[]): Command | undefined {
+/** Lists a command that none of the known servers has, because a still later version or another module may. */
+export function noteUnknown(env: Environment, words: readonly string[]): void {
+  const [name] = split(words);
+  // Clients offer this to every server, and only Redis Enterprise accepts it.
+  const isExpected = name === 'client|maint_notifications' || isNewerCommand(name);
+  if (env.refusesNewerFeatures && !isExpected)
+    env.reportNotChecked(
+      'unknown Redis commands',
+      `${JSON.stringify(shorten(shown(name), NAME_SHOWN_MAX))} got an error reply`,
+    );
+}
+
+export function handshakeCommand(env: Environment, words: readonly string[]): HandshakeCommand | undefined {
   const [name, args] = split(words);
   return env.refusesNewerFeatures && args.length > 0 ? HANDSHAKE_COMMANDS.find((one) => one.name === name) : undefined;
 }

@@ -4,7 +4,7 @@ import type { Args, CommandInfo, CommandTable } from './command.js';
 import { DATABASE_COUNT, initialConfig, type Settings } from './config.js';
 import { Database, type Contents, type DatabaseOwner, type EventClass } from './database.js';
 import type { Environment, Link, Receiver } from './environment.js';
-import { examineFailure, handshakeCommand } from './newer-features.js';
+import { examineFailure, handshakeCommand, noteUnknown } from './newer-features.js';
 import { ReplicaLink, type Address, type Follower } from './replica-link.js';
 import { encode, fail, orError, RedisError, status, type Reply } from './reply.js';
 import { RequestParser } from './request-parser.js';
@@ -212,8 +212,9 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
     if (!(command instanceof RedisError)) return command;
     examineFailure(this.env, words);
     const accepted = handshakeCommand(this.env, words);
-    if (accepted === undefined) throw command;
-    return accepted;
+    if (accepted !== undefined) return accepted;
+    if (this.commands.find(words) === undefined) noteUnknown(this.env, words);
+    throw command;
   }
 
   /** Executes a command that has passed all checks. */

@@ -90,6 +90,15 @@ const CASES: readonly (readonly [Limit, string, Setup?])[] = [
   ['SQLite encoding', `open('a').exec('PRAGMA encoding = ' + (near ? 'UTF16' : 'UTF8'))`],
   ['Redis eviction', `${SEND} send(9, 'CONFIG SET maxmemory-policy ' + (near ? 'allkeys-lru' : 'noeviction'))`, REDIS],
   ['Redis scans', `${SEND} send(9, 'MSET a 1 b 2'); send(200, 'SCAN 0 COUNT ' + (near ? 1 : 9))`, REDIS],
+  ['Redis redirects', `${SEND} send(9, near ? 'CLIENT CAPA redirect' : 'CLIENT NO-TOUCH on')`, REDIS],
+  [
+    'Redis shutdown',
+    `${SEND} send(300, 'SET a 1'); send(near ? 400 : 1800, 'SHUTDOWN')`,
+    {
+      nodes: ['app', 'db', 'copy'],
+      define: { programs: { app: 'main.js', db: redis(), copy: redis({ replicaOf: 'db' }) } },
+    },
+  ],
   ['Redis everysec', `${SEND} send(9, 'SET a 1'); send(near ? 1200 : 500, 'SET a 2')`, { ...REDIS, ...crash('db') }],
 ];
 

@@ -94,6 +94,12 @@ export class Member {
     return this.endOf(this.log.length).timeline;
   }
 
+  /** True while a standby that has restarted replays the log on its disk. Only then does it ask for more. */
+  get isReadingOwnLog(): boolean {
+    const { receiver, replayed } = this.volatile;
+    return this.forgetsAtRestart && receiver === 'not started' && replayed < this.log.length;
+  }
+
   /** True if the log contains an entry, and therefore all that precede it. Undefined stands for the initial state. */
   has(entry: LogEntry | undefined): boolean {
     return entry === undefined || this.log[entry.position - 1] === entry;

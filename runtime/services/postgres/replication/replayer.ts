@@ -6,6 +6,8 @@ import type { ReplicationContext } from './context.js';
 
 /** Most entries are replayed at once. The slowest take longer than a user needs for the next request. */
 const REPLAY_TIME = { instantFraction: 0.5, max: 100_000 } as const;
+/** The log that a standby finds on its disk is short, and its replay lasts about as long as a client needs to reconnect. */
+const RECOVERY_TIME_MAX: Micros = 50_000;
 const SERIALIZATION_FAILURE = '40001';
 const DETAILS: Readonly<Record<RecoveryConflict['reason'], string>> = {
   lock: 'User was holding a relation lock for too long.',
@@ -36,7 +38,8 @@ export class Replayer {
   /** Call this for each entry that has been flushed, with the time since its commit if it has one. */
   schedule(position: number, age = Infinity): void {
     const { member, process, now } = this.context;
-    const { instantFraction, max } = REPLAY_TIME;
+    const { instantFraction } = REPLAY_TIME;
+    const max = member.isReadingOwnLog ? RECOVERY_TIME_MAX : REPLAY_TIME.max;
     const slowness =
       Math.max(0, process.host.machine.draw('postgres.replay') - instantFraction) / (1 - instantFraction);
     const minimum = (this.minimum = member.duration('recovery_min_apply_delay'));

@@ -12,6 +12,8 @@ import type { WalSenders } from './wal-senders.js';
 
 /** The default of `checkpoint_timeout`. */
 const RESTARTPOINT_INTERVAL: Micros = 300_000_000;
+const QUICK_RECOVERY =
+  'it went back after a crash and caught up quickly; with more log, it shows old rows and positions for longer';
 
 /** Receives, syncs and replays the log of another server, until it is promoted. */
 export class Standby {
@@ -52,8 +54,10 @@ export class Standby {
 
   /** Replays the entries that an earlier process has received. */
   recover(): void {
-    const { log, volatile, forgetsAtRestart } = this.context.member;
+    const { log, volatile, forgetsAtRestart, isReadingOwnLog } = this.context.member;
     if (forgetsAtRestart) this.awaitRestartpoint();
+    if (isReadingOwnLog)
+      this.context.process.host.machine.reportNotChecked('a long recovery of a standby', QUICK_RECOVERY);
     for (const entry of log.slice(volatile.replayed)) this.schedule(entry);
   }
 
@@ -69,11 +73,9 @@ export class Standby {
     this.replayer.advance();
   }
 
-  /** Follows `primary_conninfo`. After a start, the log on the disk comes first. */
   private connect(): void {
-    const { role, log, volatile, forgetsAtRestart } = this.context.member;
-    const isReadingDisk = forgetsAtRestart && volatile.receiver === 'not started' && volatile.replayed < log.length;
-    if (role === 'standby' && !isReadingDisk && !volatile.isPromoting) this.upstream.update();
+    const { role, volatile, isReadingOwnLog } = this.context.member;
+    if (role === 'standby' && !isReadingOwnLog && !volatile.isPromoting) this.upstream.update();
   }
 
   private awaitRestartpoint(): void {

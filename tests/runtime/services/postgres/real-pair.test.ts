@@ -177,7 +177,6 @@ test.skipIf(lacksPostgres)(
   { timeout: 60_000 + 1000 * STEPS.length },
   async () => {
     const real = await observeRealRestarts();
-    if (process.env.DBG) console.log(real.length);
     expect(real.filter((line) => !line.endsWith('received all')).slice(0, 4)).toEqual([
       'crash, held: 0 rows, has received nothing',
       'crash, primary down: 3 rows, has received the start of a segment',

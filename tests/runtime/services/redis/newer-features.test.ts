@@ -34,6 +34,7 @@ describe('a feature that is newer than Redis 7.0', () => {
     ['client capa redirect', /^\+OK/, ['Redis redirects']],
     ['command info hexpire', /nil/, ['the Redis command HEXPIRE']],
     ['delex', /^-ERR unknown command/, ['the Redis command DELEX']],
+    ['nonsense a', /^-ERR unknown command/, ['unknown Redis commands']],
     ['config get lazyfree-lazy-expire', /^\*$/, ['Redis parameters']],
     ['set ifeq ifeq ex 0', /^-ERR invalid expire time/, []],
   ])('is not assumed in %s', (command, reply, notChecked) => {
@@ -108,6 +109,8 @@ function generate(commands: Record<string, Docs>): string[][] {
 }
 
 const isError = (reply: Parsed): boolean => (typeof reply === 'string' ? reply.startsWith('-') : reply.some(isError));
+/** An unknown command is listed too, but one that a current server has must be refused, or it could fail a run. */
+const isSpecific = (check: string): boolean => check !== 'unknown Redis commands';
 const SET_UP = ['flushall', ...INITIAL_DATA.split(/;\s*/)].map((line) => line.split(' '));
 const CONTEXTS: Readonly<Record<string, (words: string[]) => string[][]>> = {
   alone: (words) => [words],
@@ -145,7 +148,7 @@ describe.skipIf(SERVERS === undefined && process.env['CI'] === undefined)('compa
       const { send } = local.connect();
       try {
         const replies = [...SET_UP, ...lines].flatMap((words) => send(words));
-        if (!replies.some(isError) || local.notChecked.size > 0) continue;
+        if (!replies.some(isError) || [...local.notChecked].some(isSpecific)) continue;
       } catch (error) {
         expect(String(error)).toContain('refused: ');
         continue;

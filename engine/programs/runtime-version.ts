@@ -36,6 +36,8 @@ const INTRODUCED_IN = {
   newerRedisFeatures: 5,
   /** Redis's INFO describes its snapshots. */
   redisSnapshotInfo: 5,
+  /** In Redis, removing entries from a stream does not wake its blocked readers. */
+  quietStreamRemovals: 5,
   /** A standby that restarts opens at its minimum recovery point, and forgets the position that it has received. */
   standbyRestarts: 5,
   /** The shell and psql give the results of the real ones, or refuse. */

@@ -22,7 +22,7 @@ export interface DatabaseOwner {
   notify(db: Database, key: string, eventClass: EventClass, event: string): void;
   propagate(db: Database, command: string[]): void;
   /** Announces that clients which are blocked on the key may be able to continue. */
-  signalReady(db: Database, key: string): void;
+  signalReady(db: Database, key: string, event?: string): void;
   scheduleExpiry(deadlineMs: number): void;
 }
 
@@ -118,7 +118,7 @@ export class Database {
    */
   changed(key: string, eventClass: EventClass, event: string, dirty = 1): void {
     this.owner.dirty += dirty;
-    this.touch(key);
+    this.touch(key, event);
     this.owner.notify(this, key, eventClass, event);
     const value = this.values.get(key);
     if (value !== undefined && isEmptyCollection(value)) this.remove(key, 0);
@@ -136,9 +136,9 @@ export class Database {
     return old;
   }
 
-  private touch(key: string): void {
+  private touch(key: string, event?: string): void {
     this.owner.changes++;
     for (const client of this.watchers.get(key) ?? []) client.hasWatchedKeyChanged = true;
-    if (this.waiters.has(key)) this.owner.signalReady(this, key);
+    if (this.waiters.has(key)) this.owner.signalReady(this, key, event);
   }
 }

@@ -151,7 +151,7 @@ function start(process: SimulatedProcess, given: RedisOptions): void {
     file,
     dump: new DumpFile(process),
     refusesNewerFeatures: host.cluster.rules.newerRedisFeatures && given.newerFeatures !== 'error',
-    hasSnapshotInfo: host.cluster.rules.redisSnapshotInfo,
+    rules: host.cluster.rules,
     wallMs: () => process.wallMs(),
     uptimeMs: () => process.uptime() / US_PER_MS,
     random: () => process.random(),

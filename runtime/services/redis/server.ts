@@ -319,8 +319,9 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
 
   // Key events.
 
-  signalReady(db: Database, key: string): void {
-    this.ready.push([db, key]);
+  signalReady(db: Database, key: string, event?: string): void {
+    const isQuiet = this.env.rules.quietStreamRemovals && (event === 'xtrim' || event === 'xdel');
+    if (!isQuiet) this.ready.push([db, key]);
   }
 
   notify({ index }: Database, key: string, eventClass: EventClass, event: string): void {

@@ -54,7 +54,7 @@ function sectionsOf(server: RedisServer): Record<string, Section> {
     Memory: { maxmemory: config.get('maxmemory'), maxmemory_policy: config.get('maxmemory-policy') },
     Persistence: {
       loading: 0,
-      ...(server.env.hasSnapshotInfo && {
+      ...(server.env.rules.redisSnapshotInfo && {
         rdb_changes_since_last_save: server.dirty,
         rdb_bgsave_in_progress: Number(snapshots.isSaving),
         rdb_last_save_time: snapshots.lastSave,

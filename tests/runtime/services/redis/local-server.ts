@@ -1,3 +1,4 @@
+import { rulesOf } from '../../../../engine/programs/runtime-version.js';
 import { replayRecords } from '../../../../runtime/services/redis/append-only-file.js';
 import { allCommands } from '../../../../runtime/services/redis/commands/all-commands.js';
 import type { CommandTable } from '../../../../runtime/services/redis/command.js';
@@ -91,7 +92,7 @@ export class LocalServer {
         saveInBackground: (snapshot, done) => env.after(1, 'a sync', () => done(env.dump.save(snapshot))),
       },
       refusesNewerFeatures: options.refusesNewerFeatures ?? true,
-      hasSnapshotInfo: true,
+      rules: rulesOf(),
       wallMs: () => this.nowMs,
       uptimeMs: () => this.nowMs - startMs,
       random: () => (seed = (seed * 48_271) % 0x7fff_ffff) / 0x7fff_ffff,

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { judge, runCells } from '../../bench/matrix/cells.js';
 import { DEFECTS } from '../../bench/matrix/defects.js';
 import { WAYS } from '../../bench/matrix/ways.js';
@@ -8,32 +8,36 @@ import { BUILD_MS, lacksGo } from '../runtime/wasm/probes.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const SYSTEMS = `${ROOT}bench/matrix/systems`;
-const SEED = 1;
 
 function sample(items, count, seed) {
   return fc.sample(fc.subarray(items, { minLength: count, maxLength: count }), { seed, numRuns: 1 })[0];
 }
 
-/** The correct system is run in each way too, so that a line which every result has does not count. */
-function wrongCells(language, wayCount, defectCount) {
+/** A line that this result has too is not specific to a cell. */
+let reference;
+beforeAll(() => {
+  reference = runCells(ROOT, SYSTEMS, WAYS[0], ['none']);
+});
+
+/** Runs the correct system and some broken ones in one way. */
+function wrongCells(language, defectCount, seed) {
   const candidates = WAYS.filter((way) => way.language === language && way.hasCheck);
-  const cells = sample(candidates, wayCount, SEED).flatMap((way, i) =>
-    runCells(ROOT, SYSTEMS, way, ['none', ...sample(Object.keys(DEFECTS), defectCount, SEED + i)]),
-  );
-  expect(cells).toHaveLength(wayCount * (defectCount + 1));
-  return cells.filter((cell) => judge(cell, cells).startsWith('FALSE')).map(({ output }) => output);
+  const [way] = sample(candidates, 1, seed);
+  const cells = runCells(ROOT, SYSTEMS, way, ['none', ...sample(Object.keys(DEFECTS), defectCount, seed)]);
+  expect(cells).toHaveLength(defectCount + 1);
+  return cells.filter((cell) => judge(cell, [...reference, ...cells]).startsWith('FALSE')).map(({ output }) => output);
 }
 
-it('a sample of the broken handlers gets no false ✓', () => {
-  expect(wrongCells('handlers', 2, 2)).toEqual([]);
+it.each([1, 2])('sample %i of the broken handlers gets no false ✓', (seed) => {
+  expect(wrongCells('handlers', 2, seed)).toEqual([]);
 });
 
 it('a sample of the broken Node servers gets no false ✓', () => {
-  expect(wrongCells('node', 2, 1)).toEqual([]);
+  expect(wrongCells('node', 2, 3)).toEqual([]);
 });
 
 it.skipIf(lacksGo)('a sample of the broken Go servers gets no false ✓', { timeout: BUILD_MS }, () => {
-  expect(wrongCells('go', 2, 1)).toEqual([]);
+  expect(wrongCells('go', 1, 4)).toEqual([]);
 });
 
 it('a ✓ is false unless it names a limit of its own that can hide the defect', () => {

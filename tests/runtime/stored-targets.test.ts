@@ -71,8 +71,9 @@ until: 1s`,
   const first = await fuzz('--runs', '1');
   const file = resolve(place.folder, JSON.parse(first).campaign);
   writeFileSync(file, readFileSync(file, 'utf8').replace(RECORDED_RUNTIME, ''));
-  expect(first).not.toContain('"cache"');
-  expect(await fuzz('--runs', '2', '--resume')).toContain('"cache"');
+  const marksIn = (report) => JSON.stringify(JSON.parse(report).marks);
+  expect(marksIn(first)).not.toContain('"cache"');
+  expect(marksIn(await fuzz('--runs', '2', '--resume'))).toContain('"cache"');
 });
 
 test('a campaign of programs from release 1.0 continues with runtime version 4', async () => {

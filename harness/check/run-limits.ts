@@ -13,7 +13,7 @@ export interface RunResults {
   readonly boundaries: readonly BoundaryJudgement[];
 }
 
-/** Returns the limits that a run came near, including those of its history's check. */
+/** Returns the limits that a run came near, including those of its history's check, and those that its scenario declares. */
 export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): NotChecked[] {
   const limits = historyLimits(judgement, result.history, historyCheckOf(scenario)?.model);
   // A part counts as checked if one of its copies passed.
@@ -23,6 +23,7 @@ export function runLimits(scenario: Scenario, { result, judgement, boundaries }:
       limits.push({ check: `some copies of ${part}`, reason: own.open! });
   if (isComposed(scenario.protocol) && (scenario.network?.duplicate ?? 0) > 0)
     limits.push({ check: 'duplicated calls', reason: 'the network never duplicates a call between parts' });
+  for (const [check, reason] of Object.entries(scenario.notChecked ?? {})) limits.push({ check, reason });
   return [...limits, ...(judgement?.verdict === 'violation' ? [] : crashLimits(scenario, result))];
 }
 

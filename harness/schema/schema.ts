@@ -215,6 +215,10 @@ export const scenarioSchema = z.strictObject({
     )
     .optional()
     .describe('Turns all warnings, or those of the listed kinds, into violations. Default: false'),
+  notChecked: z
+    .record(z.string().min(1), z.string('expected a reason').min(1), 'expected a mapping from subjects to reasons')
+    .optional()
+    .describe('The parts of the real system that the scenario lacks, with reasons. Results list them as not checked'),
   expects: expectation.optional().describe('The expected outcome. Default: ok'),
   swarm: swarm.optional().describe('The faults and other variations that fuzzing may add. Default: none'),
 });

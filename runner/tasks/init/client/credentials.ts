@@ -3,8 +3,18 @@ import { getOrInsert } from '../../../../checkers/maps.js';
 import { PASSWORD, uuid, variable, type Text } from './code.js';
 import { cookiesIn, fieldsOf, leavesOf, type Exchange } from './har.js';
 import { isAboutAccess, isAccountName, isCredential, isPassword } from './names.js';
+import { fromBase64, isRouteSegment } from './request-strings.js';
+import { sessionRequests, type SessionRequest, type ValueKind } from './session-requests.js';
+import {
+  isConstant,
+  isEmailAddress,
+  looksLikePassword,
+  looksRandom,
+  madeUpLike,
+  mayBeToken,
+  UUID,
+} from './value-shapes.js';
 
-export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** The headers that a browser, a proxy or a tracing library adds. */
 export const AUTOMATIC_HEADER =
   /^(:|sec-|accept-|proxy-|x-forwarded-|x-b3-|x-datadog-|cf-|if-none-|if-modified-)|^(host|connection|content-length|content-encoding|transfer-encoding|user-agent|referer|origin|cookie|cache-control|pragma|priority|dnt|te|upgrade-insecure-requests|traceparent|tracestate|baggage|sentry-trace|x-request-id)$/;
@@ -17,44 +27,59 @@ const ASSIGNMENT =
 const WORD = /eyJ[\w-]+\.[\w-]+\.[\w-]*|[\w+-]{12,}={0,2}/g;
 /** A shorter credential is replaced within other text only where it is a whole word. */
 const DISTINCT_CHARS_MIN = 8;
+/** A shorter one is replaced only where it is the whole value. */
+const EMBEDDED_CHARS_MIN = 3;
+const ENCODED = /[\w+/-]{8,}={0,2}/g;
+/** Outside of session requests, a header of at most this length is copied. */
+const SHORT_HEADER_CHARS = 5;
 
-/** True for a string that a machine has generated. In names such as `getUserById`, the kind of character seldom changes. */
-export function looksRandom(text: string): boolean {
-  if (
-    UUID.test(text) ||
-    /^eyJ.*\.|^(?=.*[a-f])[\da-f]{16,}$|^([sr]k|gh[opsu]|xox.|glpat|whsec)[-_].{8}|^AKIA/.test(text)
-  )
-    return true;
-  if (!/^[\w+=-]{12,}$/.test(text) || /^\d{4}-\d\d-\d\d/.test(text)) return false;
-  const changes = text.match(/\d(?=[A-Za-z])|[A-Za-z](?=\d)|[a-z](?=[A-Z](?![a-z]))|[A-Z](?=[A-Z][a-z])/g)?.length ?? 0;
-  return changes >= 3 || /[a-z\d]{24}|[A-Z\d]{24}/.test(text);
-}
-
-/** The credentials in a recording, and the made-up values that replace them. Those depend only on their order. */
+/** The credentials in a recording, and the made-up values that replace them. Those depend only on their order and shape. */
 export class Credentials {
+  readonly sessionRequests: ReadonlyMap<Exchange, SessionRequest>;
+  /** The keys of these maps are in lower case, because applications change the case of addresses and names. */
+  private readonly known = new Map<string, { readonly spelling: string; readonly kind: ValueKind }>();
   private readonly substitutes = new Map<string, Text>();
-  private readonly known = new Set<string>();
-  private users = 0;
+  /** The words of routes and the names of fields, which a password such as `admin` or `password` must not change. */
+  private readonly vocabulary = new Set<string>();
+  private readonly counts = { users: 0, values: 0 };
 
   /** @param variables the scenario's variables, to which the client can refer instead */
   constructor(
     exchanges: readonly Exchange[],
     private readonly variables: ReadonlyMap<string, string>,
   ) {
+    this.sessionRequests = sessionRequests(exchanges);
+    for (const [exchange, request] of this.sessionRequests) this.collectSession(exchange, request);
     for (const exchange of exchanges) this.collect(exchange);
     this.known.delete('');
   }
 
   has(text: string): boolean {
-    return this.known.has(text) || looksRandom(text);
+    return this.known.has(text.toLowerCase()) || looksRandom(text);
+  }
+
+  kindOf(text: string): ValueKind | undefined {
+    return this.known.get(text.toLowerCase())?.kind;
+  }
+
+  isInSegment(segment: string): boolean {
+    return !this.vocabulary.has(segment) && this.split(segment).length > 1;
+  }
+
+  /** True if a key or a piece of code has a credential, and does not merely share a word with one, as `isAdmin` may. */
+  isInName(name: string): boolean {
+    if (this.kindOf(name) === 'account') return !this.vocabulary.has(name);
+    return this.split(name).some(
+      (part, i) => i % 2 === 1 && (!/^[a-z_-]+$/i.test(part) || /-/.test(part) || looksRandom(part)),
+    );
   }
 
   substitute(text: string): Text {
     const [name] =
       [...this.variables].find(([key, value]) => value === text && /KEY|TOKEN|SECRET|ADMIN/.test(key)) ?? [];
-    if (name !== undefined) return variable(name);
-    return getOrInsert(this.substitutes, text, () => {
-      const number = this.substitutes.size + 1;
+    if (name !== undefined && this.kindOf(text) !== 'word') return variable(name);
+    return getOrInsert(this.substitutes, text.toLowerCase(), () => {
+      const number = ++this.counts.values;
       if (UUID.test(text)) return uuid(number);
       return /^[\da-f]{1,64}$/.test(text)
         ? String(number).padStart(text.length, '7')
@@ -64,29 +89,68 @@ export class Credentials {
 
   /** Splits a string into plain text, at the even indexes, and credentials. */
   split(text: string): string[] {
-    if (this.known.has(text)) return ['', text, ''];
-    const found = [...this.known, ...(text.match(WORD) ?? []).filter(looksRandom)].filter((one) => text.includes(one));
+    const lower = text.toLowerCase();
+    if (this.known.has(lower)) return ['', text, ''];
+    const found = (text.match(WORD) ?? []).filter(looksRandom);
+    for (const [key, { spelling }] of this.known)
+      if (key.length >= EMBEDDED_CHARS_MIN && lower.includes(key)) found.push(spelling);
+    found.push(...(text.match(ENCODED) ?? []).filter((word) => this.isEncodedIn(word)));
     const patterns = found
       .sort((a, b) => b.length - a.length)
       .map((one) => {
         // A pattern has a limited size, and the start of a long value identifies it.
         const start = one.slice(0, 200).replace(/[^\w]/g, '\\$&');
-        return one.length < DISTINCT_CHARS_MIN
-          ? `(?<!\\w)${start}(?!\\w)`
-          : `${start}[^]{${Math.max(0, one.length - 200)}}`;
+        const isDistinct = looksLikePassword(one) || (one.length >= DISTINCT_CHARS_MIN && this.kindOf(one) !== 'word');
+        return isDistinct
+          ? `${start}[^]{${Math.max(0, one.length - 200)}}`
+          : `(?:(?<!\\w)|(?<=%[\\da-f]{2}))${start}(?!\\w)`;
       });
-    return found.length === 0 ? [text] : text.split(new RegExp(`(${patterns.join('|')})`));
+    return found.length === 0 ? [text] : text.split(new RegExp(`(${patterns.join('|')})`, 'i'));
+  }
+
+  /** True if a word is the Base64 or hexadecimal form of text that contains a credential. */
+  private isEncodedIn(word: string): boolean {
+    const decoded =
+      fromBase64(word)?.text ?? (/^([\da-f]{2})+$/i.test(word) ? Buffer.from(word, 'hex').toString() : '');
+    return decoded !== '' && this.split(decoded).length > 1;
+  }
+
+  private collectSession(exchange: Exchange, { values }: SessionRequest): void {
+    for (const [value, kind] of values) this.add(value, this.madeUp(value, kind), kind);
+    const isPersonal = (name: string): boolean => /account|password/.test(this.kindOf(name) ?? '');
+    for (const name of exchange.segments) if (isRouteSegment(name) && !isPersonal(name)) this.vocabulary.add(name);
+    for (const [name] of fieldsOf(exchange)) if (isAccountName(name)) this.vocabulary.add(name);
+    for (const [name, value] of Object.entries(exchange.headers)) {
+      const isOwn = !AUTOMATIC_HEADER.test(name) && !HARMLESS_HEADER.test(name);
+      if (isOwn && value.length <= SHORT_HEADER_CHARS && !isConstant(value)) this.add(value, undefined, 'word');
+    }
+    // The token in the reply can have any name.
+    const ownHeaders = Object.entries(exchange.reply.headers).filter(([name]) => name.startsWith('x-'));
+    for (const [, value] of [...leavesOf(exchange.reply.body), ...ownHeaders])
+      if (mayBeToken(value) && !this.known.has(value.toLowerCase()))
+        this.add(value, isEmailAddress(value) ? this.madeUp(value, 'other') : undefined);
+  }
+
+  private madeUp(value: string, kind: ValueKind): Text | undefined {
+    const isPin = /^\d{4,6}$/.test(value) && kind === 'password';
+    if (kind === 'password' && !isPin) return PASSWORD;
+    const earlier = this.substitutes.get(value.toLowerCase());
+    if (earlier !== undefined) return earlier;
+    if (isEmailAddress(value)) return `person${++this.counts.users}@example.com`;
+    const isTelephone = /^\+?[\d ()./-]+$/.test(value);
+    return kind === 'account' && !isTelephone
+      ? `person${++this.counts.users}`
+      : madeUpLike(value, ++this.counts.values);
   }
 
   private collect(exchange: Exchange): void {
     const { url, segments, headers, reply } = exchange;
     const fields = fieldsOf(exchange);
-    const isEntrance = fields.some(([name]) => isPassword(name));
+    // In /api/v1/admin/users, `admin` is part of the route.
+    this.vocabulary.add(segments.find((one) => !/^(api|v\d+)$/.test(one))?.match(/^[a-z-]+$/)?.[0] ?? '');
     for (const [name, value] of fields) {
       this.inspect(name, value);
       if (/^(code|state|key|ticket|answer)$/.test(name) && isAboutAccess(url.pathname)) this.add(value);
-      if (isEntrance && isAccountName(name) && value.includes('@') && !this.substitutes.has(value))
-        this.add(value, `person${++this.users}@example.com`);
     }
     this.inspect('', url.href);
     for (const [i, segment] of segments.entries()) {
@@ -106,7 +170,7 @@ export class Credentials {
     }
     for (const [name, value] of Object.entries(headers)) {
       if (AUTOMATIC_HEADER.test(name) || (HARMLESS_HEADER.test(name) && !isCredential(name))) this.inspect('', value);
-      else if (isCredential(name) || value.length > 5)
+      else if (isCredential(name) || value.length > SHORT_HEADER_CHARS)
         this.add(value.replace(/^(Bearer|Basic|Token|JWT|ApiKey) +/i, ''));
       const configured = name.replace(/^x-/, '').replaceAll('-', '_').toUpperCase();
       if (isCredential(name) && this.variables.has(configured)) this.add(value, variable(configured));
@@ -130,7 +194,7 @@ export class Credentials {
     const named = [...text.matchAll(ASSIGNMENT)].map(([, name, ...values]) => [name!, values.find(Boolean)!] as const);
     for (const [name, value] of [[field, text] as const, ...named]) {
       if (/^(true|false|on|off|null|[01])$/.test(value)) continue;
-      if (isPassword(name)) this.add(value, PASSWORD);
+      if (isPassword(name)) this.add(value, PASSWORD, 'password');
       else if (
         isCredential(name) ||
         (name === 'key' && value.length >= DISTINCT_CHARS_MIN && !/^[a-z_.]+$/.test(value))
@@ -141,20 +205,32 @@ export class Credentials {
     for (const [key] of text.matchAll(/-----BEGIN [A-Z ]*PRIVATE KEY[^]*|(?<=\bBearer )\S{8,}/g)) this.add(key);
   }
 
-  private add(value: string, substitute?: Text): void {
-    const bytes = Buffer.from(value);
-    const spellings = value.includes('@')
-      ? [value.toLowerCase(), value.toUpperCase(), value.replace(/^./, (first) => first.toUpperCase())]
-      : [];
-    for (const form of [
-      value,
-      ...spellings,
-      unescape(value),
-      encodeURIComponent(bytes.toString()),
-      bytes.toString('base64'),
-    ]) {
-      this.known.add(form);
-      if (substitute !== undefined) this.substitutes.set(form, substitute);
+  private add(value: string, substitute?: Text, kind: ValueKind = 'other'): void {
+    for (const spelling of spellingsOf(value)) {
+      const key = spelling.toLowerCase();
+      const earlier = this.known.get(key)?.kind ?? 'word';
+      // A value that is a secret anywhere is never a mere word.
+      const isSecret = earlier === 'word' || kind === 'password' || (earlier === 'other' && kind === 'account');
+      if (isSecret) this.known.set(key, { spelling, kind });
+      if (substitute !== undefined) this.substitutes.set(key, substitute);
     }
   }
+}
+
+/** Returns a value as it appears in a URL, a form, JSON, HTML and Base64. */
+function spellingsOf(value: string): Set<string> {
+  const bytes = Buffer.from(value);
+  const inUrl = encodeURIComponent(bytes.toString());
+  const inJson = JSON.stringify(value).slice(1, -1);
+  return new Set([
+    value,
+    unescape(value),
+    inUrl,
+    encodeURIComponent(inUrl),
+    new URLSearchParams({ v: value }).toString().slice(2),
+    inJson,
+    inJson.replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
+    ...(value.length >= EMBEDDED_CHARS_MIN ? [bytes.toString('base64'), bytes.toString('base64url')] : []),
+  ]);
 }

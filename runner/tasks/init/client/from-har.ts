@@ -1,22 +1,24 @@
 import { getOrInsert } from '../../../../checkers/maps.js';
 import { configuredAccounts, cookieValue, offerConfiguredKeys, useToken, type Account } from './accounts.js';
 import { ANONYMOUS, callCode, Code, member, PASSWORD, SETUP, type Call } from './code.js';
-import { Credentials, looksRandom } from './credentials.js';
+import { Credentials } from './credentials.js';
 import { cookiesIn, fieldsOf, type Recording } from './har.js';
 import * as names from './names.js';
 import { recordedCall, type Replacements, type Use } from './recorded-call.js';
 import { recordedSteps, useKey, type Link, type RecordedStep } from './recorded-steps.js';
 import type { Attempt, Rehearsal } from './rehearsal.js';
 import { fieldOf, replyValues } from './reply-values.js';
+import { valuesOf } from './session-requests.js';
 import type { Proposal, Proposals } from './try-requests.js';
+import { looksRandom } from './value-shapes.js';
 
 const PRELUDE_MAX = 3;
 const REPEATS_MAX = 2;
 const PROPOSALS_MAX = 300;
+const WORD_SETS_MAX = 64;
 
 const isWrite = ({ exchange }: RecordedStep): boolean => exchange.method !== 'GET';
-const isLogin = ({ identity, operation, path }: RecordedStep): boolean =>
-  identity !== undefined && names.isLogin(operation || path);
+const isLogin = ({ identity, session }: RecordedStep): boolean => identity !== undefined && session!.isLogin;
 const isLogout = ({ exchange, path }: RecordedStep): boolean => names.isLogout(exchange.method, path);
 const isCreation = ({ exchange, operation, path }: RecordedStep): boolean =>
   exchange.method === 'POST' && names.isCreation(operation || path);
@@ -35,6 +37,8 @@ export class FromHar {
   private readonly sessions = new Map<number, Code>();
   /** The last recorded value of each header that a session sends with all requests. */
   private readonly sessionHeaders = new Map<string, string>();
+  /** The words of session requests without which the set-up has failed. */
+  private readonly neededWords = new Set<string>();
   private readonly notes: string[];
 
   /**
@@ -80,7 +84,7 @@ export class FromHar {
     const seen = new Set<string>();
     const isFirst = (key: string): boolean => !seen.has(key) && seen.add(key).size > 0;
     for (const step of steps) {
-      const { user, exchange, identity, links, path } = step;
+      const { user, exchange, identity, session, links, path } = step;
       const cookies = cookiesIn(exchange.reply.headers['set-cookie']?.replace(/;.*/g, ''));
       const setsCookie = cookies.filter(([name]) => isFirst(`${user} ${name}`)).length > 0;
       // A sanitized recording has no cookies, and may lack the page, so a CSRF token can be of unknown origin.
@@ -99,8 +103,14 @@ export class FromHar {
         steps.some(
           (one) => one.path.startsWith(`${path}/`) && ![...one.links.values()].some(({ from }) => from.path === path),
         );
-      const isEntrance = identity !== undefined || (givesToken(step) && isFirst(`${user} ${path}`));
-      if (isEntrance || isNamedLater || (setsCookie && (!isWrite(step) || names.isAboutAccess(path)))) needed.add(step);
+      const isEntrance =
+        identity !== undefined || session?.precedesLogin || (givesToken(step) && isFirst(`${user} ${path}`));
+      if (
+        isEntrance ||
+        isNamedLater ||
+        (setsCookie && (!isWrite(step) || names.isAboutAccess(path) || session?.opensSession))
+      )
+        needed.add(step);
       for (const { from, found } of links.values())
         if (isWrite(step) || !isWrite(from) || isCreation(from) || names.isCredential(found?.key ?? ''))
           needed.add(from);
@@ -111,7 +121,7 @@ export class FromHar {
 
   private prepare(step: RecordedStep): void {
     const send = (one: RecordedStep): Attempt => {
-      const attempt = this.rehearsal.prepare(this.call(one));
+      const attempt = this.prepareCall(one, (call) => [call]);
       if (attempt.error === null) this.prepared.set(one, attempt);
       return attempt;
     };
@@ -126,6 +136,39 @@ export class FromHar {
     else if (step.identity !== undefined || givesToken(step)) this.keepLogin(step, attempt);
   }
 
+  /** Adds a request to the set-up. If it fails, tries it with as few of its recorded words as possible. */
+  private prepareCall(step: RecordedStep, variantsOf: (call: Call) => Call[]): Attempt {
+    const first = this.rehearsal.prepare(...variantsOf(this.call(step)));
+    for (const words of this.wordSets(step, first)) {
+      const attempt = this.rehearsal.prepare(...variantsOf(this.call(step, undefined, words)));
+      if (attempt.error !== null) continue;
+      for (const word of words) this.neededWords.add(word);
+      return attempt;
+    }
+    return first;
+  }
+
+  /** Returns the sets of replaced words that a failed request may need verbatim, with the smallest first. */
+  private wordSets(step: RecordedStep, { error, status }: Pick<Attempt, 'error' | 'status'>): string[][] {
+    // If no value has been recognized as the password, a word that overcomes a refusal may be one.
+    const hasPassword = valuesOf(step.session, 'password').length > 0;
+    if (error === null || (step.session && !hasPassword && [401, 403].includes(status))) return [];
+    const words = new Set<string>();
+    const keeps = (word: string): boolean => this.neededWords.has(word) || words.add(word).size === 0;
+    recordedCall(step.exchange, { credentials: this.credentials, link: () => undefined, keeps });
+    // Errors usually name the field or quote its choices.
+    const isNamed = (word: string): boolean =>
+      [word, ...fieldsOf(step.exchange).flatMap(([name, value]) => (value.toLowerCase() === word && name) || [])].some(
+        (one) => error.includes(one),
+      );
+    const ordered = [...words].slice(0, WORD_SETS_MAX).sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)));
+    const sets: string[][] = [[]];
+    for (const set of sets)
+      for (const word of ordered.slice(ordered.indexOf(set.at(-1) ?? '') + 1))
+        if (sets.length <= WORD_SETS_MAX) sets.push([...set, word]);
+    return sets.slice(1);
+  }
+
   /** The simulated database is new, so the recorded user exists only if the recording has the registration too. */
   private findAccount(step: RecordedStep, logIn: () => boolean): void {
     const name = `person${step.user + 1}`;
@@ -135,17 +178,17 @@ export class FromHar {
       if (logIn()) return;
     }
     this.accounts.set(step, made);
-    const call = this.call(step);
-    const guesses = ['register', 'signup', 'sign-up'].map((word) => {
-      const target = call.target.map((part) =>
-        part instanceof Code ? part : part.replace(/(log|sign)[-_]?in/i, word),
-      );
-      return { ...call, target, isSentToLogin: true };
-    });
+    const guesses = (call: Call): Call[] =>
+      ['register', 'signup', 'sign-up'].map((word) => {
+        const target = call.target.map((part) =>
+          part instanceof Code ? part : part.replace(/(log|sign)[-_]?in/i, word),
+        );
+        return { ...call, target, isSentToLogin: true };
+      });
     const canGuess = /(log|sign)[-_]?in/i.test(step.path);
     if (
-      this.register(made, call.session)?.error === null ||
-      (canGuess && this.rehearsal.prepare(...guesses).error === null)
+      this.register(made, this.session(step))?.error === null ||
+      (canGuess && this.prepareCall(step, guesses).error === null)
     )
       logIn();
   }
@@ -167,7 +210,7 @@ export class FromHar {
         this.rehearsal,
         attempt,
         later.flatMap(({ exchange }) =>
-          Object.keys(exchange.headers).filter((name) => isSessionHeader(name) && !names.isCsrf(name)),
+          Object.keys(exchange.headers).filter((name) => names.isSessionHeader(name) && !names.isCsrf(name)),
         ),
       );
   }
@@ -176,7 +219,7 @@ export class FromHar {
   private shareHeaders(step: RecordedStep): void {
     for (const [name, value] of Object.entries(this.rewritten(step).headers!)) {
       const key = `${step.user} ${name}`;
-      if (!isSessionHeader(name) || this.sessionHeaders.get(key) === step.exchange.headers[name]) continue;
+      if (!names.isSessionHeader(name) || this.sessionHeaders.get(key) === step.exchange.headers[name]) continue;
       this.sessionHeaders.set(key, step.exchange.headers[name]!);
       if (value instanceof Code) this.rehearsal.setHeader(this.session(step), name, value);
       else offerConfiguredKeys(this.rehearsal, name, this.session(step));
@@ -191,13 +234,14 @@ export class FromHar {
     );
   }
 
-  private call(step: RecordedStep, unique?: Replacements['unique']): Call {
-    const call = this.rewritten(step, unique);
-    const headers = Object.entries(call.headers!).filter(([name]) => !isSessionHeader(name));
+  /** @param words the recorded words to copy, besides those that the set-up needs */
+  private call(step: RecordedStep, unique?: Replacements['unique'], words?: readonly string[]): Call {
+    const call = this.rewritten(step, unique, words);
+    const headers = Object.entries(call.headers!).filter(([name]) => !names.isSessionHeader(name));
     return { ...call, headers: Object.fromEntries(headers), session: this.session(step) };
   }
 
-  private rewritten(step: RecordedStep, unique?: Replacements['unique']): Call {
+  private rewritten(step: RecordedStep, unique?: Replacements['unique'], words: readonly string[] = []): Call {
     const link = (use: Use): Code | undefined => {
       const isOutdated = unique !== undefined && step.identity !== undefined && names.isCsrf(use.name);
       const origin = isOutdated ? undefined : step.links.get(useKey(use));
@@ -211,6 +255,8 @@ export class FromHar {
       link,
       unique,
       account: this.accounts.get(step),
+      isRegistration: step.session !== undefined && !step.session.isLogin,
+      keeps: (word) => this.neededWords.has(word) || words.includes(word),
     });
   }
 
@@ -300,14 +346,15 @@ export class FromHar {
         path,
         hasPassword: identity !== undefined,
         variants: identity === undefined ? calls : calls.flatMap((call) => [{ ...call, session: ANONYMOUS }, call]),
+        // If all of these fail, the client gets the first, so that one has no recorded word.
+        repair: (failure) => {
+          const repaired = this.wordSets(step, failure).map((words) => this.call(step, 'keys', words));
+          return repaired.length > 0 ? [failure.call, ...repaired] : [];
+        },
         preludes: before.map((_, i) => before.slice(-1 - i)),
       }));
       byStep.set(step, proposal);
     }
     return [...new Set(byStep.values())];
   }
-}
-
-function isSessionHeader(name: string): boolean {
-  return names.isCredential(name) && !/idempoten/.test(name);
 }

@@ -144,7 +144,7 @@ export class FromOpenApi {
       path,
       hasPassword: hasPassword(endpoint),
       variants: [...anonymous, ...calls, ...own],
-      repair: (error) => this.repaired(endpoint, filling, error),
+      repair: ({ error }) => this.repaired(endpoint, filling, error!),
       preludes: [],
     };
   }

@@ -8,7 +8,7 @@ import { UsageError } from '../../../../engine/errors.js';
 import { readText } from '../../../input/files/files.js';
 import { isLocal } from '../draft.js';
 import { UPLOAD, type Fields } from './code.js';
-import { isId, isPassword } from './names.js';
+import { isId, isPassword, isSessionOperation } from './names.js';
 import { listIn, objectIn } from './openapi.js';
 import type { HttpReply } from './reply-values.js';
 
@@ -45,6 +45,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   postData: ['mimeType', 'text'],
   content: ['mimeType', 'text', 'encoding'],
 };
+export const GRAPHQL_DOCUMENT = /^\s*(?:(?:query|mutation)\b[^{]*)?\{\s*(\w+)/;
 const OPTIONAL = /^(response|headers|content|mimeType)$/;
 const STATIC_PATH = /\.([cm]?[jt]sx?|css|map|ico|png|jpe?g|gif|svg|webp|avif|woff2?|ttf|wasm|webmanifest)$/i;
 const STATIC_TYPE = /^(image|font|audio|video)\/|css|javascript|event-stream/;
@@ -237,6 +238,21 @@ export function leavesOf(value: unknown, field = ''): [name: string, value: stri
 export function fieldsOf({ url, body }: Exchange): [name: string, value: string][] {
   const fields: Fields = body?.kind === 'form' || body?.kind === 'multipart' ? body.value : [['', body?.value]];
   return [...url.searchParams, ...fields].flatMap(([name, value]) => leavesOf(value, name));
+}
+
+/** Returns the name of a GraphQL or RPC operation, or an empty string. */
+export function operationOf(fields: readonly (readonly [string, string])[]): string {
+  const { operationName, query = '', jsonrpc, method, methodName, action, intent } = Object.fromEntries(fields);
+  return (
+    operationName ??
+    GRAPHQL_DOCUMENT.exec(query)?.[1] ??
+    (jsonrpc && method) ??
+    methodName ??
+    action ??
+    intent ??
+    fields.find(([, value]) => isSessionOperation(value))?.[1] ??
+    ''
+  );
 }
 
 export function cookiesIn(header = ''): [name: string, value: string][] {

@@ -36,6 +36,34 @@ export const isAboutAccess = matching(
   /auth|\b((log|sign) ?in|verify|confirm|reset|callback|activate|magic|mfa|fa|t?otp)\b/,
 );
 
+/** These routes concern a session even without a password. Other languages help with sanitized recordings. */
+const LOGIN_WORD =
+  '(log|sign) ?(in|on)|authenticate|entrar|ingresar|iniciar sesion|connexion|anmelden|einloggen|accedi|inloggen|zaloguj';
+const OTHER_SESSION_WORD =
+  'sign ?up|register|registration|oauth2? token|(auth|tokens?|sessions?) refresh|refresh (token|session)|^refresh$|registr(o|ar|ieren|ati)|cadastr(o|ar)|inscription';
+
+export const isLoginRoute = matching(new RegExp(`\\b(${LOGIN_WORD})\\b`));
+const hasOtherSessionWord = matching(new RegExp(`\\b(${OTHER_SESSION_WORD})\\b`));
+/** True for the route of a registration or a refresh. `/events/{}/register` concerns an event. */
+export const isOtherSessionRoute = (route: string): boolean => !route.includes('{}') && hasOtherSessionWord(route);
+/** True for the name of a remote procedure such as `login`, `auth.signUp` or `user/register`. */
+export function isSessionOperation(value: string): boolean {
+  const verb = /^(?:[a-z]+[./:])?([a-z][A-Za-z_-]{1,20})$/.exec(value)?.[1] ?? '';
+  return new RegExp(`^(${LOGIN_WORD}|${OTHER_SESSION_WORD})$`).test(wordsOf(verb).join(' '));
+}
+
+const isProtocolField = matching(
+  /^(method( name)?|operation name|action|intent|typename|(grant |response )?type|strategy|provider|scope|roles?)$/,
+);
+/** True for a value that selects what the application does, as in `grant_type=password`. */
+export function isProtocolValue(name: string, value: string): boolean {
+  return isSessionOperation(value) || (isProtocolField(name) && /^[A-Za-z][A-Za-z_./: -]{0,80}$/.test(value));
+}
+
+export function isSessionHeader(name: string): boolean {
+  return isCredential(name) && !/idempoten/.test(name);
+}
+
 export function isLogout(method: string, path: string): boolean {
   return /(log|sign)[-_]?(out|off)/i.test(path) || (method === 'DELETE' && /(session|token)s?(\/me)?\/?$/.test(path));
 }

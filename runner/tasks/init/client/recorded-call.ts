@@ -14,10 +14,12 @@ import {
   type Call,
   type Text,
 } from './code.js';
-import { AUTOMATIC_HEADER, UUID, type Credentials } from './credentials.js';
-import { jsonIn, type Exchange } from './har.js';
-import { isAboutAccess, isAccountName, isEmail, isId, isKey, isPassword } from './names.js';
+import { AUTOMATIC_HEADER, type Credentials } from './credentials.js';
+import { GRAPHQL_DOCUMENT, jsonIn, type Exchange } from './har.js';
+import { isAboutAccess, isAccountName, isEmail, isId, isKey, isPassword, isProtocolValue } from './names.js';
 import { isSentToLogin, redirectDepth } from './rehearsal.js';
+import { fromBase64, isRouteSegment } from './request-strings.js';
+import { UUID } from './value-shapes.js';
 
 /** A recorded value, with the name of its field or, in a path, the segment before it. */
 export interface Use {
@@ -33,9 +35,13 @@ export interface Replacements {
   /** Set to the fields that should differ for each `n`: idempotency keys, or also names and new ids. */
   readonly unique?: 'keys' | 'names' | undefined;
   readonly account?: Account | undefined;
+  /** True if the request creates an account, whose name must then differ for each `n`. */
+  readonly isRegistration?: boolean;
+  /** Decides whether to copy a word of a session request after all, or a segment of a route, given as `/admin`. */
+  readonly keeps?: (word: string) => boolean;
 }
 
-/** A password such as `admin` must not change the route `/admin`. */
+/** True for a segment that is taken as part of a route, even if a reply has the same value. */
 export function isRouteWord(segment: string): boolean {
   return /^([a-z]{0,10}|v\d)$/.test(segment);
 }
@@ -47,20 +53,45 @@ interface Rewriter {
 }
 
 function rewriterOf(replacements: Replacements): Rewriter {
-  const { credentials, unique, account } = replacements;
+  const { credentials, unique, account, keeps = () => false } = replacements;
   const textOf = (name: string, value: string, isInPath = false): Text => {
-    if (isInPath && isRouteWord(value)) return value;
+    if (isInPath && isRouteWord(value) && !credentials.isInSegment(value)) return value;
     const whole = replacements.link({ name, value, isInPath });
     if (whole !== undefined) return whole;
-    const parts = credentials
-      .split(value)
-      .map((part, i) =>
-        i % 2 === 0 ? part : (replacements.link({ name, value: part, isInPath }) ?? credentials.substitute(part)),
-      )
-      .filter((part) => part !== '');
-    return parts.length === 1 ? parts[0]! : joined(...parts);
+    if (isInPath && !credentials.isInSegment(value)) return value;
+    const replaced = (part: string): Text =>
+      credentials.kindOf(part) === 'word' && keeps(part.toLowerCase())
+        ? part
+        : (replacements.link({ name, value: part, isInPath }) ?? credentials.substitute(part));
+    return concatenated(credentials.split(value).map((part, i) => (i % 2 === 0 ? part : replaced(part))));
   };
-  const keyOf = (name: string): Text => (isRouteWord(name) ? name : textOf('', name));
+  const keyOf = (name: string): Text => (credentials.isInName(name) ? textOf('', name) : name);
+  /** Rewrites a string that holds a document or another string, and returns undefined for any other. */
+  const embedded = (name: string, value: string): Text | undefined => {
+    const nested = jsonIn(value);
+    if (nested !== undefined) return new Code(`JSON.stringify(${literal(valueOf(name, nested))})`);
+    if (name === 'query' && GRAPHQL_DOCUMENT.test(value))
+      return concatenated(
+        value.split(/("(?:[^"\\]|\\.)*")/).map((part, i) => (i % 2 === 0 ? keyOf(part) : textOf(name, part))),
+      );
+    const decoded = fromBase64(value);
+    if (decoded === undefined || credentials.split(decoded.text).length === 1) return undefined;
+    return (
+      replacements.link({ name, value, isInPath: false }) ??
+      new Code(`Buffer.from(${literal(valueOf(name, decoded.text))}).toString('${decoded.encoding}')`)
+    );
+  };
+  const stringOf = (name: string, value: string): Text => {
+    const kind = credentials.kindOf(value);
+    if (account && (isPassword(name) || kind === 'password')) return account.password;
+    if (account && (isAccountName(name) || kind === 'account'))
+      return isEmail(name) || value.includes('@') ? account.email : account.name;
+    if (unique && /idempoten/i.test(name)) return uuid(UNIQUE);
+    const text = textOf(name, value);
+    if (unique !== 'names' || text instanceof Code) return text;
+    if (isId(name) && UUID.test(text)) return uuid(UNIQUE);
+    return isKey(name) || (kind === 'account' && replacements.isRegistration) ? distinct(text, UNIQUE) : text;
+  };
   const valueOf = (name: string, value: unknown): unknown => {
     if (Array.isArray(value)) return value.map((item) => valueOf(name, item));
     if (isObject(value))
@@ -71,18 +102,17 @@ function rewriterOf(replacements: Replacements): Rewriter {
       const substitute = credentials.has(String(value)) ? Number(credentials.substitute(String(value))) || 7777 : value;
       return replacements.link({ name, value: String(value), isInPath: false }) ?? substitute;
     }
-    if (typeof value !== 'string' || value === '' || (name === 'grant_type' && isRouteWord(value))) return value;
-    const nested = jsonIn(value);
-    if (nested !== undefined) return new Code(`JSON.stringify(${literal(valueOf(name, nested))})`);
-    if (account && isPassword(name)) return account.password;
-    if (account && isAccountName(name)) return isEmail(name) || value.includes('@') ? account.email : account.name;
-    if (unique && /idempoten/i.test(name)) return uuid(UNIQUE);
-    const text = textOf(name, value);
-    if (unique !== 'names' || text instanceof Code) return text;
-    if (isId(name) && UUID.test(text)) return uuid(UNIQUE);
-    return isKey(name) && name !== 'operationName' ? distinct(text, UNIQUE) : text;
+    if (typeof value !== 'string' || value === '') return value;
+    // A user called `admin` must not change `role: admin`.
+    if (isProtocolValue(name, value) && !isPassword(name) && !credentials.isInName(` ${value}`)) return value;
+    return embedded(name, value) ?? (name === 'operationName' ? keyOf(value) : stringOf(name, value));
   };
   return { textOf, keyOf, valueOf };
+}
+
+function concatenated(parts: readonly Text[]): Text {
+  const filled = parts.filter((part) => part !== '');
+  return filled.length === 1 ? filled[0]! : joined(...filled);
 }
 
 /** Rewrites a recorded request. Every recorded string that reaches the client passes through this function. */
@@ -116,7 +146,12 @@ export function recordedCall(exchange: Exchange, replacements: Replacements): Ca
   });
   const raw = url.pathname.split('/').slice(1);
   const path = segments.flatMap((segment, i) => {
-    const text = textOf(segments[i - 1] ?? '', segment, true);
+    // The user `admin` has the page /users/admin, whereas /shop/admin/orders is the same route for everybody.
+    const isLastValue = i === segments.length - 1 && credentials.has(segment);
+    const isFixed = !isLastValue || credentials.sessionRequests.has(exchange);
+    const mayBeRoute = isFixed && isRouteSegment(segment) && credentials.isInSegment(segment);
+    const isKept = mayBeRoute && replacements.keeps?.(`/${segment}`);
+    const text = isKept ? segment : textOf(segments[i - 1] ?? '', segment, true);
     return ['/', text === segment ? raw[i]! : encoded(text)];
   });
   return {

@@ -1,10 +1,11 @@
 import { getOrInsert } from '../../../../checkers/maps.js';
 import { Code } from './code.js';
 import type { Credentials } from './credentials.js';
-import { fieldsOf, type Exchange } from './har.js';
+import { fieldsOf, operationOf, type Exchange } from './har.js';
 import * as names from './names.js';
 import { isRouteWord, recordedCall, type Use } from './recorded-call.js';
 import { replyValues, type ReplyValue } from './reply-values.js';
+import { valuesOf, type SessionRequest } from './session-requests.js';
 
 /** The origin of a value. `found` is missing if the recording lacks the reply's body. */
 export interface Link {
@@ -22,6 +23,7 @@ export interface RecordedStep {
   readonly user: number;
   /** The name or the address that it gives with a password, if it is a registration or a login. */
   readonly identity: string | undefined;
+  readonly session: SessionRequest | undefined;
   /** The origins of its values, by `useKey`. */
   readonly links: ReadonlyMap<string, Link>;
 }
@@ -37,8 +39,9 @@ export function recordedSteps(exchanges: readonly Exchange[], credentials: Crede
   const users = new Users();
   for (const exchange of exchanges) {
     const links = new Map<string, Link>();
-    const fields = fieldsOf(exchange);
-    const { user, identity } = users.of(exchange, fields);
+    const session = credentials.sessionRequests.get(exchange);
+    const written = operationOf(fieldsOf(exchange));
+    const { user, identity } = users.of(exchange, written || exchange.url.pathname, session);
     const link = (use: Use): Code | undefined => {
       const origin =
         originOf(use, origins.get(use.value) ?? [], credentials, user) ?? unrecordedOrigin(use, steps, credentials);
@@ -48,13 +51,14 @@ export function recordedSteps(exchanges: readonly Exchange[], credentials: Crede
     };
     recordedCall(exchange, { credentials, link });
     const isParameter = (value: string, i: number): boolean =>
-      !isRouteWord(value) &&
-      (/^\d+$/.test(value) ||
-        typed.has(value) ||
-        credentials.split(value).length > 1 ||
-        links.has(useKey({ name: exchange.segments[i - 1] ?? '', value })));
+      credentials.isInSegment(value) ||
+      (!isRouteWord(value) &&
+        (/^\d+$/.test(value) ||
+          typed.has(value) ||
+          links.has(useKey({ name: exchange.segments[i - 1] ?? '', value }))));
     const path = exchange.segments.map((segment, i) => (isParameter(segment, i) ? '/{}' : `/${segment}`)).join('');
-    const step = { exchange, path, operation: credentials.split(operationOf(fields))[0]!, user, identity, links };
+    const operation = credentials.isInName(written) ? credentials.split(written)[0]! : written;
+    const step = { exchange, path, operation, user, identity, session, links };
     steps.push(step);
     for (const found of replyValues(exchange.reply)) {
       const value = String(found.value);
@@ -62,18 +66,6 @@ export function recordedSteps(exchanges: readonly Exchange[], credentials: Crede
     }
   }
   return steps;
-}
-
-function operationOf(fields: readonly [string, string][]): string {
-  const { operationName, query = '', jsonrpc, method, action, intent } = Object.fromEntries(fields);
-  return (
-    operationName ??
-    /^\s*(?:(?:query|mutation)[^{]*)?\{\s*(\w+)/.exec(query)?.[1] ??
-    (jsonrpc && method) ??
-    action ??
-    intent ??
-    ''
-  );
 }
 
 /** A short value such as 1 occurs by chance, so the names must agree as well: `/tasks/1` is not the id of user 1. */
@@ -100,7 +92,7 @@ function originOf(
       isVersion ||
       (isHandle && (agrees || (isReference && (value.length >= 6 || (isOwnId && from.exchange.method === 'POST')))));
     // The expression is copied to the client, and a reply can have a token as a key.
-    if (!isPlausible || credentials.split(code.source).some((part, i) => i % 2 === 1 && !isRouteWord(part))) return 0;
+    if (!isPlausible || credentials.isInName(code.source)) return 0;
     if (isSecret) return 1 + Number(from.user === user && !names.isId(key));
     return (
       1 + 4 * Number(agrees) + 2 * Number(from.exchange.method !== 'GET' && owner === '' && from.identity === undefined)
@@ -132,25 +124,19 @@ class Users {
 
   of(
     { method, url: { pathname } }: Exchange,
-    fields: readonly [string, string][],
+    route: string,
+    request: SessionRequest | undefined,
   ): Pick<RecordedStep, 'user' | 'identity'> {
-    const hasPassword = fields.some(([name, value]) => (isEmbedded(value) || names.isPassword(name)) && value !== '');
-    const given = fields.flatMap(([name, value]) =>
-      names.isAccountName(name) || name === 'name' || isEmbedded(value) ? value : [],
-    );
-    const route = operationOf(fields) || pathname;
+    const given = valuesOf(request, 'account').map((one) => one.toLowerCase());
     const isFirst = this.identities.length === 0;
     // An administrator who adds a user with POST /users stays logged in.
+    const isRegistration = names.isRegistration(route) && !names.isCreation(route);
+    const entersAccount = isFirst || isRegistration || (request?.opensSession === true && given.length > 0);
     const isEntrance =
-      method === 'POST' &&
-      hasPassword &&
-      (names.isLogin(route) || (isFirst ? given.length > 0 : names.isRegistration(route) && !names.isCreation(route)));
+      valuesOf(request, 'password').length > 0 && (request!.isLogin || (method === 'POST' && entersAccount));
     if (isEntrance && !isFirst && !given.some((one) => this.identities.includes(one))) this.next();
     if (isEntrance) this.identities.push(...given);
-    const result = {
-      user: this.current,
-      identity: isEntrance ? (given.find((one) => one.includes('@')) ?? given[0] ?? '') : undefined,
-    };
+    const result = { user: this.current, identity: isEntrance ? (given[0] ?? '') : undefined };
     if (names.isLogout(method, pathname) && !isFirst) this.next();
     return result;
   }
@@ -159,9 +145,4 @@ class Users {
     this.current++;
     this.identities = [];
   }
-}
-
-/** True for a GraphQL document with a password in its text. */
-function isEmbedded(value: string): boolean {
-  return /^\s*mutation\b[^]*\bpassword\s*:\s*"/.test(value);
 }

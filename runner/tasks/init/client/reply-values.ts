@@ -28,7 +28,7 @@ export function replyValues({ headers, body }: HttpReply): ReplyValue[] {
   const values: ReplyValue[] = [];
   const queue = [{ value: body, key: '', owner: '', code: BODY }];
   for (const [key, value] of Object.entries(headers))
-    if (key !== 'set-cookie' && (isCredential(key) || /^(etag|location)$/.test(key)))
+    if (key !== 'set-cookie' && (isCredential(key) || /^(etag|location)$|^x-/.test(key)))
       queue.push({ value, key, owner: '', code: member(new Code('reply.headers'), key) });
   for (const { value, key, owner, code } of queue) {
     if (typeof value === 'number' || (typeof value === 'string' && value !== ''))

@@ -35,35 +35,47 @@ export interface Filling {
 
 const CAPACITY = /(seats|stock|capacity|quantity|qty|uses|slots|spots|tickets|available|remaining)$/i;
 const DEPTH_MAX = 4;
+/** After this many values, nested objects and lists stay empty. A type with 40 fields of its own type would need 40⁴. */
+const VALUES_MAX = 300;
 
-/** Merges `allOf`, and the first alternative that is not null. */
-function flat(value: unknown, depth = 0): Schema & { properties: Schema; required: unknown[] } {
-  const { allOf, oneOf, anyOf, ...own } = objectIn(value);
-  const alternative = listIn(oneOf ?? anyOf)
-    .filter((one) => objectIn(one)['type'] !== 'null')
-    .slice(0, 1);
-  const parts = [
-    ...(depth < DEPTH_MAX ? [...listIn(allOf), ...alternative] : []).map((one) => flat(one, depth + 1)),
-    own,
-  ];
+type FlatSchema = Schema & { properties: Schema; required: ReadonlySet<unknown> };
+
+const flattened = new WeakMap<Schema, FlatSchema>();
+
+/** Merges `allOf`, and the first alternative that is not null. Each part counts once, because parts can form cycles. */
+function flat(value: unknown): FlatSchema {
+  const root = objectIn(value);
+  if (flattened.has(root)) return flattened.get(root)!;
+  const seen = new Set<Schema>();
+  const partsOf = (part: Schema, depth: number): Schema[] => {
+    if (seen.has(part)) return [];
+    seen.add(part);
+    const { allOf, oneOf, anyOf, ...own } = part;
+    const alternative = listIn(oneOf ?? anyOf).filter((one) => objectIn(one)['type'] !== 'null');
+    const inner = depth < DEPTH_MAX ? [...listIn(allOf), ...alternative.slice(0, 1)] : [];
+    return [...inner.flatMap((one) => partsOf(objectIn(one), depth + 1)), own];
+  };
+  const parts = partsOf(root, 0);
   const merged = (all: readonly unknown[]): Schema =>
     Object.fromEntries(all.flatMap((one) => Object.entries(objectIn(one))));
   const schema = merged(parts);
-  return {
+  flattened.set(root, {
     ...schema,
     type: [schema['type']].flat().find((type) => type !== 'null'),
     properties: merged(parts.map((one) => one['properties'])),
-    required: parts.flatMap((one) => listIn(one['required'])),
-  };
+    required: new Set(parts.flatMap((one) => listIn(one['required']))),
+  });
+  return flattened.get(root)!;
 }
 
 /** Lists the fields of the body, and those of the objects directly in it. */
 export function fieldNames({ body }: Endpoint): string[] {
-  const declared = Object.entries(flat(body?.schema).properties);
-  return [
-    ...declared.flatMap(([name, one]) => [name, ...Object.keys(flat(one).properties)]),
-    ...Object.keys(objectIn(body?.example)),
-  ];
+  const names = new Set(Object.keys(objectIn(body?.example)));
+  for (const [name, field] of Object.entries(flat(body?.schema).properties)) {
+    names.add(name);
+    if (names.size < VALUES_MAX) for (const inner of Object.keys(flat(field).properties)) names.add(inner);
+  }
+  return [...names];
 }
 
 export function sampleCall({ method, path, parameters, body }: Endpoint, filling: Filling): Call {
@@ -101,29 +113,30 @@ export function sampleCall({ method, path, parameters, body }: Endpoint, filling
 }
 
 /** Describes an example, so that its ids and credentials are replaced like those of any other body. */
-function schemaOf(example: unknown, depth = 0): Schema {
-  if (depth > DEPTH_MAX) return {};
+function schemaOf(example: unknown, depth = 0, budget = { values: VALUES_MAX }): Schema {
+  if (depth > DEPTH_MAX || (--budget.values < 0 && depth > 1)) return {};
   if (Array.isArray(example))
-    return { type: 'array', maxItems: example.length, items: schemaOf(example[0], depth + 1) };
+    return { type: 'array', maxItems: example.length, items: schemaOf(example[0], depth + 1, budget) };
   if (!isObject(example)) return example === null ? { const: null } : { type: typeof example, example };
-  const properties = Object.fromEntries(Object.entries(example).map(([name, one]) => [name, schemaOf(one, depth + 1)]));
-  return { type: 'object', properties, required: Object.keys(example) };
+  const properties = Object.entries(example).map(([name, one]) => [name, schemaOf(one, depth + 1, budget)] as const);
+  return { type: 'object', properties: Object.fromEntries(properties), required: Object.keys(example) };
 }
 
-function valueOf(name: string, given: unknown, filling: Filling, depth = 0): unknown {
+function valueOf(name: string, given: unknown, filling: Filling, depth = 0, budget = { values: VALUES_MAX }): unknown {
   const schema = flat(given);
   const { type, properties, required, items } = schema;
+  const isCutOff = --budget.values < 0 || depth >= DEPTH_MAX;
   if (type === 'array' || items !== undefined) {
-    const length = depth >= DEPTH_MAX || schema['maxItems'] === 0 ? 0 : Math.min(Number(schema['minItems']) || 1, 10);
-    return Array.from({ length }, () => valueOf(name, items, filling, depth + 1));
+    const length = isCutOff || schema['maxItems'] === 0 ? 0 : Math.min(Number(schema['minItems']) || 1, 10);
+    return Array.from({ length }, () => valueOf(name, items, filling, depth + 1, budget));
   }
   if (type !== 'object' && Object.keys(properties).length === 0) return scalarOf(name, schema, filling);
-  const fields = Object.entries(depth < DEPTH_MAX ? properties : {}).flatMap(([key, field]) => {
+  const fields = Object.entries(isCutOff ? {} : properties).flatMap(([key, field]) => {
     const qualified = key === 'id' && name !== '' ? `${name}Id` : key;
     const isWanted = (): boolean =>
       depth < 3 && filling.includes(key) && (!isId(key) || filling.link(qualified) !== undefined);
-    if (objectIn(field)['readOnly'] === true || !(required.includes(key) || isWanted())) return [];
-    return [[key, valueOf(qualified, field, filling, depth + 1)] as const];
+    if (objectIn(field)['readOnly'] === true || !(required.has(key) || isWanted())) return [];
+    return [[key, valueOf(qualified, field, filling, depth + 1, budget)] as const];
   });
   return Object.fromEntries(fields);
 }

@@ -14,7 +14,7 @@ export interface Proposal {
   /** The ways to send it, with the best first. */
   readonly variants: readonly Call[];
   /** Returns further variants that avoid an error. */
-  repair?(error: string): Call[];
+  repair?(failure: Attempt): Call[];
   /** Sequences of other requests, one of which may have to precede it. */
   readonly preludes: Proposal[][];
 }
@@ -45,7 +45,7 @@ export function tryRequests(
     rehearsal.unique++;
     for (const { variants } of prelude) rehearsal.attempt(...variants);
     const first = rehearsal.attempt(...proposal.variants);
-    const repaired = first.error === null ? [] : (proposal.repair?.(first.error) ?? []);
+    const repaired = first.error === null ? [] : (proposal.repair?.(first) ?? []);
     return repaired.length > 0 ? rehearsal.attempt(...repaired) : first;
   };
   const taken = new Set<string>();

@@ -121,6 +121,19 @@ describe('an OpenAPI document', () => {
     expect(api.unresolved).toEqual(['https://a.invalid/c.json']);
   });
 
+  const wide = (value: string): string => Array.from({ length: 60 }, (_, i) => `f${i}: ${value}`).join(', ');
+  it.each([
+    ['fields', `schema: &a { required: [${wide('').replaceAll(':', '')}], properties: { ${wide('*a')} } }`],
+    ['lists', `schema: &a { properties: { ${wide('{ minItems: 10, items: *a }')} } }`],
+    ['allOf', `schema: &a { allOf: [${'*a, '.repeat(100)}], properties: { ${wide('*a')} } }`],
+    ['an example', `example: &a { ${wide('*a')} }`],
+    ['a pattern', `schema: { properties: { a: { type: string, pattern: '^(a{9999}){99999}b{999999999}$' } } }`],
+  ])('gives a small body despite a cycle or a repetition in %s', (_, media) => {
+    const text = `openapi: 3.0.3\npaths: { /a: { post: { requestBody: { content: { application/json: { ${media} } } } } } }`;
+    const filling = { suffix: 1, usesExample: true, includes: () => true, link: () => undefined };
+    expect(callCode('send', sampleCall(readApi('/doc', text).endpoints[0]!, filling)).length).toBeLessThan(20_000);
+  });
+
   it('gives valid code, however invalid its schemas are', () => {
     const keyword = fc.constantFrom(
       ...'type properties items allOf oneOf enum example pattern minLength minItems required $ref'.split(' '),

@@ -15,7 +15,7 @@ export function harOf(...requests: readonly Recorded[]): string {
       headers: Object.entries(headers).map(([name, value]) => ({ name, value })),
       postData: { mimeType: type ?? '', text: typeof body === 'string' ? body : JSON.stringify(body) },
     },
-    response: { status: 200, content: { text: JSON.stringify(reply) } },
+    response: { status: 200, content: { text: typeof reply === 'string' ? reply : JSON.stringify(reply) } },
   }));
   return JSON.stringify({ log: { entries } });
 }

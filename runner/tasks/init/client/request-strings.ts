@@ -1,0 +1,48 @@
+import { isUtf8 } from 'node:buffer';
+import { fieldsOf, GRAPHQL_DOCUMENT, leavesOf, type Exchange } from './har.js';
+
+export type NamedValue = readonly [name: string, value: string];
+
+const GRAPHQL_LITERAL = /(?:\b(\w+)\s*:\s*)?(?:"((?:[^"\\]|\\.)*)"|\b(\d+)\b)/g;
+const XML_VALUE = /<([\w:.-]+)(?:\s[^<>]*)?>(?:<!\[CDATA\[(.*?)\]\]>|([^<]+))/g;
+const XML_ATTRIBUTE = /\s(?!xmlns|xsi:|version=|encoding)([\w:.-]+)=(?:"([^"]*)"|'([^']*)')/g;
+const FORM_TEXT = /^[\w.%[\]-]+=[^&\s]*(&[\w.%[\]-]+=[^&\s]*)+$/;
+/** Matches `auth`, `sign-in`, `auth.login`, `v2`, `oauth2` and `2fa`. */
+const ROUTE_SEGMENT = /^([\p{L}_.,-]*|v\d[\d.]*|oauth2|2fa|\d{1,3})$/u;
+
+export function isRouteSegment(segment: string): boolean {
+  return ROUTE_SEGMENT.test(segment);
+}
+
+/** Returns the text that a string encodes, if it is the Base64 form of something readable. */
+export function fromBase64(value: string): { text: string; encoding: 'base64' | 'base64url' } | undefined {
+  const bytes = Buffer.from(value.length >= 8 ? value : '', 'base64');
+  const encoding = (['base64', 'base64url'] as const).find((one) => bytes.toString(one) === value);
+  const isReadable = isUtf8(bytes) && /^[^\p{C}]+$/u.test(bytes.toString());
+  return encoding && isReadable ? { text: bytes.toString(), encoding } : undefined;
+}
+
+/** Lists the values in a request's path, query, body and Basic authorization, including those in embedded documents. */
+export function requestStrings(exchange: Exchange): NamedValue[] {
+  const basic = /^Basic (\S+)$/i.exec(exchange.headers['authorization'] ?? '')?.[1] ?? '';
+  const [user = '', password = ''] = Buffer.from(basic, 'base64').toString().split(/:(.*)/s);
+  const all: NamedValue[] = [
+    ['username', user],
+    ['password', password],
+    ...exchange.segments.filter((segment) => !isRouteSegment(segment)).map((segment) => ['', segment] as const),
+    ...fieldsOf(exchange).flatMap((field) => partsOf(field, exchange.body?.value === field[1])),
+  ];
+  return all.filter(([, value]) => value.trim() !== '');
+}
+
+/** @param isRaw true if the value is a whole body or a decoded string, which may hold several values without names */
+function partsOf([name, value]: NamedValue, isRaw: boolean): NamedValue[] {
+  const matches = (pattern: RegExp): NamedValue[] =>
+    [...value.matchAll(pattern)].map(([, key = '', first, second]) => [key, (first ?? second ?? '').trim()]);
+  if (/^(query)?$/.test(name) && GRAPHQL_DOCUMENT.test(value)) return matches(GRAPHQL_LITERAL);
+  if (/^\s*<[?\w]/.test(value) && value.includes('/')) return [...matches(XML_VALUE), ...matches(XML_ATTRIBUTE)];
+  if (FORM_TEXT.test(value)) return [...new URLSearchParams(value)];
+  const decoded = fromBase64(value)?.text;
+  if (decoded !== undefined) return leavesOf(decoded, name).flatMap((leaf) => partsOf(leaf, leaf[1] === decoded));
+  return isRaw ? value.split(/\r?\n|(?<=^[^:\n]*):/).map((part) => [name, part]) : [[name, value]];
+}

@@ -52,6 +52,16 @@ it('writes what the trial shows, hides private files, and checks later edits', a
   expect(readFileSync(place.path(SCENARIO), 'utf8')).toBe(edited);
 });
 
+it('starts every replica, and later results show what the compose file has that the scenario lacks', async () => {
+  const compose = 'services: { app: { build: ., scale: 2, mem_limit: 1g } }';
+  const place = application({ 'server.js': LISTEN, 'compose.yaml': compose });
+  expect(await init(place)).toMatchObject({ listening: [{ node: 'web' }, { node: 'web-2' }], obstacles: [] });
+  for (const command of [['run'], ['fuzz', '--runs', '1']]) {
+    const { stdout } = await place.run([...command, SCENARIO]);
+    expect(stdout).toMatch(/not checked[^]*compose service app.*not simulated: mem_limit 1g/);
+  }
+});
+
 it('reports obstacles that hide each other', async () => {
   const files = {
     'migrate.js': "console.error('no such table'); process.exit(3);",

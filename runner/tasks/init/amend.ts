@@ -3,7 +3,7 @@ import { POSTGRES, SQLITE_DRIVERS } from './backends.js';
 import { configureDatabase } from './configure-database.js';
 import { backendOfUrl, DIALECT } from './connections.js';
 import { hasFailed, missingCode, missingVariables, unreachable } from './diagnose.js';
-import { APP_NODE, SETUP_SECONDS, type Draft } from './draft.js';
+import { SETUP_SECONDS, type Draft } from './draft.js';
 import { madeUpValue } from './made-up-values.js';
 import type { TrialStart } from './trial-start.js';
 
@@ -34,7 +34,7 @@ export function amend(draft: Draft, trial: TrialStart): void {
   if (listener !== undefined) {
     draft.port = listener.port;
     draft.setupSeconds = Math.max(SETUP_SECONDS, Math.ceil((2 * listener.time) / US_PER_SECOND));
-    if (listener.isLoopback) draft.addresses.set(`${APP_NODE}:${listener.port}`, APP_NODE);
+    for (const node of listener.isLoopback ? draft.replicas : []) draft.addresses.set(`${node}:${listener.port}`, node);
   } else if (trial.crash === null && trial.errors.length + addresses.length + draft.obstacles.length === 0)
     draft.setupSeconds = SLOW_SETUP_SECONDS;
 }

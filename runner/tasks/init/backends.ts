@@ -30,25 +30,27 @@ export const POSTGRES: Backend = {
   ],
 };
 
+export const REDIS: Backend = {
+  title: 'Redis',
+  service: { name: 'redis', node: 'redis' },
+  word: /^(rediss?|redis-stack(-server)?|valkey|keydb|dragonfly)$/i,
+  ports: [6379],
+  drivers: [
+    'redis',
+    'ioredis',
+    '@redis/client',
+    'bull',
+    'bullmq',
+    'github.com/redis/go-redis',
+    'github.com/go-redis/redis',
+  ],
+};
+
 export const SQLITE_DRIVERS = ['better-sqlite3', 'sqlite3', '@libsql/client', 'libsql'];
 
 export const BACKENDS: readonly Backend[] = [
   POSTGRES,
-  {
-    title: 'Redis',
-    service: { name: 'redis', node: 'redis' },
-    word: /^(rediss?|redis-stack(-server)?|valkey|keydb|dragonfly)$/i,
-    ports: [6379],
-    drivers: [
-      'redis',
-      'ioredis',
-      '@redis/client',
-      'bull',
-      'bullmq',
-      'github.com/redis/go-redis',
-      'github.com/go-redis/redis',
-    ],
-  },
+  REDIS,
   {
     title: 'SMTP',
     service: { name: 'smtp', node: 'mail' },

@@ -2,7 +2,7 @@ import { namesIn } from '../../input/files/files.js';
 import { POSTGRES } from './backends.js';
 import { DIALECT } from './connections.js';
 import { missingVariables } from './diagnose.js';
-import type { Draft } from './draft.js';
+import { portsOf, type Draft } from './draft.js';
 import type { TrialStart } from './trial-start.js';
 
 const SETTING =
@@ -24,7 +24,7 @@ export function configureDatabase(draft: Draft, trial: TrialStart): void {
     const [, prefix, setting] = SETTING.exec(name)!;
     const usual = {
       HOST: node.name,
-      PORT: String(POSTGRES.ports[0]),
+      PORT: String(portsOf(node)[0]),
       DATABASE: database,
       USER: user,
       PASSWORD: 'password',

@@ -5,14 +5,18 @@ import {
   backendNamed,
   BACKENDS,
   POSTGRES,
+  REDIS,
   SQLITE_DRIVERS,
   unsupportedRemedy,
   type Backend,
 } from './backends.js';
-import type { ComposeService } from './compose.js';
-import { isLocal, type Draft, type ServiceNode } from './draft.js';
+import { addServers } from './compose/servers.js';
+import type { ComposeService } from './compose/service.js';
+import { isLocal, portsOf, type Draft, type ServiceNode } from './draft.js';
 import { isPlaceholder } from './made-up-values.js';
 
+/** Trials add the further hosts that the application really calls. */
+const STUBS_MAX = 50;
 const DATABASE = /(^|_)(DB|DATABASE|TYPEORM)(_|$)/;
 export const DIALECT = /(^|_)(DB|DATABASE|TYPEORM)(_(CLIENT|TYPE|DIALECT|DRIVER|CONNECTION|ENGINE|PROVIDER|VENDOR))?$/;
 const URL_NAME = /_(URL|URI|DSN|CONNECTION_STRING)$/;
@@ -37,10 +41,11 @@ export function isSwitchedOff({ variables }: Draft, name: string): boolean {
 
 /** Finds the servers to which the application connects, and adds a node or an obstacle for each. */
 export class Connections {
-  private readonly nodes = new Map<ComposeService, ServiceNode>();
+  readonly nodes = new Map<ComposeService, ServiceNode>();
   /** The unsupported backends that a variable selects. */
   private readonly selected = new Map<Backend, readonly [name: string, value: string]>();
   private readonly avoided = new Set<Backend>();
+  private dialect = '';
 
   /** @param services the services of the compose file, except the application */
   constructor(
@@ -50,8 +55,12 @@ export class Connections {
 
   connect(): void {
     const { draft } = this;
-    for (const service of this.services) if (service.backend?.service) this.addService(service, service.backend);
+    const namedHosts = new Set([...draft.variables].flatMap(([name, value]) => hostIn(name, value) ?? []));
+    const servers = this.services.filter((one) => this.isServer(one, namedHosts));
+    this.add(new Map(servers.map((one) => [one, one.backend!])));
     for (const [name, value] of draft.variables) if (DATABASE.test(name)) this.steer(name, value);
+    const isDialect = (value: string): boolean => value.includes('sqlite') || backendNamed(value) !== undefined;
+    this.dialect = [...draft.variables].find(([name, value]) => DIALECT.test(name) && isDialect(value))?.[1] ?? '';
     const variables = [...draft.variables].filter(([name]) => !isSwitchedOff(draft, name) && !/(^|_)TEST_/.test(name));
     for (const [name, value] of variables) {
       if (value.includes('://')) this.followUrl(name, value);
@@ -65,29 +74,23 @@ export class Connections {
     if (draft.project.uses(...POSTGRES.drivers) && !hasSqlite && !draft.find(POSTGRES))
       draft.route('localhost', POSTGRES.ports[0]!, draft.add(POSTGRES));
     for (const [{ ports }, node] of this.nodes) {
-      const port = ports.find(({ target }) => node.backend.ports.includes(target));
+      const port = ports.find(({ target }) => portsOf(node).includes(target));
       if (!node.isReached && port !== undefined) draft.route('localhost', port.published, node);
     }
     for (const [name, host] of Object.entries(API_HOSTS)) if (draft.project.uses(name)) draft.stub(host);
     for (const backend of BACKENDS) if (backend.service === undefined) this.reportUnsupported(backend);
   }
 
-  private get dialect(): string {
-    const isDialect = (value: string): boolean => value.includes('sqlite') || backendNamed(value) !== undefined;
-    return [...this.draft.variables].find(([name, value]) => DIALECT.test(name) && isDialect(value))?.[1] ?? '';
+  /** A service that is not started by default is a node only if a variable names it, or no other has its backend. */
+  private isServer(service: ComposeService, namedHosts: ReadonlySet<string>): boolean {
+    const { backend, isActive, hosts, replicas } = service;
+    if (backend?.service === undefined) return false;
+    const isOnlyOne = replicas > 0 && !this.services.some((one) => one.backend === backend && one.isActive);
+    return isActive || isOnlyOne || hosts.some((host) => namedHosts.has(host));
   }
 
-  private addService(service: ComposeService, backend: Backend): void {
-    const { draft } = this;
-    const node = draft.add(backend, service.name);
-    this.nodes.set(service, node);
-    const password = /--requirepass\s+["']?([^\s"']+)/.exec(service.command ?? '')?.[1];
-    const user = service.env.get('POSTGRES_USER');
-    configure(node, user, password, service.env.get('POSTGRES_DB') || user);
-    const scripts = service.mounts
-      .filter(({ source, target }) => target.startsWith('/docker-entrypoint-initdb.d') && draft.project.has(source))
-      .sort((a, b) => (a.target < b.target ? -1 : 1));
-    if (scripts.length > 0) node.options.init = scripts.map(({ source }) => draft.pathTo(source));
+  private add(services: ReadonlyMap<ComposeService, Backend>): void {
+    for (const [service, node] of addServers(this.draft, services)) this.nodes.set(service, node);
   }
 
   /** Changes a variable that selects an unsupported database, if the application has a driver for a supported one. */
@@ -128,6 +131,7 @@ export class Connections {
       /^https?$/.test(scheme) &&
       !isLocal(url.hostname) &&
       !OWN_URL.test(name) &&
+      draft.stubs.size < STUBS_MAX &&
       !draft.nodes.includes(url.hostname)
     )
       draft.stub(url.hostname, port);
@@ -168,15 +172,21 @@ export class Connections {
   }
 
   private serviceAt(host: string, port: number | undefined): ComposeService | undefined {
-    return this.services.find(({ hosts, ports }) =>
-      isLocal(host) ? ports.some(({ published }) => published === port) : hosts.includes(host),
+    const isLoopback = isLocal(host);
+    const matching = this.services.filter(({ hosts, ports }) =>
+      isLoopback ? ports.some(({ published }) => published === port) : hosts.includes(host),
     );
+    return matching.find(({ isActive }) => isActive) ?? matching[0];
   }
 
   private reach(backend: Backend, host: string, port: number): ServiceNode {
     const { draft } = this;
     const service = this.serviceAt(host, port);
-    const node = service?.backend === backend ? this.nodes.get(service)! : (draft.find(backend) ?? draft.add(backend));
+    // An unknown image is the server itself, unless there is another one, of which it may be a proxy.
+    const isUnknown = service !== undefined && service.backend === undefined && !this.nodes.has(service);
+    if (isUnknown && draft.find(backend) === undefined) this.add(new Map([[service, backend]]));
+    const own = service && this.nodes.get(service);
+    const node = own?.backend === backend ? own : (draft.find(backend) ?? draft.add(backend));
     draft.route(host, port, node);
     return node;
   }
@@ -209,8 +219,15 @@ export class Connections {
   }
 }
 
-function configure({ backend, options }: ServiceNode, user?: string, password?: string, database?: string): void {
-  if (backend.service!.name === 'redis' && password) options.password = password;
-  if (backend === POSTGRES && database) options.database ??= database;
-  if (backend === POSTGRES && user) options.user ??= user;
+function hostIn(name: string, value: string): string | undefined {
+  if (value.includes('://')) return URL.canParse(value) ? new URL(value).hostname : undefined;
+  return HOST_NAME.test(name) ? value.split(':')[0] : undefined;
+}
+
+function configure(node: ServiceNode, user?: string, password?: string, database?: string): void {
+  if (node.backend === REDIS && password) node.options.password = password;
+  if (node.backend !== POSTGRES) return;
+  const { options } = node.primary ?? node;
+  if (database) options.database ??= database;
+  if (user) options.user ??= user;
 }

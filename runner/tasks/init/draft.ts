@@ -1,16 +1,33 @@
 import { relative } from 'node:path';
 import type { Obstacle } from '../../../report/json/init-report.js';
-import { POSTGRES, type Backend } from './backends.js';
+import { POSTGRES, REDIS, type Backend } from './backends.js';
 import type { Project } from './project.js';
 
 export const FOLDER = 'splitbrain';
 export const APP_NODE = 'web';
 export const SETUP_SECONDS = 5;
+const LISTED_MAX = 40;
 
 export interface ServiceNode {
   readonly name: string;
   readonly backend: Backend;
-  readonly options: { database?: string; user?: string; password?: string; init?: string[] };
+  readonly options: {
+    database?: string;
+    user?: string;
+    password?: string;
+    init?: string[];
+    port?: number;
+    maxConnections?: number;
+    persistence?: 'snapshots' | 'everysec' | 'always';
+    newerFeatures?: 'error';
+    standbyOf?: string;
+    replicaOf?: string;
+    settings?: Record<string, string>;
+  };
+  /** The settings with which every SQL session starts. */
+  readonly sessionDefaults: Map<string, string>;
+  /** Set for a replica: the node at the start of its chain of replication. */
+  primary?: ServiceNode;
   /** True if a variable or an address leads the application to this node. */
   isReached: boolean;
 }
@@ -28,7 +45,8 @@ export class Draft {
   /** The commands of the application's node, in order. The last one starts the server. */
   readonly commands: string[] = [];
   envFile: string | undefined;
-  sample: ReadonlyMap<string, string> = new Map();
+  /** The nodes that run the application. */
+  readonly replicas = [APP_NODE];
   /** The variables that differ from the sample. */
   readonly env = new Map<string, string>();
   readonly services: ServiceNode[] = [];
@@ -42,18 +60,43 @@ export class Draft {
   readonly read: string[] = [];
   readonly obstacles: ManifestObstacle[] = [];
   readonly notes: string[] = [];
+  /** The scenario's field of that name. */
+  readonly notChecked = new Map<string, string>();
+  private sample: ReadonlyMap<string, string> = new Map();
+  private merged = new Map<string, string>();
 
   constructor(readonly project: Project) {}
 
-  get variables(): Map<string, string> {
-    return new Map([...this.sample, ...this.env]);
+  /** The sample with the changes in `env`. The map follows later changes. */
+  get variables(): ReadonlyMap<string, string> {
+    return this.merged;
   }
 
   get nodes(): string[] {
-    return [APP_NODE, ...this.services.map(({ name }) => name), ...this.stubs.values()];
+    return [...this.replicas, ...this.services.map(({ name }) => name), ...this.stubs.values()];
+  }
+
+  useSample(sample: ReadonlyMap<string, string>): void {
+    this.sample = sample;
+    this.merged = new Map([...sample, ...this.env]);
+  }
+
+  /** Records the parts of something that the scenario lacks. */
+  omit(subject: string, parts: readonly string[]): void {
+    const unique = [...new Set(parts)];
+    if (unique.length === 0) return;
+    const more = unique.length > LISTED_MAX ? ` and ${unique.length - LISTED_MAX} more` : '';
+    const list = unique.slice(0, LISTED_MAX).join(', ') + more;
+    this.notChecked.set(subject, `not simulated: ${list}`);
+    this.notes.push(`These parts of ${subject} are not simulated: ${list}.`);
+  }
+
+  addReplica(): void {
+    this.replicas.push(nodeName(APP_NODE, this.nodes));
   }
 
   set(name: string, value: string): void {
+    this.merged.set(name, value);
     if (this.sample.get(name) === value) this.env.delete(name);
     else this.env.set(name, value);
   }
@@ -63,19 +106,22 @@ export class Draft {
     return relative(this.project.path(FOLDER), this.project.path(file)).replaceAll('\\', '/');
   }
 
+  /** Returns the primary that the application uses. */
   find(backend: Backend): ServiceNode | undefined {
-    return this.services.find((one) => one.backend === backend);
+    const primaries = this.services.filter((one) => one.backend === backend && one.primary === undefined);
+    return primaries.find(({ isReached }) => isReached) ?? primaries[0];
   }
 
   add(backend: Backend, name = backend.service!.node): ServiceNode {
-    const node = { name: nodeName(name, this.nodes), backend, options: {}, isReached: false };
+    const options: ServiceNode['options'] = backend === REDIS ? { persistence: 'snapshots' } : {};
+    const node = { name: nodeName(name, this.nodes), backend, options, sessionDefaults: new Map(), isReached: false };
     this.services.push(node);
     return node;
   }
 
   /** Leads the connections to an address to a node. */
   route(host: string, port: number, node: ServiceNode): void {
-    const { ports } = node.backend;
+    const ports = portsOf(node);
     node.isReached = true;
     if (host === node.name && ports.includes(port)) return;
     this.addresses.set(addressText(host, port), ports.includes(port) ? node.name : `${node.name}:${ports[0]}`);
@@ -85,7 +131,7 @@ export class Draft {
   urlOf(backend: Backend): string {
     const node = this.find(backend) ?? this.add(backend);
     const { user = 'postgres', database = user } = node.options;
-    const address = `${node.name}:${backend.ports[0]}`;
+    const address = `${node.name}:${portsOf(node)[0]}`;
     node.isReached = true;
     if (backend !== POSTGRES) return `${backend.service!.name}://${address}`;
     return `postgres://${encodeURIComponent(user)}:password@${address}/${encodeURIComponent(database)}`;
@@ -95,6 +141,10 @@ export class Draft {
     if (!this.stubs.has(host)) this.stubs.set(host, stubName(host, this.nodes));
     this.addresses.set(...stubAddress(host, port, this.stubs.get(host)!));
   }
+}
+
+export function portsOf({ backend, options }: ServiceNode): readonly number[] {
+  return options.port === undefined ? backend.ports : [options.port];
 }
 
 export function isLocal(host: string): boolean {

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { namesIn } from '../../input/files/files.js';
 import { POSTGRES } from './backends.js';
 import type { Draft } from './draft.js';
@@ -42,7 +43,8 @@ export function addGoMigrations(draft: Draft): void {
   const options = draft.find(POSTGRES)?.options;
   const sql = GO_SCHEMAS.find((path) => draft.project.has(path));
   if (options === undefined || sql === undefined || draft.project.uses(...GO_MIGRATORS)) return;
-  if (!options.init?.length) options.init = [draft.pathTo(sql)];
+  const hasSchema = options.init?.some((step) => !draft.files.has(basename(step)));
+  if (!hasSchema) options.init = [...(options.init ?? []), draft.pathTo(sql)];
 }
 
 /** Prefers `migrate:up` to `migrate`, which is then often the bare tool. */

@@ -1,19 +1,24 @@
-import { basename } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { shown } from '../../input/files/files.js';
-import { findCompose, type ComposeService } from './compose.js';
+import { Application } from './compose/application.js';
+import { findCompose } from './compose/find-compose.js';
+import type { ComposeService } from './compose/service.js';
 import { Connections, isSwitchedOff } from './connections.js';
 import { Draft } from './draft.js';
-import { interpolate } from '../../../runtime/shell/interpolate.js';
 import { madeUpValue } from './made-up-values.js';
 import { addGoMigrations, addMigrations } from './migrations.js';
 import type { Project } from './project.js';
-import { findSample, readSample, skippedSamples } from './sample-env.js';
+import { boundedInterpolation, findSample, readSample, skippedSamples } from './sample-env.js';
 import type { Start } from './start-command.js';
 
 const LISTED_MAX = 8;
+/** Parsing a YAML mapping takes quadratic time, and every trial parses the scenario. */
+const ENV_MAX = 5000;
 
-/** Derives a scenario from a project's files, without running anything. */
+/**
+ * Derives a scenario from a project's files, without running anything.
+ * @throws UsageError if the scenario would have too many variables of its own
+ */
 export function readManifests(project: Project, start: Start | undefined): Draft {
   const draft = new Draft(project);
   const goCommands = start?.otherGoCommands;
@@ -29,31 +34,38 @@ export function readManifests(project: Project, start: Start | undefined): Draft
   makeUpSecrets(draft);
   const { files = [], services = [] } = attempt(draft, () => findCompose(project, draft.variables)) ?? {};
   draft.read.push(...files);
-  const app = applicationIn(project, services);
-  for (const [name, value] of app?.env ?? [])
-    if (value !== '' || madeUpValue(name, draft.variables.get(name) ?? '')) draft.set(name, value);
+  const app = Application.find(draft, services);
+  app?.setVariables();
   makeUpSecrets(draft);
-  const others = services.filter((service) => service !== app);
-  new Connections(draft, others).connect();
-  const omitted = others.filter(({ name, backend }) => !backend && !draft.stubs.has(name)).map(({ name }) => name);
-  if (omitted.length > 0) draft.notes.push(`These compose services are left out: ${omitted.join(', ')}.`);
-  const ports = [
-    ...['PORT', 'APP_PORT', 'SERVER_PORT'].map((name) => draft.variables.get(name)),
-    app?.ports[0]?.target,
-  ];
+  if (draft.env.size > ENV_MAX)
+    throw new UsageError(
+      'file',
+      `the sample and the compose file need ${draft.env.size} entries in the scenario's env, but the limit is ${ENV_MAX}`,
+      'put their values into the sample, which can have any number',
+    );
+  const others = services.filter((service) => !app?.services.includes(service));
+  const connections = new Connections(draft, others);
+  connections.connect();
+  app?.addNodes();
+  const ports = [...['PORT', 'APP_PORT', 'SERVER_PORT'].map((name) => draft.variables.get(name)), app?.port];
   draft.port = ports.map(Number).find((port) => port > 0) ?? draft.port;
-  if (start === undefined) return draft;
-  // The directory of a volume exists only in the container.
-  for (const { target } of app?.mounts ?? [])
-    for (const [name, value] of draft.variables)
-      if (`${value.replace(/^(file|sqlite):(\/\/)?/, '')}/`.startsWith(`${target}/`))
-        draft.set(name, value.replace(target, '/data'));
+  if (start !== undefined) addCommands(draft, start, services);
+  app?.finish();
+  const omitted = others.filter((service) => !connections.nodes.has(service));
+  draft.omit(
+    'the compose file',
+    omitted.map(({ name }) => `the service ${name}${draft.stubs.has(name) ? ' (a stub answers for it)' : ''}`),
+  );
+  return draft;
+}
+
+function addCommands(draft: Draft, start: Start, services: readonly ComposeService[]): void {
+  const { project } = draft;
   draft.commands.push(start.command);
   const deployment =
     attempt(draft, () => [project.text('Procfile'), project.text('Dockerfile').match(/^CMD.*/m)?.[0]]) ?? [];
-  if (goCommands !== undefined) addGoMigrations(draft);
-  else addMigrations(draft, [...deployment, ...services.map(({ command }) => command)].join('\n'));
-  return draft;
+  if (start.otherGoCommands !== undefined) addGoMigrations(draft);
+  else addMigrations(draft, [...deployment, ...services.map(({ words }) => words.join(' '))].join('\n'));
 }
 
 /** An invalid file is one obstacle among others, and does not end the search. */
@@ -79,17 +91,18 @@ function addSample(draft: Draft): void {
       'The private .env is hidden, and has no sample. Put its variables in env, or add envFile: ../.env.',
     );
   if (file === undefined) return;
-  draft.sample = readSample(file);
+  draft.useSample(readSample(file));
   draft.envFile = draft.pathTo(file);
   draft.read.push(file);
   makeUpSecrets(draft);
-  draft.sample = readSample(file, Object.fromEntries(draft.env));
-  for (const [name, value] of draft.variables)
-    if (value.includes('${'))
-      draft.set(
-        name,
-        interpolate(value, draft.variables, () => ''),
-      );
+  draft.useSample(readSample(file, Object.fromEntries(draft.env)));
+  const expand = boundedInterpolation(file, draft.variables);
+  const references = [...draft.variables].filter(([, value]) => value.includes('${'));
+  for (const [name, value] of references)
+    draft.set(
+      name,
+      expand(value, () => ''),
+    );
 }
 
 /** An empty secret stays empty if a value could switch on a feature whose other settings are empty too. */
@@ -101,16 +114,6 @@ function makeUpSecrets(draft: Draft): void {
       isSwitchedOff(draft, name) || ['ID', 'USER', 'USERNAME'].some((end) => variables.get(feature + end) === '');
     if (value !== '' || !(isUnused || name.includes('REDIS'))) draft.set(name, madeUpValue(name, value) ?? value);
   }
-}
-
-function applicationIn(project: Project, services: readonly ComposeService[]): ComposeService | undefined {
-  const likelihood = ({ name, image, build, ports }: ComposeService): number =>
-    4 * Number(build === project.folder) +
-    3 * Number([name, image].includes(basename(project.name))) +
-    2 * Number(image === 'node' || project.folders.includes(build ?? '')) +
-    2 * Number(/^(app|api|web|server|backend)$/.test(name) && !/nginx|caddy|traefik/.test(image ?? '')) +
-    Number(ports.length > 0);
-  return services.filter((one) => !one.backend && likelihood(one) > 1).sort((a, b) => likelihood(b) - likelihood(a))[0];
 }
 
 function checkInstallation({ project, obstacles }: Draft, start: Start | undefined): void {

@@ -1,9 +1,13 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { UsageError } from '../../../engine/errors.js';
 import { readEnvFile } from '../../../runtime/env-file.js';
 import { isSampleEnvName } from '../../../runtime/javascript/fs/private-env.js';
-import { isFolder, namesIn, textIfReadable } from '../../input/files/files.js';
+import { interpolate } from '../../../runtime/shell/interpolate.js';
+import { isFolder, namesIn, shown, textIfReadable } from '../../input/files/files.js';
 import type { Project } from './project.js';
+
+const EXPANDED_CHARS_MAX = 10_000_000;
 
 /** True if the file exists and is a sample. A link to a private file is not one, whatever its name. */
 export function isSample(file: string): boolean {
@@ -12,6 +16,23 @@ export function isSample(file: string): boolean {
 
 export function readSample(file: string, overrides?: Record<string, string>): Map<string, string> {
   return new Map(Object.entries(readEnvFile(file, overrides)));
+}
+
+/** Returns `interpolate` for the values of one file. It throws a UsageError once they have become too long in total. */
+export function boundedInterpolation(
+  file: string,
+  variables: ReadonlyMap<string, string>,
+): (text: string, unset: (name: string) => string) => string {
+  let chars = 0;
+  const counted = (text: string | undefined): string | undefined => {
+    chars += text?.length ?? 0;
+    if (chars <= EXPANDED_CHARS_MAX) return text;
+    throw new UsageError(
+      'file',
+      `${shown(file)}: expected values of at most ${EXPANDED_CHARS_MAX} characters in total`,
+    );
+  };
+  return (text, unset) => interpolate(counted(text)!, { get: (name) => counted(variables.get(name)) }, unset);
 }
 
 function namedLikeSamples(project: Project): string[][] {

@@ -2,11 +2,16 @@ import { basename } from 'node:path';
 import { Document, isCollection, parseDocument, type Scalar, type YAMLMap } from 'yaml';
 import { HIDE_ENV_FILES } from '../../../runtime/javascript/fs/private-env.js';
 import type { DerivedClient } from './client/client-text.js';
-import { APP_NODE, SETUP_SECONDS, type Draft } from './draft.js';
+import { SETUP_SECONDS, type Draft } from './draft.js';
 
 const WORKLOAD_SECONDS = 5;
 const CHECK = { consistency: 'linearizable', model: 'self' };
 const STYLE = { lineWidth: 0, blockQuote: false } as const;
+
+/** The trial reports repeated keys. Looking for them here too would take time that is quadratic in the size of `env`. */
+export function parseScenario(text: string): Document {
+  return parseDocument(text, { uniqueKeys: false });
+}
 
 /** @param isTrial true for a trial, which runs before the stubs are written */
 export function scenarioText(draft: Draft, isTrial = false): string {
@@ -15,7 +20,7 @@ export function scenarioText(draft: Draft, isTrial = false): string {
       .toLowerCase()
       .match(/[a-z\d]+/g)
       ?.join('-') ?? 'application';
-  const programs = new Map<string, unknown>([[APP_NODE, draft.commands.join(' && ')]]);
+  const programs = new Map<string, unknown>(draft.replicas.map((node) => [node, draft.commands.join(' && ')]));
   for (const node of draft.services) programs.set(node.name, { [node.backend.service!.name]: node.options });
   for (const node of draft.stubs.values()) programs.set(node, { http: isTrial ? {} : { handler: `./${node}.mjs` } });
   const document = new Document({
@@ -38,6 +43,7 @@ export function scenarioText(draft: Draft, isTrial = false): string {
     check: CHECK,
     strict: true,
     swarm: {},
+    notChecked: draft.notChecked.size > 0 ? draft.notChecked : undefined,
   });
   const inline = [['nodes'], ['check'], ['clients', 'operations', 0], ...draft.nodes.map((node) => ['programs', node])];
   for (const node of inline.map((path) => document.getIn(path))) if (isCollection(node)) node.flow = true;
@@ -47,7 +53,7 @@ export function scenarioText(draft: Draft, isTrial = false): string {
 
 /** Gives a scenario another client file, and the requests of a derived one. Those that are left out become comments. */
 export function withClient(scenario: string, file: string, client: DerivedClient | undefined): string {
-  const document: Document = parseDocument(scenario);
+  const document = parseScenario(scenario);
   document.set('client', file);
   if (client === undefined) return document.toString(STYLE);
   const { requests, setupSeconds } = client;
@@ -78,7 +84,7 @@ export function withClient(scenario: string, file: string, client: DerivedClient
 
 /** Gives a scenario the client with which requests are tried. */
 export function withRehearsal(scenario: string, file: string): string {
-  const document: Document = parseDocument(scenario);
+  const document = parseScenario(scenario);
   document.set('client', file);
   document.delete('onFailure');
   document.delete('check');
@@ -87,7 +93,7 @@ export function withRehearsal(scenario: string, file: string): string {
 }
 
 export function withoutClient(scenario: string): string {
-  const document = parseDocument(scenario);
+  const document = parseScenario(scenario);
   for (const field of ['client', 'clients', 'script', 'check']) document.delete(field);
   return document.toString(STYLE);
 }

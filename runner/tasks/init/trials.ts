@@ -1,10 +1,11 @@
-import { isMap, isSeq, parseDocument, visit, type Document } from 'yaml';
+import { isMap, isSeq, visit } from 'yaml';
 import type { Obstacle } from '../../../report/json/init-report.js';
 import { whyNoMapping } from '../../../runtime/system/net/address-map.js';
 import { RunawayHandler, type Executor } from '../../workers/pool/executor.js';
 import { diagnose, hasFailed, missingCode, missingVariables, unreachable } from './diagnose.js';
 import { stubAddress } from './draft.js';
 import { plausibleValue } from './made-up-values.js';
+import { parseScenario } from './templates.js';
 import { emptyTrialStart, type TrialStart } from './trial-start.js';
 
 const STARTS_MAX = 16;
@@ -82,7 +83,7 @@ export class Trials {
 
   /** Returns the text itself if nothing applies, so that errors have its line numbers. */
   private patched(text: string): string {
-    const document: Document = parseDocument(text);
+    const document = parseScenario(text);
     const programs = document.get('programs');
     if (document.errors.length > 0 || !isMap(programs)) return text;
     const before = JSON.stringify(document);

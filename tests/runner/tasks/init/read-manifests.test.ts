@@ -5,27 +5,11 @@ import { amend } from '../../../../runner/tasks/init/amend.js';
 import { parse } from 'yaml';
 import { interpolate } from '../../../../runtime/shell/interpolate.js';
 import { Project } from '../../../../runner/tasks/init/project.js';
-import { readManifests } from '../../../../runner/tasks/init/read-manifests.js';
 import { findStart } from '../../../../runner/tasks/init/start-command.js';
 import { emptyTrialStart } from '../../../../runner/tasks/init/trial-start.js';
 import { scenarioText } from '../../../../runner/tasks/init/templates.js';
 import { folderWith } from '../../../runtime/programs.js';
-
-function projectWith(packages: string, files: Record<string, string>, scripts: object = {}): Project {
-  const names = packages.split(' ').filter(Boolean);
-  const manifest = {
-    scripts: { start: 'node server.js', ...scripts },
-    dependencies: Object.fromEntries(names.map((name) => [name, '5'])),
-  };
-  const installed = Object.fromEntries(names.map((name) => [`node_modules/${name}/package.json`, '{}']));
-  return new Project(folderWith({ 'package.json': JSON.stringify(manifest), '.git': '', ...installed, ...files }));
-}
-
-function derive(project: Project) {
-  const draft = readManifests(project, findStart(project));
-  const text = scenarioText(draft);
-  return { draft, text, scenario: parse(text) as Record<string, Record<string, unknown>> };
-}
+import { derive, projectWith } from './projects.js';
 
 const COMPOSE = `x-common: &common { restart: always, build: . }
 services:
@@ -38,7 +22,7 @@ services:
     ports: ["127.0.0.1:80:8080/tcp"]
   main_db:
     image: docker.io/library/postgres:16
-    environment: { POSTGRES_DB: 007 }
+    environment: { POSTGRES_DB: '007' }
     volumes: [{ type: bind, source: ./sql, target: /docker-entrypoint-initdb.d }]
   cache:
     image: valkey/valkey
@@ -56,7 +40,7 @@ describe('the compose file', () => {
       expect(scenario['programs']).toEqual({
         web: 'npm start',
         'main-db': { postgres: { database: '007', user: 'ann', init: ['../sql', 'npm run migrate:up'] } },
-        cache: { redis: {} },
+        cache: { redis: { persistence: 'snapshots' } },
       });
       expect(scenario['addresses']).toEqual({ 'main_db:5432': 'main-db', 'localhost:6380': 'cache:6379' });
       expect([scenario['env']!['PRICE'], draft.port, draft.obstacles]).toEqual(['$5=cheap', 8080, []]);
@@ -95,6 +79,16 @@ it('fills the placeholders of the sample, and leaves unused features alone', () 
     SPLITBRAIN_HIDE_ENV_FILES: true,
   });
   expect(scenario['addresses']).toEqual({ 'rates.test': 'rates', 'api.stripe.com': 'stripe' });
+});
+
+it('reads a large sample in linear time, and bounds the stubs and the expansion', () => {
+  const lines = (line: (i: number) => string): string => Array.from({ length: 5000 }, (_, i) => line(i)).join('\n');
+  const sample = lines((i) => `A${i}_SECRET=\nB${i}_HOST=h\nC${i}_URL=https://c${i}.test`);
+  const { draft } = derive(projectWith('', { '.env.example': sample }));
+  expect([draft.env.size, draft.stubs.size]).toEqual([5000, 50]);
+  expect(() => derive(projectWith('', { '.env.example': `${sample}\nLAST_SECRET=` }))).toThrow('the limit is 5000');
+  const doubling = `${lines((i) => `A${i}=\${LONG}`)}\nLONG=${'x'.repeat(100_000)}`;
+  expect(derive(projectWith('', { '.env.example': doubling })).draft.obstacles[0]!.message).toContain('characters');
 });
 
 it('writes any value as text', () => {

@@ -117,6 +117,7 @@ export class Credentials {
 
   private collectSession(exchange: Exchange, { values }: SessionRequest): void {
     for (const [value, kind] of values) this.add(value, this.madeUp(value, kind), kind);
+    for (const [, value] of fieldsOf(exchange)) if (fromBase64(value) !== undefined) this.add(value);
     const isPersonal = (name: string): boolean => /account|password/.test(this.kindOf(name) ?? '');
     for (const name of exchange.segments) if (isRouteSegment(name) && !isPersonal(name)) this.vocabulary.add(name);
     for (const [name] of fieldsOf(exchange)) if (isAccountName(name)) this.vocabulary.add(name);

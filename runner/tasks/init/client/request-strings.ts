@@ -6,6 +6,7 @@ export type NamedValue = readonly [name: string, value: string];
 const GRAPHQL_LITERAL = /(?:\b(\w+)\s*:\s*)?(?:"((?:[^"\\]|\\.)*)"|\b(\d+)\b)/g;
 const XML_VALUE = /<([\w:.-]+)(?:\s[^<>]*)?>(?:<!\[CDATA\[(.*?)\]\]>|([^<]+))/g;
 const XML_ATTRIBUTE = /\s(?!xmlns|xsi:|version=|encoding)([\w:.-]+)=(?:"([^"]*)"|'([^']*)')/g;
+const SHORT_BASE64_CHARS = 12;
 const FORM_TEXT = /^[\w.%[\]-]+=[^&\s]*(&[\w.%[\]-]+=[^&\s]*)+$/;
 /** Matches `auth`, `sign-in`, `auth.login`, `v2`, `oauth2` and `2fa`. */
 const ROUTE_SEGMENT = /^([\p{L}_.,-]*|v\d[\d.]*|oauth2|2fa|\d{1,3})$/u;
@@ -18,7 +19,9 @@ export function isRouteSegment(segment: string): boolean {
 export function fromBase64(value: string): { text: string; encoding: 'base64' | 'base64url' } | undefined {
   const bytes = Buffer.from(value.length >= 8 ? value : '', 'base64');
   const encoding = (['base64', 'base64url'] as const).find((one) => bytes.toString(one) === value);
-  const isReadable = isUtf8(bytes) && /^[^\p{C}]+$/u.test(bytes.toString());
+  // A short name such as `Quaxozor` can happen to be the Base64 form of valid UTF-8.
+  const readable = value.length > SHORT_BASE64_CHARS ? /^\P{C}+$/u : /^[\w@.:!-]+$/;
+  const isReadable = isUtf8(bytes) && readable.test(bytes.toString());
   return encoding && isReadable ? { text: bytes.toString(), encoding } : undefined;
 }
 

@@ -43,7 +43,11 @@ it('writes what the trial shows, hides private files, and checks later edits', a
     served: ['home'],
     obstacles: [],
   });
-  expect(await place.run(['run', SCENARIO])).toMatchObject({ status: 0 });
+  // The application runs, but the starter's only request changes nothing.
+  expect(await place.run(['run', SCENARIO])).toMatchObject({
+    status: 3,
+    stdout: expect.stringMatching(/no request changed anything[^]* 0 failed, 0 unknown/) as string,
+  });
 
   const edited = readFileSync(place.path(SCENARIO), 'utf8').replace(/.*localhost:6379.*\n/, '');
   place.write(SCENARIO, edited);

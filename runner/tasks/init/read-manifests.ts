@@ -13,7 +13,7 @@ import type { Start } from './start-command.js';
 
 const LISTED_MAX = 8;
 /** Parsing a YAML mapping takes quadratic time, and every trial parses the scenario. */
-const ENV_MAX = 5000;
+const ENV_MAX = 2000;
 
 /**
  * Derives a scenario from a project's files, without running anything.

@@ -82,11 +82,11 @@ it('fills the placeholders of the sample, and leaves unused features alone', () 
 });
 
 it('reads a large sample in linear time, and bounds the stubs and the expansion', () => {
-  const lines = (line: (i: number) => string): string => Array.from({ length: 5000 }, (_, i) => line(i)).join('\n');
+  const lines = (line: (i: number) => string): string => Array.from({ length: 2000 }, (_, i) => line(i)).join('\n');
   const sample = lines((i) => `A${i}_SECRET=\nB${i}_HOST=h\nC${i}_URL=https://c${i}.test`);
   const { draft } = derive(projectWith('', { '.env.example': sample }));
-  expect([draft.env.size, draft.stubs.size]).toEqual([5000, 50]);
-  expect(() => derive(projectWith('', { '.env.example': `${sample}\nLAST_SECRET=` }))).toThrow('the limit is 5000');
+  expect([draft.env.size, draft.stubs.size]).toEqual([2000, 50]);
+  expect(() => derive(projectWith('', { '.env.example': `${sample}\nLAST_SECRET=` }))).toThrow('the limit is 2000');
   const doubling = `${lines((i) => `A${i}=\${LONG}`)}\nLONG=${'x'.repeat(100_000)}`;
   expect(derive(projectWith('', { '.env.example': doubling })).draft.obstacles[0]!.message).toContain('characters');
 });

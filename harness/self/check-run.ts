@@ -5,6 +5,7 @@ import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, SimulationConfig, Violation } from '../../engine/index.js';
 import { rulesOf } from '../../engine/programs/runtime-version.js';
 import { formatDuration } from '../../engine/time.js';
+import { triesCorruptions } from '../check/corruptions.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { asExpected, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
 import type { SelfCheck } from '../schema/self-check-schema.js';
@@ -34,7 +35,7 @@ export function withOutcomeCheck(
   if (run.verdict === 'violation' || run.result.ending !== 'finished') return run;
   const check = run.scenario.selfCheck!;
   const judged = judgeRun(run, seen, config);
-  const verdict = options.requireChecks === true ? withCorruptionTried(judged, run, seen, config) : judged;
+  const verdict = triesCorruptions(run.scenario, options) ? withCorruptionTried(judged, run, seen, config) : judged;
   const { finding, unjudged } = verdict;
   const warnings = run.warnings.filter(({ kind }) => kind !== 'error' || verdict.coversErrors !== true);
   const found = finding?.kind ?? verdict.accepted;

@@ -1,12 +1,14 @@
 import type { Round, Subject } from './subjects.js';
 
-/** Common pools have 5 to 20 connections. The larger burst stays below PostgreSQL's limit of 100. */
-const SIZES = [32, 64];
+/** Common pools have 5 to 20 connections. */
+const SIZE = 32;
+/** This stays below PostgreSQL's limit of 100 connections. */
+const LARGE_SIZE = 64;
 
 /** Lists one burst for each request, which many clients send to one server at the same instant. */
 export function burstSubjects({ requests, servers: [server = ''], number, prefix, settle }: Round): Subject[] {
-  const size = SIZES[Number(number % 4 === 1)]!;
   return requests.map((request) => {
+    const size = number % 4 === 1 && request.effects.length > 0 ? LARGE_SIZE : SIZE;
     // Requests with equal values of $unique are often refused, and the path of a refusal may leak a connection.
     const chains = Array.from({ length: size }, (_, i) =>
       request.steps(`c${i + 1}`, number % 3 === 2 ? 1 : 1 + i).map((step) => ({ ...step, target: server })),

@@ -19,6 +19,7 @@ import { whyLostEffectsGoUnnoticed } from './lost-effects.js';
 import { freshRunner } from './serial-runs.js';
 
 export const LINEARIZABLE = 'linearizable';
+export const DEADLOCKS = 'deadlocks';
 const WARNINGS: Partial<Record<FindingKind, WarningKind>> = {
   error: 'error',
   'side effect': 'side-effect',
@@ -92,6 +93,7 @@ export function outcomeCoverage(verdict: OutcomeVerdict, { requireInput = true }
       isRequired: requireInput,
       ...definedFields(verdict, ['noticesCorruption']),
     },
+    ...(verdict.hasBurst === true ? [{ check: DEADLOCKS, reason: null, isRequired: false }] : []),
     ...unstable.map((check) => ({
       check,
       reason: 'differs between two runs of the same serial order',

@@ -27,6 +27,8 @@ export interface OutcomeVerdict {
   readonly isConclusive?: boolean;
   /** True if the finding, even an accepted one, accounts for every error of the run. */
   readonly coversErrors?: boolean;
+  /** True if the run has a burst, which is checked only for deadlocks. */
+  readonly hasBurst?: boolean;
   /** See `CheckCoverage.noticesCorruption`. */
   readonly noticesCorruption?: boolean;
   /** The fields that differ between serial runs. */

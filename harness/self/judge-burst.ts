@@ -26,7 +26,8 @@ export function judgeBurst(
   question: OrderQuestion,
   check: SelfCheck,
 ): OutcomeVerdict {
-  const passed = noVerdict(`a burst of ${burst.length} requests has too many serial orders to compare`, true);
+  const unjudged = `a burst of ${burst.length} requests has too many serial orders to compare`;
+  const passed = { ...noVerdict(unjudged, true), hasBurst: true };
   const failed = burst.filter(({ reply }) => isUnknown(reply));
   if (failed.length === 0) return passed;
   const deadlock = deadlockIn(burst, question);

@@ -20,7 +20,6 @@ export function burstSubjects({ requests, servers: [server = ''], number, prefix
       experiments: [{ script: chains.map((steps) => ({ ...steps.at(-1)!, at: 0 })), faults: [] }],
       settle,
       isScreened: false,
-      isBurst: true,
       succeeding: [],
     };
   });

@@ -4,7 +4,6 @@ import { oneByOne, type Step } from '../../harness/self/experiment.js';
 import { LOST_REPLY_DELAY } from '../../harness/self/holds.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import { GAP } from '../../harness/self/serial-runs.js';
-import type { RequestProfile } from './profile.js';
 import { delayedReply, laterRequests, type Round, type Subject } from './subjects.js';
 
 const FAULT_POINTS_MAX = 24;
@@ -34,7 +33,7 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
     round.planner < 5 ? [] : round.requests.filter((one) => !writing.includes(one) && isSuccess(one.reply));
   return [...writing, ...reading].flatMap((request) => {
     const steps = request.steps('c1', 1).map((step) => ({ ...step, target: server }));
-    const { script, settle } = aroundFault(round, request, steps.at(-1)!, timing);
+    const { script, settle } = aroundFault(round, steps, timing);
     const subjects = (family: FaultFamily, name: string, faults: readonly Fault[]): Subject[] =>
       random.sample(families.includes(family) ? faults : [], FAULT_POINTS_MAX).map((fault) => ({
         name: `${request.name} + ${name}`,
@@ -86,14 +85,16 @@ function inTurns(lists: readonly Subject[][]): Subject[] {
  */
 function aroundFault(
   round: Round,
-  request: RequestProfile,
-  step: Step & { readonly target: string },
+  steps: readonly (Step & { readonly target: string })[],
   { retryAt, timeout, recovery }: FaultTiming,
 ): { readonly script: ScriptedOperation[]; readonly settle: Micros } {
-  const attempts = [0, retryAt(request.name) ?? []].flat().map((at) => ({ ...step, at }));
+  const step = steps.at(-1)!;
+  const attempts = [0, retryAt(step.request) ?? []].flat().map((at) => ({ ...step, at }));
   if (round.planner < 5) return { script: attempts, settle: recovery };
-  const reads = laterRequests(round, []).filter((read) => read.request !== request.name);
-  const later = [...reads.map((read) => ({ ...read, target: step.target })), step];
+  const reads = laterRequests(round, []).filter((read) => read.request !== step.request);
+  // A client may remember the interrupted request, which a serial order can lack. But only it has the kept results.
+  const client = steps.length === 1 ? 'c2' : step.client;
+  const later = [...reads, step].map((one) => ({ ...one, client, target: step.target }));
   return {
     script: [...attempts, ...oneByOne(later, attempts.at(-1)!.at + timeout + recovery, round.gap)],
     // If the reading requests hang, the last request starts only after their timeouts.

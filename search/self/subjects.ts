@@ -24,7 +24,6 @@ export interface Subject {
   readonly family?: FaultFamily;
   /** True if the requests change stored data and nothing crashes, so that restoring that data may undo them. */
   readonly isScreened: boolean;
-  readonly isBurst?: true;
   /** The requests that succeed when they run alone. */
   readonly succeeding: readonly string[];
 }

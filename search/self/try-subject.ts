@@ -6,7 +6,7 @@ import type { ReachRecord } from '../../harness/reach/reach-record.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { BACKGROUND_RACES } from '../../harness/self/background-races.js';
-import { LINEARIZABLE, outcomeCoverage } from '../../harness/self/check-run.js';
+import { DEADLOCKS, LINEARIZABLE, outcomeCoverage } from '../../harness/self/check-run.js';
 import {
   asRun,
   everyRequestTwice,
@@ -86,7 +86,7 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
     .filter(({ check }) => !ofRound.some((one) => one.check === check))
     .map((one) => (one.check === LINEARIZABLE && idle !== null ? { ...one, reason: idle } : one));
   const own = others.filter(({ check }) => check === LINEARIZABLE);
-  const isChecked = own.some((one) => one.reason === null || subject.isBurst);
+  const isChecked = own.some((one) => one.reason === null) || isListed(DEADLOCKS, runs);
   const reason = isChecked ? null : (own[0]?.reason ?? 'the run failed');
   const severity = ({ verdict, warnings }: ScenarioRun): number =>
     verdict === 'violation' ? 3 : warnings.length > 0 ? 2 : Number(verdict !== 'ok');

@@ -184,6 +184,20 @@ describe('requests after a recovery', () => {
     expect(await firstFinding(faulty(server(add), 'link'))).toBe('wrong reply in add');
   });
 
+  it('come from a client that does not remember the interrupted request', async () => {
+    const counting = CLIENT.replace('${value}', '${++sent}') + 'let sent = 0;';
+    const scenario = scenarioOf(
+      { 'server.cjs': server('set("n", get("n") + value);'), 'client.mjs': counting },
+      {
+        define: { client: 'client.mjs' },
+        clients: { count: 1, operations: [ADD] },
+        check: { consistency: 'linearizable', model: 'self' },
+        swarm: { families: ['crash'] },
+      },
+    );
+    expect(await firstFinding(scenario)).toBeNull();
+  });
+
   it('allow a crash to lose a session', async () => {
     const code = server('if (!memory) return "log in"; set("n", get("n") + 1);', 'memory = 1; return {};');
     const scenario = faulty(code, 'crash', { setup: 'read', start: '1s' });

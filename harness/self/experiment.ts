@@ -73,10 +73,11 @@ export function oneByOne(steps: readonly Step[], from: Micros, gap: Micros): Scr
 export function startingAt({ script, faults }: Experiment, start: Micros): Experiment {
   return {
     script: script.map((operation) => ({ ...operation, at: start + operation.at })),
-    faults: faults.map((fault) => ({
-      ...fault,
-      when: { ...fault.when, from: start, until: start + fault.when!.until! },
-    })),
+    faults: faults.map((fault) =>
+      fault.when === undefined
+        ? { ...fault, at: start + fault.at! }
+        : { ...fault, when: { ...fault.when, from: start, until: start + fault.when.until! } },
+    ),
   };
 }
 

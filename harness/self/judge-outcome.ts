@@ -51,9 +51,12 @@ export function judgeOutcome(seen: Observation, check: SelfCheck, circumstances:
   const answer = findSerialOrder(question);
   if (typeof answer === 'string') return noVerdict(answer);
   const { recoveredAt = Infinity } = circumstances;
+  // A fault between requests can only undo earlier ones, most likely the last.
+  const lastBeforeFault = runtime.laterWorkIsJudged ? requests.filter(({ from }) => from <= faultsFrom).slice(-1) : [];
+  const named = involved.length > 0 ? involved : lastBeforeFault;
   const finding: FindingMaker = (kind, own, detail = '') =>
-    findingOf(kind, involved.length > 0 ? involved : requests, {
-      shown: requests.filter(({ isDisturbed, from }) => isDisturbed || from >= recoveredAt),
+    findingOf(kind, named.length > 0 ? named : requests, {
+      shown: requests.filter((one) => named.includes(one) || one.from >= recoveredAt),
       answer: own,
       detail: (recoveredAt < Infinity ? ' after the recovery' : '') + detail,
     });

@@ -4,7 +4,7 @@ import { oneByOne, type Step } from '../../harness/self/experiment.js';
 import { LOST_REPLY_DELAY } from '../../harness/self/holds.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import { GAP } from '../../harness/self/serial-runs.js';
-import { delayedReply, laterRequests, type Round, type Subject } from './subjects.js';
+import { delayedReply, laterRequests, whenSent, type Round, type Subject } from './subjects.js';
 
 const FAULT_POINTS_MAX = 24;
 
@@ -20,7 +20,8 @@ export interface FaultTiming {
 
 /**
  * Lists a crash before each system call of each request that changes data, and the loss of each reply that it awaits.
- * From planner 5 on, the requests that only read follow, with resets alone: they may cache a failure or keep a lock.
+ * Planner 5 adds a crash after the reply, and the loss of each statement. It also resets the connections of requests
+ * that only read, which may cache a failure or keep a lock.
  */
 export function faultSubjects(round: Round, families: readonly FaultFamily[], timing: FaultTiming): Subject[] {
   const {
@@ -52,7 +53,7 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
     });
     const losses = request.effects.flatMap((effect): Fault[] => {
       const late = delayedReply(server, effect, LOST_REPLY_DELAY, gap);
-      const reset = { do: 'reset', keep: 1, when: late.when! } as const;
+      const reset = { do: 'reset', keep: 1, when: whenSent(server, effect, gap) } as const;
       return reading.includes(request) ? [reset] : [reset, late];
     });
     if (reading.includes(request)) return subjects('link', 'lost reply', losses);
@@ -64,12 +65,20 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
         when: { sent: 'WAL', nth: i + 1, until: gap },
       }),
     );
-    const byFamily = [
+    const [crashed, unanswered, failedOver] = [
       subjects('crash', 'crash', crashes),
       subjects('link', 'lost reply', losses),
       subjects('failover', 'failover', failovers),
     ];
-    return round.planner < 5 ? byFamily.flat() : inTurns(byFamily);
+    if (round.planner < 5) return [...crashed, ...unanswered, ...failedOver];
+    const afterReply = targeted({ do: 'crash', target: server, scope: 'process', at: gap, for: GAP });
+    const unsent = request.effects.map((effect): Fault => ({ do: 'reset', when: whenSent(server, effect, gap) }));
+    return inTurns([
+      [...subjects('crash', 'crash', [afterReply]), ...crashed],
+      unanswered,
+      subjects('link', 'lost statement', unsent),
+      failedOver,
+    ]);
   });
 }
 

@@ -1,5 +1,6 @@
 import { compareText } from '../../checkers/values.js';
 import type { Fault, FaultFamily, Micros } from '../../engine/index.js';
+import type { Trigger } from '../../engine/faults/fault.js';
 import { ms } from '../../engine/time.js';
 import { HOLD_MAX } from '../../harness/self/holds.js';
 import { oneByOne, type Experiment, type Step } from '../../harness/self/experiment.js';
@@ -146,11 +147,15 @@ export function laterRequests({ requests, random, servers }: Round, tried: reado
   return ordered.map((one) => ({ ...one.steps('c1', 1)[0]!, target: random.pick(servers) }));
 }
 
-export function delayedReply(server: string, { peer, label, nth }: Effect, delay: Micros, until: Micros): Fault {
-  const when = { sent: label, node: server, peer, nth, until };
+export function whenSent(server: string, { peer, label, nth }: Effect, until: Micros): Trigger {
+  return { sent: label, node: server, peer, nth, until };
+}
+
+export function delayedReply(server: string, effect: Effect, delay: Micros, until: Micros): Fault {
+  const [{ peer }, when] = [effect, whenSent(server, effect, until)];
   return { do: 'link', from: peer, to: server, rule: { latency: { constant: delay } }, for: REPLY_WINDOW, when };
 }
 
-function delayedStatement(server: string, { peer, label, nth }: Effect, delay: Micros, until: Micros): Fault {
-  return { do: 'withhold', for: delay, when: { sent: label, node: server, peer, nth, until } };
+function delayedStatement(server: string, effect: Effect, delay: Micros, until: Micros): Fault {
+  return { do: 'withhold', for: delay, when: whenSent(server, effect, until) };
 }

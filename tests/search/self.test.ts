@@ -280,8 +280,17 @@ describe('a crash', () => {
       clients: { count: 1, operations: [ADD] },
       swarm: { families: ['crash'] },
     });
-    expect(await search(scenario, 3, 9)).toBe(finding);
+    expect(await search(scenario, 3, 10)).toBe(finding);
   });
+});
+
+it.each([
+  ['crashes after the reply', 'crash', 'fs.rmSync("n", { force: true });', 'set("n", 1);'],
+  ['loses a call that the server then hides', 'link', '', 'await charge().catch(() => {});'],
+])('%s', async (_, family, atStart, add) => {
+  const more = { clients: { count: 1, operations: [ADD] }, swarm: { families: [family] } };
+  const scenario = service(server(add) + atStart, { exactlyOnce: ['bank'] }, more);
+  expect(await search(scenario, 3, 4)).toBe('corrupted state in add');
 });
 
 it('loses the reply to a call that has taken effect', async () => {
@@ -314,10 +323,11 @@ it('agrees with the checker that knows the model, on generated counters', async 
         (one) => runScenario(one, { seed: '1' }).verdict,
       ),
     );
-    expect([own, own]).toEqual([known, lock === 0 ? 'ok' : known]);
+    const onlyReads = operations.every(([request]) => request === 'read');
+    expect([own, own]).toEqual([known, onlyReads ? 'undecided' : lock === 0 ? 'ok' : known]);
     verdicts.add(own);
   }
-  expect(verdicts).toEqual(new Set(['ok', 'violation']));
+  expect(verdicts).toEqual(new Set(['ok', 'violation', 'undecided']));
 });
 
 it('checks the runs that fast-check generates', async () => {

@@ -71,6 +71,8 @@ export const mayImport = {
     packages: [
       'jiti',
       'xz-decompress',
+      'acorn',
+      'ast-v8-to-istanbul',
       '@resvg/resvg-js',
       'bullmq',
       'ioredis',

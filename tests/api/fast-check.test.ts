@@ -49,7 +49,7 @@ describe('runs', () => {
         { seed: 12, numRuns: 50 },
       );
       expect(failed).toBe(true);
-      const { repro } = fuzzSeed(store, '4', { settings: {}, bug });
+      const { repro } = fuzzSeed(store, '6', { settings: {}, bug });
       const ours = await shrink(
         repro!,
         {

@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -33,6 +34,55 @@ describe('a check without input', () => {
     expect(stdout).toMatch(/not checked[^]*linearizable: the history has no operation to check/);
     expect(stdout).not.toContain('confidence');
     expect((await place.run(['merge', '.splitbrain/idle-yaml-1-of-1.campaign'])).status).toBe(3);
+  });
+});
+
+describe('a check that could not have failed', () => {
+  place.write(
+    'blind.yaml',
+    `name: blind
+protocol: abd
+summary: The clients read another key than they write.
+nodes: 3
+until: 1s
+clients:
+  count: 2
+  operations: [{ request: write, args: { key: x, value: $unique } }, { request: read, args: { key: other } }]
+check: { consistency: linearizable, model: kv }
+`,
+  );
+  const reason = 'a lost update would go unnoticed, because writes use x, but reads use other';
+  const outcome = async (line: string): Promise<unknown> => {
+    const { status, stdout } = await place.run([...line.split(' '), '--json']);
+    const { runs, checked, notChecked } = JSON.parse(stdout) as FuzzReport;
+    return { status, runs, checked, reason: notChecked.find(({ check }) => check === 'linearizable')?.reason };
+  };
+
+  it('makes a campaign undecided, whether it is local, resumed or merged from shards', async () => {
+    const local = await outcome('fuzz blind.yaml --runs 10 --out local');
+    expect(local).toMatchObject({ status: 3, runs: 10, reason });
+    await place.run('fuzz blind.yaml --runs 5 --shard 1/1 --out resumed'.split(' '));
+    expect(await outcome('fuzz blind.yaml --runs 10 --shard 1/1 --out resumed --resume')).toEqual(local);
+    for (const shard of [1, 2]) await place.run(`fuzz blind.yaml --runs 5 --shard ${shard}/2 --out parts`.split(' '));
+    expect(await outcome('merge parts/blind-yaml-1-of-2.campaign parts/blind-yaml-2-of-2.campaign')).toEqual(local);
+  });
+});
+
+describe('a scenario that checks nothing', () => {
+  place.write('server.js', 'setInterval(() => {}, 100);');
+  place.write(
+    'bare.yaml',
+    'name: bare\nsummary: No check.\nnodes: 1\nprograms: ./server.js\nuntil: 1s\nstrict: true\n',
+  );
+
+  it.each(['run bare.yaml', 'run bare.yaml --seeds 2', 'fuzz bare.yaml --runs 2'])('is marked by %s', async (line) => {
+    const { status, stdout } = await place.run(line.split(' '));
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^! .*nothing was checked/)]);
+  });
+
+  it('keeps its verdict in JSON', async () => {
+    const { stdout } = await place.run(['run', 'bare.yaml', '--json']);
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok', checked: [] });
   });
 });
 

@@ -211,7 +211,11 @@ describe('each kind of property', () => {
       [...swapped.slice(0, 2), got('n2', 'x'), got('n2', 'y')],
       swapped,
     ],
-    [{ property: 'uniform total order', deliver, message: 'm' }, [got('n1', 'x')], swapped],
+    [
+      { property: 'uniform total order', deliver, message: 'm' },
+      [...swapped.slice(0, 2), got('n2', 'x'), got('n2', 'y')],
+      swapped,
+    ],
     [
       { property: 'agreement', deliver, message: 'm', complete: true },
       ['n1', 'n2', 'n3'].map((n) => got(n, 'x')),

@@ -1,6 +1,6 @@
 import { operationsOf, pairingOf, type Operation } from '../../../checkers/history/operation.js';
 import { groupBy } from '../../../checkers/maps.js';
-import { canonical, isList, isRecord, sameValue, showValue } from '../../../checkers/values.js';
+import { canonical, compareText, isList, isRecord, sameValue, showValue } from '../../../checkers/values.js';
 import type { History, Value } from '../../../engine/index.js';
 
 /*
@@ -27,10 +27,11 @@ export function* withoutUpdates(history: History, isUpdate: (operation: Operatio
     const positions = new Set(operations.flatMap((one, i) => (lost.has(one) ? [one.call, ends[i]!] : [])));
     return history.filter((_, position) => !positions.has(position));
   };
+  // A check of transactions does not stop at the first anomaly, so it gets only the history up to the affected read.
+  for (const [writer, reader] of readsFromOthers(operations)) yield without([writer]).slice(0, reader.return);
   for (const alike of groupBy(updates, ({ f }) => f).values()) yield without(alike);
-  const sources = transactionsReadByOthers(operations);
-  const candidates = sources.length > 0 ? sources : updates.filter(({ outcome }) => outcome === 'ok');
-  for (const update of candidates.slice(0, TRIES_MAX)) yield without([update]);
+  const acknowledged = updates.filter(({ outcome }) => outcome === 'ok');
+  for (const update of acknowledged.slice(0, TRIES_MAX)) yield without([update]);
 }
 
 /** Gives an operation the reply that an equal request got earlier: a repeated id, or a stale read. */
@@ -143,25 +144,26 @@ export function hasWriteStep(operation: Operation): boolean {
   return stepsOf(operation).some(([f]) => !READ_STEPS.includes(f));
 }
 
-/** Returns the transactions that wrote a value that another transaction read. */
-function transactionsReadByOthers(operations: readonly Operation[]): Operation[] {
+/** Returns the first few transactions that wrote a value that another one read, each with that reader. */
+function readsFromOthers(operations: readonly Operation[]): Map<Operation, Operation> {
   const writers = new Map<string, Operation>();
-  for (const operation of operations.filter(({ outcome }) => outcome !== 'failed'))
-    for (const [f, key, value] of stepsOf(operation))
-      if (!READ_STEPS.includes(f)) writers.set(canonical([key, value]), operation);
-  const sources = new Set<Operation>();
-  for (const reader of operations.filter(({ outcome }) => outcome === 'ok')) {
-    if (sources.size >= TRIES_MAX) break;
-    for (const [f, key, value] of stepsOf(reader)) {
+  const readers = new Map<Operation, Operation>();
+  for (const operation of operations) {
+    if (readers.size >= TRIES_MAX) break;
+    for (const [f, key, value] of operation.outcome === 'failed' ? [] : stepsOf(operation)) {
+      if (!READ_STEPS.includes(f)) {
+        writers.set(canonical([key, value]), operation);
+        continue;
+      }
       // A read of a list shows every append.
-      const seen = isList(value) ? [value, ...value] : [value];
-      for (const one of READ_STEPS.includes(f) ? seen : []) {
-        const writer = writers.get(canonical([key, one]));
-        if (writer !== undefined && writer !== reader) sources.add(writer);
+      for (const seen of isList(value) ? [value, ...value] : [value]) {
+        const writer = writers.get(canonical([key, seen]));
+        const isReadFromOther = writer !== undefined && writer !== operation && operation.outcome === 'ok';
+        if (isReadFromOther && !readers.has(writer)) readers.set(writer, operation);
       }
     }
   }
-  return [...sources];
+  return readers;
 }
 
 /** Returns the likely reason why no result in a history depends on an update. */
@@ -188,7 +190,7 @@ export function whyUpdatesUnseen(history: History, isUpdate: (operation: Operati
 }
 
 function keysText(accesses: readonly { readonly key: Value | undefined }[]): string {
-  const keys = [...new Set(accesses.flatMap(({ key }) => (key === undefined ? [] : showValue(key))))].sort();
+  const keys = [...new Set(accesses.flatMap(({ key }) => (key === undefined ? [] : showValue(key))))].sort(compareText);
   if (keys.length === 0) return 'have no key';
   return `use ${keys.slice(0, KEYS_SHOWN).join(', ')}${keys.length > KEYS_SHOWN ? ', …' : ''}`;
 }

@@ -18,7 +18,8 @@ import { SeedsFile } from './seeds-file.js';
 import { simulate } from './simulate.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { warnOfLimits } from './warn-of-limits.js';
-import { checksNothing, notCheckedIn } from '../../harness/check/coverage.js';
+import { checksNothing } from '../../harness/check/checks-nothing.js';
+import { notCheckedIn } from '../../harness/check/coverage.js';
 import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { needsStoredPlan, STORED_PLAN } from '../../search/strategies/stored-plan.js';
@@ -70,7 +71,8 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
     if (typeof options.seeds !== 'object')
       expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);
     const totals = concludedTotals(found.checks);
-    if (scenario.expects === undefined && checksNothing(totals.flatMap((total) => (total.runs > 0 ? total.check : []))))
+    const checked = totals.flatMap((total) => (total.runs > 0 ? total.check : []));
+    if (first === undefined && scenario.expects === undefined && checksNothing(checked))
       testConsole().warn(`! ${scenario.name}: no run failed, but nothing was checked`);
     warnOfLimits(scenario, notCheckedIn(totals.filter((total) => total.runs === 0)));
     return;

@@ -29,7 +29,7 @@ import {
 } from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
-import { checksNothing } from '../../harness/check/coverage.js';
+import { checksNothing } from '../../harness/check/checks-nothing.js';
 import { addedReach } from '../../harness/reach/reach.js';
 import { uncheckedLines } from '../../report/text/coverage-lines.js';
 import { addedTotals, concludedTotals } from '../../search/fuzz/check-tally.js';

@@ -1,7 +1,7 @@
 import type { NotChecked } from '../../engine/index.js';
 import { finalReadsCoverage } from './final-reads-coverage.js';
 import { whyCold } from './goodput.js';
-import { isRequestCoverage, requestCoverage } from './request-coverage.js';
+import { requestCoverage } from './request-coverage.js';
 import { runLimits, type RunResults } from './run-limits.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import { replicasOf } from '../schema/failover-problems.js';
@@ -71,14 +71,6 @@ export function failoverCoverage(scenario: Scenario, hasPromoted: boolean): Chec
   const { kinds = [], families = [] } = scenario.swarm ?? {};
   const advice = [...kinds, ...families].includes('failover') ? '' : '; fuzz with swarm: { kinds: [failover] }';
   return [optional('failovers', hasPromoted ? null : `no standby was promoted${advice}`)];
-}
-
-/** The entries that only prepare a check. */
-const PREPARATIONS = ['final reads', 'warm start'];
-
-/** True if a passing result says no more than that nothing threw, given the names of the checks that were performed. */
-export function checksNothing(checked: readonly string[]): boolean {
-  return checked.every((check) => PREPARATIONS.includes(check) || isRequestCoverage({ check }));
 }
 
 /** Returns the checks that were not performed, in the form that reports use. */

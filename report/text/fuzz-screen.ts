@@ -9,7 +9,7 @@ import { codeCoverageLines } from './code-coverage-lines.js';
 import { coverageLines, warningAdvice } from './coverage-lines.js';
 import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
-import { checksNothing } from '../../harness/check/coverage.js';
+import { checksNothing } from '../../harness/check/checks-nothing.js';
 
 const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;

@@ -25,7 +25,7 @@ import { legibleReport } from './legible-report.js';
 import { partLines } from './part-lines.js';
 import { serviceLines } from './service-lines.js';
 import { storyLines } from './story-lines.js';
-import { checksNothing } from '../../harness/check/coverage.js';
+import { checksNothing } from '../../harness/check/checks-nothing.js';
 
 const PHASES_MAX = 12;
 const WARNINGS_MAX = 8;

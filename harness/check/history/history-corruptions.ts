@@ -117,9 +117,9 @@ export function tornValue(value: Value, earlier: Value): Value {
 
 /** Returns a copy of `value` in which the last number is larger by 1. In a list of pairs, the first may be a name. */
 export function withOneUnitMore(value: Value): Value {
-  let left = 0;
-  mapNumbers(value, null, () => left++);
-  return mapNumbers(value, null, (number) => (--left === 0 ? number + 1 : number));
+  let [count, position] = [0, 0];
+  mapNumbers(value, null, () => count++);
+  return mapNumbers(value, null, (number) => (++position === count ? number + 1 : number));
 }
 
 /** Replaces each number in `value`. `change` also gets whatever `other` has at the same path. */

@@ -1,9 +1,10 @@
-import { seconds, type Micros } from '../../engine/index.js';
+import type { Micros } from '../../engine/index.js';
 import type { QuorumLoss } from '../../engine/faults/quorum-log.js';
 import { formatLongDuration } from '../../engine/time.js';
 import { overlapOf, sampleOf, type Period } from '../check/service-sample.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
+import { STOP_MIN } from './service-comparisons.js';
 import type { Timeline } from './timeline.js';
 
 /** An outage that lasted until the end of a run. */
@@ -17,9 +18,6 @@ export interface ServiceStop {
   readonly cause: 'no-quorum' | 'lost-state' | 'stalled';
   readonly message: string;
 }
-
-/** A system that has been unable to serve for less time than this may just be electing a leader. */
-export const STOP_MIN = seconds(2);
 
 /** Returns when and why a system stopped serving for good, or null if it did not. */
 export function stopOf(run: ScenarioRun, { outages, scale }: Timeline): ServiceStop | null {

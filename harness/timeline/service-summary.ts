@@ -3,7 +3,7 @@ import { overlapOf, type Period } from '../check/service-sample.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import { requestsOf } from './requests.js';
-import { STOP_MIN, stopOf, type ServiceStop } from './service-stop.js';
+import { stopOf, type ServiceStop } from './service-stop.js';
 import type { Silence } from './silences.js';
 import { Timeline, type TimelineOptions } from './timeline.js';
 
@@ -88,26 +88,4 @@ function outageOf(silence: Silence, { scale }: Timeline, quorumLosses: readonly 
   // Nodes that take turns can serve a request between them, although no quorum is ever up at once.
   const recovery = silence.hasEnded ? Math.min(length, Math.max(0, to - quorumReturned)) : null;
   return { from, to, length, count: (to - from) / length, recovery };
-}
-
-/** The fractions of requests and of time differ if one is this much larger than the other, counting what failed. */
-const FAILURE_RATIO_MAX = 1.25;
-const DIFFERENCE_MIN = 0.01;
-/** Clients notice an outage up to one request late, so it may be slightly shorter than the loss of the quorum. */
-const QUORUM_TOLERANCE = 0.99;
-
-/** True if the fraction of requests that were served would mislead as a fraction of time, or the other way round. */
-export function fractionsDiffer(servedRequests: number, { from, to, outages }: ServiceSummary): boolean {
-  // Nearly every run begins with an election, which is no reason for a warning.
-  const later = outages.filter((outage) => outage.from > from || outage.length >= STOP_MIN);
-  const servedTime = 1 - later.reduce((sum, outage) => sum + outage.to - outage.from, 0) / (to - from);
-  const [less, more] = [1 - Math.max(servedRequests, servedTime), 1 - Math.min(servedRequests, servedTime)];
-  // 99.99 % and 99.9 % are close, but the second means ten times as much downtime.
-  const isTenfold = servedTime < servedRequests && more > 10 * less;
-  return isTenfold || (more - less > DIFFERENCE_MIN && more > FAILURE_RATIO_MAX * less);
-}
-
-/** True if the system appears to have served for longer than it had a quorum. */
-export function exceedsQuorum({ servedTime, quorumTime }: Pick<ServiceSummary, 'servedTime' | 'quorumTime'>): boolean {
-  return quorumTime !== null && 1 - servedTime < QUORUM_TOLERANCE * (1 - quorumTime);
 }

@@ -1,6 +1,7 @@
 import { formatLongDuration } from '../../engine/time.js';
 import type { SkipLimits } from '../../harness/timeline/pilot-run.js';
-import { exceedsQuorum, fractionsDiffer, type ServiceSummary } from '../../harness/timeline/service-summary.js';
+import { exceedsQuorum, fractionsDiffer } from '../../harness/timeline/service-comparisons.js';
+import type { ServiceSummary } from '../../harness/timeline/service-summary.js';
 import type { RunReport } from '../json/reports.js';
 import { counted, prose } from './layout.js';
 import type { Terminal } from './terminal.js';

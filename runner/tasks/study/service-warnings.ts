@@ -1,6 +1,7 @@
 import { counted } from '../../../checkers/values.js';
 import { mean } from '../../../harness/statistics.js';
-import { exceedsQuorum, fractionsDiffer, type ServiceSummary } from '../../../harness/timeline/service-summary.js';
+import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/service-comparisons.js';
+import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { ServiceWarning } from '../../../report/json/study-report.js';
 import { fractionText, SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, type History } from '../../../engine/index.js';
 import { runScenario, serviceOf, type ScenarioRun, type ServiceSummary } from '../../../harness/index.js';
-import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/service-summary.js';
+import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/service-comparisons.js';
 import { crash, downSteps, schedules, store } from './stores.js';
 
 const run = (...args: Parameters<typeof store>): ScenarioRun =>

@@ -61,7 +61,9 @@ function planRound(
   const profile = profileRequests(scenario, config, prefix, settle);
   if (profile === null) return null;
   const gap = GAP * (1 + Math.round((3 * Math.max(...profile.requests.map(({ duration }) => duration))) / GAP));
-  const round = { ...profile, number, planner: plannerOf(scenario), random, prefix, gap };
+  // Only runtime version 5 can judge the experiments of planner 5, and a scenario without `swarm` names no planner.
+  const planner = rulesOf(config.runtimeVersion).laterWorkIsJudged ? plannerOf(scenario) : 4;
+  const round = { ...profile, number, planner, random, prefix, gap };
   const families = scenario.swarm === undefined ? [] : allowedFaults(scenario).families;
   const retryAt = (request: string): Micros | undefined =>
     scenario.selfCheck!.idempotent?.includes(request) ? recoveryTime(scenario) : undefined;
@@ -71,7 +73,7 @@ function planRound(
     recovery: settleTime(scenario.selfCheck!, true) + recoveryTime(scenario),
   });
   // A fault of the scenario would excuse the errors in a burst, and earlier runtime versions cannot judge one.
-  const hasBursts = round.planner >= 5 && !scenario.faults?.length && rulesOf(config.runtimeVersion).laterWorkIsJudged;
+  const hasBursts = round.planner >= 5 && !scenario.faults?.length;
   const concurrent = [...pairSubjects(round), ...(hasBursts ? burstSubjects(round) : [])];
   // A later round has only as many seeds as the first.
   return { ...round, subjects: [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))] };

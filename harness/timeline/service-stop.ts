@@ -23,8 +23,8 @@ export interface ServiceStop {
 export function stopOf(run: ScenarioRun, { outages, scale }: Timeline): ServiceStop | null {
   const outage = outages.at(-1);
   if (outage === undefined || outage.hasEnded) return null;
+  if (scale.lengthOf(outage) < STOP_MIN) return null;
   const span = scale.truePeriod(outage);
-  if (span.to - span.from < STOP_MIN) return null;
   const losses = (run.result.quorum?.losses ?? [])
     .filter((loss) => overlapOf(loss, outage) > 0)
     .map((loss) => ({ ...loss, ...scale.truePeriod({ from: loss.from, to: Math.min(loss.to, outage.to) }) }));

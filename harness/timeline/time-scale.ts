@@ -47,6 +47,12 @@ export class TimeScale {
     return to - from + this.skippedBefore[end]! - this.skippedBefore[first]!;
   }
 
+  /** Returns the sample that begins before this time and ends after it, if there is one. */
+  sampleAround(time: Micros): Period | undefined {
+    const sample = this.samples[this.countEndedBy(time)];
+    return sample !== undefined && sample.from < time ? sample : undefined;
+  }
+
   private countEndedBy(time: Micros): number {
     let [low, high] = [0, this.samples.length];
     while (low < high) {

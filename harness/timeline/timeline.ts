@@ -39,11 +39,8 @@ export class Timeline {
   constructor(requests: readonly TimedRequest[], { outageAfter, scale, period }: TimelineOptions = {}) {
     this.scale = scale ?? new TimeScale();
     this.requests = scale ? requests.map((one) => ({ ...one, weight: scale.weightOf(one) })) : requests;
-    this.period = period ?? {
-      from: requests[0]?.from ?? 0,
-      to: requests.reduce((last, { to }) => Math.max(last, to), 0),
-    };
-    this.silences = silencesOf(requests, { from: 0, to: Infinity });
+    this.period = period ?? periodUnderLoad(requests, this.scale);
+    this.silences = silencesOf(requests, { from: 0, to: Infinity }).map((one) => throughItsSample(one, this.scale));
     this.outageAfter = outageAfter ?? defaultOutageAfter(this.requests);
     this.outages = this.silences.filter(({ from, to }) => to - from > this.outageAfter);
     this.intervals = this.intervalsAround(this.outages);
@@ -89,6 +86,22 @@ export class Timeline {
       return from === to ? [] : { from, to, isServing: index % 2 === 0, weight: this.scale.weightOf({ from, to }) };
     });
   }
+}
+
+/**
+ * Returns the period from the first request to the end of the last one. The requests in a sample recur throughout the
+ * time for which it stands, so the period includes all of that sample, even if a light load leaves its edges empty.
+ */
+function periodUnderLoad(requests: readonly TimedRequest[], scale: TimeScale): Period {
+  const first = requests[0]?.from ?? 0;
+  const last = requests.reduce((latest, { to }) => Math.max(latest, to), 0);
+  return { from: scale.sampleAround(first)?.from ?? first, to: scale.sampleAround(last)?.to ?? last };
+}
+
+/** Extends the final silence to the end of a sample in which nothing was served, even if no client waited that long. */
+function throughItsSample(silence: Silence, scale: TimeScale): Silence {
+  const sample = silence.hasEnded ? undefined : scale.sampleAround(silence.to);
+  return sample !== undefined && silence.from <= sample.from ? { ...silence, to: sample.to } : silence;
 }
 
 function trueLength(intervals: readonly ServiceInterval[]): Micros {

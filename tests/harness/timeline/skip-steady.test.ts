@@ -89,6 +89,18 @@ it('counts the nodes that were needed before they could have caught up', () => {
   expect(catchUps(longOutage, crash('n2', 2 * HOUR_MS + 500, HOUR_MS))).toBe(1);
 });
 
+it.each([
+  ['in the middle', 4 * HOUR_MS, 2 * HOUR_MS],
+  ['at the end', 8 * HOUR_MS, 3 * HOUR_MS],
+])('covers all ten hours under a light load, with two hours of outage %s', (_, atMs, forMs) => {
+  const clients = { count: 2, operations: [{ request: 'read' }], think: '10s' };
+  const scenario = store('abd', '10h', [crash('n1', atMs, forMs), crash('n2', atMs, forMs)], { clients });
+  for (const seed of ['1', '2', '3']) {
+    const { service } = measureScenario(scenario, { seed, timers: [], skipsSteady: true }, {});
+    expect([service!.servedTime, service!.quorumTime]).toEqual([expect.closeTo(0.8, 2), expect.closeTo(0.8, 2)]);
+  }
+});
+
 it('refuses a fault without a fixed time', () => {
   const triggered = store('raft', '1h', [{ do: 'crash', target: 'n1', when: { mark: 'became-leader' } }]);
   expect(() => skipSteady(triggered, { seed: '1' })).toThrow('fault 1 (crash) does not begin and end at fixed times');

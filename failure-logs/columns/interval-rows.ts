@@ -1,6 +1,7 @@
 import { isMissing, numberIn, quoted } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import type { Row } from '../table/row.js';
+import { isTotalLabel } from '../table/summary-labels.js';
 import { columnText, valuesIn, type Interpretation, type Roles, type RowParser, type Table } from '../table/table.js';
 import { TimeColumns } from '../time/time-columns.js';
 import { lengthIn, lengthInSeconds, unitInHeading, unitText, type Unit } from '../time/units.js';
@@ -25,6 +26,8 @@ export class IntervalRows implements RowParser {
   private readonly isDowntime: boolean;
   private readonly severity: SeverityColumn | undefined;
   private readonly state: StateColumn | undefined;
+  /** The columns in which `Total` marks a summary. As a severity or a cause, it describes an outage. */
+  private readonly labelColumns: readonly number[];
 
   /**
    * @param documented the unit of numeric times, if the format specifies one
@@ -47,6 +50,8 @@ export class IntervalRows implements RowParser {
     });
     this.times = new TimeColumns(table, [start, end], into.calendar, documented);
     this.nodes = new NodeNames(table, node, 'all', log);
+    const isFirstUsed = Object.values(this.roles).some((columns) => columns.includes(0));
+    this.labelColumns = isFirstUsed ? node : [0, ...node];
     this.durationUnit = this.unitOfDurations();
     this.isDowntime = /down/i.test(table.headings[this.roles.duration[0] ?? -1] ?? '');
     if (severity.length > 0) this.severity = new SeverityColumn(table, severity[0]!, options.severities, log);
@@ -70,6 +75,8 @@ export class IntervalRows implements RowParser {
 
   read(row: Row, line: number): void {
     const { roles } = this;
+    for (const column of this.labelColumns)
+      if (isTotalLabel(row.cell(column))) this.into.log.badRow(line, 'an outage', 'a total');
     const from = this.times.at(row, roles.start, line);
     const to = this.endOf(row, from, line);
     const isUp = (this.state?.at(row, line) ?? false) || (this.isDowntime && to === from);

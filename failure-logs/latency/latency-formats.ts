@@ -1,5 +1,6 @@
 import { isMissing, numberIn, quoted, type Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
+import { isSummaryLabel } from '../table/summary-labels.js';
 import {
   columnText,
   hasNamed,
@@ -58,9 +59,6 @@ const longForm: LatencyFormat = {
   },
 };
 
-/** Labels of rows and columns that summarize the others. */
-const SUMMARY = /^(total|sum|avg|average|mean|median|min|max)$/i;
-
 /** One row per sending site and one column per receiving site. Rows and columns are matched by name. */
 const labelledMatrix: LatencyFormat = {
   name: 'latencies',
@@ -86,7 +84,7 @@ const labelledMatrix: LatencyFormat = {
       return (
         column !== label &&
         headings[column] !== '' &&
-        !SUMMARY.test(headings[column]!) &&
+        !isSummaryLabel(headings[column]!) &&
         (values.length === 0 || values.some(isLatency))
       );
     };
@@ -124,7 +122,7 @@ function matrixRows(table: Table, label: number, columns: readonly number[], int
     read(row, line) {
       const site = row.cell(label);
       if (site === '') log.badRow(line, `a site in ${columnText(table, label)}`, '""');
-      if (SUMMARY.test(site)) return log.remark('a summary of the other rows; omitted', line, ROWS);
+      if (isSummaryLabel(site)) return log.remark('a summary of the other rows; omitted', line, ROWS);
       // In a triangular matrix, each row ends at the diagonal.
       const diagonal = columnOfSite.get(site.toLowerCase()) ?? NaN;
       if (row.length <= columns.at(-1)! && row.length !== diagonal && row.length !== diagonal + 1)

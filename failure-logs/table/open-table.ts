@@ -6,6 +6,7 @@ import { BadRow, ROWS, type InputLog } from './input-log.js';
 import { describeColumns, type Reading } from './reading.js';
 import { rowFilter, type RowFilter } from './row-filter.js';
 import type { Row } from './row.js';
+import { isSummaryLabel } from './summary-labels.js';
 import {
   columnNamed,
   REMAINING,
@@ -101,6 +102,7 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
       this.parser.read(row, line);
     } catch (error) {
       if (error instanceof BadRow && this.isNotData(row)) return void this.counts.otherLines++;
+      if (error instanceof BadRow && this.isSummary(row)) return this.omitSummary(line);
       return this.skip(error, line);
     }
     if (this.zones.length > 0) this.into.zone?.(row.joined(this.zones, '-'), line);
@@ -145,6 +147,17 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
       /^[-=+:|` ]{3,}$/.test(cells.join('')) ||
       (headings.length > 0 && headings.every((heading, column) => heading === cells[column]))
     );
+  }
+
+  /** True for a row such as `Total,,,2h`, whose label is its first value or takes the place of a node. */
+  private isSummary(row: Row): boolean {
+    const first = row.cells().find((cell) => cell !== '') ?? '';
+    return [first, ...(this.roles['node'] ?? []).map((column) => row.cell(column))].some(isSummaryLabel);
+  }
+
+  private omitSummary(line: number): void {
+    this.counts.otherLines++;
+    this.into.log.remark('a summary of the other rows; omitted', line, ROWS);
   }
 
   private skip(error: unknown, line: number): void {

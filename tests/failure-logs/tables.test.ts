@@ -376,3 +376,22 @@ describe('JSON', () => {
     expect(readTrace(text, { skipBadRows: true })).toMatchObject({ outages: EXPECTED, reading: { skipped: 2 } });
   });
 });
+
+describe('a row that summarizes the others', () => {
+  it.each([
+    ['with times', 'host,start,end\na,0,600\nb,3600,5400\nTotal,0,5400'],
+    ['without times', 'host,start,duration\na,0,600\nb,3600,1800\nGrand Total:,,2400'],
+    ['in the column of the start', 'start,duration,host\n0,600,a\n3600,1800,b\nTOTAL,2400,'],
+    ['in an unused column', 'ticket,host,start,end\n1,a,0,600\n2,b,3600,5400\nTotal,2,0,5400'],
+    ['for one node', 'host,start,duration\na,0,600\na Total,,600\nb,3600,1800'],
+    ['in Markdown', '|host|start|end|\n|-|-|-|\n|a|0|600|\n|b|3600|5400|\n|**Total**|0|5400|'],
+  ])('is omitted with a note: %s', (_, text) => {
+    const { outages, notes } = readTrace(text);
+    expect(outages).toEqual(EXPECTED);
+    expect(notes).toContain('a summary of the other rows; omitted');
+  });
+
+  it('is not confused with a host named max or a total failure', () => {
+    expect(readTrace('cause,host,start,end\ntotal,max,0,600').outages).toEqual([['max', 0, 600]]);
+  });
+});

@@ -38,6 +38,11 @@ describe('the figure of a metric', () => {
     expect(new Set(svg.match(/stroke-dasharray="[^"]*"/g)).size).toBe(2);
   });
 
+  it('says so if a mean lacks some seeds', () => {
+    const rows = [row('a', 1), { ...row('b', 1), measuredRuns: { silence: 2 } }];
+    expect(textsOf(figures({ rows })['metric-silence']).join(' ')).toContain('fewer values, down to 2');
+  });
+
   it('says so if it has no room for all configurations', () => {
     const rows = Array.from({ length: 50 }, (_, i) => row(`s${i}`, 1));
     expect(textsOf(figures({ rows })['metric-silence']).join(' ')).toContain('The first 36 of 50 configurations');

@@ -33,6 +33,11 @@ const QUANTITIES: ReadonlyMap<string, string> = new Map([
   ['recovery', 'Time to recover'],
 ]);
 
+/** Returns a figure's heading. The description of a built-in metric says "in ms", which may not be the axis's unit. */
+export function captionOf({ name, says }: FigureMetric): string {
+  return QUANTITIES.get(name) ?? `${name}: ${says}`;
+}
+
 /** More rows would not fit on a page. */
 export const ROWS_MAX = 36;
 

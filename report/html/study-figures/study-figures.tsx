@@ -5,7 +5,15 @@ import { fileNamesOf } from '../../file-names.js';
 import type { Estimates } from '../estimate.js';
 import type { FigureTable } from '../figure-table.js';
 import { DotPlot, type Mean } from './dot-plot.js';
-import { labelsOf, metricFigure, omissionNote, ROWS_MAX, type Configured, type FigureMetric } from './metric-figure.js';
+import {
+  captionOf,
+  labelsOf,
+  metricFigure,
+  omissionNote,
+  ROWS_MAX,
+  type Configured,
+  type FigureMetric,
+} from './metric-figure.js';
 import { OutageHistogram } from './outage-histogram.js';
 import { TimelinePlot, type Lane, type LaneGroup, type Period } from './timeline-plot.js';
 
@@ -53,8 +61,8 @@ export function studyFigures({ seeds, metrics, rows, services, trace, experiment
     { name: 'outage-lengths', caption: 'Distribution of outage lengths', svg: histogramFigure(services, note) },
     ...metrics.map((metric) => ({
       name: `metric-${metric.name}`,
-      caption: `${metric.name}: ${metric.says}`,
-      svg: metricFigure(metric, rows, note),
+      caption: captionOf(metric),
+      svg: metricFigure(metric, rows, note + fewerSeedsNote(metric, rows, seeds)),
     })),
     ...experiments.map((table) => ({
       name: `experiment-${table.name}`,
@@ -64,6 +72,13 @@ export function studyFigures({ seeds, metrics, rows, services, trace, experiment
   ];
   const names = fileNamesOf(figures.map(({ name }) => name));
   return figures.flatMap(({ caption, svg }, i) => (svg === null ? [] : [{ name: names[i]!, caption, svg }]));
+}
+
+/** Says so if some runs have no value, as when they had no outage to recover from. */
+function fewerSeedsNote({ name }: FigureMetric, rows: FigureData['rows'], seeds: number): string {
+  const counts = rows.map(({ measuredRuns }) => measuredRuns[name] ?? 0).filter((count) => count > 0);
+  const fewest = counts.reduce((least, count) => Math.min(least, count), seeds);
+  return fewest < seeds ? ` Some means have fewer values, down to ${fewest}.` : '';
 }
 
 function histogramFigure(services: readonly ServiceOfRuns[], note: string): JSX.Element | null {

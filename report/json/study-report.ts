@@ -42,9 +42,9 @@ const markWarning = z.object({
 
 const serviceWarning = z.object({
   kind: z
-    .enum(['stopped', 'exceeds-quorum', 'fractions-differ', 'shortened'])
+    .enum(['stopped', 'exceeds-quorum', 'fractions-differ', 'shortened', 'skipped-time', 'cut-short', 'unchecked'])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; or skipping steady periods may have affected the result',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; or nothing checks the replies',
     ),
   message: z.string(),
   configurations: strings,

@@ -12,6 +12,8 @@ export const SERVICE_ADVICE = {
     'Clients that wait send few requests, and retries hide an outage (coordinated omission). Conversely, requests can fail while others are served.',
   exceedsQuorum:
     'Either requests were served without a quorum, as with leases, or the clients missed outages because the load is too light or outageAfter too long.',
+  skippedTime:
+    'The checks saw only the simulated time, so they miss violations that need longer, such as those of clock drift or expiry.',
 } as const;
 
 /** Formats a fraction as a percentage, with enough digits to show how far it is from 100 %: `85.7 %` or `99.9987 %`. */
@@ -54,7 +56,7 @@ export function skipLimitTexts(
     catchUps > 0 &&
       `${counted(catchUps, 'shortened fault')} ended while the service needed the returning nodes, whose time to catch up on skipped updates is left out`,
     sampledTime > 0 &&
-      `service was irregular for ${formatLongDuration(sampledTime)}, whose figures are estimated from samples`,
+      `${formatLongDuration(sampledTime)} of irregular service were skipped, and are estimated from samples`,
     isLossy && 'message loss may cause rare outages in the skipped time, which are left out',
     // A stop has a warning of its own.
     presumedDownTime > 0 &&

@@ -1,5 +1,5 @@
 import type { HostServices, Micros, Observer } from '../../../engine/index.js';
-import { runScenario, summaryOf, type Scenario } from '../../../harness/index.js';
+import { runScenario, summaryOf, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
 import { totalsOf } from '../../../harness/run/summary.js';
 import { summarizeService, timelineOf } from '../../../harness/timeline/service-summary.js';
@@ -48,9 +48,27 @@ export function measureScenario(scenario: Scenario, options: MeasureOptions, hos
     operations: Math.round(totals.operations),
     ...(service && { service }),
     ...(shortened && { skipLimits: shortened.limits }),
+    ...blindSpotsOf(run, trueTime),
     ...(timers.length > 0 && {
       timings: Object.fromEntries(timers.map(({ rule, timing }) => [timerKey(rule), timing])),
       marks: [...run.result.marks.keys()],
     }),
+  };
+}
+
+/** Returns the reasons why a run's metrics or its verdict cover less than the scenario describes. */
+function blindSpotsOf(
+  { scenario, verdict, properties, boundaries = [], result }: ScenarioRun,
+  trueTime: (time: Micros) => Micros,
+): Pick<Measurements, 'skippedTime' | 'cutShortAt' | 'isUnchecked'> {
+  const end = result.virtualTime;
+  const isCutShort = result.ending !== 'finished' && end < scenario.until;
+  const checksHistory = scenario.check !== undefined || scenario.selfCheck !== undefined || boundaries.length > 0;
+  const checksRules = (scenario.protocol.invariants ?? []).length > 0 || properties.length > 0;
+  const isUnchecked = verdict === 'ok' && !checksHistory && !checksRules;
+  return {
+    ...(trueTime(end) > end && { skippedTime: trueTime(end) - end }),
+    ...(isCutShort && { cutShortAt: trueTime(end) }),
+    ...(isUnchecked && { isUnchecked }),
   };
 }

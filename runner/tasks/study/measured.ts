@@ -1,3 +1,4 @@
+import type { Micros } from '../../../engine/index.js';
 import type { Comparison } from '../../../harness/experiment/experiment.js';
 import type { SkipLimits } from '../../../harness/timeline/pilot-run.js';
 import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
@@ -20,6 +21,12 @@ export interface Measurements {
   readonly service?: ServiceSummary;
   /** Present if steady periods were skipped. */
   readonly skipLimits?: SkipLimits;
+  /** The true time that the run passed over in steady periods. Absent if there was none. */
+  readonly skippedTime?: Micros;
+  /** The true time at which a violation or a budget ended the run before its `until`. */
+  readonly cutShortAt?: Micros;
+  /** True if the run passed, but had no consistency check, invariant or property. */
+  readonly isUnchecked?: boolean;
   /** The results of the study's timers, by `timerKey`. */
   readonly timings?: Readonly<Record<string, Timing>>;
   /** The names of the marks that occurred. They are saved only if the study has timers. */

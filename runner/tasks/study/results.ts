@@ -103,9 +103,8 @@ export function estimateOf(values: readonly number[], max = Infinity): Estimate 
 }
 
 /**
- * Formats one CSV row per configuration, with the mean and confidence interval of each metric. The timers, the
- * metrics of parts and those of time in service come last in both CSV files, so that the other columns keep their
- * positions. If runs failed, one more column counts them.
+ * Formats one CSV row per configuration, with the mean and confidence interval of each metric. If runs failed, one more
+ * column counts them. Scripts may read both CSV files by position, so a new kind of column goes after all others.
  */
 export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<string> {
   const settings = settingNames({ configurations: summed });
@@ -115,14 +114,16 @@ export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<st
     ...estimateColumns(name),
     ...['runs measured', 'runs without mark', 'runs without start'].map((count) => `${name} ${count}`),
   ]);
-  const lastNames = [...partMetricNames(study), ...serviceMetricsOf(study).map(({ name }) => name)];
+  const partNames = partMetricNames(study);
+  const serviceNames = serviceMetricsOf(study).map(({ name }) => name);
   const hasFailures = summed.some(({ failed }) => failed > 0);
   const columns = [
     ...METRIC_NAMES.flatMap(estimateColumns),
     'undecided',
     ...timerColumns,
-    ...lastNames.flatMap(estimateColumns),
+    ...partNames.flatMap(estimateColumns),
     ...(hasFailures ? ['failed'] : []),
+    ...serviceNames.flatMap(estimateColumns),
   ];
   yield `\ufeff${csvLine(['scenario', ...settings, 'runs', 'violations', ...columns])}`;
   for (const { scenario, settings: given, runs, violations, undecided, estimates, ...counts } of summed) {
@@ -134,9 +135,14 @@ export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<st
       const { runsWithoutMark, runsWithoutStart } = counts.timeUntil[name]!;
       return [...cells(name), counts.measuredRuns[name]!, runsWithoutMark, runsWithoutStart];
     });
-    const values = [...METRIC_NAMES.flatMap(cells), undecided, ...timerCells, ...lastNames.flatMap(cells)];
+    const values = [...METRIC_NAMES.flatMap(cells), undecided, ...timerCells, ...partNames.flatMap(cells)];
     const outcome = [runs, runs === 0 ? null : violations, ...values, ...(hasFailures ? [counts.failed] : [])];
-    yield csvLine([scenario, ...settings.map((name) => valueOf(given[name])), ...outcome]);
+    yield csvLine([
+      scenario,
+      ...settings.map((name) => valueOf(given[name])),
+      ...outcome,
+      ...serviceNames.flatMap(cells),
+    ]);
   }
 }
 
@@ -148,14 +154,20 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
   const timerColumns = study.timers.flatMap(({ name }) => [name, ...TIMING_COUNTS.map((count) => `${name} ${count}`)]);
   const serviceMetrics = serviceMetricsOf(study);
   const serviceColumns = serviceMetrics.map(({ name }) => name);
-  const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study), ...serviceColumns];
+  const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study)];
   const errorColumn = runs.some((run) => 'error' in run) ? ['error'] : [];
-  yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...columns, ...errorColumn])}`;
+  yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...columns, ...errorColumn, ...serviceColumns])}`;
   for (const run of runs) {
     const { scenario, settings: given } = study.configurations[run.configuration]!;
     const point = [scenario, ...settings.map((name) => valueOf(given[name])), run.seed];
     if ('error' in run) {
-      yield csvLine([...point, 'failed', ...columns.map(() => null), run.error.message]);
+      yield csvLine([
+        ...point,
+        'failed',
+        ...columns.map(() => null),
+        run.error.message,
+        ...serviceColumns.map(() => null),
+      ]);
       continue;
     }
     const timerCells = study.timers.flatMap((timer) => {
@@ -165,7 +177,7 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
     const cell = (name: string): number | null => rounded(run.values[name] ?? null);
     const values = [...METRIC_NAMES.map(cell), run.digest, ...timerCells, ...partMetricNames(study).map(cell)];
     const serviceCells = serviceMetrics.map((metric) => rounded(serviceValue(run, metric)));
-    yield csvLine([...point, run.verdict, ...values, ...serviceCells, ...errorColumn.map(() => null)]);
+    yield csvLine([...point, run.verdict, ...values, ...errorColumn.map(() => null), ...serviceCells]);
   }
 }
 

@@ -1,4 +1,5 @@
 import { counted } from '../../../checkers/values.js';
+import { formatLongDuration } from '../../../engine/time.js';
 import { mean } from '../../../harness/statistics.js';
 import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/service-comparisons.js';
 import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
@@ -18,13 +19,20 @@ interface WarningRule {
 }
 
 const RULES: readonly WarningRule[] = [
+  { kind: 'cut-short', find: findCutShort, advice: 'The metrics of such a run cover only the time until then.' },
   { kind: 'stopped', find: findStop, advice: 'A verdict of ok does not rule this out.' },
   { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
   { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
   { kind: 'shortened', find: findSkipLimits, advice: 'Set skipSteady: false to simulate all of the time.' },
+  { kind: 'skipped-time', find: findSkippedTime, advice: SERVICE_ADVICE.skippedTime },
+  {
+    kind: 'unchecked',
+    find: findUnchecked,
+    advice: 'Wrong replies are not counted as violations until you add a `check`.',
+  },
 ];
 
-/** Returns the reasons why the availability of some configurations may mislead. */
+/** Returns the reasons why the availability or the verdicts of some configurations may mislead. */
 export function serviceWarnings(study: Study, measured: readonly Measured[]): ServiceWarning[] {
   const groups = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {
     const runs = group.filter((run): run is ServiceRun => run.service !== undefined);
@@ -38,8 +46,17 @@ export function serviceWarnings(study: Study, measured: readonly Measured[]): Se
   });
 }
 
+function findCutShort(runs: readonly ServiceRun[]): string | null {
+  const cut = runs.filter(({ cutShortAt }) => cutShortAt !== undefined);
+  const [first] = cut;
+  if (first === undefined) return null;
+  const cause = first.verdict === 'violation' ? 'a violation' : 'a limit';
+  const example = `with seed ${first.seed}, ${cause} ended it at ${formatLongDuration(first.cutShortAt!)}`;
+  return `the simulation ended early in ${cut.length} of ${counted(runs.length, 'run')}; ${example}`;
+}
+
 function findStop(runs: readonly ServiceRun[]): string | null {
-  const stopped = runs.filter(({ service }) => service.stopped !== null);
+  const stopped = runs.filter(({ service, cutShortAt }) => service.stopped !== null && cutShortAt === undefined);
   const [first] = stopped;
   if (first === undefined) return null;
   const count = `${stopped.length} of ${counted(runs.length, 'run')}`;
@@ -67,4 +84,15 @@ function findSkipLimits(runs: readonly ServiceRun[]): string | null {
   const texts = runs.map(({ skipLimits, service }) => (skipLimits ? skipLimitTexts(skipLimits, service) : []));
   const index = texts.findIndex(({ length }) => length > 0);
   return index < 0 ? null : `with seed ${runs[index]!.seed}, ${texts[index]!.join('; ')}`;
+}
+
+function findSkippedTime(runs: readonly ServiceRun[]): string | null {
+  const skippedTime = mean(runs.map((run) => run.skippedTime ?? 0));
+  return skippedTime === 0 ? null : `${formatLongDuration(Math.round(skippedTime))} per run were skipped as steady`;
+}
+
+function findUnchecked(runs: readonly ServiceRun[]): string | null {
+  return runs.every(({ isUnchecked }) => isUnchecked === true)
+    ? 'there is no consistency check, invariant or property'
+    : null;
 }

@@ -3,7 +3,7 @@ import type { ScenarioRun } from '../../../harness/index.js';
 import { summarizeService, timelineOf } from '../../../harness/timeline/service-summary.js';
 import type { ShortenedScenario } from '../../../harness/timeline/skip-steady.js';
 import type { RunReport } from '../../../report/json/reports.js';
-import { skipLimitTexts } from '../../../report/text/service-lines.js';
+import { SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';
 
 /** Completes the report of `run --skip-steady` with the time in service at the true scale, and the method's limits. */
 export function withTrueScale(report: RunReport, run: ScenarioRun, { scale, limits }: ShortenedScenario): RunReport {
@@ -12,12 +12,18 @@ export function withTrueScale(report: RunReport, run: ScenarioRun, { scale, limi
   const shortening =
     `${formatLongDuration(until)} of ${formatLongDuration(scale.trueTime(until))} were simulated; ` +
     'only the uptime, its outages and a stop are in true time';
+  const mayMissViolations = run.verdict !== 'violation' && scale.trueTime(until) > until;
   const reproduce = `${report.reproduce} --skip-steady`;
   return {
     ...report,
     ...(service && { service }),
     reproduce,
     look: `${reproduce} --html run.html`,
-    notes: [shortening, ...(service ? skipLimitTexts(limits, service) : []), ...report.notes],
+    notes: [
+      shortening,
+      ...(mayMissViolations ? [SERVICE_ADVICE.skippedTime] : []),
+      ...(service ? skipLimitTexts(limits, service) : []),
+      ...report.notes,
+    ],
   };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ms, seconds } from '../../../engine/index.js';
+import { defineProtocol, ms, seconds } from '../../../engine/index.js';
 import type { Scenario } from '../../../harness/index.js';
 import { measureScenario, type MeasureOptions } from '../../../runner/tasks/study/measure-scenario.js';
 import { readStudy } from '../../../runner/tasks/study/plan.js';
@@ -15,6 +15,12 @@ const measured = (scenario: Scenario, options: Partial<MeasureOptions> = {}) => 
 ];
 const majorityDown = [crash('n1', 2_000, 6_000), crash('n2', 2_000, 6_000)];
 const longOutages = [crash('n1', 60_000, 3_600_000), crash('n2', 1_800_000, 3_600_000)];
+const allWiped = ['n1', 'n2', 'n3'].map((node) => ({ ...crash(node, 2_000, 3_000), disk: 'wiped' }));
+const forgetful = defineProtocol<{ requests: Record<'read' | 'write', { args: object; result: null }> }>({
+  name: 'forgetful',
+  summary: 'Acknowledges every request, and stores nothing.',
+  onRequest: { read: (node, { ref }) => node.reply(ref, null), write: (node, { ref }) => node.reply(ref, null) },
+});
 
 it.each([
   ['no faults', store('raft', '3s', []), {}, []],
@@ -26,7 +32,16 @@ it.each([
     { outageAfter: seconds(9) },
     ['exceeds-quorum', 'fractions-differ'],
   ],
-  ['skipped updates', store('raft', '2h', longOutages), { skipsSteady: true }, ['fractions-differ', 'shortened']],
+  [
+    'skipped updates',
+    store('raft', '2h', longOutages),
+    { skipsSteady: true },
+    ['fractions-differ', 'shortened', 'skipped-time'],
+  ],
+  ['skipped time without faults', store('raft', '2h', []), { skipsSteady: true }, ['skipped-time']],
+  ['an exhausted budget', store('raft', '9s', [], { budget: { events: 2_000 } }), {}, ['cut-short']],
+  ['a run that a violation ended', store('raft', '12s', allWiped), {}, ['cut-short', 'fractions-differ']],
+  ['a store without checks', store('raft', '1s', [], { protocol: forgetful }), {}, ['unchecked']],
 ])('warns as it should of %s', (_, scenario, options, kinds) => {
   expect(serviceWarnings(studyOf(), measured(scenario, options)).map(({ kind }) => kind)).toEqual(kinds);
 });
@@ -51,5 +66,6 @@ it('repeats a shortened run of a study with run --skip-steady', async () => {
     () => {},
   );
   expect(report).toMatchObject({ digest, service, reproduce: 'npx splitbrain run x.yaml --seed 1 --skip-steady' });
+  expect(report.notes).toContainEqual(expect.stringContaining('miss violations that need longer'));
   expect(service!.longestSilence).toBeGreaterThan(ms(1_700_000));
 });

@@ -10,7 +10,7 @@ import type {
 } from '../../engine/index.js';
 import type { JudgedRun, RunOptions, ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { CheckCoverage } from './coverage.js';
+import type { CheckCoverage, RemovalResult } from './coverage.js';
 
 /** Returns the checks of one kind that a scenario has. `checks.ts` lists the kinds. */
 export type CheckKind = (scenario: Scenario) => readonly Check[];
@@ -39,6 +39,8 @@ export interface Corruptions {
   readonly copies: Iterable<FinishedRun>;
   /** Explains why `judge` rejects none. */
   readonly unnoticed: () => Unnoticed;
+  /** Further copies for each request that updates. They do not affect the verdict. */
+  readonly removals?: Iterable<Omit<RemovalResult, 'isNoticed'> & { readonly copies: Iterable<FinishedRun> }>;
 }
 
 export interface Unnoticed {

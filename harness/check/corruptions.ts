@@ -5,7 +5,7 @@ import { addedBy } from '../run/added.js';
 import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from './check.js';
-import type { CheckCoverage } from './coverage.js';
+import type { CheckCoverage, RemovalResult } from './coverage.js';
 import { checkedPart, type HistoryCheck } from './history/history-check.js';
 import { whyUpdatesUnseen } from './history/history-corruptions.js';
 
@@ -38,8 +38,9 @@ export function provenCoverage(
     const passed = results[i]!;
     const [own, ...limits] = passed.coverage;
     if (own?.reason !== null || check.corruptions === undefined) return passed.coverage;
-    const { copies, unnoticed } = check.corruptions({ ...run, evidence: false }, passed);
-    if (rejectsAny(check, copies)) return [{ ...own, noticesCorruption: true }, ...limits];
+    const { copies, unnoticed, removals = [] } = check.corruptions({ ...run, evidence: false }, passed);
+    if (rejectsAny(check, copies))
+      return [{ ...own, noticesCorruption: true, ...tryRemovals(check, removals) }, ...limits];
     const { reason, isIncidental = false, lesser } = unnoticed();
     // In a campaign, other runs may close the gap.
     if (lesser !== undefined && rejectsAny(check, lesser.copies))
@@ -47,6 +48,16 @@ export function provenCoverage(
     const isRequired = own.isRequired && !(isIncidental && hasSeveral);
     return [{ ...own, reason, isRequired, noticesCorruption: false }, ...limits];
   });
+}
+
+function tryRemovals(check: Check, removals: NonNullable<Corruptions['removals']>): Pick<CheckCoverage, 'removals'> {
+  const results: RemovalResult[] = [];
+  for (const { request, isOfRepeats, copies } of removals) {
+    const isImplied = results.some((earlier) => earlier.request === request && earlier.isNoticed);
+    results.push({ request, isOfRepeats, isNoticed: isImplied || rejectsAny(check, copies) });
+  }
+  // A check that notices no removal at all is about something else, such as repeated ids.
+  return results.some(({ isNoticed }) => isNoticed) ? { removals: results } : {};
 }
 
 function rejectsAny(check: Check, copies: Iterable<FinishedRun>): boolean {

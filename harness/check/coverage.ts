@@ -23,6 +23,16 @@ export interface CheckCoverage {
    * corruption was tried.
    */
   readonly noticesCorruption?: boolean;
+  /** For a model that rejected a corrupted copy: whether it also notices the removal of each request's updates. */
+  readonly removals?: readonly RemovalResult[];
+}
+
+/** The answer of a check to a history that lacks updates of one request. */
+export interface RemovalResult {
+  readonly request: string;
+  /** True if the first acknowledged update of each key stayed. */
+  readonly isOfRepeats: boolean;
+  readonly isNoticed: boolean;
 }
 
 /**

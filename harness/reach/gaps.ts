@@ -38,6 +38,24 @@ const RULES: readonly GapRule[] = [
     some: () => 'no check compares the replies that the clients got (add "check")',
   },
   { dimension: 'succeeded', among: 'sent', check: 'successful requests', some: (names) => `${names} never succeeded` },
+  {
+    dimension: 'effects',
+    among: 'succeeded',
+    check: 'effects',
+    some: (names) => `no result depended on an update by ${names} (check its arguments)`,
+  },
+  {
+    dimension: 'repeatedEffects',
+    among: 'effects',
+    check: 'later updates',
+    some: (names) => `no result depended on any ${names} after the first of its key (vary the values with $unique)`,
+  },
+  {
+    dimension: 'transactions',
+    applies: (reach) => hasHistory(reach) && reach.done.succeeded !== undefined,
+    check: 'transactions',
+    some: (patterns) => `no transaction ${patterns} (each $key of an operation is the same key)`,
+  },
   { dimension: 'sent', check: 'requests', some: (names) => `no client sent ${names}`, none: 'no request was sent' },
   {
     dimension: 'faults',

@@ -3,12 +3,14 @@ import type { AnyProtocol } from '../../engine/index.js';
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { namesOfChecks } from '../check/checks.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
 import { entryProtocol } from '../schema/parts.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/swarm-schema.js';
 import { allowedFaults } from '../swarm/allowed-faults.js';
 import { trafficOf } from '../swarm/plan-frame.js';
 import { reachSets, type ReachSets } from './reach.js';
+import { TRANSACTION_PATTERNS } from './transaction-patterns.js';
 
 /**
  * Returns everything that runs of a scenario could try. Faults count if the protocol's fault model allows them, even
@@ -33,6 +35,7 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
     succeededAfterFault: requests,
     failed: requests,
     retried: requests,
+    transactions: historyCheckOf(scenario)?.isTransactional === true ? Object.keys(TRANSACTION_PATTERNS) : [],
     faults,
     temporaryFaults: faults,
     permanentFaults: mayCrash && mayStayDown && serversOf(scenario).length > 1 ? ['crash'] : [],

@@ -6,6 +6,8 @@ import { isEndless, kindOf } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOperation } from '../../engine/index.js';
 import { entryOf } from '../../engine/parts/parts-of.js';
+import type { RemovalResult } from '../check/coverage.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Experiment } from '../self/experiment.js';
@@ -13,6 +15,7 @@ import { isHold } from '../self/holds.js';
 import { isSuccess } from '../self/requests.js';
 import { faultName, possibleReach, serversOf, unitOf } from './possible-reach.js';
 import { reachSets, type Reach, type ReachDimension, type ReachSets, type ScaleMetric } from './reach.js';
+import { addTransactionPatterns } from './transaction-patterns.js';
 
 /** The parts of a result from which its reach follows. */
 export type RunFacts = Pick<RunResult, 'history' | 'operations' | 'struckFaults' | 'virtualTime' | 'activity'>;
@@ -22,6 +25,8 @@ const known = new WeakMap<Scenario, { readonly possible: ReachSets; readonly ser
 /** Collects the reach of the runs of one seed. */
 export class ReachRecord {
   private readonly done = new Map<ReachDimension, Set<string>>();
+  /** The requests whose updates were removed from a history. Only the runs show which ones update. */
+  private readonly removed = new Map<ReachDimension, Set<string>>();
   /** True if a check has examined the calls to the part that the clients use. */
   private isEntryChecked = false;
   private readonly offered = new Set<string>();
@@ -29,9 +34,17 @@ export class ReachRecord {
 
   constructor(private readonly scenario: Scenario) {}
 
-  takeRun({ result, added, boundaries }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries'>): this {
+  takeRun({
+    result,
+    added,
+    boundaries,
+    coverage,
+  }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries' | 'coverage'>): this {
     this.isEntryChecked ||= boundaries?.some(({ part }) => part === entryOf(this.scenario).name) === true;
     this.take(result);
+    for (const { removals = [] } of coverage) this.takeRemovals(removals);
+    if (historyCheckOf(this.scenario)?.isTransactional === true)
+      addTransactionPatterns(result.history, this.set('transactions'));
     this.takeRepeats([...(this.scenario.script ?? []), ...(added.script ?? [])], result);
     if (this.scenario.history === 'measured')
       for (const { request, served } of result.latencies.requests) {
@@ -64,16 +77,18 @@ export class ReachRecord {
   }
 
   reach(): Reach {
-    const { scenario, offered } = this;
+    const { scenario, offered, removed } = this;
     const { possible, servers } = getOrInsert(known, scenario, () => ({
       possible: possibleReach(scenario),
       servers: serversOf(scenario).length,
     }));
     if (this.isEntryChecked || (scenario.check ?? scenario.selfCheck) !== undefined)
       this.done.set('compared', this.set('sent'));
+    const declared = offered.size === 0 ? possible : possibleReach(scenario, offered);
     return {
       runs: 1,
-      possible: offered.size === 0 ? possible : possibleReach(scenario, offered),
+      possible:
+        removed.size === 0 ? declared : reachSets((dimension) => removed.get(dimension) ?? declared[dimension] ?? []),
       done: reachSets((dimension) => this.done.get(dimension) ?? []),
       scale: { servers, ...this.scale },
     };
@@ -85,6 +100,14 @@ export class ReachRecord {
 
   private raise(metric: ScaleMetric, value: number): void {
     if (value > (this.scale[metric] ?? 0)) this.scale[metric] = value;
+  }
+
+  private takeRemovals(removals: readonly RemovalResult[]): void {
+    for (const { request, isOfRepeats, isNoticed } of removals) {
+      const dimension = isOfRepeats ? 'repeatedEffects' : 'effects';
+      getOrInsert(this.removed, dimension, () => new Set()).add(request);
+      if (isNoticed) this.set(dimension).add(request);
+    }
   }
 
   /** Returns the time from which a request counts as sent after a fault: the first end, or a permanent fault's start. */

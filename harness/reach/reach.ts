@@ -12,6 +12,9 @@ export const REACH_DIMENSIONS = [
   'temporaryFaults',
   'permanentFaults',
   'restarted',
+  'effects',
+  'repeatedEffects',
+  'transactions',
 ] as const;
 export type ReachDimension = (typeof REACH_DIMENSIONS)[number];
 

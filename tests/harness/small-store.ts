@@ -17,39 +17,42 @@ const store = defineProtocol<Store>({
   options: { forgets: false, kind: 'register' },
   volatile: () => ({ data: {}, ids: 0 }),
   onRequest: Object.fromEntries(
-    'read write add send enqueue dequeue transfer txn generate echo acquire release emit'.split(' ').map((request) => [
-      request,
-      (node, { ref, args }) => {
-        const { key = '', value, mark, ...detail } = args as Record<string, Plain>;
-        const { data } = node.volatile;
-        const get = (name: Plain): Plain => data[String(name)] ?? INITIAL[node.options.kind];
-        const set = (name: Plain, next: Plain): null => {
-          if (!node.options.forgets) data[String(name)] = next;
-          return null;
-        };
-        const append = (): null => set(key, [...(get(key) as Plain[]), value]);
-        const results: Record<string, () => Plain> = {
-          read: () => get(key),
-          write: () => set(key, value),
-          add: () => (node.options.kind === 'counter' ? set(key, Number(get(key)) + Number(value)) : append()),
-          send: append,
-          enqueue: append,
-          dequeue() {
-            const [first = null, ...rest] = get(key) as Plain[];
-            return set(key, rest) ?? first;
-          },
-          transfer() {
-            const { a, b } = get(key) as { a: number; b: number };
-            return set(key, { a: a - 1, b: b + 1 });
-          },
-          txn: () =>
-            (args as Step[]).map(([f, name, next]) => [f, name, f === 'r' ? get(name) : (set(name, next) ?? next)]),
-          generate: () => ++node.volatile.ids,
-          emit: () => void node.mark(String(mark), detail),
-        };
-        node.reply(ref, results[request]?.() ?? null);
-      },
-    ]),
+    'read write cas remove add send enqueue dequeue transfer txn generate echo acquire release emit'
+      .split(' ')
+      .map((request) => [
+        request,
+        (node, { ref, args }) => {
+          const { key = '', value, mark, ...detail } = args as Record<string, Plain>;
+          const { data } = node.volatile;
+          const get = (name: Plain): Plain => data[String(name)] ?? INITIAL[node.options.kind];
+          const set = (name: Plain, next: Plain): null => {
+            if (!node.options.forgets) data[String(name)] = next;
+            return null;
+          };
+          const append = (): null => set(key, [...(get(key) as Plain[]), value]);
+          const results: Record<string, () => Plain> = {
+            read: () => get(key),
+            write: () => set(key, value),
+            cas: () => get(key) === detail['from'] && (set(key, detail['to']) ?? true),
+            add: () => (node.options.kind === 'counter' ? set(key, Number(get(key)) + Number(value)) : append()),
+            send: append,
+            enqueue: append,
+            dequeue() {
+              const [first = null, ...rest] = get(key) as Plain[];
+              return set(key, rest) ?? first;
+            },
+            transfer() {
+              const { a, b } = get(key) as { a: number; b: number };
+              return set(key, { a: a - 1, b: b + 1 });
+            },
+            txn: () =>
+              (args as Step[]).map(([f, name, next]) => [f, name, f === 'r' ? get(name) : (set(name, next) ?? next)]),
+            generate: () => ++node.volatile.ids,
+            emit: () => void node.mark(String(mark), detail),
+          };
+          node.reply(ref, results[request]?.() ?? null);
+        },
+      ]),
   ),
 });
 

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, ms } from '../../engine/index.js';
 import { defineScenario, runScenario, withSettings, type Scenario } from '../../harness/index.js';
+import { densePlan } from '../../harness/swarm/dense-plan.js';
 import { checksReport } from '../../report/json/checks-report.js';
 import { campaignGaps } from '../../search/fuzz/campaign-gaps.js';
 import { mergedTally, TallySum, type CampaignTally } from '../../search/fuzz/campaign-tally.js';
 import { fuzzSeed } from '../../search/index.js';
+import { storeScenario } from '../harness/small-store.js';
 
 interface Counter {
   durable: { count: number };
@@ -122,6 +124,63 @@ describe('the reach of a campaign', () => {
   });
 });
 
+describe('updates on which no result depends', () => {
+  const generated = (operations: object[], check: object, kind = 'register'): Scenario =>
+    storeScenario([], { clients: { count: 1, think: '5ms', operations }, check, options: { kind } });
+  const read = { request: 'read', args: { key: 'x' } };
+  const update = (request: string, value: unknown, key = 'x'): object => ({ request, args: { key, value } });
+  const model = (name: string): object => ({ consistency: 'linearizable', model: name });
+  const effectsOf = (scenario: Scenario): unknown[] => [gapsOf(scenario)['effects'], gapsOf(scenario)['later updates']];
+
+  it('include every write after the first, if all have one value', () => {
+    const later = expect.stringMatching(/^no result depended on any write after the first of its key/);
+    expect(effectsOf(generated([read, update('write', 1)], model('kv')))).toEqual([undefined, later]);
+  });
+
+  it('include a remove that never names a member', () => {
+    const operations = [read, update('add', '$unique'), update('remove', '$unique')];
+    const effects = expect.stringMatching(/^no result depended on an update by remove /);
+    expect(effectsOf(generated(operations, model('set'), 'list'))).toEqual([effects, undefined]);
+  });
+
+  it('include a compare-and-set that never matches', () => {
+    const cas = (from: unknown): object => ({ request: 'cas', args: { key: 'x', from, to: '$unique' } });
+    const gapWith = (from: unknown) => gapsOf(generated([read, update('write', '$unique'), cas(from)], model('kv')));
+    expect(gapWith(0)['effects']).toMatch(/^no result depended on an update by cas /);
+    expect(gapWith('$seen')).not.toHaveProperty('effects');
+  });
+
+  it.each([
+    ['kv', 'register', [read, update('write', '$unique')]],
+    ['counter', 'counter', [read, update('add', 1)]],
+    [
+      'queue',
+      'list',
+      [
+        { ...update('enqueue', '$unique'), weight: 5 },
+        { ...read, request: 'dequeue' },
+      ],
+    ],
+    ['unique-ids', 'register', [{ request: 'generate', args: {} }]],
+  ])('do not occur in a usual workload for %s', (name, kind, operations) => {
+    expect(effectsOf(generated(operations, model(name), kind))).toEqual([undefined, undefined]);
+  });
+});
+
+it('names the forms of transaction that a workload lacks', () => {
+  const gapWith = (...transactions: string[][]): string | undefined => {
+    const step = ([f, key]: string): unknown[] => [f, key, f === 'w' ? '$unique' : null];
+    const operations = transactions.map((steps) => ({ request: 'txn', args: steps.map(step) }));
+    const fields = { clients: { count: 1, think: '5ms', operations }, check: { isolation: 'serializable' } };
+    return gapsOf(storeScenario([], fields))['transactions'];
+  };
+  expect(gapWith(['rx', 'wx'])).toMatch(
+    /^no transaction read two keys, wrote one key and only read another or wrote two keys /,
+  );
+  expect(gapWith(['rx', 'ry'], ['rx', 'wx', 'wy'])).toMatch(/^no transaction wrote one key and only read another \(/);
+  expect(gapWith(['rx', 'ry', 'wx'], ['wx', 'wy'])).toBeUndefined();
+});
+
 it('a single run names its gaps in one entry', () => {
   const { notChecked } = checksReport(runScenario(counting({ nodes: 1 }), { seed: '1' }));
   const reason = /^no client sent refuse; no clock, crash, .* was injected; .*; only one server$/;
@@ -184,6 +243,13 @@ describe('a failure detector that never detects', () => {
   ])('is found by planner 5 with %s', (_, fields) => {
     expect(tallyOf(detecting({ ...fields, bug: 'never-removes' }), SEEDS).failures[0]?.property).toBe('Completeness');
     expect(tallyOf(detecting(fields), SEEDS).failures).toEqual([]);
+  });
+
+  it('also loses a node of a healthy, settled cluster in some seeds', () => {
+    const plans = SEEDS.map((seed) => densePlan(detecting({ swarm: {} }), String(seed)).added.faults ?? []);
+    const lone = plans.filter((faults) => faults.length === 1 && faults[0]!.do === 'crash' && !('for' in faults[0]!));
+    expect(lone.length).toBeGreaterThanOrEqual(3);
+    for (const [fault] of lone) expect(fault!.at).toBeGreaterThan(ms(800));
   });
 
   it.each([{ permanent: true, planner: 4 }, { permanent: false }])('passes with %j, and says why', (swarm) => {

@@ -3,6 +3,7 @@ import type { AnyModel, Judgement, OnlineAnswer, Operation } from '../../../chec
 import type { History, HistoryEvent, Micros, Plain, RunResult } from '../../../engine/index.js';
 import type { Path, Problem } from '../../schema/problems.js';
 import { name } from '../../schema/schema-parts.js';
+import type { UpdateRemoval } from './history-corruptions.js';
 
 /** A scenario's or a part's `check`, parsed. Other code asks it for a capability, and never looks at its settings. */
 export interface HistoryCheck {
@@ -27,6 +28,8 @@ export interface HistoryCheck {
   readonly isEventual?: boolean;
   /** See `Workload.isEndToEnd`. */
   readonly isEndToEnd?: boolean;
+  /** True if each operation is a transaction with a list of steps. */
+  readonly isTransactional?: boolean;
   /** True if the scenario asks to stop every run at the first violation. */
   readonly isOnline?: boolean;
   /**
@@ -44,6 +47,8 @@ export interface HistoryCheck {
   corruptions(history: History): Iterable<History>;
   /** Returns copies whose rejection shows that the check can fail, but not that it would notice a lost update. */
   lesserCorruptions?(history: History): Iterable<History>;
+  /** Returns copies for each request that updates. Those that the check accepts are gaps in the reach. */
+  updateRemovals?(history: History): Iterable<UpdateRemoval>;
   /** Checks linearizability or strict serializability, whatever the level is. Absent if neither is defined. */
   judgeAtomicity?(history: History, evidence: boolean): Judgement;
   /** Returns a checker that can stop a run early, unless the level needs the complete history. */

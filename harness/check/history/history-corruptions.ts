@@ -21,17 +21,61 @@ const READ_STEPS: readonly Value[] = ['r', 'read'];
 export function* withoutUpdates(history: History, isUpdate: (operation: Operation) => boolean): Iterable<History> {
   const operations = operationsOf(history);
   const updates = operations.filter((one) => one.outcome !== 'failed' && isUpdate(one));
-  const { ends } = pairingOf(history);
-  const without = (removed: readonly Operation[]): History => {
-    const lost = new Set(removed);
-    const positions = new Set(operations.flatMap((one, i) => (lost.has(one) ? [one.call, ends[i]!] : [])));
-    return history.filter((_, position) => !positions.has(position));
-  };
+  const without = removalFrom(history, operations);
   // A check of transactions does not stop at the first anomaly, so it gets only the history up to the affected read.
   for (const [writer, reader] of readsFromOthers(operations)) yield without([writer]).slice(0, reader.return);
   for (const alike of groupBy(updates, ({ f }) => f).values()) yield without(alike);
   const acknowledged = updates.filter(({ outcome }) => outcome === 'ok');
   for (const update of acknowledged.slice(0, TRIES_MAX)) yield without([update]);
+}
+
+/** Copies of a history that lack updates of one request. */
+export interface UpdateRemoval {
+  readonly request: string;
+  /** True if the first acknowledged update of each key stays. */
+  readonly isOfRepeats: boolean;
+  readonly copies: Iterable<History>;
+}
+
+/**
+ * Removes the updates of each request separately, because a check that notices lost writes may be blind to the rest.
+ * For example, no result depends on a `remove` that never names a member of the set, or on a `cas` that never matches.
+ * If every write has the value 1, only the first one matters.
+ *
+ * @param mayUpdate true for a request that changes the state if it succeeds
+ */
+export function* withoutEachRequest(
+  history: History,
+  mayUpdate: (request: string) => boolean,
+  isUpdate: (operation: Operation) => boolean,
+): Iterable<UpdateRemoval> {
+  const operations = operationsOf(history);
+  const without = removalFrom(history, operations);
+  function* copies(updates: readonly Operation[]): Iterable<History> {
+    if (updates.length > 0) yield without(updates);
+    // A queue's history is valid without all of its dequeues, but not without only the first one.
+    if (updates.length > 1) yield without([updates.find(({ outcome }) => outcome === 'ok') ?? updates[0]!]);
+  }
+  for (const [request, alike] of groupBy(operations, ({ f }) => f)) {
+    if (!mayUpdate(request)) continue;
+    const updates = alike.filter((one) => one.outcome !== 'failed' && isUpdate(one));
+    const repeats = [...groupBy(updates, ({ key }) => canonical(key)).values()].flatMap((ofKey) => {
+      const first = ofKey.find(({ outcome }) => outcome === 'ok');
+      return first === undefined ? [] : ofKey.filter(({ call }) => call > first.return);
+    });
+    if (repeats.length > 0) yield { request, isOfRepeats: true, copies: copies(repeats) };
+    yield { request, isOfRepeats: false, copies: copies(updates) };
+  }
+}
+
+/** Returns a function that copies a history without some of its operations. */
+function removalFrom(history: History, operations: readonly Operation[]): (removed: readonly Operation[]) => History {
+  const { ends } = pairingOf(history);
+  return (removed) => {
+    const lost = new Set(removed);
+    const positions = new Set(operations.flatMap((one, i) => (lost.has(one) ? [one.call, ends[i]!] : [])));
+    return history.filter((_, position) => !positions.has(position));
+  };
 }
 
 /** Gives an operation the reply that an equal request got earlier: a repeated id, or a stale read. */
@@ -134,7 +178,7 @@ function mapNumbers(value: Value, other: unknown, change: (number: number, other
 type Step = readonly [f: Value, key: Value, value: Value];
 
 /** Returns the steps of a transaction, such as `["w", "x", 1]`. Any other operation has none. */
-function stepsOf({ input, output = input }: Operation): readonly Step[] {
+function stepsOf({ input, output = input }: Pick<Operation, 'input' | 'output'>): readonly Step[] {
   const isStep = (item: Value): boolean => isList(item) && item.length === 3 && typeof item[0] === 'string';
   return isList(output) && output.every(isStep) ? (output as readonly Step[]) : [];
 }
@@ -142,6 +186,14 @@ function stepsOf({ input, output = input }: Operation): readonly Step[] {
 /** True if the operation is a transaction that writes. */
 export function hasWriteStep(operation: Operation): boolean {
   return stepsOf(operation).some(([f]) => !READ_STEPS.includes(f));
+}
+
+/** Returns the keys that a transaction reads, and those that it writes. */
+export function accessedKeys(steps: Value): Record<'read' | 'written', Set<string>> {
+  const keys = { read: new Set<string>(), written: new Set<string>() };
+  for (const [f, key] of stepsOf({ input: steps, output: undefined }))
+    keys[READ_STEPS.includes(f) ? 'read' : 'written'].add(canonical(key));
+  return keys;
 }
 
 /** Returns the first few transactions that wrote a value that another one read, each with that reader. */

@@ -20,6 +20,7 @@ export const isolationCheck: HistoryCheckKind<typeof schema> = {
     specification: isolation,
     reads: { names: ['txn'], removals: [] },
     judge: (history) => checkTransactions(history, { consistency: isolation }),
+    isTransactional: true,
     needsSharedKey: () => false,
     isUpdate: hasWriteStep,
     corruptions: (history) => withoutUpdates(history, hasWriteStep),

@@ -17,7 +17,7 @@ import type { Micros } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { selfCheckFields } from '../../schema/self-check-schema.js';
 import { commonFields, REMOVALS, type HistoryCheckKind, type JudgeOptions, type Reads } from './history-check.js';
-import { withMisplacedValue, withoutUpdates, withRepeatedReply } from './history-corruptions.js';
+import { withMisplacedValue, withoutEachRequest, withoutUpdates, withRepeatedReply } from './history-corruptions.js';
 
 const schema = z.strictObject({
   consistency: z
@@ -66,6 +66,8 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
     const isEventual = level.endsWith('eventual');
     const isUpdate = (operation: Operation): boolean =>
       model.rule(operation.f) !== undefined && !isPure(model, operation);
+    const mayUpdate = (request: string): boolean =>
+      model.rule(request) !== undefined && model.rule(request)!.pure !== true;
     return {
       name: level,
       specification,
@@ -98,6 +100,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
       },
       lesserCorruptions: (history) =>
         withMisplacedValue(history, (one) => (isUpdate(one) ? model.rule(one.f)!.writes?.(one) : undefined)),
+      updateRemovals: (history) => withoutEachRequest(history, mayUpdate, isUpdate),
       judgeAtomicity: (history, evidence) => checkSingleOperations(history, model, 'linearizable', { evidence }),
       watch() {
         if (level === 'linearizable') return new OnlineLinearizability(model);

@@ -3,7 +3,7 @@ import type { History, Violation } from '../../../engine/index.js';
 import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { historyCorruptions, withHistory } from '../corruptions.js';
-import type { HistoryCheck } from '../history/history-check.js';
+import { checkedPart, type HistoryCheck } from '../history/history-check.js';
 import { historyCheckOf } from '../history/history-checks.js';
 import { withOrigin } from '../origin.js';
 import { checkRunHistory, timeOfViolation } from '../run-history.js';
@@ -38,7 +38,15 @@ function judge(check: HistoryCheck, { scenario, result, evidence }: FinishedRun)
 
 function corruptions(check: HistoryCheck, run: FinishedRun): Corruptions {
   const replace = (corrupted: History): FinishedRun => withHistory(run, corrupted);
-  return historyCorruptions(check, [{ history: run.result.history, replace }]);
+  const { history } = run.result;
+  function* asRuns(copies: Iterable<History>): Iterable<FinishedRun> {
+    for (const copy of copies) yield replace(copy);
+  }
+  const removals = [...(check.updateRemovals?.(checkedPart(check, history)) ?? [])];
+  return {
+    ...historyCorruptions(check, [{ history, replace }]),
+    removals: removals.map((removal) => ({ ...removal, copies: asRuns(removal.copies) })),
+  };
 }
 
 function asViolation(breach: Breach, history: History): Violation {

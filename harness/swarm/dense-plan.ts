@@ -39,6 +39,8 @@ import { historyCheckOf } from '../check/history/history-checks.js';
  * needs most of its runs for faults that depose the leader.
  */
 const ASYNCHRONOUS = { leaderless: 0.5, withLeader: 0.1 } as const;
+/** From planner 5 on, the fraction of the seeds that only lose nodes, if the scenario checks its recovery. */
+const LONE_OUTAGE = { withClients: 0.1, withoutClients: 0.3 } as const;
 const LEADING_ROLES: readonly string[] = ['leader', 'primary'];
 
 /**
@@ -60,8 +62,12 @@ export function densePlan(written: Scenario, seed: string): Swarm {
   const hasParts = isComposed(scenario.protocol);
   const hasProcesses = isVersion3 && !hasParts && nodeKindOf(scenario.protocol).isCostly === true;
   const hasOutages = hasProcesses && mayHaveOutages(allowed) && draws.chance('outages', OUTAGES);
-  const window = (hasOutages ? drawOutageWindow : drawWindow)(random, scenario);
-  const isPermanent = mayLoseNodes(scenario, allowed) && random.chance(window.kind === 'flood' ? 0.6 : 0.12);
+  const drawnWindow = (hasOutages ? drawOutageWindow : drawWindow)(random, scenario);
+  const loneAt = loneOutageTime(draws, scenario, allowed);
+  const isLone = loneAt !== undefined;
+  const window = isLone ? { ...drawnWindow, begin: 0, end: loneAt } : drawnWindow;
+  const isPermanent =
+    isLone || (mayLoseNodes(scenario, allowed) && random.chance(window.kind === 'flood' ? 0.6 : 0.12));
   // A protocol may have a fixed quorum size, which a smaller cluster still reaches only while all its nodes are up.
   const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(SMALLER);
   const environment = { ...drawEnvironment(draws, written), ...(isSmaller && { nodes: FEW_NODES }) };
@@ -87,7 +93,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
   const temporary = loneFailover(draws, frame) ?? (hasProcesses ? withFewerRestarts(draws, episodes) : episodes);
   const outage = isPermanent ? (hasParts ? outageOfBackend : permanentOutage)(frame) : [];
   const families = hasParts ? familiesOfParts(scenario) : allowed.families;
-  const sampled = random.sample(temporary, faultsMax - outage.length);
+  const sampled = random.sample(isLone ? [] : temporary, faultsMax - outage.length);
   const planned = [
     ...(isVersion3 && !hasOutages ? withInterruptingCrashes(draws, frame, sampled) : sampled),
     ...outage,
@@ -111,7 +117,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
       disk: optional.disk ?? drawDisk(frame),
       clocks: drawClocks(frame),
       ...(needsMajority(scenario, faults) && { survivable: true }),
-      clients: clients === undefined ? {} : drawClients(frame, clients, !hasParts && outage.length > 0),
+      clients: clients === undefined ? {} : drawClients(frame, clients, !hasParts && outage.length > 0, isLone),
     }),
     ...(endsEarly && { endOnRecoveryFrom: window.end + 1 }),
   };
@@ -152,12 +158,30 @@ function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults
   return choosesFreely(clients) || (typeof clients.target === 'string' && clients.count > minority);
 }
 
+/**
+ * Decides whether a seed loses nodes of an otherwise healthy system, and returns the time of that loss. An outage right
+ * after other faults seldom hits a settled leader, and restarts hide the defect: a follower that has just restarted has
+ * an election timer, even if it never sets one again.
+ */
+function loneOutageTime(draws: SeededDraws, scenario: Scenario, allowed: AllowedFaults): Micros | undefined {
+  const { clients, progress, until } = scenario;
+  const checksRecovery = progress !== undefined || hasFinalChecks(scenario);
+  if (plannerOf(scenario) < 5 || !checksRecovery || !mayLoseNodes(scenario, allowed)) return undefined;
+  if (!draws.chance('lone outage', LONE_OUTAGE[clients === undefined ? 'withoutClients' : 'withClients']))
+    return undefined;
+  // A correct system has settled within the time that it has to recover.
+  return Math.floor(Math.min(progress ?? until / 5, until / 2));
+}
+
+function hasFinalChecks({ protocol, properties = [] }: Scenario): boolean {
+  return properties.length > 0 || protocol.invariants?.some((one) => 'atEnd' in one) === true;
+}
+
 /** True if the scenario asks for permanent outages and has final checks, which must then hold while nodes are down. */
 function expectsLostNodes(scenario: Scenario): boolean {
-  const { swarm, protocol, properties = [] } = scenario;
+  const { swarm, protocol } = scenario;
   const isAsked = (swarm?.permanent ?? protocol.faultModel?.permanent) === true;
-  const hasFinalChecks = properties.length > 0 || protocol.invariants?.some((one) => 'atEnd' in one) === true;
-  return plannerOf(scenario) >= 5 && isAsked && hasFinalChecks;
+  return plannerOf(scenario) >= 5 && isAsked && hasFinalChecks(scenario);
 }
 
 function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {
@@ -176,9 +200,14 @@ function permanentOutage({ random, nodes, end }: PlanFrame): Fault[] {
     : [targeted({ do: 'crash', target: { random: random.integer(1, minority) }, at: end + 1 })];
 }
 
-function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolean): NonNullable<Added['clients']> {
+function drawClients(
+  frame: PlanFrame,
+  clients: ClientsConfig,
+  hasOutage: boolean,
+  isCalm: boolean,
+): NonNullable<Added['clients']> {
   const { scenario, nodes, end } = frame;
-  const isAsWritten = hasOwnTimeline(scenario) || clients.opening !== undefined;
+  const isAsWritten = isCalm || hasOwnTimeline(scenario) || clients.opening !== undefined;
   // A seed with a focus has fast client links.
   const roundTrip = frame.roundTrip * Math.max(1, callDepth(scenario) - (frame.focus === undefined ? 0 : 1));
   const opening = isAsWritten ? clients.opening : drawOpening({ ...frame, roundTrip }, clients);

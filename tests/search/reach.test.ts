@@ -249,7 +249,7 @@ describe('a failure detector that never detects', () => {
     const plans = SEEDS.map((seed) => densePlan(detecting({ swarm: {} }), String(seed)).added.faults ?? []);
     const lone = plans.filter((faults) => faults.length === 1 && faults[0]!.do === 'crash' && !('for' in faults[0]!));
     expect(lone.length).toBeGreaterThanOrEqual(3);
-    for (const [fault] of lone) expect(fault!.at).toBeGreaterThan(ms(800));
+    for (const [fault] of lone) expect(fault!.at).toBeGreaterThanOrEqual(ms(800));
   });
 
   it.each([{ permanent: true, planner: 4 }, { permanent: false }])('passes with %j, and says why', (swarm) => {

@@ -15,6 +15,9 @@ export class CommandError extends Error {
   }
 }
 
+/** An expansion that fails ends the shell, even without `set -e` (POSIX, Shell Command Language, section 2.8.1). */
+export class ExpansionError extends CommandError {}
+
 /** Input that a real shell may understand, and that splitbrain refuses rather than guess. */
 export class Unsupported extends CommandError {
   constructor(what: string) {

@@ -1,10 +1,10 @@
 // The forms and the commands that the shell supports. Anything that is not listed here is refused.
 
 import { BUILT_INS } from './commands/built-ins.js';
-import { test } from './commands/conditions.js';
+import { posixTest, test } from './commands/conditions.js';
 import { basename, cat, dirname, mkdir } from './commands/files.js';
 import { grep, seq, tr } from './commands/filters.js';
-import { echo, posixEcho, printf } from './commands/printing.js';
+import { echo, posixEcho, posixPrintf, printf } from './commands/printing.js';
 import type { Dialect } from './dialect.js';
 
 /** Each form is a type of node in the syntax tree, or an operator of `${…}`. */
@@ -48,7 +48,6 @@ export const BASH: Dialect = {
 export const SH: Dialect = {
   forms: new Set(POSIX_FORMS),
   invalid: ['HereString', 'ProcessSubstitution', 'ArrayValue', 'ArithmeticFor'],
-  commands: { ...BASH.commands, echo: posixEcho },
+  commands: { ...BASH.commands, echo: posixEcho, printf: posixPrintf, test: posixTest, '[': posixTest },
   isDash: true,
-  omits: new Set(['reserved names']),
 };

@@ -1,7 +1,7 @@
 import type * as Bash from 'unbash';
 import { evaluate } from './arithmetic.js';
 import { expandBraces } from './braces.js';
-import { CommandError, requireAscii, Unsupported, unsupportedSyntax } from './command-error.js';
+import { ExpansionError, requireAscii, Unsupported, unsupportedSyntax } from './command-error.js';
 import type { ShellFiles } from './shell-files.js';
 import type { Dialect } from './dialect.js';
 import { joined, patternOf, splitFields, type Piece } from './fields.js';
@@ -13,6 +13,9 @@ import { withDefault } from './with-default.js';
 /** The variables that bash sets by itself, and whose values only a real process has. */
 const RESERVED =
   /^(_|BASH\w*|EPOCH\w+|E?UID|FUNCNAME|LINENO|(HOST|MACH|OS)TYPE|OPTIND|PIPESTATUS|PPID|S?RANDOM|SECONDS|SHLVL)$/;
+const RESERVED_IN_DASH = /^(OPTIND|PPID)$/;
+/** The variables that change the rules of bash. */
+const BASH_SETTING = /^(BASH_COMPAT|GLOBIGNORE|GLOBSORT|POSIXLY_CORRECT)$/;
 const ESCAPE_OR_TEXT = /\\([^])|[^\\]+|\\/g;
 /** The escapes of `$'…'` that stand for a character of ASCII. */
 const ASCII_ESCAPES = /^(\\[abeEfnrtv\\'"?]|\\(0[1-7]|1[0-7])[0-7]|\\x[1-7][\da-f]|[^\\])*$/;
@@ -58,6 +61,7 @@ export class Expander {
   assigned({ name, value, append, index, text }: Bash.Assignment): string {
     const isKnown = index === undefined && (append !== true || this.host.dialect.forms.has('+='));
     if (!isKnown || value.type !== 'Word' || /:~(\/|$)/.test(text)) throw unsupportedSyntax(text);
+    if (this.isReserved(name, BASH_SETTING)) throw new Unsupported(`setting ${name}`);
     const added = this.text(value);
     return append === true ? (this.scope.get(name) ?? '') + added : added;
   }
@@ -195,15 +199,19 @@ export class Expander {
   private valueOf(name: string): string | undefined {
     const value = this.scope.get(name);
     if (value !== undefined) return value;
-    const isReserved = RESERVED.test(name) && !this.host.dialect.omits?.has('reserved names');
-    if (isReserved || !/^(\w+|!)$/.test(name)) throw new Unsupported(`the variable $${name}`);
+    if (this.isReserved(name, RESERVED) || !/^(\w+|!)$/.test(name)) throw new Unsupported(`the variable $${name}`);
     this.host.noteUnset(name);
     return undefined;
   }
+
+  private isReserved(name: string, inBash: RegExp): boolean {
+    const { isDash, omits } = this.host.dialect;
+    return !omits?.has('reserved names') && (isDash === true ? RESERVED_IN_DASH : inBash).test(name);
+  }
 }
 
-function notSet(name: string): CommandError {
-  return new CommandError(`the variable ${name} is not set`, "add it to the scenario's env", 1);
+function notSet(name: string): ExpansionError {
+  return new ExpansionError(`the variable ${name} is not set`, "add it to the scenario's env", 1);
 }
 
 function piecesOfText({ text, value }: { text: string; value: string }, kind: Kind): Piece[] {

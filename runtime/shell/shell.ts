@@ -2,7 +2,7 @@
 // and touches no file, except through its host. dialects.ts lists what it supports.
 
 import type * as Bash from 'unbash';
-import { CommandError, unsupportedSyntax } from './command-error.js';
+import { CommandError, ExpansionError, Unsupported, unsupportedSyntax } from './command-error.js';
 import { holds } from './commands/conditions.js';
 import { Invocation, Jump, type CommandHost } from './commands/invocation.js';
 import type { Dialect } from './dialect.js';
@@ -16,6 +16,8 @@ import { locationOf, parseScript, textOf } from './syntax.js';
 
 const COMMANDS_MAX = 50_000;
 const DEPTH_MAX = 200;
+/** In dash, an assignment before one of these commands lasts beyond it. */
+const SPECIAL_BUILT_INS = new Set(': break continue export local readonly return set shift unset'.split(' '));
 
 /** Commands in progress. They yield each call that takes time, are resumed with its status, and return their own. */
 export type Execution<Call> = Generator<Call, number, number>;
@@ -196,6 +198,8 @@ export class Shell<Call> {
     const saved = new Map<string, Variable | undefined>();
     try {
       for (const assignment of command.prefix.filter((part) => part.type === 'Assignment')) {
+        if (this.host.dialect.isDash === true && SPECIAL_BUILT_INS.has(name ?? ''))
+          throw new Unsupported(`an assignment before "${name}"`);
         const value = expander.assigned(assignment);
         if (name !== undefined && !saved.has(assignment.name))
           saved.set(assignment.name, scope.variables.get(assignment.name));
@@ -247,7 +251,9 @@ export class Shell<Call> {
 
   private fail(error: unknown, at: Location, frame: Frame): number {
     if (!(error instanceof CommandError)) throw error;
-    return this.host.fail(error, error.at ?? at, frame);
+    const status = this.host.fail(error, error.at ?? at, frame);
+    if (error instanceof ExpansionError) throw new Jump('exit', status);
+    return status;
   }
 
   private subshell(frame: Frame): Frame {

@@ -25,6 +25,9 @@ const UNARY = new Map<string, (operand: string, files: ShellFiles) => boolean>([
 /** The result of each operator for equal strings. */
 const EQUALITY = new Map(Object.entries({ '=': true, '==': true, '!=': false }));
 
+/** In `[[ … ]]`, bash also recognizes a pattern such as `+(a|b)` in the value of a variable. */
+const EXTENDED_PATTERN = /[?*+@!]\(/;
+
 const NUMERIC = new Map<string, (left: bigint, right: bigint) => boolean>([
   ['-eq', (left, right) => left === right],
   ['-ne', (left, right) => left !== right],
@@ -44,7 +47,10 @@ export function holds(node: Bash.TestExpression, expander: Expander, files: Shel
   if (node.type === 'TestUnary' && UNARY.has(operator)) return UNARY.get(operator)!(expander.text(node.operand), files);
   if (node.type === 'TestBinary' && EQUALITY.has(operator)) {
     const subject = expander.text(node.left);
-    return matches(expander.pattern(node.right), subject) === EQUALITY.get(operator);
+    const pattern = expander.pattern(node.right);
+    const hasUnquotedValue = node.right.parts?.some(({ type }) => type.endsWith('Expansion')) === true;
+    if (hasUnquotedValue && EXTENDED_PATTERN.test(pattern)) throw unsupportedSyntax(pattern);
+    return matches(pattern, subject) === EQUALITY.get(operator);
   }
   if (node.type !== 'TestBinary' || !NUMERIC.has(operator)) throw unsupportedSyntax(textOf(node));
   const numberOf = (word: Bash.Word): bigint => integerOf(expander.text(word) || '0');
@@ -54,6 +60,13 @@ export function holds(node: Bash.TestExpression, expander: Expander, files: Shel
 export function test(call: Invocation): number {
   if (call.name !== '[') return statusOf(call.args, call);
   return call.args.at(-1) === ']' ? statusOf(call.args.slice(0, -1), call) : call.fail('missing ]', 2);
+}
+
+/** `==` is an error in dash, but works where `sh` is bash or BusyBox. */
+export function posixTest(call: Invocation): number {
+  const operands = call.name === '[' ? call.args.slice(0, -1) : call.args;
+  if (operands.length >= 3 && operands.at(-2) === '==') throw call.unsupported();
+  return test(call);
 }
 
 /** As POSIX specifies, the number of arguments decides what they mean, so `[ -n ]` tests the string `-n`. */

@@ -73,6 +73,14 @@ export function printf(call: Invocation): number {
   });
 }
 
+/** The `printf` of dash has no `\x`, and keeps the backslash before a quote or a question mark. */
+export function posixPrintf(call: Invocation): number {
+  const format = call.args[call.args[0] === '--' ? 1 : 0] ?? '';
+  const bashEscape = format.match(/\\[^]/g)?.find((escape) => `x"'?`.includes(escape[1]!));
+  if (bashEscape !== undefined && call.isOutputRead) throw new Unsupported(`the escape ${bashEscape}`);
+  return printf(call);
+}
+
 function converted(conversion: string, value: string): string {
   const [, flag, width, precision, letter] = CONVERSION.exec(conversion) ?? [];
   const isString = letter === 's';

@@ -8,7 +8,7 @@ import { ScriptRun } from '../../../runtime/services/postgres/init/run-script.js
 import type { Dialect } from '../../../runtime/shell/dialect.js';
 import { BASH, SH } from '../../../runtime/shell/dialects.js';
 import type { Script } from '../../../runtime/shell/source.js';
-import { folderWith } from '../programs.js';
+import { folderWith, printed, runPrograms } from '../programs.js';
 import { FILES, scripts } from './generated-scripts.js';
 
 const RUNS = 1000 * Number(process.env['SOAK'] ?? 1);
@@ -77,6 +77,25 @@ for (const [shell, dialect] of [
     },
     RUNS * 60,
   );
+
+test.for([
+  [SH, 'a=1; a=2 :; echo $a'],
+  [SH, '[ a == a ]'],
+  [SH, "printf '\\x41'"],
+  [SH, 'echo $PPID'],
+  [BASH, "p='+(a)'; [[ aa == $p ]]"],
+  [BASH, 'GLOBIGNORE=a.sql; echo *'],
+  [BASH, 'export POSIXLY_CORRECT=1'],
+] as const)('a script that depends on a peculiarity of its shell is refused (%#)', ([dialect, text]) => {
+  expect(ourResult(dialect, text, folderWith({}))).toBeUndefined();
+});
+
+test("a missing variable ends a child's shell, or only its subshell", async () => {
+  const run =
+    await runPrograms(`require('child_process').exec('(: \${A?}; echo no); echo yes; set -u; echo $A; echo no',
+    (error, output) => console.log(error.code > 0, output.trim()))`);
+  expect(printed(run)).toEqual(['true yes']);
+});
 
 test.skipIf(!has('bash'))('the comparison notices a wrong command', () => {
   const faulty = { ...BASH, commands: { ...BASH.commands, echo: SH.commands['echo']! } };

@@ -23,7 +23,7 @@ const HARMLESS_HEADER =
   /^(accept|content-type|prefer|range|if-match|x-requested-with|x-http-method-override|x-inertia|next-action|hx-[\w-]+)$|(version|locale|lang|language|timezone|(tenant|org|organization|workspace)(-id)?)$/;
 /** `name=value`, `name: "value"` and `<name>value` within a string, as in a URL, GraphQL or XML. */
 const ASSIGNMENT =
-  /(?<![\w-])(?=([\w-]+)(?:\\?["']?\s*[:=]\s*(?:"((?:[^"\\]|\\.)+)"|'([^']+)')|=([^\s&;"'#]+)|>([^<]+)<|: (?:Bearer |Basic )?([^\s$]*\d\S*)))/g;
+  /(?<![\w-])(?=([\w-]+)(?:\\?["']?\s*[:=]\s*(?:"((?:[^"\\]|\\.)+)"|'([^']+)')|=([^\s&;"'#]+)|>([^<]+)<|: (?:Bearer |Basic )?([^\s$]*\d(?:\S*[^\s),}\]])?)))/g;
 const WORD = /eyJ[\w-]+\.[\w-]+\.[\w-]*|[\w+-]{12,}={0,2}/g;
 /** A shorter credential is replaced within other text only where it is a whole word. */
 const DISTINCT_CHARS_MIN = 8;

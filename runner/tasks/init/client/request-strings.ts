@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { fieldsOf, GRAPHQL_DOCUMENT, leavesOf, type Exchange } from './har.js';
+import { isEmailAddress } from './value-shapes.js';
 
 export type NamedValue = readonly [name: string, value: string];
 
@@ -34,8 +35,17 @@ export function requestStrings(exchange: Exchange): NamedValue[] {
     ['password', password],
     ...exchange.segments.filter((segment) => !isRouteSegment(segment)).map((segment) => ['', segment] as const),
     ...fieldsOf(exchange).flatMap((field) => partsOf(field, exchange.body?.value === field[1])),
+    ...addressKeysIn([Object.fromEntries(exchange.url.searchParams), exchange.body?.value]).map(
+      (key) => ['', key] as const,
+    ),
   ];
   return all.filter(([, value]) => value.trim() !== '');
+}
+
+/** A key can be personal too, as in `{ "ana@firm.test": "secret" }`. */
+function addressKeysIn(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return [...Object.keys(value).filter(isEmailAddress), ...Object.values(value).flatMap(addressKeysIn)];
 }
 
 /** @param isRaw true if the value is a whole body or a decoded string, which may hold several values without names */

@@ -66,6 +66,9 @@ export class Application {
     const count = sharesOnlyFiles ? 1 : Math.min(wanted, REPLICAS_MAX);
     for (let i = 1; i < count; i++) draft.addReplica();
     if (count < wanted) translation.omit(`${wanted - count} of the ${wanted} replicas`);
+    // Each node has its own name, which hides a lock or an id that relies on the host name to be unique.
+    for (const { replicas, definition } of this.services)
+      if (replicas > 1 && definition.hostname) translation.omit('the shared hostname', definition.hostname);
     for (const { target } of wanted > 1 ? data : []) translation.omit('the sharing of', target);
   }
 

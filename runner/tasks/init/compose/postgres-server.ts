@@ -45,6 +45,7 @@ export const postgresServer: ServerTranslator = {
     const database = isBitnami ? variable('DATABASE', 'DB') : (translation.variable('POSTGRES_DB') ?? user);
     Object.assign(options, database && { database }, user && { user });
     const dataFolder = translation.variable('PGDATA');
+    translation.checkDataFolder('PGDATA', dataFolder);
     translation.mounts(({ type, target }) => type !== 'tmpfs' && `${dataFolder}/`.startsWith(`${target}/`));
     const settings = [
       ...imageSettings(translation),

@@ -9,7 +9,7 @@ const SERVER = /^((redis|valkey|keydb)(-stack)?-server|run\.sh)$/;
 const OLD_IMAGE = /\bredis:([1-6]|7\.0)\b/;
 /** Parameters for logging, listening, file names and performance. */
 const HARMLESS_PARAMETER =
-  /^(log|syslog|slowlog|latency|lazyfree|aof-|auto-aof-|rdb|repl-|tcp-|io-threads|active|oom-|jemalloc)|-max-(zip|list|intset)|^(bind|protected-mode|dir|dbfilename|appendfilename|appenddirname|pidfile|daemonize|supervised|always-show-logo|set-proc-title|proc-title-template|hz|dynamic-hz|disable-thp|replica-announce-ip|replica-lazy-flush|replica-priority|list-compress-depth|hll-sparse-max-bytes|acllog-max-len)$/;
+  /^(log|syslog|slowlog|latency|lazyfree|aof-|auto-aof-|rdb|repl-|tcp-|io-threads|active|oom-|jemalloc)|-max-(zip|list|intset)|^(bind|protected-mode|dbfilename|appendfilename|appenddirname|pidfile|daemonize|supervised|always-show-logo|set-proc-title|proc-title-template|hz|dynamic-hz|disable-thp|replica-announce-ip|replica-lazy-flush|replica-priority|list-compress-depth|hll-sparse-max-bytes|acllog-max-len)$/;
 /** The images of Redis and Valkey do not read these. Health checks do. */
 const HARMLESS_VARIABLE = /^(TZ|ALLOW_EMPTY_PASSWORD|REDISCLI_AUTH|(REDIS|VALKEY)_(PASSWORD|HOST|PORT|URL|DB))$/;
 /** The variables of Bitnami's images, without `REDIS_` or `VALKEY_`. */
@@ -56,6 +56,7 @@ function setOptions(translation: Translation, node: ServiceNode, parameters: Map
     return value;
   };
   translation.setPort(node, take('port'));
+  translation.checkDataFolder('dir', take('dir'));
   const password = take('requirepass');
   if (password) options.password = password;
   const primary = take('replicaof')?.replace(/^no one$/i, '');

@@ -77,6 +77,11 @@ export class Translation {
     else if (port !== backend.ports[0]) options.port = port;
   }
 
+  /** Lists a setting that puts a server's data into memory, where a restart of the container loses it. */
+  checkDataFolder(name: string, path = ''): void {
+    if (`${path}/`.startsWith('/dev/shm/')) this.omit(name, path);
+  }
+
   isInProject({ type, source }: Mount): boolean {
     const path = relative(this.draft.project.folders.at(-1)!, source);
     return type === 'bind' && !path.startsWith('..') && !isAbsolute(path);

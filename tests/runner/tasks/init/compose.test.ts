@@ -16,6 +16,16 @@ function scenarioOf(services: string, files: Record<string, string> = {}) {
   return { draft, scenario, programs: scenario['programs']!, listed };
 }
 
+it.each([
+  ['app: { build: ., hostname: one, scale: 2 }', 'the shared hostname one'],
+  ['app: { build: ., hostname: one }', ''],
+  ['store: { image: redis, command: --dir /dev/shm }', 'dir /dev/shm'],
+  ['store: { image: redis, command: --dir /data }', ''],
+  ['db: { image: postgres, environment: [PGDATA=/dev/shm/pg] }', 'PGDATA /dev/shm/pg'],
+])('lists a value that makes a harmless field matter: %s', (services, listed) => {
+  expect(scenarioOf(services).listed).toBe(listed);
+});
+
 describe('a Redis service', () => {
   const files = {
     'redis.conf': '# comment\nappendonly yes\nloglevel debug\nmaxmemory 1gb',

@@ -108,6 +108,7 @@ it.each<[string, ...Recorded[]]>([
   ['a path', { url: '/login/hush1/Hushed!', body: {} }],
   ['Basic authorization', { headers: { Authorization: `Basic ${btoa('hush:hushed')}`, 'X-Client': 'hush2' } }],
   ['a body of plain text', { url: '/login', body: 'hush:hushed', type: 'text/plain' }],
+  ['its route, with an address as a key', { url: '/login', body: { 'hush@a.test': 'Hushed77' } }],
   ['a refresh', { url: '/auth/refresh', body: { geraet: 'hush', ficha: 'hush-1' } }],
 ])('recognizes a session request in a sanitized recording by %s', async (_, ...requests) => {
   const har = harOf(...requests, { url: '/notes', body: { title: 'Ordinary text' } });
@@ -126,6 +127,13 @@ it('keeps the routes, keys and roles that a user called admin shares a word with
   const { client } = await derive(join(folderWith({}), 'a.har'), har, handle);
   expect(client).toContain("'POST /shop/admin/members', { role: 'admin', isAdmin: true, by: 'person1' }");
   expect(client).toContain(`'POST /admin/reset-password', { query: 'mutation { admin(name: "person1") }' }`);
+});
+
+it('keeps the syntax around a number in GraphQL', async () => {
+  const har = harOf({ url: '/graphql', body: { query: 'mutation { login(user: "hush", pin: 48151623) { token } }' } });
+  const { client } = await derive(join(folderWith({}), 'a.har'), har, () => ({ status: 200, body: '{}' }));
+  expect(client).not.toContain('48151623');
+  expect(client).toMatch(/pin: \S+\) \{ token/);
 });
 
 it('leaves the requests of an application without accounts alone', async () => {

@@ -42,6 +42,8 @@ const INTRODUCED_IN = {
   standbyRestarts: 5,
   /** The shell and psql give the results of the real ones, or refuse. */
   exactShell: 5,
+  /** The HTTP stand-in records all values of a repeated key in a query or a form. Otherwise, it keeps the last. */
+  repeatedFormKeys: 5,
   /** `model: self` judges the requests that follow a recovery, races between background jobs, and bursts. */
   laterWorkIsJudged: 5,
   /** `model: self` finds the fields that hold numbers from a sequence by experiment, and not only by their names. */

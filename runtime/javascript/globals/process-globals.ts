@@ -5,6 +5,7 @@ import { USER_IDS } from '../../system/fs/inodes.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { exitMembers } from './process-exit.js';
 import { outputOf, standardInput } from './standard-streams.js';
+import { noteIgnoredVariable } from '../process/ignored-options.js';
 import { constantUsage } from '../process/limits.js';
 import { survey } from '../../system/survey.js';
 
@@ -143,15 +144,19 @@ function resources(process: SimulatedProcess) {
 }
 
 /** As in Node, an assigned value becomes a string. */
-function environment({ env, threadId, host }: SimulatedProcess): NodeJS.ProcessEnv {
+function environment(process: SimulatedProcess): NodeJS.ProcessEnv {
+  const { env, threadId, host } = process;
+  for (const [name, value] of Object.entries(env)) noteIgnoredVariable(process, name, value);
+  const set = (target: NodeJS.ProcessEnv, name: string, value: unknown): boolean => {
+    const text = String(value);
+    noteIgnoredVariable(process, name, text);
+    return Reflect.set(target, name, text);
+  };
   const get = (target: NodeJS.ProcessEnv, name: string): string | undefined => {
     if (typeof name === 'string' && !target[name]) survey.current?.note(host, { kind: 'variable', name });
     return target[name];
   };
-  return new Proxy(
-    { ...(threadId === 0 && DEFAULT_ENV), ...env },
-    { set: (target, name, value) => Reflect.set(target, name, String(value)), ...(survey.current && { get }) },
-  );
+  return new Proxy({ ...(threadId === 0 && DEFAULT_ENV), ...env }, { set, ...(survey.current && { get }) });
 }
 
 type WarningOptions = { readonly type?: string; readonly code?: string; readonly detail?: string };

@@ -1,3 +1,5 @@
+import { noteIgnoredOptions } from '../process/ignored-options.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
 import { cachedByPath } from './file-cache.js';
 
 // The loader compiles TypeScript and caches code itself. The packages that do so for Node would repeat that work in every
@@ -20,8 +22,23 @@ const UNNEEDED = 'v8-compile-cache/v8-compile-cache';
 const NEXT_CONFIG = '/node_modules/next/dist/build/next-config-ts/transpile-config.js';
 const ENTRY = new RegExp(`/node_modules/((?<api>${API})|${PRELOAD}|(?<unneeded>${UNNEEDED}))\\.[cm]?js$`);
 
+/** The options for type checks, messages, caches and the choice of files to compile. */
+const HARMLESS_OPTION =
+  /^(transpileOnly|typeCheck|files|pretty|logError|ignoreDiagnostics|cache|fast|swc|esm|sourcemap|extensions|hook\w+)$/;
+const NOTE_OPTIONS = 'splitbrain.noteCompilerOptions';
+
+/** Lets the stand-ins of a process list the options that they are given. */
+export function noteCompilerOptions(process: SimulatedProcess, self: object): void {
+  const value = (options: object): void => {
+    const relevant = Object.entries(options).filter(([name]) => !HARMLESS_OPTION.test(name));
+    noteIgnoredOptions(process, 'the TypeScript hook', Object.fromEntries(relevant));
+  };
+  Object.defineProperty(self, Symbol.for(NOTE_OPTIONS), { value, configurable: true });
+}
+
 /** Tools look at `require.extensions` and at this symbol to decide whether they may load `.ts` files. */
-const REGISTER = `function register() {
+const REGISTER = `function register(options) {
+  if (options) process[Symbol.for('${NOTE_OPTIONS}')](options);
   const { _extensions } = process.getBuiltinModule('module');
   for (const name of ['.ts', '.tsx']) _extensions[name] ??= (module, file) => _extensions['.js'](module, file);
   const service = Object.assign(() => {}, { unregister() {}, enabled: () => true });
@@ -37,7 +54,10 @@ export const compilerStandIn = cachedByPath((file): string | undefined => {
   if (!groups['api']) return `${REGISTER} register();`;
   const functions = `${REGISTER}
     const load = (name, from) => process.getBuiltinModule('module').createRequire(from)(name);
-    const tsImport = (name, from) => import(name.startsWith('.') ? new URL(name, from.parentURL ?? from) : name);`;
+    const tsImport = (name, from) => {
+      process[Symbol.for('${NOTE_OPTIONS}')]({ tsconfig: from?.tsconfig });
+      return import(name.startsWith('.') ? new URL(name, from.parentURL ?? from) : name);
+    };`;
   return file.endsWith('.mjs')
     ? `${functions} export { register, tsImport, load as require };`
     : `${functions} module.exports = { register, tsImport, require: load };`;

@@ -23,6 +23,7 @@ import {
   type ModuleClass,
   type Parent,
 } from './module-class.js';
+import { noteCompilerOptions } from './compiler-stand-ins.js';
 import { ModuleFiles } from './module-files.js';
 import { RegisteredHooks, urlOf, type AsyncHooks, type Hooks } from './registered-hooks.js';
 import { RequireResolver } from './require-resolver.js';
@@ -81,6 +82,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     const self = this.process.local(processObject);
     if (code === undefined) self.argv[1] = posixPath(path);
     Object.assign(self, { getBuiltinModule: (id: string) => (isBuiltIn(id) ? this.builtIn(id) : undefined) });
+    noteCompilerOptions(this.process, self);
     const origin = this.files.importerIn('.');
     for (const request of require) moduleAt(this.Module, origin).require(request);
     for (const specifier of loader) this.register(specifier, urlOf(origin));

@@ -44,6 +44,7 @@ export function netPatches(): Patch[] {
     patchFunction(Socket.prototype, 'connect', (call: SocketCall, ...args) => connect(call, installHandle, args)),
     patchFunction(Socket.prototype, '_writeGeneric', write),
     patchFunction(Socket.prototype, 'resetAndDestroy', resetAndDestroy),
+    patchFunction(Server.prototype, 'listen', noteExclusive),
     patchFunction(Server.prototype, '_listen2', listen),
     patchFunction(Socket.prototype, installHandle, replaceNativeHandle),
     // Sockets call `dns.lookup` even if the program has replaced it, for example with a cache.
@@ -150,6 +151,13 @@ function resetAndDestroy({ process, self, original }: SocketCall): unknown {
   if (!(self._handle instanceof SocketHandle)) throw refuseRealSocket(process);
   const reset = (): unknown => Object.assign(self, { resetAndClosing: true }).destroy();
   return self.connecting ? self.once('connect', reset) : reset();
+}
+
+/** The workers of `node:cluster` share every port, even if one asks to have it alone. */
+function noteExclusive({ process, self, original }: PatchedCall<Net.Server>, ...args: unknown[]): unknown {
+  if (process.local(clusterMembership).ports !== undefined)
+    noteIgnoredOptions(process, 'server.listen', { exclusive: (args[0] as Net.ListenOptions | undefined)?.exclusive });
+  return original.apply(self, args);
 }
 
 function listen(

@@ -1,6 +1,8 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { parse } from 'node:querystring';
 import type { Plain } from '../../../engine/index.js';
+import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
 import { READING_METHODS, type Inbox } from './inbox.js';
 
 export const HTTPS_PORT = 443;
@@ -13,6 +15,7 @@ export function answerRequest(
   outgoing: ServerResponse,
   handle: StandInHandler,
   inbox: Inbox,
+  rules: RuntimeRules,
 ): void {
   const { method = 'GET', socket } = incoming;
   const headers = incoming.headers as Record<string, string>;
@@ -21,7 +24,8 @@ export function answerRequest(
   const isRead = READING_METHODS.includes(method);
 
   async function answer(bytes: Buffer): Promise<void> {
-    const [query, body] = [Object.fromEntries(url.searchParams), parsedBody(bytes.toString(), headers['content-type'])];
+    const query = fieldsOf(url.searchParams, rules);
+    const body = parsedBody(bytes.toString(), headers['content-type'] ?? '', rules);
     const message = { host: url.hostname, method, path: url.pathname, query, headers: { ...headers }, body };
     inbox.add('request', message);
     const result = await handle(new Request(url, { method, headers, body: isRead ? null : bytes }), {
@@ -39,10 +43,15 @@ export function answerRequest(
   incoming.on('data', (chunk: Buffer) => chunks.push(chunk)).on('end', () => void answer(Buffer.concat(chunks)));
 }
 
-function parsedBody(text: string, type = ''): Plain {
+/** The value of a repeated key is a list, so `to=a&to=c` and `to=b&to=c` are different messages. */
+function fieldsOf(form: URLSearchParams, rules: RuntimeRules): Plain {
+  return rules.repeatedFormKeys ? { ...parse(form.toString(), '&', '=', { maxKeys: 0 }) } : Object.fromEntries(form);
+}
+
+function parsedBody(text: string, type: string, rules: RuntimeRules): Plain {
   try {
     return JSON.parse(text) as Plain;
   } catch {
-    return type.includes('urlencoded') ? Object.fromEntries(new URLSearchParams(text)) : text;
+    return type.includes('urlencoded') ? fieldsOf(new URLSearchParams(text), rules) : text;
   }
 }

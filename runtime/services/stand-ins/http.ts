@@ -62,7 +62,9 @@ export const http = defineService<HttpOptions>({
         const handle = file ? await loadHandler(process, file) : () => ({});
         const { createServer } = builtIn(process, 'http') as typeof Http;
         for (const one of new Set(PORTS.concat(port ?? [])))
-          createServer((request, response) => answerRequest(request, response, handle, inbox)).listen(one);
+          createServer((request, response) =>
+            answerRequest(request, response, handle, inbox, process.host.cluster.rules),
+          ).listen(one);
       },
     };
   },

@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import type * as Bash from 'unbash';
 import type { Variables } from '../../javascript/commands/command.js';
 import { PreviewFiles } from '../../javascript/commands/line-files.js';
 import { WORKING_DIRECTORY } from '../../javascript/fs/project-image.js';
@@ -12,6 +13,8 @@ import { compiledSourceAt, type CompiledSource } from '../compiled-source.js';
 /** A Go package with its arguments. */
 export interface GoCommand {
   readonly source: CompiledSource;
+  /** The arguments that a real shell would replace with the names of matching files. */
+  readonly patterns?: readonly string[];
   /** Returns the arguments and the whole environment of a node that has these variables. */
   readonly callWith: (env: Variables) => { readonly args: readonly string[]; readonly env: Variables };
 }
@@ -51,8 +54,10 @@ export function goCommand(line: string, base: string): GoCommand | undefined {
       `there is no Go package at ${words[first]}`,
       "give a path from the scenario's folder, such as ./cmd/server",
     );
+  const isPattern = (word: Bash.Word): boolean => word.parts?.some(({ type }) => type === 'Glob') === true;
   return {
     source,
+    patterns: syntax.args.slice(end - 1).flatMap((word) => (word.type === 'Word' && isPattern(word) ? word.text : [])),
     callWith(env) {
       const call = expand(line, env);
       return { args: call.words.slice(end), env: call.env };

@@ -22,7 +22,7 @@ export function usesOnlySockets({ sources }: LoadedProgram): boolean {
 }
 
 /** Returns a Go package as an ordinary program, for a node or for the clients. */
-export function goProgram({ source, callWith }: GoCommand, program: LoadedProgram): StartableProgram {
+export function goProgram({ source, callWith, patterns = [] }: GoCommand, program: LoadedProgram): StartableProgram {
   const name = shownPath(source.path) || '.';
   const projectFile = moduleFileOf(source.path) ?? program.sources.findLast((file) => file.endsWith('.go'))!;
   return {
@@ -32,6 +32,11 @@ export function goProgram({ source, callWith }: GoCommand, program: LoadedProgra
     start(process) {
       process.title = name;
       process.host.hasRealTls = true;
+      for (const pattern of patterns)
+        process.host.machine.reportNotChecked(
+          `the pattern ${pattern}`,
+          'it is passed as it is written; list the files, or quote it',
+        );
       const isStarting = (): boolean => process.uptime() < START_TIME;
       const instance = new WasmProcess(process, program, { ...callWith(process.env), isStarting, hasSockets: true });
       if (!process.host.machine.isClient) return instance.run();

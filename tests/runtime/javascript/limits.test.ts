@@ -102,7 +102,7 @@ const CASES: readonly (readonly [Limit, string, Setup?])[] = [
   ['Redis everysec', `${SEND} send(9, 'SET a 1'); send(near ? 1200 : 500, 'SET a 2')`, { ...REDIS, ...crash('db') }],
 ];
 
-async function expectOnlyNear(limit: Limit, code: string, setup: Setup = {}, files = {}): Promise<void> {
+async function expectOnlyNear(limit: string, code: string, setup: Setup = {}, files = {}): Promise<void> {
   for (const near of [true, false]) {
     const main = `const near = ${near}; ${PRELUDE} ${code}`;
     const run = await runPrograms({ 'main.js': main, ...files }, { until: '2s', ...setup });
@@ -113,6 +113,22 @@ async function expectOnlyNear(limit: Limit, code: string, setup: Setup = {}, fil
 
 test.for(CASES)('only a run that comes near the limit lists %s (%#)', ([limit, code, setup]) =>
   expectOnlyNear(limit, code, setup, { 'node_modules/housekeeper.js': 'new WeakRef(process.memoryUsage())' }),
+);
+
+const inWorker = (code: string): string =>
+  `const cluster = require('cluster'); if (cluster.isPrimary) cluster.fork(); else ${code}`;
+
+test.for([
+  ['the variable TZ', `process.env.TZ = near ? 'Asia/Tokyo' : 'Etc/UTC'`],
+  ['the variable LANG', `work('process.env', { env: { LANG: near ? 'de_DE.UTF-8' : 'C.UTF-8' } })`],
+  ['the variable TS_NODE_PROJECT', `process.env.TS_NODE_PROJECT = near ? 'other.json' : ''`],
+  [
+    'the option project of the TypeScript hook',
+    `require('ts-node/dist').register(near ? { project: 'a' } : { transpileOnly: true })`,
+  ],
+  ['the option exclusive of server.listen', inWorker('net.createServer().listen({ port: 80, exclusive: near })')],
+] as const)('only a setting that would have an effect lists %s', ([check, code]) =>
+  expectOnlyNear(check, code, {}, { 'node_modules/ts-node/dist/index.js': 'throw new Error()' }),
 );
 
 test.skipIf(lacksPackages)('loading undici sets no dispatcher that matters, but setGlobalDispatcher does', () =>

@@ -41,6 +41,8 @@ describe('an HTTP stand-in', () => {
     ['"order=1"', '"order=1"', 'violation'],
     ['"order=1", { "Idempotency-Key": "a" }', '"order=1", { "Idempotency-Key": "b" }', 'violation'],
     ['"order=1", { "Idempotency-Key": "a" }', '"order=1", { "Idempotency-Key": "a" }', 'ok'],
+    ['"order=1&order=3"', '"order=2&order=3"', 'ok'],
+    ['"order=1&order=3"', '"order=1&order=3"', 'violation'],
     ['"order=1&declined"', '"order=1"', 'ok'],
     ['"ordre=1"', '"ordre=1"', 'undecided'],
   ])('judges the charges %s and %s: %s', async (first, second, verdict) => {

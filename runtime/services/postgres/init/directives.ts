@@ -1,30 +1,32 @@
 import { basename } from 'node:path';
 import { locationText } from '../../../javascript/process/call-site.js';
 import { lineBreaksIn } from '../../../shell/source.js';
+import { OTHER_LOCALE } from '../sql/create-database.js';
 import { upSection } from './migrations.js';
 import { readScript } from './script.js';
 
-/** The instructions to a migration tool that change which SQL runs, and that splitbrain does not follow. */
+/** The instructions to a migration tool or to the server that change the result, and that splitbrain does not follow. */
 const DIRECTIVES = [
-  { name: "Flyway's placeholders", file: /^([VB]\d.*|R)__/, text: /^(?![ \t]*--).*\$\{[\w.:-]+\}/m },
+  { name: "Flyway's placeholders", file: /^([VB]\d.*|R)__.*\.sql$/, text: /^(?![ \t]*--).*\$\{[\w.:-]+\}/m },
   { name: "goose's ENVSUB", file: /\.sql$/, text: /^--\s*\+goose\s+ENVSUB\s+ON/im },
   {
     name: "Liquibase's conditions and properties",
     file: /\.sql$/,
     text: /^;?--\s*(precondition|property\s+name|ignoreLines:|changeset .*\s(context(Filter)?|dbms|ignore|labels):)/im,
   },
+  { name: OTHER_LOCALE.check, file: /\.(sql|sh)$/, text: OTHER_LOCALE.pattern, reason: OTHER_LOCALE.reason },
 ];
 
 /** Returns the kinds of directive that these files use, each with its first location, for the result's "not checked". */
 export function ignoredDirectives(files: readonly string[]): Map<string, string> {
   const found = new Map<string, string>();
-  for (const file of files.filter((one) => one.endsWith('.sql'))) {
+  for (const file of files.filter((one) => /\.(sql|sh)$/.test(one))) {
     const text = upSection(readScript(file).text);
-    for (const { name, file: pattern, text: directive } of DIRECTIVES) {
+    for (const { name, file: pattern, text: directive, reason } of DIRECTIVES) {
       const index = found.has(name) || !pattern.test(basename(file)) ? -1 : text.search(directive);
       if (index < 0) continue;
       const site = locationText(file, 1 + lineBreaksIn(text.slice(0, index)));
-      found.set(name, `the SQL ran as it is written; see ${site}`);
+      found.set(name, `${reason ?? 'the SQL ran as it is written'}; see ${site}`);
     }
   }
   return found;

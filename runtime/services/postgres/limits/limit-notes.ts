@@ -1,4 +1,5 @@
 import type { Machine } from '../../../../engine/programs/operating-system.js';
+import { OTHER_LOCALE } from '../sql/create-database.js';
 import { readable } from '../wire.js';
 import { HiddenRaces, type Batch } from './hidden-races.js';
 import type { SchemaSummary } from './schema-summary.js';
@@ -14,6 +15,7 @@ const IN_TEXT: readonly (readonly [pattern: RegExp, check: string, reason: strin
     REAL_TIME,
     'SQL that is passed to a function can read the real clock',
   ],
+  [OTHER_LOCALE.pattern, OTHER_LOCALE.check, OTHER_LOCALE.reason],
 ];
 
 /** Lists as not checked each limit of the service that a run comes near. */

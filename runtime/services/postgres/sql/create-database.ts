@@ -6,6 +6,14 @@ export const TEMPLATE = 'template0';
 /** All databases have one encoding and one collation, so that results do not depend on the machine's locales. */
 const IGNORED_OPTION = /^(encoding|lc_\w+|\w*locale\w*|icu_rules|collation_version|strategy)$/;
 
+/** An option of `CREATE DATABASE` or `createdb` with a value other than the C locale and UTF-8. */
+export const OTHER_LOCALE = {
+  pattern:
+    /(\bcreate\s+database\b[^;]{0,500}?\s|\bcreatedb\b.{0,500}?\s--?)(encoding|lc[_-](collate|ctype)|(icu_)?locale|(?<=-)[lE])[\s='"]+(?!(C|POSIX|UTF-?8|UNICODE|DEFAULT)\b)\w/i,
+  check: 'database locales',
+  reason: 'every database has the collation C and the encoding UTF-8',
+};
+
 export function isTemplate(name: string): boolean {
   return /^template[01]$/.test(name);
 }

@@ -115,6 +115,16 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     ]);
   });
 
+  test.for([
+    ['a.sql', "create database a lc_collate = 'C' encoding 'UTF8'", '', false],
+    ['a.sql', "create database a with locale = 'de_DE.utf8'", '', true],
+    ['a.sh', 'createdb --lc-collate=de_DE a', '', true],
+    ['a.sql', 'select 1', query("create database a encoding 'LATIN1'", {}), true],
+  ] as const)('the result lists a locale that has no effect (%#)', async ([name, text, script, isListed]) => {
+    const { result } = await runScript(script, { files: { [name]: text }, db: { init: name } });
+    expect(result.reportedNotChecked?.map(({ check }) => check) ?? []).toEqual(isListed ? ['database locales'] : []);
+  });
+
   test('newer dumps, encodings, transactions of migrations, and features that nothing uses', async () => {
     const insert = "insert into t values ('é€');\r\n";
     const utf16 = () => Buffer.from(`\ufeff${insert}`, 'utf16le');

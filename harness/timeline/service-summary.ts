@@ -2,7 +2,7 @@ import type { Micros } from '../../engine/index.js';
 import { overlapOf, type Period } from '../check/service-sample.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
-import { requestsOf } from './requests.js';
+import { requestsOf, totalWeight } from './requests.js';
 import { stopOf, type ServiceStop } from './service-stop.js';
 import type { Silence } from './silences.js';
 import { Timeline, type TimelineOptions } from './timeline.js';
@@ -30,6 +30,8 @@ export interface ServiceSummary {
   readonly outageAfter: Micros;
   /** The fraction of the period that was outside outages. */
   readonly servedTime: number;
+  /** The fraction of the completed requests that were served. */
+  readonly servedRequests: number;
   /** The fraction of the period in which the faults left a quorum up and connected. Null if that is unknown. */
   readonly quorumTime: number | null;
   /** The longest time between two served requests for which requests were pending, whichever faults were active. */
@@ -68,11 +70,13 @@ export function summarizeService(run: ScenarioRun, timeline: Timeline): ServiceS
     .filter((loss) => overlapOf(loss, period) > 0)
     .map(({ from, to }) => scale.truePeriod({ from: Math.max(from, period.from), to: Math.min(to, period.to) }));
   const whole = scale.truePeriod(period);
+  const completed = timeline.requests.filter(({ hasEnded }) => hasEnded);
   const lostTime = quorumLosses.reduce((sum, { from, to }) => sum + to - from, 0);
   return {
     ...whole,
     outageAfter,
     servedTime: uptime,
+    servedRequests: totalWeight(completed.filter(({ isServed }) => isServed)) / Math.max(1, totalWeight(completed)),
     quorumTime: quorum === undefined ? null : 1 - lostTime / (whole.to - whole.from),
     longestSilence,
     outages: timeline.outages.map((silence) => outageOf(silence, timeline, quorumLosses)),

@@ -9,6 +9,7 @@ export const serviceShape = z.object({
   to: micros.describe('The time at which the last request ended'),
   outageAfter: micros.describe('The length above which a silence is an outage'),
   servedTime: fraction.describe('The fraction of the time that was outside outages'),
+  servedRequests: fraction.describe('The fraction of the completed requests that were served'),
   quorumTime: fraction
     .nullable()
     .describe('The fraction of the time with a quorum up and connected; null if the protocol declares none'),

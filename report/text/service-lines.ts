@@ -23,9 +23,9 @@ export function fractionText(fraction: number): string {
 }
 
 /** Formats the time in service of a run, unless it had no outage and always a quorum. */
-export function serviceLines({ service, operations }: RunReport, terminal: Terminal): string[] {
+export function serviceLines({ service }: RunReport, terminal: Terminal): string[] {
   if (service === undefined) return [];
-  const { servedTime, quorumTime, outages, outageAfter, from } = service;
+  const { servedTime, servedRequests, quorumTime, outages, outageAfter, from } = service;
   const isUneventful = outages.every((outage) => outage.from === from && outage.recovery !== null);
   if (isUneventful && service.quorumLosses.length === 0) return [];
   const longest = outages.reduce((most, { length }) => Math.max(most, length), 0);
@@ -34,7 +34,6 @@ export function serviceLines({ service, operations }: RunReport, terminal: Termi
   const figures =
     `${fractionText(servedTime)} of the time${quorum}; ${counted(count, 'outage')} of more than ` +
     `${formatLongDuration(outageAfter)}${count === 0 ? '' : `, the longest ${formatLongDuration(longest)}`}`;
-  const servedRequests = operations.served / Math.max(1, operations.total - operations.inFlight);
   const remarks = [
     fractionsDiffer(servedRequests, service) &&
       `this differs from the fraction of requests that were served, ${fractionText(servedRequests)}`,

@@ -68,4 +68,6 @@ it('repeats a shortened run of a study with run --skip-steady', async () => {
   expect(report).toMatchObject({ digest, service, reproduce: 'npx splitbrain run x.yaml --seed 1 --skip-steady' });
   expect(report.notes).toContainEqual(expect.stringContaining('miss violations that need longer'));
   expect(service!.longestSilence).toBeGreaterThan(ms(1_700_000));
+  // Weighted requests: clients send far more of them per second of service than per second of an outage.
+  expect(service!.servedRequests).toBeGreaterThan(service!.servedTime);
 });

@@ -43,7 +43,10 @@ module.exports = ({ test, expect, mocks, engine, node, runtime, scenarios, testi
   test('a passing test prints its limits', async () => {
     const warn = mocks.spyOn(console, 'warn').mockImplementation(() => {});
     await check('threads');
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^threads: not checked: data races: /)]]);
+    expect(warn.mock.calls).toEqual([
+      ['! threads: no run failed, but nothing was checked'],
+      [expect.stringMatching(/^threads: not checked: data races: /)],
+    ]);
   });
 
   test('handlers of the test file can use objects, maps and sets', async () => {

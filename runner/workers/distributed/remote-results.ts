@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { count, verdict } from '../../../report/json/fields.js';
 import { bugMeasurementShape, genericControlShape } from '../../../report/json/generic-zoo-report.js';
+import { serviceShape } from '../../../report/json/service-report.js';
 import { zooRowShape } from '../../../report/json/zoo-report.js';
 import type { SeedOutcome } from '../../../search/index.js';
 import type { TrialOutcome } from '../../../search/mutate/trial.js';
@@ -33,6 +34,13 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     digest: text,
     load: z.object({ until: number, scripted: count, clients: clientLoad.nullable() }).optional(),
     operations: count.optional(),
+    service: serviceShape.optional(),
+    skipLimits: z
+      .object({ catchUps: count, sampledTime: number, presumedDownTime: number, isLossy: z.boolean() })
+      .optional(),
+    skippedTime: number.optional(),
+    cutShortAt: number.optional(),
+    isUnchecked: z.boolean().optional(),
     timings: z
       .record(text, z.object({ starts: count, intervals: count, unfinished: count, totalUs: number }))
       .optional(),

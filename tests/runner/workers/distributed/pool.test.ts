@@ -106,13 +106,14 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     expect(await node.mergeCampaigns(files, { out: 'merged' })).toMatchObject(same);
   });
 
-  it('gives a study the same files', async () => {
-    const set = '{ until: 300ms, clients.stop: 200ms, network.loss: [0, 0.2] }';
-    const timeUntil = '{ stored: { mark: kept-newer } }';
-    place.write(
-      'study.yaml',
-      `name: Loss\nscenarios: [abd/happy-path]\nset: ${set}\ntimeUntil: ${timeUntil}\nseeds: 3\n`,
-    );
+  const set = '{ until: 300ms, clients.stop: 200ms, network.loss: [0, 0.2] }';
+  const timeUntil = '{ stored: { mark: kept-newer } }';
+  it.each([
+    `name: Loss\nscenarios: [abd/happy-path]\nset: ${set}\ntimeUntil: ${timeUntil}\nseeds: 3\n`,
+    'name: Trace\ntrace: { file: outages.csv, unit: s, means: crash }\nprotocols: [raft]\nseeds: 2\n',
+  ])('gives study %$ the same files', async (study) => {
+    place.write('outages.csv', 'node,start,end\na,100,900\nb,300,700\nc,1000,1100\n');
+    place.write('study.yaml', study);
     const [remote, expected] = await onBoth(async (executor) => {
       rmSync('study', { recursive: true, force: true });
       const result = await node.runStudy('study.yaml', { executor, workers: 1 });

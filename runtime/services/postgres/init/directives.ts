@@ -6,7 +6,7 @@ import { upSection } from './migrations.js';
 import { readScript } from './script.js';
 
 /** The instructions to a migration tool or to the server that change the result, and that splitbrain does not follow. */
-const DIRECTIVES = [
+const DIRECTIVES: readonly { name: string; file: RegExp; text: RegExp; reason?: string }[] = [
   { name: "Flyway's placeholders", file: /^([VB]\d.*|R)__.*\.sql$/, text: /^(?![ \t]*--).*\$\{[\w.:-]+\}/m },
   { name: "goose's ENVSUB", file: /\.sql$/, text: /^--\s*\+goose\s+ENVSUB\s+ON/im },
   {
@@ -14,7 +14,12 @@ const DIRECTIVES = [
     file: /\.sql$/,
     text: /^;?--\s*(precondition|property\s+name|ignoreLines:|changeset .*\s(context(Filter)?|dbms|ignore|labels):)/im,
   },
-  { name: OTHER_LOCALE.check, file: /\.(sql|sh)$/, text: OTHER_LOCALE.pattern, reason: OTHER_LOCALE.reason },
+  ...[OTHER_LOCALE.pattern, OTHER_LOCALE.shortPattern].map((text) => ({
+    name: OTHER_LOCALE.check,
+    file: /\.(sql|sh)$/,
+    text,
+    reason: OTHER_LOCALE.reason,
+  })),
 ];
 
 /** Returns the kinds of directive that these files use, each with its first location, for the result's "not checked". */

@@ -9,7 +9,9 @@ const IGNORED_OPTION = /^(encoding|lc_\w+|\w*locale\w*|icu_rules|collation_versi
 /** An option of `CREATE DATABASE` or `createdb` with a value other than the C locale and UTF-8. */
 export const OTHER_LOCALE = {
   pattern:
-    /(\bcreate\s+database\b[^;]{0,500}?\s|\bcreatedb\b.{0,500}?\s--?)(encoding|lc[_-](collate|ctype)|(icu_)?locale|(?<=-)[lE])[\s='"]+(?!(C|POSIX|UTF-?8|UNICODE|DEFAULT)\b)\w/i,
+    /(\bcreate\s+database\b[^;]{0,500}?\s|\bcreatedb\b.{0,500}?\s--)(encoding|lc[_-](collate|ctype)|(icu_)?locale)[\s='"]+(?!(C|POSIX|UTF-?8|UNICODE|DEFAULT)\b)\w/i,
+  /** The case of a short option matters: `-e` is `--echo`. */
+  shortPattern: /\bcreatedb\b.{0,500}?\s-[lE][\s='"]+(?!(C|POSIX|UTF-?8|utf-?8|UNICODE|unicode)\b)\w/,
   check: 'database locales',
   reason: 'every database has the collation C and the encoding UTF-8',
 };

@@ -119,6 +119,8 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     ['a.sql', "create database a lc_collate = 'C' encoding 'UTF8'", '', false],
     ['a.sql', "create database a with locale = 'de_DE.utf8'", '', true],
     ['a.sh', 'createdb --lc-collate=de_DE a', '', true],
+    ['a.sh', 'createdb -e -E LATIN1 a', '', true],
+    ['a.sh', 'createdb -e shop', '', false],
     ['a.sql', 'select 1', query("create database a encoding 'LATIN1'", {}), true],
   ] as const)('the result lists a locale that has no effect (%#)', async ([name, text, script, isListed]) => {
     const { result } = await runScript(script, { files: { [name]: text }, db: { init: name } });

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { POSTGRES } from '../backends.js';
+import { isObject } from '../client/code.js';
 import type { Draft } from '../draft.js';
 import { isSecret } from '../made-up-values.js';
 import type { Project } from '../project.js';
@@ -82,6 +83,11 @@ export class Application {
     const commands = (scriptIn(words) ?? words.join(' ')).split('&&').map((one) => one.trim());
     for (const command of commands)
       if (command !== '' && !simulated.has(this.plainCommand(command))) translation.omit('running', command);
+    // `onFailure: restart` would hide crashes, so an exit with an error remains a violation.
+    const { restart, deploy } = this.services[0].definition;
+    if (typeof restart === 'string' && restart !== 'no') translation.omit('restart', restart);
+    const policy = deploy?.['restart_policy'];
+    if (isObject(policy) && policy['condition'] !== 'none') translation.omit('deploy.restart_policy');
     translation.finish();
   }
 

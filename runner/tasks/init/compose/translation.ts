@@ -13,7 +13,8 @@ const READ_FIELDS = `image build extends command entrypoint environment env_file
   container_name profiles scale deploy`;
 /**
  * The fields that cannot change a result. They concern the building, naming and logging of containers, their privileges,
- * or the order of their starts. The simulator chooses that order, and its faults decide when a node restarts.
+ * or the order of their starts. The simulator chooses that order, and its faults decide when a server restarts.
+ * `Application` lists its own restart policy.
  */
 const HARMLESS_FIELDS = `annotations attach cap_add cap_drop depends_on develop domainname expose group_add healthcheck
   init label_file labels logging platform privileged pull_policy pull_refresh_after restart security_opt shm_size

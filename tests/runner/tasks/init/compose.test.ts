@@ -19,6 +19,10 @@ function scenarioOf(services: string, files: Record<string, string> = {}) {
 it.each([
   ['app: { build: ., hostname: one, scale: 2 }', 'the shared hostname one'],
   ['app: { build: ., hostname: one }', ''],
+  ['app: { build: ., restart: always }', 'restart always'],
+  ['app: { build: ., deploy: { restart_policy: { condition: on-failure } } }', 'deploy.restart_policy'],
+  ['app: { build: ., deploy: { restart_policy: { condition: none } } }', ''],
+  ['store: { image: redis, restart: always }', ''],
   ['store: { image: redis, command: --dir /dev/shm }', 'dir /dev/shm'],
   ['store: { image: redis, command: --dir /data }', ''],
   ['db: { image: postgres, environment: [PGDATA=/dev/shm/pg] }', 'PGDATA /dev/shm/pg'],
@@ -169,7 +173,7 @@ describe('the application', () => {
       'the service c',
     ],
     ['app: { build: ., scale: 2, volumes: [files:/files] }', 1, '1 of the 2 replicas, the sharing of /files'],
-    ['app: { build: ., command: yarn start, restart: always, volumes: [.:/app, /app/node_modules] }', 1, ''],
+    ['app: { build: ., command: yarn start, restart: no, volumes: [.:/app, /app/node_modules] }', 1, ''],
     [
       'app: { build: ., command: node server.js --fast, volumes: [./a.json:/b.json] }',
       1,

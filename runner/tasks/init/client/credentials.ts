@@ -2,15 +2,17 @@ import { unescape } from 'node:querystring';
 import { getOrInsert } from '../../../../checkers/maps.js';
 import { PASSWORD, uuid, variable, type Text } from './code.js';
 import { cookiesIn, fieldsOf, leavesOf, type Exchange } from './har.js';
-import { isAboutAccess, isAccountName, isCredential, isPassword } from './names.js';
-import { fromBase64, isRouteSegment } from './request-strings.js';
+import { isAboutAccess, isAccountName, isCredential, isPassword, isProtocolValue } from './names.js';
+import { fromBase64, isRouteSegment, pinsIn, urlWords } from './request-strings.js';
 import { sessionRequests, type SessionRequest, type ValueKind } from './session-requests.js';
 import {
   isConstant,
   isEmailAddress,
+  isPlainWord,
   looksLikePassword,
   looksRandom,
   madeUpLike,
+  mayBePhrase,
   mayBeToken,
   UUID,
 } from './value-shapes.js';
@@ -33,6 +35,9 @@ const ENCODED = /[\w+/-]{8,}={0,2}/g;
 /** Outside of session requests, a header of at most this length is copied. */
 const SHORT_HEADER_CHARS = 5;
 
+/** Replaces each digit of a PIN that is sent digit by digit. */
+export const PIN_DIGIT = '7';
+
 /** The credentials in a recording, and the made-up values that replace them. Those depend only on their order and shape. */
 export class Credentials {
   readonly sessionRequests: ReadonlyMap<Exchange, SessionRequest>;
@@ -51,6 +56,8 @@ export class Credentials {
     this.sessionRequests = sessionRequests(exchanges);
     for (const [exchange, request] of this.sessionRequests) this.collectSession(exchange, request);
     for (const exchange of exchanges) this.collect(exchange);
+    const routeWords = new Set(exchanges.flatMap(({ segments }) => segments));
+    for (const { reply } of this.sessionRequests.keys()) this.collectPhrases(reply.body, routeWords);
     this.known.delete('');
   }
 
@@ -68,7 +75,9 @@ export class Credentials {
 
   /** True if a key or a piece of code has a credential, and does not merely share a word with one, as `isAdmin` may. */
   isInName(name: string): boolean {
-    if (this.kindOf(name) === 'account') return !this.vocabulary.has(name);
+    // The account is often a guess, so any other word of a session request may be the real one.
+    const isTyped = this.kindOf(name) === 'account' || this.kindOf(name) === 'word';
+    if (isTyped) return !this.vocabulary.has(name);
     return this.split(name).some(
       (part, i) => i % 2 === 1 && (!/^[a-z_-]+$/i.test(part) || /-/.test(part) || looksRandom(part)),
     );
@@ -119,8 +128,15 @@ export class Credentials {
     for (const [value, kind] of values) this.add(value, this.madeUp(value, kind), kind);
     for (const [, value] of fieldsOf(exchange)) if (fromBase64(value) !== undefined) this.add(value);
     const isPersonal = (name: string): boolean => /account|password/.test(this.kindOf(name) ?? '');
-    for (const name of exchange.segments) if (isRouteSegment(name) && !isPersonal(name)) this.vocabulary.add(name);
-    for (const [name] of fieldsOf(exchange)) if (isAccountName(name)) this.vocabulary.add(name);
+    const words = urlWords(exchange).filter((word) => !isConstant(word));
+    for (const word of words) this.addText(word);
+    for (const pin of pinsIn(exchange).values()) this.add(pin, PIN_DIGIT.repeat(pin.length));
+    for (const name of exchange.segments)
+      if (isRouteSegment(name) && !isPersonal(name) && !words.includes(name)) this.vocabulary.add(name);
+    for (const [name] of fieldsOf(exchange)) {
+      const isFieldName = isPlainWord(name) && !isPersonal(name) && !words.includes(name);
+      if (isFieldName || isAccountName(name)) this.vocabulary.add(name);
+    }
     for (const [name, value] of Object.entries(exchange.headers)) {
       const isOwn = !AUTOMATIC_HEADER.test(name) && !HARMLESS_HEADER.test(name);
       if (isOwn && value.length <= SHORT_HEADER_CHARS && !isConstant(value)) this.add(value, undefined, 'word');
@@ -130,6 +146,21 @@ export class Credentials {
     for (const [, value] of [...leavesOf(exchange.reply.body), ...ownHeaders])
       if (mayBeToken(value) && !this.known.has(value.toLowerCase()))
         this.add(value, isEmailAddress(value) ? this.madeUp(value, 'other') : undefined);
+  }
+
+  /** The reply to a session request can have a secret in plain words. Those of routes, such as `orders`, are none. */
+  private collectPhrases(body: unknown, routeWords: ReadonlySet<string>): void {
+    for (const [name, value] of leavesOf(body)) {
+      if (!mayBePhrase(value) || isProtocolValue(name, value) || routeWords.has(value) || this.has(value)) continue;
+      this.addText(value);
+      this.vocabulary.add(value);
+    }
+  }
+
+  private addText(value: string): void {
+    if (this.kindOf(value) !== undefined) return;
+    const kind = isPlainWord(value) ? 'word' : 'other';
+    this.add(value, this.madeUp(value, kind), kind);
   }
 
   private madeUp(value: string, kind: ValueKind): Text | undefined {

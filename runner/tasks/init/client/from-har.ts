@@ -71,6 +71,14 @@ export class FromHar {
     }
     const entrance = this.steps.findLast(({ identity }) => identity !== undefined);
     const isLoggedIn = this.wasLoggedIn || (entrance !== undefined && this.prepared.has(entrance));
+    const routes = new Set(
+      this.steps.flatMap(({ session, exchange, path }) => (session ? `${exchange.method} ${path}` : [])),
+    );
+    if (routes.size > 0)
+      this.notes.push(
+        `Before you commit the client, check that no account or password is left in ${[...routes].join(', ')}. ` +
+          'The words of routes, the names of fields, and words without which a request fails are copied.',
+      );
     return { proposals: this.proposals(), isLoggedIn, notes: this.notes };
   }
 

@@ -20,7 +20,7 @@ export type RecordedBody =
 export interface Exchange {
   readonly method: string;
   readonly url: URL;
-  /** The decoded segments of the path. */
+  /** The decoded segments of the path, without their parameters. */
   readonly segments: readonly string[];
   readonly headers: Readonly<Record<string, string>>;
   readonly body: RecordedBody | undefined;
@@ -45,7 +45,10 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   postData: ['mimeType', 'text'],
   content: ['mimeType', 'text', 'encoding'],
 };
-export const GRAPHQL_DOCUMENT = /^\s*(?:(?:query|mutation)\b[^{]*)?\{\s*(\w+)/;
+const GRAPHQL_DOCUMENT = /^\s*(?:(?:query|mutation)\b[^{]*)?\{\s*(\w+)/;
+const GRAPHQL_STRING_OR_COMMENT = /("{3}[^]*?"{3}|"(?:[^"\\]|\\.)*")|#.*/g;
+/** A parameter of a segment, as in `/files;jsessionid=7`. */
+const PATH_PARAMETER = /;([\w.-]+)=([^;/]*)/g;
 const OPTIONAL = /^(response|headers|content|mimeType)$/;
 const STATIC_PATH = /\.([cm]?[jt]sx?|css|map|ico|png|jpe?g|gif|svg|webp|avif|woff2?|ttf|wasm|webmanifest)$/i;
 const STATIC_TYPE = /^(image|font|audio|video)\/|css|javascript|event-stream/;
@@ -143,10 +146,7 @@ async function exchangeOf({
   return {
     method,
     url,
-    segments: url.pathname
-      .split('/')
-      .slice(1)
-      .map((segment) => unescape(segment)),
+    segments: rawSegments(url).map(({ text }) => unescape(text)),
     headers,
     body: method !== 'GET' ? await bodyOf(request.postData ?? {}, headers['content-type'] ?? '') : undefined,
     reply: {
@@ -155,6 +155,22 @@ async function exchangeOf({
       body: jsonIn(content) ?? content,
     },
   };
+}
+
+/** Returns each segment of a path as it is written, and its decoded parameters. */
+export function rawSegments({ pathname }: URL): { text: string; parameters: Fields }[] {
+  const [, ...segments] = pathname.split('/');
+  return segments.map((segment) => ({
+    text: segment.replace(PATH_PARAMETER, ''),
+    parameters: [...segment.matchAll(PATH_PARAMETER)].map(([, name, value]) => [name!, unescape(value!)]),
+  }));
+}
+
+/** Returns a GraphQL document without its comments, or undefined if the text is no such document. */
+export function graphqlIn(text: string): string | undefined {
+  if (!/^\s*(query|mutation|[{#])/.test(text)) return undefined;
+  const document = text.replace(GRAPHQL_STRING_OR_COMMENT, '$1');
+  return GRAPHQL_DOCUMENT.test(document) ? document : undefined;
 }
 
 function headersOf(list: readonly Header[] = []): Record<string, string> {
@@ -234,10 +250,11 @@ export function leavesOf(value: unknown, field = ''): [name: string, value: stri
   );
 }
 
-/** Lists the values in the query and the body, each with the name of its field. */
+/** Lists the values in the path's parameters, the query and the body, each with the name of its field. */
 export function fieldsOf({ url, body }: Exchange): [name: string, value: string][] {
   const fields: Fields = body?.kind === 'form' || body?.kind === 'multipart' ? body.value : [['', body?.value]];
-  return [...url.searchParams, ...fields].flatMap(([name, value]) => leavesOf(value, name));
+  const inPath = rawSegments(url).flatMap(({ parameters }) => parameters);
+  return [...inPath, ...url.searchParams, ...fields].flatMap(([name, value]) => leavesOf(value, name));
 }
 
 /** Returns the name of a GraphQL or RPC operation, or an empty string. */
@@ -245,7 +262,7 @@ export function operationOf(fields: readonly (readonly [string, string])[]): str
   const { operationName, query = '', jsonrpc, method, methodName, action, intent } = Object.fromEntries(fields);
   return (
     operationName ??
-    GRAPHQL_DOCUMENT.exec(query)?.[1] ??
+    GRAPHQL_DOCUMENT.exec(graphqlIn(query) ?? '')?.[1] ??
     (jsonrpc && method) ??
     methodName ??
     action ??

@@ -14,11 +14,11 @@ import {
   type Call,
   type Text,
 } from './code.js';
-import { AUTOMATIC_HEADER, type Credentials } from './credentials.js';
-import { GRAPHQL_DOCUMENT, jsonIn, type Exchange } from './har.js';
+import { AUTOMATIC_HEADER, PIN_DIGIT, type Credentials } from './credentials.js';
+import { graphqlIn, jsonIn, rawSegments, type Exchange } from './har.js';
 import { isAboutAccess, isAccountName, isEmail, isId, isKey, isPassword, isProtocolValue } from './names.js';
 import { isSentToLogin, redirectDepth } from './rehearsal.js';
-import { fromBase64, isRouteSegment } from './request-strings.js';
+import { fromBase64, isRouteSegment, pinName, pinsIn } from './request-strings.js';
 import { UUID } from './value-shapes.js';
 
 /** A recorded value, with the name of its field or, in a path, the segment before it. */
@@ -52,7 +52,7 @@ interface Rewriter {
   readonly valueOf: (name: string, value: unknown) => unknown;
 }
 
-function rewriterOf(replacements: Replacements): Rewriter {
+function rewriterOf(exchange: Exchange, replacements: Replacements): Rewriter {
   const { credentials, unique, account, keeps = () => false } = replacements;
   const textOf = (name: string, value: string, isInPath = false): Text => {
     if (isInPath && isRouteWord(value) && !credentials.isInSegment(value)) return value;
@@ -70,9 +70,10 @@ function rewriterOf(replacements: Replacements): Rewriter {
   const embedded = (name: string, value: string): Text | undefined => {
     const nested = jsonIn(value);
     if (nested !== undefined) return new Code(`JSON.stringify(${literal(valueOf(name, nested))})`);
-    if (name === 'query' && GRAPHQL_DOCUMENT.test(value))
+    const document = /^(query)?$/.test(name) ? graphqlIn(value) : undefined;
+    if (document !== undefined)
       return concatenated(
-        value.split(/("(?:[^"\\]|\\.)*")/).map((part, i) => (i % 2 === 0 ? keyOf(part) : textOf(name, part))),
+        document.split(/("(?:[^"\\]|\\.)*")/).map((part, i) => (i % 2 === 0 ? keyOf(part) : textOf(name, part))),
       );
     const decoded = fromBase64(value);
     if (decoded === undefined || credentials.split(decoded.text).length === 1) return undefined;
@@ -92,8 +93,15 @@ function rewriterOf(replacements: Replacements): Rewriter {
     if (isId(name) && UUID.test(text)) return uuid(UNIQUE);
     return isKey(name) || (kind === 'account' && replacements.isRegistration) ? distinct(text, UNIQUE) : text;
   };
+  const pins = pinsIn(exchange);
+  const isPin = (digits = ''): boolean => credentials.has(digits) && [...pins.values()].includes(digits);
+  const madeUpDigit = (digit: unknown): unknown => (typeof digit === 'number' ? Number(PIN_DIGIT) : PIN_DIGIT);
   const valueOf = (name: string, value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map((item) => valueOf(name, item));
+    if (Array.isArray(value))
+      return value.every(isDigit) && isPin(value.join(''))
+        ? value.map(madeUpDigit)
+        : value.map((item) => valueOf(name, item));
+    if (isDigit(value) && isPin(pins.get(pinName(name)))) return madeUpDigit(value);
     if (isObject(value))
       return objectOf(
         Object.entries(value).map(([key, item]) => [keyOf(key), valueOf(key === 'id' ? `${name} id` : key, item)]),
@@ -110,6 +118,10 @@ function rewriterOf(replacements: Replacements): Rewriter {
   return { textOf, keyOf, valueOf };
 }
 
+function isDigit(value: unknown): boolean {
+  return (typeof value === 'number' || typeof value === 'string') && /^\d$/.test(String(value));
+}
+
 function concatenated(parts: readonly Text[]): Text {
   const filled = parts.filter((part) => part !== '');
   return filled.length === 1 ? filled[0]! : joined(...filled);
@@ -119,7 +131,7 @@ function concatenated(parts: readonly Text[]): Text {
 export function recordedCall(exchange: Exchange, replacements: Replacements): Call {
   const { method, url, segments, body, reply } = exchange;
   const { credentials } = replacements;
-  const { textOf, keyOf, valueOf } = rewriterOf(replacements);
+  const { textOf, keyOf, valueOf } = rewriterOf(exchange, replacements);
   const isForm = body?.kind === 'form' || body?.kind === 'multipart';
   const headers = Object.entries(exchange.headers).flatMap(([name, value]): [string, unknown][] => {
     if (AUTOMATIC_HEADER.test(name) || !/^[\w-]+$/.test(name)) return [];
@@ -144,7 +156,7 @@ export function recordedCall(exchange: Exchange, replacements: Replacements): Ca
     if (name === 'next-action') return [[name, value]];
     return [[name, credentials.has(value) && !/idempoten/.test(name) ? textOf(name, value) : valueOf(name, value)]];
   });
-  const raw = url.pathname.split('/').slice(1);
+  const raw = rawSegments(url);
   const path = segments.flatMap((segment, i) => {
     // The user `admin` has the page /users/admin, whereas /shop/admin/orders is the same route for everybody.
     const isLastValue = i === segments.length - 1 && credentials.has(segment);
@@ -152,7 +164,13 @@ export function recordedCall(exchange: Exchange, replacements: Replacements): Ca
     const mayBeRoute = isFixed && isRouteSegment(segment) && credentials.isInSegment(segment);
     const isKept = mayBeRoute && replacements.keeps?.(`/${segment}`);
     const text = isKept ? segment : textOf(segments[i - 1] ?? '', segment, true);
-    return ['/', text === segment ? raw[i]! : encoded(text)];
+    const parameters = raw[i]!.parameters.flatMap(([name, value]) => [
+      ';',
+      encoded(keyOf(name)),
+      '=',
+      encoded(valueOf(name, value)),
+    ]);
+    return ['/', text === segment ? raw[i]!.text : encoded(text), ...parameters];
   });
   return {
     method,

@@ -77,6 +77,7 @@ function originOf(
 ): Link | undefined {
   const wanted = names.wordsOf(names.nounOf(name)).at(-1);
   const isSecret = credentials.has(value);
+  const isAccount = (key: string): boolean => credentials.kindOf(key) === 'account' && !names.isAccountName(key);
   const score = ({ from, found: { key, owner, code } }: Required<Link>): number => {
     const isOwnId = names.isId(key) && key.length <= 4;
     const noun = isOwnId || !names.isId(key) ? owner || names.nounOf(from.operation || from.path) : names.nounOf(key);
@@ -91,8 +92,8 @@ function originOf(
       isSecret ||
       isVersion ||
       (isHandle && (agrees || (isReference && (value.length >= 6 || (isOwnId && from.exchange.method === 'POST')))));
-    // The expression is copied to the client, and a reply can have a token as a key.
-    if (!isPlausible || credentials.isInName(code.source)) return 0;
+    // The expression is copied to the client, and a reply can have a token or an account as a key.
+    if (!isPlausible || credentials.isInName(code.source) || code.source.split(/\W+/).some(isAccount)) return 0;
     if (isSecret) return 1 + Number(from.user === user && !names.isId(key));
     return (
       1 + 4 * Number(agrees) + 2 * Number(from.exchange.method !== 'GET' && owner === '' && from.identity === undefined)

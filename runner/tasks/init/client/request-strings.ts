@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { fieldsOf, GRAPHQL_DOCUMENT, leavesOf, type Exchange } from './har.js';
+import { fieldsOf, graphqlIn, leavesOf, type Exchange } from './har.js';
+import * as names from './names.js';
 import { isEmailAddress } from './value-shapes.js';
 
 export type NamedValue = readonly [name: string, value: string];
@@ -8,6 +9,7 @@ const GRAPHQL_LITERAL = /(?:\b(\w+)\s*:\s*)?(?:"((?:[^"\\]|\\.)*)"|\b(\d+)\b)/g;
 const XML_VALUE = /<([\w:.-]+)(?:\s[^<>]*)?>(?:<!\[CDATA\[(.*?)\]\]>|([^<]+))/g;
 const XML_ATTRIBUTE = /\s(?!xmlns|xsi:|version=|encoding)([\w:.-]+)=(?:"([^"]*)"|'([^']*)')/g;
 const SHORT_BASE64_CHARS = 12;
+const PIN_DIGITS_MIN = 4;
 const FORM_TEXT = /^[\w.%[\]-]+=[^&\s]*(&[\w.%[\]-]+=[^&\s]*)+$/;
 /** Matches `auth`, `sign-in`, `auth.login`, `v2`, `oauth2` and `2fa`. */
 const ROUTE_SEGMENT = /^([\p{L}_.,-]*|v\d[\d.]*|oauth2|2fa|\d{1,3})$/u;
@@ -42,6 +44,34 @@ export function requestStrings(exchange: Exchange): NamedValue[] {
   return all.filter(([, value]) => value.trim() !== '');
 }
 
+/** Lists the keys of a query that have no `=`. */
+export function bareKeys({ search }: URL): string[] {
+  const bare = search.split('&').filter((part) => !part.includes('='));
+  return [...new URLSearchParams(bare.join('&')).keys()];
+}
+
+/** Lists the words of a URL that may be values rather than its route, as both are in `/login/ana?sesame`. */
+export function urlWords({ segments, url }: Exchange): string[] {
+  const isEntrance = (word: string): boolean => names.isLoginRoute(word) || names.isOtherSessionRoute(word);
+  const conventions = [isEntrance, names.isAboutAccess, names.isAccountName, names.isPassword, names.isCredential];
+  const entrance = segments.findIndex(isEntrance);
+  const trailing = entrance < 0 ? [] : segments.slice(entrance + 1).filter(isRouteSegment);
+  return [...trailing, ...bareKeys(url)].filter((word) => !conventions.some((matches) => matches(word)));
+}
+
+/** Returns the name that the fields of one PIN share, such as `d` for `d1` to `d4`. */
+export function pinName(field: string): string {
+  return field.replace(/\d/g, '');
+}
+
+/** Finds the numbers that a request sends digit by digit, by `pinName`. */
+export function pinsIn(exchange: Exchange): Map<string, string> {
+  const digits = new Map<string, string>();
+  for (const [name, value] of fieldsOf(exchange))
+    if (/^\d$/.test(value) && !names.isId(name)) digits.set(pinName(name), (digits.get(pinName(name)) ?? '') + value);
+  return new Map([...digits].filter(([, pin]) => pin.length >= PIN_DIGITS_MIN));
+}
+
 /** A key can be personal too, as in `{ "ana@firm.test": "secret" }`. */
 function addressKeysIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return [];
@@ -50,9 +80,10 @@ function addressKeysIn(value: unknown): string[] {
 
 /** @param isRaw true if the value is a whole body or a decoded string, which may hold several values without names */
 function partsOf([name, value]: NamedValue, isRaw: boolean): NamedValue[] {
-  const matches = (pattern: RegExp): NamedValue[] =>
-    [...value.matchAll(pattern)].map(([, key = '', first, second]) => [key, (first ?? second ?? '').trim()]);
-  if (/^(query)?$/.test(name) && GRAPHQL_DOCUMENT.test(value)) return matches(GRAPHQL_LITERAL);
+  const matches = (pattern: RegExp, text = value): NamedValue[] =>
+    [...text.matchAll(pattern)].map(([, key = '', first, second]) => [key, (first ?? second ?? '').trim()]);
+  const document = /^(query)?$/.test(name) ? graphqlIn(value) : undefined;
+  if (document !== undefined) return matches(GRAPHQL_LITERAL, document);
   if (/^\s*<[?\w]/.test(value) && value.includes('/')) return [...matches(XML_VALUE), ...matches(XML_ATTRIBUTE)];
   if (FORM_TEXT.test(value)) return [...new URLSearchParams(value)];
   const decoded = fromBase64(value)?.text;

@@ -32,6 +32,11 @@ export function isPlainWord(value: string): boolean {
   return /^(https?:\/\/localhost(:\d+)?)?[\p{L} _./:-]{0,40}$|^\w{1,3}$/u.test(value) && !looksRandom(value);
 }
 
+/** True for plain text that is long enough to be a name or a recovery phrase. */
+export function mayBePhrase(value: string): boolean {
+  return value.length >= PASSWORD_CHARS.min && isPlainWord(value) && !LOCATION.test(value) && !/^bearer$/i.test(value);
+}
+
 export function mayBeToken(value: string): boolean {
   return /^\S{6,}$/.test(value) && !isPlainWord(value) && !DATE.test(value) && !LOCATION.test(value);
 }

@@ -117,6 +117,57 @@ it.each<[string, ...Recorded[]]>([
   expect(client).toContain('Ordinary text');
 });
 
+const LOGIN = { user: 'ana', password: 'Sesame77' };
+
+it.each<[string, string, ...Recorded[]]>([
+  ['words in the path', 'POST /login/madeupb/madeupc', { url: '/login/hush/hushed', body: {} }],
+  ['a query key without a value', '/login?madeup', { url: '/login?hush', body: LOGIN }],
+  ['a parameter of a segment', 'POST /login;jsessionid=', { url: '/login;jsessionid=hush', body: LOGIN }],
+  [
+    'comments in GraphQL',
+    'login(user: "person1"',
+    { body: { query: '# hush\nmutation { # "hush\n login(user: "ana#hush", password: "Hushed77") } # hush' } },
+  ],
+  [
+    'a PIN as a list of digits',
+    'pin: [7, 7, 7, 7]',
+    { url: '/login', body: { user: 'ana', pin: [4, 7, 1, 9] } },
+    { body: { again: ['4', '7', '1', '9'], text: 'It is 4719' } },
+  ],
+  ['a PIN in several fields', "d4: '7'", { url: '/login', body: 'user=ana&d1=4&d2=7&d3=1&d4=9', type: FORM }],
+  [
+    'a word of the reply',
+    "'POST /shop/orders'",
+    { url: '/login', body: LOGIN, reply: { frase: 'hushed', may: ['orders'] } },
+    { url: '/shop/orders', body: { text: 'It is hushed' } },
+  ],
+  [
+    'a name that becomes a key',
+    "submit: 'Madeup",
+    { url: '/login', body: { ...LOGIN, apodo: 'hush', submit: 'Submit' } },
+    { body: { hush: true } },
+  ],
+  [
+    'an account that is a key of a reply',
+    'POST /teams/',
+    { url: '/login', body: { ...LOGIN, user: 'hush' }, reply: { hush: { teamId: 'team-123' } } },
+    { url: '/teams/team-123', body: {} },
+  ],
+])('does not copy %s', async (_, kept, ...requests) => {
+  const handle: Handler = () => ({ status: 200, body: '{ "hush": { "teamId": 1 } }' });
+  const { client, notes } = await derive(join(folderWith({}), 'a.har'), harOf(...requests), handle);
+  expect(client + notes).not.toMatch(/hush|4719|\b[49]'|4, 7/i);
+  expect(client).toContain(kept);
+});
+
+it('keeps the words that the route of a login needs, and asks for a review', async () => {
+  const har = harOf({ url: '/shop/login/staff?quick', body: LOGIN });
+  const handle: Handler = ({ url }) => ({ status: url === '/shop/login/staff?quick=' ? 200 : 404, body: '{}' });
+  const { client, notes } = await derive(join(folderWith({}), 'a.har'), har, handle);
+  expect(client).toContain("'POST /shop/login/staff?quick='");
+  expect(notes).toContain('check that no account or password is left in POST /shop/login/{}.');
+});
+
 it('keeps the routes, keys and roles that a user called admin shares a word with', async () => {
   const har = harOf(
     { url: '/login', body: { user: 'admin', password: 'password' } },

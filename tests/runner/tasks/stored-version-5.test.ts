@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, it } from 'vitest';
+import { Workplace } from '../../cli/workplace.js';
+
+const place = new Workplace();
+afterAll(() => place.remove());
+
+const textOf = (path) => readFileSync(fileURLToPath(new URL(path, import.meta.url)), 'utf8');
+
+it('a stored repro of runtime version 5 fails as it did', async () => {
+  place.write('server.mjs', textOf('../../../bench/matrix/systems/node/server.js'));
+  place.write('client.mjs', textOf('../../../bench/matrix/systems/client.js'));
+  place.write('counter.yaml', textOf('../../golden/no-recovery.yaml'));
+  const repro = place.write('stored.json', textOf('../../golden/no-recovery-runtime-5.json'));
+  const { status, stdout } = await place.run(['replay', repro]);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('no recovery')]);
+});
+
+it('a stored campaign of planner 5 is resumed with its reach', async () => {
+  place.write('saved/abd-generic.campaign', textOf('../../golden/abd-generic-planner-5.campaign'));
+  const { stdout } = await place.run(['fuzz', 'abd/generic', '--runs', '3', '--resume', '--out', 'saved', '--json']);
+  expect(JSON.parse(stdout)).toMatchObject({ runs: 3, reach: { runs: 3 } });
+});

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { namesLimitOf, type Defect } from './defects.js';
 import type { Way } from './ways.js';
 
-/** What a user sees after `fuzz`. */
+/** The result of `fuzz` for one system, tested in one way. */
 export interface Cell {
   readonly way: Way;
   readonly defect: Defect | 'none';

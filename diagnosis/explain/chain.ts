@@ -15,6 +15,7 @@ import { mistakeOf, type Mistake } from './mistake.js';
 import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.js';
 import { programStory } from './programs/program-story.js';
 import { silentTimers } from './silent-timers.js';
+import type { Suspect } from './suspects/suspect.js';
 import {
   stepInWords,
   Narrator,
@@ -35,6 +36,8 @@ export interface CausalChain {
    * reveal the violation back to the steps that wrote them.
    */
   readonly keySteps?: readonly ChainLink[];
+  /** Up to three lines of code that probably contain the mistake, with the most suspect first. */
+  readonly suspects?: readonly Suspect[];
   /** The violation message. */
   readonly message: string;
   /** The step in which a planted bug caused the failure; null if the failure does not depend on a planted bug. */
@@ -87,22 +90,31 @@ export async function traceFailure(
     const inTime = selected.filter((id) => trace.event(id).time <= outcome.at).sort((a, b) => a - b);
     return linksOf(run, inTime, { decisive });
   };
-  const { keySteps, located } = traceDataFlow(planned, rest, run, options);
+  const { keySteps, suspects, located } = traceDataFlow(planned, rest, run, options);
   return {
     events: last,
     links: isBrief && keySteps.length > 0 ? [] : (await links()).map(located),
     keySteps,
+    suspects,
     message: messageOf(run),
     mistake: mistakeOf(planned, rest, options),
   };
 }
 
-/** Returns only the key steps of `chainOf`, which take fewer runs to find. */
-export function keyStepsOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): readonly ChainLink[] {
+/** Returns only the key steps and suspects of `chainOf`, which take fewer runs to find. */
+export function keyFindingsOf(
+  scenario: Scenario,
+  repro: Repro,
+  options: Pick<RunOptions, 'host'>,
+): Required<Pick<CausalChain, 'keySteps' | 'suspects'>> {
   const planned = scenarioOf(scenario, repro);
   const { plan: _, ...rest } = repro;
-  if (nodeKindOf(planned.protocol).explainedBy === 'causes') return programStory(planned, rest, options).keySteps;
-  return traceDataFlow(planned, rest, runRepro(planned, rest, { ...options, ...WITH_STATES }), options).keySteps;
+  if (nodeKindOf(planned.protocol).explainedBy === 'causes') return programStory(planned, rest, options);
+  return traceDataFlow(planned, rest, runRepro(planned, rest, { ...options, ...WITH_STATES }), options);
+}
+
+export function keyStepsOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): readonly ChainLink[] {
+  return keyFindingsOf(scenario, repro, options).keySteps;
 }
 
 function messageOf({ violations: [first] }: ScenarioRun): string {

@@ -2,6 +2,7 @@ import { traceFooter, traceHeader, type RunOptions, type Scenario } from '../../
 import type { RunRecord } from '../../engine/index.js';
 import type { ChainLink } from '../../diagnosis/explain/narrator.js';
 import { nearestPassing } from '../../diagnosis/explain/nearest-passing.js';
+import type { Suspect } from '../../diagnosis/explain/suspects/suspect.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 
 /** Excerpts of source files: the text of lines, by file and by line number. */
@@ -10,6 +11,8 @@ export type SourceLines = Readonly<Record<string, Readonly<Record<number, string
 /** The explanation of a failure, as the visualizer shows it. */
 export interface PageExplanation {
   readonly keySteps: readonly Pick<ChainLink, 'event' | 'says' | 'source'>[];
+  /** Absent in pages of earlier releases. */
+  readonly suspects?: readonly Suspect[];
   readonly sources: SourceLines;
   /** Absent if the visualizer can search for the passing run itself. */
   readonly comparison?: Comparison;

@@ -33,6 +33,14 @@ export const explainShape = z.object({
   keySteps: listOf(chainLink)
     .optional()
     .describe('Up to twelve steps and missing messages that matter most to the failure, in time order'),
+  suspects: listOf(
+    position.extend({
+      says: z.string().describe('The evidence against the line'),
+      event: count.optional().describe('The step in which the line ran'),
+    }),
+  )
+    .optional()
+    .describe('Up to three lines of code that probably contain the mistake, with the most suspect first'),
   needed: z.object({
     faults: objects({ fault, needed, says }),
     operations: objects({ operation: z.looseObject({ request: z.string() }), needed, says }),

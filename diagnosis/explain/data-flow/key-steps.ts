@@ -6,6 +6,8 @@ import type { Repro } from '../../repro/repro.js';
 import { failingStep } from '../last-causes.js';
 import type { ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
+import { handlerSuspects } from '../suspects/handler-suspects.js';
+import type { Suspect } from '../suspects/suspect.js';
 import { mostRelevant, searchBackwards } from './backward-search.js';
 import { sourceOf } from './call-site.js';
 import { Dependencies } from './dependencies.js';
@@ -25,11 +27,12 @@ export const EXPLAINED_EVENTS_MAX = 200_000;
 export interface DataFlow {
   /** The steps and missing messages that matter most to the failure, in time order. */
   readonly keySteps: readonly ChainLink[];
+  readonly suspects: readonly Suspect[];
   /** Adds the position of the handler's code to a link that describes a step. */
   readonly located: (link: ChainLink) => ChainLink;
 }
 
-const UNTRACED: DataFlow = { keySteps: [], located: (link) => link };
+const UNTRACED: DataFlow = { keySteps: [], suspects: [], located: (link) => link };
 
 /**
  * Traces a failure from the values that reveal it back to the steps that wrote them and the messages that carried them.
@@ -70,9 +73,10 @@ export function traceDataFlow(
   const ofOverload = overloadSteps(failed);
   // A change of load or a growing queue happens at no node, and only borrows the event nearest to it.
   if (ofOverload !== null)
-    return { keySteps: ofOverload.map((link) => (link.at.length > 0 ? located(link) : link)), located };
+    return { keySteps: ofOverload.map((link) => (link.at.length > 0 ? located(link) : link)), suspects: [], located };
   const symptoms = symptomsOf(failed, history, reads?.failed ?? []);
   const leads = searchBackwards(symptoms, new Dependencies(history, runFacts), history);
+  const suspects = handlerSuspects({ symptoms, leads, history, runFacts });
   const keySteps = mostRelevant(leads, symptoms, history, KEY_STEPS_MAX).map((finding) => {
     if ('step' in finding) return withSource(stepLink(finding.step, finding.facts, history), finding.facts);
     return missedLink(finding.missed, history);
@@ -81,5 +85,5 @@ export function traceDataFlow(
   const last = broken === undefined ? null : failingStep(run);
   if (last !== null && ['crash', 'halt', 'disk'].includes(history.trace.event(last).kind))
     keySteps.push(stopLink(history.trace.event(last)));
-  return { keySteps: keySteps.sort((a, b) => a.event - b.event), located };
+  return { keySteps: keySteps.sort((a, b) => a.event - b.event), suspects, located };
 }

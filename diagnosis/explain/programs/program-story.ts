@@ -11,6 +11,8 @@ import { collapseRepeats, mergeParallel } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
+import { programSuspects } from '../suspects/program-suspects.js';
+import type { Suspect } from '../suspects/suspect.js';
 import { CodePositions } from './code-positions.js';
 import { withExceptionSource } from './exception-source.js';
 import { missingEffect } from './missing-effect.js';
@@ -43,6 +45,7 @@ interface Story {
   readonly events: number;
   readonly links: ChainLink[];
   readonly keySteps: ChainLink[];
+  readonly suspects: readonly Suspect[];
 }
 
 /**
@@ -69,7 +72,7 @@ export function programStory(
 /** @param observe returns the positions in the code for the steps that lead up to an event */
 function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): Story {
   const trace = run.result.trace!;
-  if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [] };
+  if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [], suspects: [] };
   const { isLiveness } = outcomeOf(run);
   const last = isLiveness ? trace.length : (failingStep(run) ?? lastMarkingStep(run) ?? trace.length);
   const unanswered = isLiveness ? lastMarkingStep(run) : undefined;
@@ -123,7 +126,8 @@ function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): St
     .filter(({ event }) => isFault(event) && !isFirstStart(event))
     .sort((a, b) => rank(a) - rank(b))
     .slice(-Math.max(FAULTS_MAX, KEY_STEPS_MAX - steps.length));
-  return { events: last, links, keySteps: overloadSteps(run) ?? keyStepsAmong([...faults, ...steps], run) };
+  const suspects = programSuspects([...stuckStep(run), ...steps], run);
+  return { events: last, links, suspects, keySteps: overloadSteps(run) ?? keyStepsAmong([...faults, ...steps], run) };
 }
 
 /** The clients' set-up phase is left out, unless the failure occurs in it. */

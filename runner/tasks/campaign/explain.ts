@@ -87,11 +87,23 @@ export async function explainRepro(
   if (outcome === undefined || outcome.cause === null) return null;
   const needed = await neededParts(repro, outcome.cause, host);
   reportStep(task, 1, 'tracing the causal chain');
-  const { events, links, keySteps = [], message, mistake } = await executor.submit({ kind: 'chain', repro, isBrief });
+  const traced = await executor.submit({ kind: 'chain', repro, isBrief });
+  const { events, links: chain, keySteps = [], suspects = [], message, mistake } = traced;
   if (events <= turningEventsMax) reportStep(task, 2, 'finding the turning point');
   const turning = events > turningEventsMax ? null : await turningPoint(repro, outcome, events, host);
   const turned = turning && (await executor.submit({ kind: 'event', repro, event: turning.after.event }));
-  return { file, property: repro.property ?? null, message, keySteps, needed, turning, turned, chain: links, mistake };
+  return {
+    file,
+    property: repro.property ?? null,
+    message,
+    keySteps,
+    suspects,
+    needed,
+    turning,
+    turned,
+    chain,
+    mistake,
+  };
 }
 
 /** Finds subsets of a run's faults that are sufficient to cause the failure. */

@@ -1,13 +1,13 @@
 import type { HostServices } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { comparisonOf, type PageExplanation } from '../../../report/embed/page-explanation.js';
-import { keyStepsOf } from '../../../diagnosis/explain/chain.js';
+import { keyFindingsOf } from '../../../diagnosis/explain/chain.js';
 import { EXPLAINED_EVENTS_MAX } from '../../../diagnosis/explain/data-flow/key-steps.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import { makeRepro } from '../../../diagnosis/repro/repro.js';
 import { runRepro } from '../../../diagnosis/repro/run-repro.js';
 import { silently } from './execution-mode-note.js';
-import { linesAround, withSourceFiles } from './step-sources.js';
+import { linesAround, locatedSuspects, withSourceFiles } from './step-sources.js';
 
 /**
  * Explains a failing run for the visualizer. It runs the scenario again, so programs need a macrotask.
@@ -28,9 +28,10 @@ export function explainForPage(
     // Code that keeps state outside its nodes does not repeat its run, and the steps of another run would mislead.
     if (runRepro(scenario, repro, { host, executionMode: 'recorded', evidence: false }).result.digest !== result.digest)
       return {};
-    const links = withSourceFiles(keyStepsOf(scenario, repro, { host }));
+    const found = keyFindingsOf(scenario, repro, { host });
+    const [links, suspects] = [withSourceFiles(found.keySteps), locatedSuspects(found.suspects)];
     const keySteps = links.map(({ event, says, source }) => ({ event, says, ...(source && { source }) }));
     const comparison = isLive ? {} : { comparison: comparisonOf(scenario, repro, { host }) };
-    return { explanation: { keySteps, sources: linesAround(links), ...comparison } };
+    return { explanation: { keySteps, suspects, sources: linesAround(links, suspects), ...comparison } };
   });
 }

@@ -7,7 +7,7 @@ import type { Scenario } from '../../../harness/index.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import type { Job, JobResults } from '../pool/jobs.js';
-import { withSourceFiles } from './step-sources.js';
+import { locatedSuspects, withSourceFiles } from './step-sources.js';
 
 type ReproJob = Extract<Job, { kind: 'repros' | 'write-out' | 'chain' | 'event' | 'confirm' }>;
 
@@ -33,7 +33,13 @@ export async function executeReproJob(
       return simulate(repro, (scenario) => writtenOut(scenario, repro, { host }));
     case 'chain': {
       const chain = await simulate(repro, (scenario) => traceFailure(scenario, repro, { host }, job.isBrief === true));
-      return { ...chain, links: withSourceFiles(chain.links), keySteps: withSourceFiles(chain.keySteps ?? []) };
+      const { links, keySteps = [], suspects = [] } = chain;
+      return {
+        ...chain,
+        links: withSourceFiles(links),
+        keySteps: withSourceFiles(keySteps),
+        suspects: locatedSuspects(suspects),
+      };
     }
     case 'event':
       return simulate(repro, (scenario) => eventInWords(scenario, repro, job.event, { host }));

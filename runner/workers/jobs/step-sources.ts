@@ -1,6 +1,6 @@
 import { shorten } from '../../../engine/content/format-plain.js';
 import type { SourceLines } from '../../../report/embed/page-explanation.js';
-import type { ChainLink, SourcePosition } from '../../../diagnosis/index.js';
+import type { ChainLink, SourcePosition, Suspect } from '../../../diagnosis/index.js';
 import { locateFrame, sourceLinesOf } from '../../input/loading/user-sources.js';
 
 const CODE_MAX = 160;
@@ -23,15 +23,24 @@ export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
   });
 }
 
+/** Like `withSourceFiles`, for suspects. */
+export function locatedSuspects(suspects: readonly Suspect[]): Suspect[] {
+  return suspects.map(({ file, line, column = 1, ...evidence }) => ({
+    ...withCode(locateFrame({ file, line, column })),
+    ...evidence,
+  }));
+}
+
 function withCode({ file, line }: SourcePosition): SourcePosition {
   const code = sourceLinesOf(file)[line - 1];
   return { file, line, ...(code !== undefined && { code: shorten(code.trim(), CODE_MAX) }) };
 }
 
-/** Returns the lines around the positions of links, which `withSourceFiles` has located. */
-export function linesAround(links: readonly ChainLink[]): SourceLines {
+/** Returns the lines around the positions of links and suspects, which must have been located. */
+export function linesAround(links: readonly ChainLink[], suspects: readonly Suspect[]): SourceLines {
   const files = new Map<string, Record<number, string>>();
-  for (const { file, line } of links.flatMap(({ source }) => (source ? [source, source.statement ?? source] : []))) {
+  const ofLinks = links.flatMap(({ source }) => (source ? [source, source.statement ?? source] : []));
+  for (const { file, line } of [...ofLinks, ...suspects]) {
     const first = Math.max(1, line - CONTEXT_LINES);
     const texts = sourceLinesOf(file).slice(first - 1, line + CONTEXT_LINES);
     const numbered = texts.map((text, i) => [first + i, shorten(text, CODE_MAX)] as const);

@@ -1,0 +1,62 @@
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { groupBy } from '../../checkers/maps.js';
+import { UsageError } from '../../engine/errors.js';
+import { protocols } from '../../harness/built-in-protocols.js';
+import type { Scenario } from '../../harness/index.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
+import { loadOnce } from '../../runner/input/loading/loaded-scenarios.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { progress } from '../command-line.js';
+
+export interface PlantedBug {
+  readonly protocol: string;
+  readonly bug: string;
+  /** The scenarios in which to search for a failure. */
+  readonly scenarios: readonly Scenario[];
+}
+
+export const GROUPS = ['tuning', 'held-out'] as const;
+
+/** A third of the bugs is held out by its name, so that adding a bug moves no other. */
+export function groupOf({ protocol, bug }: PlantedBug): (typeof GROUPS)[number] {
+  return createHash('sha256').update(`${protocol}:${bug}`).digest()[0]! % 3 === 0 ? 'held-out' : 'tuning';
+}
+
+/** @param target `catalogue`, one of its protocols, or a folder of scenario files */
+export async function plantedBugsIn(target: string): Promise<PlantedBug[]> {
+  const named = protocols.filter(({ name }) => target === 'catalogue' || target === name);
+  if (named.length > 0)
+    return named.flatMap(({ name: protocol, bugs }) =>
+      Object.entries(bugs).map(([bug, { scenario }]) => ({
+        protocol,
+        bug,
+        scenarios: [scenarioNamed(scenario) as Scenario],
+      })),
+    );
+  if (statSync(target, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new Error(`expected catalogue, one of its protocols or a folder, got ${target}`);
+  const byProtocol = groupBy(await scenariosIn(target), ({ protocol }) => protocol.name);
+  return [...byProtocol].flatMap(([protocol, scenarios]) =>
+    Object.keys(scenarios[0]!.protocol.bugs).map((bug) => ({ protocol, bug, scenarios })),
+  );
+}
+
+async function scenariosIn(folder: string): Promise<Scenario[]> {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.includes('node_modules'))
+    .map((name) => resolve(folder, name))
+    .filter((file) => readFileSync(file, 'utf8').includes('export const scenario'))
+    .sort();
+  const scenarios: Scenario[] = [];
+  for (const file of files) {
+    try {
+      scenarios.push(await loadOnce(file, {}, loadScenario));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      progress(`skipped ${file}: ${error.message.split('\n')[0]}`);
+    }
+  }
+  return scenarios;
+}

@@ -54,6 +54,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   const table = new ProgramTable(definition as ProgramsDefinition);
   const { name = 'programs', messages = [], crashScope, marks, faultModel } = definition;
   const { client, env } = table;
+  const logMarks = table.logRules.map(({ mark }) => mark);
   const invariants = [...(definition.invariants ?? []), ...table.all.flatMap((program) => program.invariants ?? [])];
   const handlers = <T>(names: readonly string[], handler: T): Record<string, T> =>
     Object.fromEntries(names.map((one) => [one, handler]));
@@ -61,13 +62,14 @@ export function definePrograms<State extends object = Record<string, Plain>>(
     name,
     options: env,
     ...(invariants.length > 0 && { invariants }),
-    ...(marks && { marks }),
+    ...(marks && { marks: [...new Set([...marks, ...logMarks])] }),
     ...(faultModel && { faultModel }),
     nodeKind: {
       ...PROGRAMS,
       ...(table.workload && maelstromKind()),
       crashScope,
       files: table.files,
+      logMarks,
       addressedNodes: table.addresses.nodes.filter(
         (node) => !table.all.some(({ hostName }) => hostName?.name === node),
       ),

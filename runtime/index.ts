@@ -4,4 +4,5 @@ export type { CallError, ProgramCallOptions, ProgramHooks } from './javascript/p
 export { inMacrotask } from './javascript/process/macrotask.js';
 export type { BuiltInProgram, ClientContext, Program } from './program.js';
 export type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+export type { LogPatterns } from './system/log-rules.js';
 export * from './services/index.js';

@@ -357,10 +357,11 @@ function familyOf(root: SimulatedProcess): SimulatedProcess[] {
   return [root, ...root.descendants];
 }
 
-/** Shows the merged states that the node's processes expose. */
+/** Shows the merged states that the node's processes expose. They take precedence over the role in its output. */
 function expose(node: AnyNode, root: SimulatedProcess): void {
-  const merged = {};
+  const merged = { ...root.host.logReader?.role };
   const exposing = familyOf(root).filter((one) => one.local(exposers).length > 0);
+  if (exposing.length === 0 && root.host.logReader !== undefined) update(node.volatile, merged);
   for (const process of exposing) {
     if (process !== root && root.end !== null) return;
     process.step(() => {

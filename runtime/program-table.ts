@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { types } from 'node:util';
 import { formatValue } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
 import { US_PER_MS, type Micros } from '../engine/time.js';
@@ -21,6 +22,7 @@ import type { WireFormat } from './system/labels/wire-format.js';
 import { compiledSourceAt, whyNoProgram, type CompiledSource } from './wasm/compiled-source.js';
 import { readEnvFile } from './env-file.js';
 import type { Host } from './system/host.js';
+import { compileLogRules, LogReader, type LogRule } from './system/log-rules.js';
 import { AddressMap } from './system/net/address-map.js';
 import { commandProgram, goCommandIn, isCommandLine } from './command-program.js';
 import type { GoCommand } from './wasm/go/go-command.js';
@@ -39,6 +41,8 @@ const isBuiltIn = (value: unknown): value is StartableProgram =>
 const isProgram = (value: unknown): boolean => isString(value) || isBuiltIn(value);
 export const isPort = (key: string): boolean => /^[1-9]\d*$/.test(key) && Number(key) <= 65_535;
 const oneOf = (...values: unknown[]): Rule => [values.join(' or '), (value) => values.includes(value)];
+const isPatterns = (value: unknown): boolean =>
+  isRecord(value) && Object.values(value).every((one) => isString(one) || types.isRegExp(one));
 const STRINGS: Rule = ['a list of strings', (value) => Array.isArray(value) && value.every(isString)];
 
 const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
@@ -76,6 +80,12 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
     (value) => isRecord(value) && Object.entries(value).every(([key, one]) => isPort(key) && typeof one === 'function'),
   ],
   marks: STRINGS,
+  logs: [
+    'an object with roles and marks, which have a regular expression for each name',
+    (value) =>
+      isRecord(value) &&
+      Object.entries(value).every(([key, one]) => ['roles', 'marks'].includes(key) && isPatterns(one ?? {})),
+  ],
   faultModel: ['an object', isRecord],
 };
 
@@ -92,6 +102,7 @@ export class ProgramTable {
   /** The formats of the decoders, by port. */
   private readonly decoders: ReadonlyMap<number, WireFormat>;
   readonly addresses: AddressMap;
+  readonly logRules: readonly LogRule[];
   private readonly replacements = new Map<string, string>();
   private readonly modules = new Map<string, LoadedProgram>();
   /** The variables of `envFile` and `env`. */
@@ -104,6 +115,7 @@ export class ProgramTable {
     const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
     this.env = this.readEnvironment();
     for (const [name, file] of Object.entries(definition.replace ?? {})) this.addReplacement(name, this.resolve(file));
+    this.logRules = compileLogRules(definition.logs);
     this.addresses = new AddressMap(definition.addresses);
     const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
     this.workload = this.workloadOf([...entries.map(([, program]) => program), client]);
@@ -137,13 +149,15 @@ export class ProgramTable {
     );
   }
 
-  /** Applies the settings that concern a whole host. */
+  /** Applies the settings that concern a whole host. For a node, call it at each start. */
   configure(host: Host): void {
     host.replacements = this.replacements;
     host.fileSystem = this.definition.fileSystem ?? 'posix';
     host.addresses = this.addresses;
     host.nodeBehind = (name) => this.nodeBehind(name.toLowerCase(), host);
-    if (!host.machine.isClient) host.decoders = this.decoders;
+    if (host.machine.isClient) return;
+    host.decoders = this.decoders;
+    if (this.logRules.length > 0) host.logReader = new LogReader(host, this.logRules);
   }
 
   private nodeBehind(name: string, host: Host): string | undefined {

@@ -3,6 +3,7 @@ import type { FaultModel } from '../engine/faults/fault-model.js';
 import type { Decoder } from './decoder.js';
 import type { Program } from './program.js';
 import type { MaelstromWorkload } from './services/maelstrom/workload-name.js';
+import type { LogPatterns } from './system/log-rules.js';
 
 /** The shape that invariants see: a node's `volatile` state is what its program exposes, and `options` is its `env`. */
 export interface ProgramsShape<State extends object = Record<string, Plain>> {
@@ -74,6 +75,8 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
   readonly decoders?: Readonly<Record<number, Decoder>>;
   /** The names of all marks that the programs record. A campaign reports the ones that no run reached. */
   readonly marks?: readonly string[];
+  /** The lines of the nodes' standard output and standard error that announce roles or record marks. */
+  readonly logs?: LogPatterns;
   /** The faults that the system is designed to tolerate. Fuzzing stays within them by default. */
   readonly faultModel?: FaultModel;
 }

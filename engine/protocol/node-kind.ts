@@ -57,6 +57,8 @@ export interface NodeKind {
   readonly crashScope?: CrashScope | undefined;
   /** The absolute paths of the files that the nodes run. An edit to one of them invalidates stored results. */
   readonly files?: readonly string[];
+  /** The marks that lines of the nodes' output record. Unlike `Protocol.marks`, they need not be all marks. */
+  readonly logMarks?: readonly string[];
   /**
    * Nodes that are reliable parts of the environment. No selector matches them, and no target policy chooses them. If
    * the list includes `clients`, the selectors `subject` and `peer` do not match clients either.
@@ -129,5 +131,6 @@ export function commonKind(kinds: readonly NodeKind[]): NodeKind {
     boot: [...boots][0],
     client: kinds.find((kind) => kind.client !== undefined)?.client,
     files: [...new Set(kinds.flatMap(({ files = [] }) => files))],
+    logMarks: [...new Set(kinds.flatMap(({ logMarks = [] }) => logMarks))],
   };
 }

@@ -57,6 +57,7 @@ const RULES: readonly GapRule[] = [
     some: (patterns) => `no transaction ${patterns} (each $key of an operation is the same key)`,
   },
   { dimension: 'sent', check: 'requests', some: (names) => `no client sent ${names}`, none: 'no request was sent' },
+  { dimension: 'logMarks', check: 'log lines', some: (names) => `no line matched the pattern for ${names} in "logs"` },
   {
     dimension: 'faults',
     only: (name, reach) => !isRareFault(name, reach),

@@ -36,6 +36,7 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
     failed: requests,
     retried: requests,
     transactions: historyCheckOf(scenario)?.isTransactional === true ? Object.keys(TRANSACTION_PATTERNS) : [],
+    logMarks: nodeKindOf(protocol).logMarks ?? [],
     faults,
     temporaryFaults: faults,
     permanentFaults: mayCrash && mayStayDown && serversOf(scenario).length > 1 ? ['crash'] : [],

@@ -6,6 +6,7 @@ import { isEndless, kindOf } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOperation } from '../../engine/index.js';
 import { entryOf } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { RemovalResult } from '../check/coverage.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
@@ -42,6 +43,8 @@ export class ReachRecord {
   }: Pick<ScenarioRun, 'result' | 'added' | 'boundaries' | 'coverage'>): this {
     this.isEntryChecked ||= boundaries?.some(({ part }) => part === entryOf(this.scenario).name) === true;
     this.take(result);
+    for (const mark of nodeKindOf(this.scenario.protocol).logMarks ?? [])
+      if (result.marks.has(mark)) this.set('logMarks').add(mark);
     for (const { removals = [] } of coverage) this.takeRemovals(removals);
     if (historyCheckOf(this.scenario)?.isTransactional === true)
       addTransactionPatterns(result.history, this.set('transactions'));

@@ -15,6 +15,7 @@ export const REACH_DIMENSIONS = [
   'effects',
   'repeatedEffects',
   'transactions',
+  'logMarks',
 ] as const;
 export type ReachDimension = (typeof REACH_DIMENSIONS)[number];
 

@@ -215,9 +215,12 @@ export abstract class RealProcess {
     // A write fails if the process has exited, which is reported anyway.
     for (const stream of child.stdio ?? []) stream?.on('error', () => {});
     for (const stream of [child.stdout, child.stderr])
-      stream
-        ?.setEncoding('utf8')
-        .on('data', (text: string) => this.inStep(() => this.standIn.host.machine.print(text)));
+      stream?.setEncoding('utf8').on('data', (text: string) =>
+        this.inStep(() => {
+          this.standIn.host.machine.print(text);
+          this.standIn.host.logReader?.read(text, stream);
+        }),
+      );
     return child.on('exit', (code, signal) => {
       const exit = (): void => {
         this.hasExited = true;

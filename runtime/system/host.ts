@@ -1,6 +1,7 @@
 import type { Cluster, CrashScope, Machine, Packet, RoleChange } from '../../engine/programs/operating-system.js';
 import type { LostCommit } from '../../engine/programs/wait.js';
 import type { WireFormat } from './labels/wire-format.js';
+import type { LogReader } from './log-rules.js';
 import type { Loopback } from './net/loopback.js';
 import type { Store } from './store.js';
 import { TroubleLog } from './trouble-log.js';
@@ -72,6 +73,8 @@ export class Host {
   readonly devices: Device[] = [];
   /** The formats that the scenario of the host's program gives for certain ports. */
   decoders: ReadonlyMap<number, WireFormat> = new Map();
+  /** Turns the output of the host's current process into marks and roles, if the scenario has `logs`. */
+  logReader: LogReader | undefined;
   /** The scenario's further addresses of nodes. */
   addresses = new AddressMap();
   /** Returns the node to which a service's host name leads at present. */

@@ -2,9 +2,15 @@ import { z } from 'zod';
 import { FAULT_FAMILIES } from '../../../engine/faults/fault-model.js';
 import { SERVICES } from '../../../runtime/services/all-services.js';
 import { MAELSTROM_WORKLOADS } from '../../../runtime/services/maelstrom/workload-name.js';
+import { whyNoPattern } from '../../../runtime/system/log-rules.js';
 
 const file = z.string().min(1);
 const names = z.array(z.string().min(1));
+const logPattern = z.string().superRefine((source, context) => {
+  const message = whyNoPattern(source);
+  if (message !== null) context.addIssue({ code: 'custom', message });
+});
+const logPatterns = z.record(z.string().min(1), logPattern).optional();
 
 /** A service with its options, such as `{ redis: { port: 7000 } }`. */
 export const serviceSchema = z.union(SERVICES.map(({ name, options }) => z.strictObject({ [name]: options })));
@@ -74,6 +80,15 @@ export const programsSchema = z.strictObject({
       "For each port, a file that exports the function decode, which labels the messages of that port's protocol",
     ),
   marks: names.optional().describe('The names of all marks that the programs record'),
+  logs: z
+    .strictObject({
+      roles: logPatterns.describe(
+        'For each role, the line with which a node takes it. The group named term is its term',
+      ),
+      marks: logPatterns.describe('For each mark, the line that records it. Named groups are its detail'),
+    })
+    .optional()
+    .describe('Regular expressions that turn the lines which nodes print into roles and marks'),
   faultModel: z
     .strictObject({
       families: z.array(z.enum(FAULT_FAMILIES)).optional().describe('The tolerated fault families'),

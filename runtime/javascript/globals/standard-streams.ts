@@ -38,7 +38,9 @@ class Output {
 
   /** False if nothing would see the output, so that formatting it would be wasted. */
   get isObserved(): boolean {
-    return (this.receiver ?? this.stdio[this.fd]) !== null || this.process.host.cluster.isTraced || this.isIntercepted;
+    const { cluster, logReader } = this.process.host;
+    const isRead = cluster.isTraced || logReader !== undefined;
+    return (this.receiver ?? this.stdio[this.fd]) !== null || isRead || this.isIntercepted;
   }
 
   /** True if the program has replaced the stream's `write`, to capture what the console prints. */
@@ -59,13 +61,14 @@ class Output {
 
   private print(text: string): void {
     survey.current?.note(this.process.host, { kind: 'output', text });
-    const { cluster, machine } = this.process.host;
+    const { cluster, machine, logReader } = this.process.host;
     if (this.burst.time !== cluster.now()) this.burst = { time: cluster.now(), chars: 0 };
     const room = BURST_CHARS_MAX - this.burst.chars;
     this.burst.chars += text.length;
     if (text.length <= room) machine.print(text);
     else if (room >= 0)
       machine.print(`${text.slice(0, room)}\nnote: output after ${BURST_CHARS_MAX} characters is omitted\n`);
+    logReader?.read(text, this);
   }
 }
 

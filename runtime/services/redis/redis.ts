@@ -160,7 +160,10 @@ function start(process: SimulatedProcess, given: RedisOptions): void {
       return () => void timer.close();
     },
     connect: (name, port, receiver) => attach(net.connect(port, name), () => receiver),
-    log: (line) => host.machine.print(`${line}\n`),
+    log(line) {
+      host.machine.print(`${line}\n`);
+      host.logReader?.readLine(line);
+    },
     exit: () => process.local(processObject).exit(0),
     noteLimit: (limit) => noteLimit(process, limit),
     reportNotChecked: (check, reason) => host.machine.reportNotChecked(check, reason),

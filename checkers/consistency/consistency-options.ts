@@ -13,7 +13,7 @@ export function settledAt(landedAt: Micros, { settleUs = 0, quietSinceUs = 0 }: 
 
 /** The options of `consistency`. */
 export interface ConsistencyOptions {
-  /** The levels to check. Defaults to all levels. */
+  /** The levels to check. Defaults to `CONSISTENCY_LEVELS`. */
   readonly levels?: readonly ConsistencyLevel[];
   /**
    * The budget for each level. Every level gets the full budget, so its verdict does not depend on which other levels

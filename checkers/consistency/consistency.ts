@@ -15,6 +15,7 @@ import {
   consistencyNamed,
   impliesConsistency,
   currentName,
+  LEVEL_NAMES,
   type ConsistencyLevel,
   type CurrentLevel,
 } from './levels.js';
@@ -23,7 +24,6 @@ import { registerHistory, RegisterHistory } from './registers/register-history.j
 import { RepeatedValues } from './registers/repeated-values.js';
 import { measureElementStaleness } from './collections/stale-elements.js';
 import type { LongestOrder } from './sequential/sequential-search.js';
-import { minimiseUnorderable } from './sequential/minimise-unorderable.js';
 import { measureStaleness, type Staleness } from './registers/staleness.js';
 
 /** The verdict for one consistency level. */
@@ -80,7 +80,7 @@ export interface ConsistencyResult extends Spent {
 
 /**
  * Checks which consistency levels a history satisfies. The levels are defined in
- * `docs/reference/checkers-consistency.md`. All except `linearizable` and `sequential` are checked in polynomial time.
+ * `docs/reference/checkers-consistency.md`. Those below `sequential` are checked in polynomial time.
  * Both `violation` and `ok` are exact. If a value is written to a key more than once, a read does not identify the
  * write it saw, and some levels may be `undecided`.
  *
@@ -116,7 +116,7 @@ export function consistency(history: History, model: AnyModel, options: Consiste
   const verdicts = new Map<CurrentLevel, OwnVerdict>();
   // Start with the weakest level. If a level is violated, so is every stronger level, and the same minimal evidence
   // applies.
-  for (const level of [...new Set(CONSISTENCY_LEVELS.map(currentName))].reverse()) {
+  for (const level of [...new Set(LEVEL_NAMES.map(currentName))].reverse()) {
     if (!levels.includes(level)) continue;
     const below = [...verdicts.values()].find(
       (weaker) => weaker.verdict === 'violation' && impliesConsistency(level, weaker.level),
@@ -166,8 +166,8 @@ export function consistency(history: History, model: AnyModel, options: Consiste
     if ('unjudged' in outcome) return { level, verdict: 'undecided', ...outcome };
     if (options.evidence === false) return { level, verdict: 'violation' };
     const evidence =
-      outcome.part !== undefined
-        ? minimiseUnorderable(model, outcome.part, meter)
+      'explain' in outcome
+        ? outcome.explain()
         : evidenceOf(outcome, level, meter, (part) => judge.again(level, part, meter));
     return { level, verdict: 'violation', ...(evidence !== undefined && { evidence }) };
   }
@@ -191,7 +191,7 @@ function underRequestedName(
   return { level: name, verdict, follows: present, ...(unjudged !== undefined && { unjudged }) };
 }
 
-const ANY_OPERATIONS: readonly ConsistencyLevel[] = ['linearizable', 'sequential'];
+const ANY_OPERATIONS: readonly ConsistencyLevel[] = ['strict-linearizable', 'linearizable', 'sequential'];
 
 /**
  * Converts the history to register reads and writes. If the history contains other kinds of operation, returns

@@ -41,14 +41,13 @@ const TIME_BASED_LEVELS: readonly ConsistencyLevel[] = [
   'safe',
 ];
 
-/** Minimizes the evidence for a violated level. Returns undefined if another checker supplies the evidence. */
+/** Minimizes the evidence for a violated level. */
 export function evidenceOf(
   { finding, history }: Broken,
   level: ConsistencyLevel,
   meter: BudgetMeter,
   check: (part: ClientHistory) => Finding | Unjudged | undefined,
-): LevelEvidence | undefined {
-  if (finding === undefined || history === undefined) return undefined;
+): LevelEvidence {
   if (TIME_BASED_LEVELS.includes(level) || history instanceof CounterHistory) {
     return shown(
       history,

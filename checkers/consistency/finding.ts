@@ -16,6 +16,7 @@ export type PatternName =
   | 'InitialAfterWrite'
   | 'CyclicOrder'
   | 'NoOrder'
+  | 'LateEffect'
   | 'Diverged'
   | 'StaleRead'
   | 'MissingUpdates'

@@ -15,13 +15,16 @@ import type { ConsistencyOptions } from './consistency-options.js';
 import { eventual, strongConvergence } from './registers/convergence.js';
 import { CounterHistory } from './counters/counter-history.js';
 import { checkCounters } from './counters/counter-levels.js';
+import type { LevelEvidence } from './evidence.js';
 import type { Finding, FindingResult } from './finding.js';
 import type { CurrentLevel, WeakLevel } from './levels.js';
 import { RegisterHistory } from './registers/register-history.js';
 import { RepeatedValues } from './registers/repeated-values.js';
 import { Saturation } from './registers/saturation.js';
+import { minimiseUnorderable } from './sequential/minimise-unorderable.js';
 import { sequentialOrder } from './sequential/sequential.js';
 import type { LongestOrder } from './sequential/sequential-search.js';
+import { checkStrictly } from './strict/strict-linearizability.js';
 import { sessionGuarantee } from './registers/session-guarantees.js';
 import { boundedStaleness, regular, safe } from './registers/staleness.js';
 
@@ -32,7 +35,7 @@ import { boundedStaleness, regular, safe } from './registers/staleness.js';
 export type Unjudged = Exhausted | 'no-late-reads' | 'operations' | 'hidden';
 
 /** The result for one level: satisfied, undecided or violated. */
-export type LevelOutcome = 'ok' | Open | Broken;
+export type LevelOutcome = 'ok' | Open | Broken | Unorderable;
 
 export interface Open {
   readonly unjudged: Unjudged;
@@ -40,11 +43,16 @@ export interface Open {
   readonly longest?: LongestOrder;
 }
 
+/** A violation that shows one of the bad patterns. */
 export interface Broken {
-  readonly finding: Finding | undefined;
-  readonly history: ClientHistory | undefined;
-  /** A set of operations that has no valid order. If present, it replaces `finding` and `history`. */
-  readonly part?: readonly Operation[];
+  readonly finding: Finding;
+  readonly history: ClientHistory;
+}
+
+/** A violation that a search for a total order has found. */
+export interface Unorderable {
+  /** Returns undefined for `linearizable`, whose evidence is in `LevelChecker.linearizability`. */
+  explain(): LevelEvidence | undefined;
 }
 
 /** These levels check each read separately against real time. */
@@ -78,6 +86,10 @@ export class LevelChecker {
     this.longest = undefined;
     if (this.options.shouldStop?.() === true) return { unjudged: 'stopped' };
     if (level === 'linearizable') return this.linearizable();
+    if (level === 'strict-linearizable') {
+      const { history, model, operations } = this;
+      return checkStrictly({ history, model, operations, ordinary: this.checkLinearizability() }, meter);
+    }
     if (clients instanceof RegisterHistory && this.repeated === undefined)
       return this.judged(clients, this.again(level, clients, meter));
     if (level === 'sequential') return this.searched(meter);
@@ -138,7 +150,7 @@ export class LevelChecker {
   private searched(meter: BudgetMeter): LevelOutcome {
     if (this.isLinearizable(meter)) return 'ok';
     const outcome = sequentialOrder(this.model, this.operations, { meter });
-    if (outcome.verdict === 'violation') return { finding: undefined, history: undefined, part: outcome.part };
+    if (outcome.verdict === 'violation') return { explain: () => minimiseUnorderable(this.model, outcome.part, meter) };
     return outcome.verdict === 'ok' ? 'ok' : { unjudged: outcome.exhausted, longest: outcome.longest };
   }
 
@@ -159,7 +171,7 @@ export class LevelChecker {
     meter: BudgetMeter,
   ): Finding | Unjudged | 'nothing' | undefined {
     if (part instanceof RegisterHistory) return this.checkRegisters(level, part, meter);
-    if (level === 'linearizable' || level === 'sequential') return undefined;
+    if (level === 'strict-linearizable' || level === 'linearizable' || level === 'sequential') return undefined;
     if (part instanceof CounterHistory) return checkCounters(part, level, meter, this.options);
     return checkCollection(part as CollectionHistory, level, meter, this.options);
   }
@@ -172,6 +184,7 @@ export class LevelChecker {
     const air = level === 'safe' ? undefined : thinAirRead(part);
     if (air !== undefined) return air;
     switch (level) {
+      case 'strict-linearizable':
       case 'linearizable':
         return undefined;
       case 'sequential':
@@ -220,15 +233,19 @@ export class LevelChecker {
     return judge(order);
   }
 
-  private linearizable(): LevelOutcome {
+  private checkLinearizability(): LinearizabilityResult {
     const { budget, options } = this;
-    const result = (this.linearizability = linearizable(this.history, this.model, {
+    return linearizable(this.history, this.model, {
       budget,
       evidence: options.evidence !== false,
       ...(options.shouldStop !== undefined && { shouldStop: options.shouldStop }),
-    }));
+    });
+  }
+
+  private linearizable(): LevelOutcome {
+    const result = (this.linearizability = this.checkLinearizability());
     if (result.verdict === 'ok') return 'ok';
-    if (result.verdict === 'violation') return { finding: undefined, history: undefined };
+    if (result.verdict === 'violation') return { explain: () => undefined };
     return { unjudged: result.exhausted ?? 'steps' };
   }
 

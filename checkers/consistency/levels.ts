@@ -6,6 +6,10 @@ import { Lattice, UnknownLevel } from '../lattice.js';
  * compatibility.
  */
 export const consistencyLevels = Object.freeze({
+  'strict-linearizable': {
+    says: 'linearizable, and an abandoned operation takes effect before it is abandoned or never',
+    source: 'Aguilera and Frølund, 2003',
+  },
   linearizable: {
     says: 'every operation takes effect atomically at some point between its invocation and its response',
     source: 'Herlihy and Wing, 1990',
@@ -101,10 +105,18 @@ export type ConsistencyLevel = keyof typeof consistencyLevels;
 export type CurrentLevel = Exclude<ConsistencyLevel, 'causal-memory'>;
 
 /** The levels that need no total order of all operations and can be checked in polynomial time. */
-export type WeakLevel = Exclude<CurrentLevel, 'linearizable' | 'sequential'>;
+export type WeakLevel = Exclude<CurrentLevel, 'strict-linearizable' | 'linearizable' | 'sequential'>;
 
 /** All level names, including aliases, strongest first. */
-export const CONSISTENCY_LEVELS = Object.freeze(Object.keys(consistencyLevels)) as readonly ConsistencyLevel[];
+export const LEVEL_NAMES = Object.freeze(Object.keys(consistencyLevels)) as readonly ConsistencyLevel[];
+
+/**
+ * The levels that are checked if none is named, including aliases, strongest first. `strict-linearizable` is not among
+ * them, because even most linearizable stores do not promise it.
+ */
+export const CONSISTENCY_LEVELS: readonly ConsistencyLevel[] = Object.freeze(
+  LEVEL_NAMES.filter((level) => level !== 'strict-linearizable'),
+);
 
 /** Resolves an alias to the level's current name. */
 export function currentName(level: ConsistencyLevel): CurrentLevel {
@@ -116,6 +128,7 @@ export function currentName(level: ConsistencyLevel): CurrentLevel {
  * histories.
  */
 export const consistencyLattice = new Lattice<CurrentLevel>({
+  'strict-linearizable': ['linearizable'],
   linearizable: ['sequential', 'strong-eventual', 'regular'],
   sequential: ['causal', 'causal-convergence'],
   causal: ['session', 'pram'],
@@ -145,7 +158,7 @@ export class UnknownConsistencyError extends UnknownLevel {
   readonly code = 'unknown-consistency';
 
   constructor(given: string) {
-    super(given, 'consistency level', CONSISTENCY_LEVELS);
+    super(given, 'consistency level', LEVEL_NAMES);
   }
 }
 

@@ -54,3 +54,21 @@ function guesses({ part: history, finding: { involved } }: BrokenPart): number[]
     all.filter((i) => clients.has(history.session[i])),
   ];
 }
+
+/**
+ * Offers a shrinking list for removal in chunks of decreasing size, down to single items.
+ *
+ * @param remaining returns the items that are left.
+ * @param tryRemoving may remove any of the chunk's items from the list.
+ */
+export function eachChunk<T>(remaining: () => readonly T[], tryRemoving: (chunk: ReadonlySet<T>) => void): void {
+  let items = remaining();
+  for (let size = items.length; size >= 1; size = Math.floor(size / 2)) {
+    for (let from = 0; from < items.length;) {
+      const before = items.length;
+      tryRemoving(new Set(items.slice(from, from + size)));
+      items = remaining();
+      from += size - (before - items.length);
+    }
+  }
+}

@@ -1,7 +1,6 @@
 import {
   certificateFault,
   commitOrderFault,
-  CONSISTENCY_LEVELS,
   DEFAULT_BUDGET,
   evidenceData,
   HistoryError,
@@ -23,6 +22,7 @@ import {
   type TransactionOptions,
   type Workload,
 } from '../../checkers/index.js';
+import { LEVEL_NAMES } from '../../checkers/consistency/levels.js';
 import { locateProblems } from '../../checkers/formats/read-history.js';
 import { MERGED_LISTS, mergedListsAsRegisters } from '../../checkers/transactions/merged-lists.js';
 import { checkSingleOperations, checkTransactions, checkWorkload } from '../../checkers/verdict/check.js';
@@ -32,6 +32,7 @@ import type { Micros, Value } from '../../engine/index.js';
 import { InternalError, UsageError } from '../../engine/errors.js';
 import { nearest } from '../nearest.js';
 import { checkTransactionsWithout, checkWithout, withAssumptions, type CheckedWith } from './history-prefixes.js';
+import { notCheckedIn } from './coverage.js';
 import { historyLimits } from './history-limits.js';
 
 /** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
@@ -101,7 +102,7 @@ export function checkHistory(read: ReadHistory, shown: string, asked: Asked): Ch
   return withNotes(judged, [
     ...notes,
     ofModel,
-    ...limits.map(({ check, reason }) => `not checked: ${check} (${reason})`),
+    ...notCheckedIn(limits).map(({ check, reason }) => `not checked: ${check} (${reason})`),
   ]);
 }
 
@@ -123,7 +124,7 @@ function checkByModel(read: ReadHistory, asked: Asked): CheckedHistory {
 function takesLevel(model: string | undefined, level: string | undefined): boolean {
   if (model === undefined || level === undefined) return true;
   if (workloadNamed(model) !== undefined) return false;
-  const known: readonly string[] = KINDS.includes(model as TransactionKind) ? LEVELS : CONSISTENCY_LEVELS;
+  const known: readonly string[] = KINDS.includes(model as TransactionKind) ? LEVELS : LEVEL_NAMES;
   return level === ALL || known.includes(level);
 }
 
@@ -178,7 +179,7 @@ function checkAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
   const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
   const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);
   const known = [...Object.keys(isolationLevels), ALL];
-  checkLevel(level, known, 'isolation level', CONSISTENCY_LEVELS, 'for single operations');
+  checkLevel(level, known, 'isolation level', LEVEL_NAMES, 'for single operations');
   if (!hasTimes && level !== ALL && countsTime(level as IsolationLevel))
     throw new UsageError(
       'consistency',
@@ -216,13 +217,7 @@ function checkOperations(read: ReadHistory, asked: Asked): CheckedHistory {
     throw new UsageError('model', 'no model was given for the operations', `pass --model with one of: ${names}`);
   }
   const level = asked.consistency ?? 'linearizable';
-  checkLevel(
-    level,
-    [...CONSISTENCY_LEVELS, ALL],
-    'consistency level',
-    Object.keys(isolationLevels),
-    'for transactions',
-  );
+  checkLevel(level, [...LEVEL_NAMES, ALL], 'consistency level', Object.keys(isolationLevels), 'for transactions');
   const { staleness, settleUs, budget = {}, everyKey = false, shouldStop } = asked;
   const options = {
     everyKey,

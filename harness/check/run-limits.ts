@@ -4,7 +4,7 @@ import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { BoundaryJudgement } from './boundaries.js';
-import { historyLimits } from './history-limits.js';
+import { historyLimits, type CheckLimit } from './history-limits.js';
 import { historyCheckOf } from './history/history-checks.js';
 
 export interface RunResults {
@@ -14,7 +14,7 @@ export interface RunResults {
 }
 
 /** Returns the limits that a run came near, including those of its history's check, and those that its scenario declares. */
-export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): NotChecked[] {
+export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): CheckLimit[] {
   const limits = historyLimits(judgement, result.history, historyCheckOf(scenario)?.model);
   // A part counts as checked if one of its copies passed.
   const passed = new Set(boundaries.filter((one) => one.judgement?.verdict === 'ok').map(({ part }) => part));

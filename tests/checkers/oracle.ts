@@ -13,14 +13,17 @@ export function linearizableByDefinition(history: History, model: AnyModel): boo
   return fitsByDefinition(model, operations);
 }
 
+/** An operation cannot take effect after one that was invoked past its `deadline`, a position in the history. */
+type Abandonable = Operation & { readonly deadline?: number };
+
 /** Like `linearizableByDefinition`, for a list of operations. */
-export function fitsByDefinition(model: AnyModel, operations: readonly Operation[]): boolean {
+export function fitsByDefinition(model: AnyModel, operations: readonly Abandonable[]): boolean {
   return fits(model, operations, new Map());
 }
 
 function fits(
   model: AnyModel,
-  rest: readonly Operation[],
+  rest: readonly Abandonable[],
   states: ReadonlyMap<unknown, unknown>,
   begun: ReadonlySet<Operation> = new Set(),
 ): boolean {
@@ -30,7 +33,8 @@ function fits(
     const state: unknown = states.has(operation.key) ? states.get(operation.key) : model.init(operation.key);
     const rule = model.rule(operation.f);
     const begins = rule?.begin !== undefined && !begun.has(operation);
-    const others = begins ? rest : rest.filter((other) => other !== operation);
+    const inTime = rest.filter(({ deadline = Infinity }) => deadline > operation.call);
+    const others = begins ? inTime : inTime.filter((other) => other !== operation);
     const next = (begins ? rule?.begin?.(state, operation) : rule?.step(state, operation)) ?? [];
     const now = begins ? new Set([...begun, operation]) : begun;
     return next.some((after) => fits(model, others, new Map(states).set(operation.key, after), now));

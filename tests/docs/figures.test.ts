@@ -57,7 +57,7 @@ const inWords = (count: number): string => WORDS[count - 15] ?? String(count);
 
 it.each([
   ['README.md', `${inWords(models.length)} models`],
-  ['README.md', `${inWords(LEVELS.length - 1)} weaker levels`],
+  ['README.md', `${inWords(LEVELS.length - 2)} weaker levels`],
   ['docs/comparison.md', `${inWords(LEVELS.length)} levels of consistency`],
   ['docs/reference/checkers-consistency.md', `which of ${inWords(LEVELS.length)} levels`],
 ])('%s mentions %s', (path, count) => expect(page(path).replaceAll(/\s+/g, ' ')).toContain(count));

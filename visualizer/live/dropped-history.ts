@@ -1,6 +1,5 @@
 import {
   CheckError,
-  CONSISTENCY_LEVELS,
   isolationLevels,
   models,
   workloadOf,
@@ -8,6 +7,7 @@ import {
   type IsolationLevel,
   type ReadHistory,
 } from '../../checkers/index.js';
+import { CONSISTENCY_LEVELS, LEVEL_NAMES } from '../../checkers/consistency/levels.js';
 import { countsTime } from '../../checkers/transactions/levels.js';
 import { UsageError } from '../../engine/index.js';
 import { readHistoryText } from '../../harness/check/history-text.js';
@@ -59,7 +59,8 @@ export class DroppedHistory {
       return { file, models: [], levels: [...new Set([usualIsolationLevel(hasTimes), ...levels, 'all'])] };
     }
     const fitting = models.map(({ name }) => name).filter((name) => this.fits(name));
-    if (fitting.length > 0) return { file, models: fitting, levels: [...CONSISTENCY_LEVELS, 'all'] };
+    if (fitting.length > 0)
+      return { file, models: fitting, levels: [...new Set([...CONSISTENCY_LEVELS, ...LEVEL_NAMES]), 'all'] };
     const names = [...new Set(history.map(({ f }) => f))].slice(0, 8).join(', ');
     throw new UsageError(
       'model',

@@ -2,6 +2,7 @@ import type { BudgetMeter } from '../../budget.js';
 import type { Operation } from '../../history/operation.js';
 import { counts, describe, isPure, type AnyModel } from '../../models/model.js';
 import { shownOperation, type LevelEvidence } from '../evidence.js';
+import { eachChunk } from '../minimise.js';
 import { sequentialOrder } from './sequential.js';
 
 const STEPS_MAX = 200_000;
@@ -23,14 +24,13 @@ export function minimiseUnorderable(model: AnyModel, all: readonly Operation[], 
   };
   const isRead = (operation: Operation): boolean => isPure(model, operation);
   let part = all.filter((one) => counts(model, one) && !(one.outcome === 'unknown' && isRead(one)));
-  for (let chunk = part.filter(isRead).length; chunk >= 1; chunk = Math.floor(chunk / 2)) {
-    for (let from = 0; from < part.filter(isRead).length;) {
-      const without = new Set(part.filter(isRead).slice(from, from + chunk));
-      const smaller = part.filter((operation) => !without.has(operation));
+  eachChunk(
+    () => part.filter(isRead),
+    (reads) => {
+      const smaller = part.filter((operation) => !reads.has(operation));
       if (isBroken(smaller)) part = smaller;
-      else from += chunk;
-    }
-  }
+    },
+  );
   return {
     pattern: 'NoOrder',
     says: `no order of these ${part.length} operations respects every client's session order and produces these results`,

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  CONSISTENCY_LEVELS,
   modelNamed,
   OnlineLinearizability,
   OnlineReads,
@@ -10,6 +9,7 @@ import {
   type Operation,
   type StalenessBound,
 } from '../../../checkers/index.js';
+import { impliesConsistency, LEVEL_NAMES } from '../../../checkers/consistency/levels.js';
 import { definedFields } from '../../../checkers/maps.js';
 import { isPure } from '../../../checkers/models/model.js';
 import { checkSingleOperations, type OperationsOptions } from '../../../checkers/verdict/check.js';
@@ -21,7 +21,7 @@ import { withMisplacedValue, withoutEachRequest, withoutUpdates, withRepeatedRep
 
 const schema = z.strictObject({
   consistency: z
-    .enum(CONSISTENCY_LEVELS as readonly [ConsistencyLevel, ...ConsistencyLevel[]])
+    .enum(LEVEL_NAMES as readonly [ConsistencyLevel, ...ConsistencyLevel[]])
     .describe('The consistency level to check; `splitbrain list --json` describes each level'),
   model: name,
   ...selfCheckFields,
@@ -63,6 +63,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
   create({ consistency: level, model: specification, settle, online, staleness: bound }) {
     const model = modelNamed(specification);
     const staleness: StalenessBound = definedFields({ versions: bound?.versions, us: bound?.time });
+    const isLinearizable = impliesConsistency(level, 'linearizable');
     const isEventual = level.endsWith('eventual');
     const isUpdate = (operation: Operation): boolean =>
       model.rule(operation.f) !== undefined && !isPure(model, operation);
@@ -75,7 +76,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
       reads: {
         ...readsOf(model),
         ...(specification === 'multi-register' && { args: ['$key'] }),
-        needsEveryClient: level !== 'linearizable',
+        needsEveryClient: !isLinearizable,
       },
       divergence: isEventual ? level : undefined,
       settle,
@@ -103,7 +104,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
       updateRemovals: (history) => withoutEachRequest(history, mayUpdate, isUpdate),
       judgeAtomicity: (history, evidence) => checkSingleOperations(history, model, 'linearizable', { evidence }),
       watch() {
-        if (level === 'linearizable') return new OnlineLinearizability(model);
+        if (isLinearizable) return new OnlineLinearizability(model);
         const ofReads = READ_LEVELS.find((one) => one === level);
         return ofReads && new OnlineReads(model, ofReads, staleness);
       },

@@ -1,5 +1,6 @@
 import {
   consistency,
+  CONSISTENCY_LEVELS,
   consistencyLevels,
   ISOLATION_LEVELS,
   type IsolationLevel,
@@ -162,9 +163,9 @@ export const spectrum = defineExperiment({
         rows: levels.map((level) => [level, ...judged.map((verdicts) => cell(level, verdicts))]),
       };
     };
-    const single = Object.entries(consistencyLevels)
-      .filter(([level, about]) => level !== 'bounded-staleness' && !('oldNameOf' in about))
-      .map(([level]) => level);
+    const single = CONSISTENCY_LEVELS.filter(
+      (level) => level !== 'bounded-staleness' && !('oldNameOf' in consistencyLevels[level]),
+    );
     const isolated: readonly IsolationLevel[] = [...ISOLATION_LEVELS].reverse();
     const tables = [
       table('single operations: 3 nodes, one of them cut off for 600 ms', SINGLE.map(singleStore), single),

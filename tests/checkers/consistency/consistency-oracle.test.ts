@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../engine/history.js';
 import {
   consistency,
+  CONSISTENCY_LEVELS,
   consistencyLevels,
   impliesConsistency,
   kv,
@@ -17,9 +18,7 @@ import {
 } from './consistency-oracle.js';
 import { SOAK } from '../soak.js';
 
-const PRESENT = (Object.keys(consistencyLevels) as ConsistencyLevel[]).filter(
-  (level) => !('oldNameOf' in consistencyLevels[level]),
-);
+const PRESENT = CONSISTENCY_LEVELS.filter((level) => !('oldNameOf' in consistencyLevels[level]));
 const LEVELS = PRESENT.filter((level) => !level.endsWith('eventual') && level !== 'bounded-staleness');
 
 const SHAPES: readonly WeakShape[] = [

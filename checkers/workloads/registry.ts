@@ -9,6 +9,7 @@ import { pipeline } from './pipeline.js';
 import { pnCounter } from './pn-counter.js';
 import { setFull } from './set-full.js';
 import { totalQueue } from './total-queue.js';
+import { watch } from './watch.js';
 import type { Workload } from './workload.js';
 
 /** The built-in workloads. */
@@ -22,6 +23,7 @@ export const workloads: readonly Workload[] = Object.freeze([
   kafka,
   echo,
   pipeline,
+  watch,
 ]);
 
 /** Thrown when a workload is given a parameter that it does not support. */

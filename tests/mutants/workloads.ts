@@ -4,6 +4,7 @@ const mutant = mutantsIn(
   'checkers/workloads',
   'tests/checkers/workloads/workloads.test.ts',
   'tests/checkers/workloads/kafka.test.ts',
+  'tests/checkers/workloads/watch.test.ts',
 );
 
 export const mutants: readonly Mutant[] = [
@@ -38,6 +39,13 @@ export const mutants: readonly Mutant[] = [
     'false',
   ),
   mutant('kafka-gaps-are-none', 'kafka', 'if (by === 1) return;', 'if (by === 1 || by === 2) return;'),
+  mutant('watch-once', 'watch', 'isRepeated || ', ''),
+  mutant('watch-continues', 'watch', '(previous?.revision ?? from)', '(previous?.revision ?? 0)'),
+  mutant('watch-last-revision-is-whole', 'watch', 'change.revision > revision', 'change.revision >= revision'),
+  mutant('watch-unknown-update-once', 'watch', 'this.attributed.set(write, count);', ''),
+  mutant('watch-update-is-new', 'watch', ' + (isUpdate ? 1 : 0)', ''),
+  mutant('watch-one-author', 'watch', 'isUpdate && author !== operation', 'false'),
+  mutant('watch-unseen-change-needs-gap', 'watch', 'mayHaveChangedSince && ', ''),
   mutant('budget-ends', 'workload', 'return this.exhausted === undefined;', 'return true;'),
   mutant('entries-are-pairs', 'workload', 'Array.isArray(pairs) && pairs.every(', 'Array.isArray(pairs) || [].every('),
 ];

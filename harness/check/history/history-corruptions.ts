@@ -133,6 +133,20 @@ export function* withLostReply(history: History): Iterable<History> {
   if (position >= 0) yield history.with(position, { ...history[position]!, type: 'info', error: 'timeout' });
 }
 
+/** Lets a watch drop its first event, and then repeat it. A drop shows only if a later event follows. */
+export function* withBrokenWatch(history: History): Iterable<History> {
+  const deliveries = operationsOf(history).flatMap((operation) => {
+    const { f, output } = operation;
+    if (f !== 'watch' || !isRecord(output) || !isList(output['events'])) return [];
+    const [first, ...later] = output['events'];
+    return first === undefined ? [] : [{ operation, output, first, later }];
+  });
+  for (const { operation, output, first, later } of deliveries.slice(0, TRIES_MAX)) {
+    yield withReply(history, operation, { ...output, events: later });
+    yield withReply(history, operation, { ...output, events: [first, first, ...later] });
+  }
+}
+
 /** Returns pairs of equal requests that got different replies. */
 function changedReplies(history: History): (readonly [earlier: Operation, later: Operation])[] {
   const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');

@@ -8,7 +8,7 @@ import type { History, Micros, RunResult } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
 import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
-import { withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
+import { withBrokenWatch, withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
 
 const schema = z.strictObject({
   workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
@@ -24,6 +24,7 @@ const schema = z.strictObject({
 const OWN_CORRUPTIONS: Readonly<Record<string, (history: History) => Iterable<History>>> = {
   bank: withTornRead,
   echo: withLostReply,
+  watch: withBrokenWatch,
 };
 
 /** A check for the history of one of the Jepsen and Maelstrom workloads. */

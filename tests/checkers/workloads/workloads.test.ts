@@ -363,6 +363,6 @@ test('echo requires every payload to come back', () => {
 });
 
 test('every anomaly is covered by a planted fault', () => {
-  // These two have test files of their own.
-  expectAllPlanted(workloads.filter(({ name }) => name !== 'kafka' && name !== 'pipeline'));
+  const haveOwnTestFiles = ['kafka', 'pipeline', 'watch'];
+  expectAllPlanted(workloads.filter(({ name }) => !haveOwnTestFiles.includes(name)));
 });

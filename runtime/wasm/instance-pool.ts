@@ -10,8 +10,10 @@ type Linked = Record<string, Imports>;
 
 interface Slot {
   readonly exports: GuestExports;
-  /** The imports of the process that uses the instance. */
-  readonly current: { imports: Linked };
+  /** The module and the name of each import. */
+  readonly names: readonly (readonly [module: string, name: string])[];
+  /** The imports of the process that uses the instance, in the same order. */
+  readonly calls: Imports[string][];
 }
 
 /**
@@ -32,9 +34,9 @@ export class InstancePool {
   take(imports: Linked): { readonly exports: GuestExports; readonly release: () => void } {
     if (this.resetGlobals === undefined) return { exports: this.instantiate(imports), release() {} };
     const slot = this.restored() ?? this.create(imports);
-    slot.current.imports = imports;
+    for (const [module, name] of slot.names) slot.calls.push(imports[module]![name]!);
     const release = (): void => {
-      slot.current.imports = {};
+      slot.calls.length = 0;
       if (this.idle.length < IDLE_MAX && slot.exports.memory.buffer.byteLength <= REUSED_BYTES_MAX)
         this.idle.push(slot);
     };
@@ -50,14 +52,16 @@ export class InstancePool {
   }
 
   private create(imports: Linked): Slot {
-    const current = { imports };
+    const names = Object.keys(imports).flatMap((module) =>
+      Object.keys(imports[module]!).map((name) => [module, name] as const),
+    );
+    const calls: Slot['calls'] = [];
     const forwarded: Linked = {};
-    for (const module of Object.keys(imports))
-      for (const name of Object.keys(imports[module]!))
-        (forwarded[module] ??= {})[name] = (...args) => current.imports[module]![name]!(...args);
+    for (const [i, [module, name]] of names.entries())
+      (forwarded[module] ??= {})[name] = (...args) => calls[i]!(...args);
     const exports = this.instantiate(forwarded);
     this.initialMemory ??= new Uint8Array(exports.memory.buffer).slice();
-    return { exports, current };
+    return { exports, names, calls };
   }
 
   private instantiate(imports: Linked): GuestExports {

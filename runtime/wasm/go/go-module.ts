@@ -22,6 +22,7 @@ import { GoroutineScheduler } from './goroutine-scheduler.js';
 import { GoroutineTable } from './goroutine-table.js';
 import { GoroutineWaits } from './goroutine-waits.js';
 import { LineTable, type CallSite } from './line-table.js';
+import type { PreemptionPoint } from './preemption-points.js';
 import { runtimeLayout, type RuntimeLayout } from './runtime-layout.js';
 
 /** Go's registers, in the order of the module's globals. */
@@ -74,10 +75,11 @@ interface GoCode {
   readonly build: Build;
   readonly hasSockets: boolean;
   readonly hasBolt: boolean;
-  readonly choices: Map<CallSite, string | null>;
+  readonly points: Map<CallSite, PreemptionPoint | null>;
   readonly ownFrames: Map<CallSite, StackFrame | undefined>;
   readonly forEachG: Buffer | undefined;
   lines?: LineTable;
+  hookFrameBytes?: number;
   layout?: RuntimeLayout | null;
 }
 
@@ -110,7 +112,7 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
     hasSockets,
     hasBolt: [...bodies.keys()].some((name) => name.endsWith('bolt.mmap')),
     build,
-    choices: new Map(),
+    points: new Map(),
     ownFrames: new Map(),
     forEachG: bodies.get('runtime.forEachG'),
   };
@@ -226,7 +228,7 @@ class GoGuest implements Guest {
   }
 
   hasWork(): boolean {
-    return this.scheduler.ready.length > 0;
+    return this.scheduler.hasWork;
   }
 
   frames(): StackFrame[] {
@@ -244,19 +246,32 @@ class GoGuest implements Guest {
    * the distance to that caller's return address, so that the program need not ask again.
    */
   private preempt(goroutine: number, isIo: boolean): number {
-    const { choices, build } = this.code;
-    const [, callee, caller] = this.callers(3);
-    if (caller === undefined || goroutine === this.observer) return 0;
-    let choice = choices.get(caller);
-    if (choice === undefined) {
-      const name = caller.function.replace(/\[.*\]/, '').replace(/^.*\//, '');
-      const isPoint = (isIo || build.isStandard?.(caller.file) === false) && !PACKAGE_FILE.test(caller.file);
-      choice = isPoint ? `preempt:${name}` : null;
-      choices.set(caller, choice);
-    }
-    if (choice === null && caller.function.endsWith('splitbrain.reportStates')) this.observer = goroutine;
+    const { memory } = this.host;
+    const { points, lines } = this.code;
+    // The stack holds the return addresses into the runtime's hook, into a function such as `Lock`, and into its caller.
+    const sp = this.exports.sp.value;
+    const calleeFrame = sp + (this.code.hookFrameBytes ??= lines!.callAt(memory.view, sp)!.frameBytes);
+    const callee = lines!.callAt(memory.view, calleeFrame);
+    const callerFrame = calleeFrame + (callee?.frameBytes ?? 0);
+    const caller = callee && lines!.callAt(memory.view, callerFrame);
+    if (caller === null || goroutine === this.observer) return 0;
+    let point = points.get(caller);
+    if (point === undefined) points.set(caller, (point = this.pointAt(caller, callee!, isIo)));
+    if (point === null && caller.function.endsWith('splitbrain.reportStates')) this.observer = goroutine;
     this.roles?.onPoint(goroutine);
-    return choice === null ? callee!.frameBytes : Number(this.scheduler.preempt(goroutine, choice));
+    return point === null ? callee!.frameBytes : Number(this.scheduler.preempt(goroutine, point, callerFrame));
+  }
+
+  private pointAt({ function: name, file, line }: CallSite, callee: CallSite, isIo: boolean): PreemptionPoint | null {
+    const { build } = this.code;
+    const isPoint = (isIo || build.isStandard?.(file) === false) && !PACKAGE_FILE.test(file);
+    if (!isPoint) return null;
+    return {
+      choice: `preempt:${name.replace(/\[.*\]/, '').replace(/^.*\//, '')}`,
+      isOwnCode: build.ownFile(file) !== undefined,
+      isOutsideLocks: ['Lock', 'Gosched'].some((call) => callee.function.endsWith(call)),
+      line,
+    };
   }
 
   /** A server survives a handler's panic, but a runtime error such as a nil dereference is never intended. */

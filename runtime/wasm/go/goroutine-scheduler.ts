@@ -3,19 +3,16 @@ import type { StackFrame } from '../../../engine/stack-frames.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
 import type { GuestHost } from '../guest.js';
+import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
+import { SpinDetector } from './spin-detector.js';
 
 const PREEMPTION_PROBABILITY = 0.125;
-/**
- * For each message or timer, this many points of a function may preempt. Further ones do so at growing intervals, so a
- * loop over n points is preempted about 2 ln n times.
- */
-const DENSE_POINTS = 16;
 const DELAY_MAX: Micros = 50 * US_PER_MS;
 /** The shortest delay. Every other runnable goroutine still runs first. */
 const YIELD: Micros = 1;
 /** After this many points in one step, time passes, so that a goroutine that polls cannot starve the others. */
 const SLICE = { points: 10_000, duration: 10 * US_PER_MS };
-/** A program that uses up this many slices in a row is waiting in a loop, so shorter slices save real time. */
+/** A program that uses up this many slices in a row is probably waiting in a loop, so shorter slices save real time. */
 const BUSY = { slices: 20, points: 100, memory: 500 * US_PER_MS };
 /** The result of `next` if no goroutine is ready. With 0, the runtime asks again. */
 const NONE = 1;
@@ -26,15 +23,24 @@ const NONE = 1;
  * time, so the handlers of two requests would never overlap. Ending the delay early keeps a busy node's throughput.
  *
  * Each point is one choice in a stream of the calling function, so removing a preemption hardly disturbs the others.
+ *
+ * A goroutine that spins is parked too. It polls once more after each message or timer, and otherwise once a slice.
  */
 export class GoroutineScheduler {
   /** The parked goroutines that may continue. */
-  readonly ready: number[] = [];
+  private readonly ready: number[] = [];
   private readonly preempted = new Map<number, { readonly timer: Timeout; readonly frame: StackFrame | undefined }>();
   private readonly outOfTime = new Set<number>();
   private parked = 0;
-  /** For each choice, the points that have been passed since the last message or timer, and the next that may preempt. */
-  private readonly visits = new Map<string, { count: number; next: number }>();
+  private readonly eligible: PreemptionPoints;
+  private readonly spins: SpinDetector | undefined;
+  /** The parked goroutines that spin. */
+  private readonly spinners: number[] = [];
+  /** The goroutines that have left `spinners` and have not run yet. */
+  private readonly polling: number[] = [];
+  private hasSpinTimer = false;
+  /** True if a message or a timer of the program has begun this step. */
+  private hasNews = false;
   /** The points that this step has passed. */
   private points = 0;
   private slices = 0;
@@ -46,17 +52,30 @@ export class GoroutineScheduler {
     private readonly frames: () => StackFrame[],
     /** If false, a random preemption also ends a row of slices. Stored runs of Maelstrom nodes rely on that. */
     private readonly isBusyUntilIdle: boolean,
-  ) {}
+  ) {
+    const { machine, cluster } = host.process.host;
+    this.eligible = new PreemptionPoints(machine, cluster.rules.sampledPreemption);
+    this.spins = cluster.rules.parkedSpinners ? new SpinDetector() : undefined;
+  }
 
-  /** True if no goroutine is preempted or syncing. */
+  /** True if no goroutine is preempted, syncing or spinning. */
   get isSettled(): boolean {
-    return this.parked === 0;
+    return this.parked === 0 && this.spinners.length === 0;
+  }
+
+  get hasWork(): boolean {
+    return this.ready.length > 0 || this.polling.length > 0;
   }
 
   beginStep(): void {
     this.points = 0;
-    if (this.ready.length === 0) this.visits.clear();
-    if (this.isBusyUntilIdle ? !this.isSettled : this.outOfTime.size > 0) return;
+    this.spins?.beginStep();
+    this.hasNews = !this.hasWork;
+    if (this.hasNews) {
+      this.eligible.beginPeriod();
+      this.letSpinnersPoll();
+    }
+    if (this.isBusyUntilIdle ? this.parked > 0 : this.outOfTime.size > 0) return;
     // A loop that has only waited for a lock needs one full slice to count as busy again.
     this.slices = this.host.process.host.cluster.now() < this.busyUntil ? BUSY.slices - 1 : 0;
   }
@@ -69,15 +88,40 @@ export class GoroutineScheduler {
     }
   }
 
-  /** Returns true if the goroutine must park. */
-  preempt(goroutine: number, choice: string): boolean {
-    const delay = this.endOfSlice(goroutine) ?? this.randomDelay(choice);
+  /**
+   * Returns true if the goroutine must park.
+   * @param frame the address of the frame that has called the point
+   */
+  preempt(goroutine: number, point: PreemptionPoint, frame: number): boolean {
+    const { spins } = this;
+    if (spins?.examines(point, this.points) === true && spins.isSpinning(this.host.memory, goroutine, point, frame)) {
+      this.parkSpinner(goroutine);
+      return true;
+    }
+    const delay = this.endOfSlice(goroutine) ?? this.randomDelay(point);
     if (delay === null) return false;
     this.parked++;
     // The clients of other nodes start at once, so a slow setup would show messages that Maelstrom sends only later.
     const isBrief = this.host.isStarting() && !this.outOfTime.has(goroutine);
     this.resumeAfter(goroutine, isBrief ? YIELD : delay, this.parkingFrame());
     return true;
+  }
+
+  /** All spinners share one timer, for the loops that watch the clock or one another. */
+  private parkSpinner(goroutine: number): void {
+    this.spinners.push(goroutine);
+    if (this.hasSpinTimer) return;
+    this.hasSpinTimer = true;
+    const poll = (): void => {
+      this.hasSpinTimer = false;
+      this.letSpinnersPoll();
+      if (this.hasWork) this.host.run();
+    };
+    void new Timeout(this.host.process.timers, 'timer', SLICE.duration, poll);
+  }
+
+  private letSpinnersPoll(): void {
+    if (this.spinners.length > 0) this.polling.push(...this.spinners.splice(0));
   }
 
   private endOfSlice(goroutine: number): Micros | null {
@@ -89,12 +133,10 @@ export class GoroutineScheduler {
     return SLICE.duration;
   }
 
-  private randomDelay(choice: string): Micros | null {
-    let visits = this.visits.get(choice);
-    if (visits === undefined) this.visits.set(choice, (visits = { count: 0, next: 0 }));
-    if (visits.count++ < visits.next) return null;
-    visits.next = visits.count + Math.floor(visits.count / DENSE_POINTS);
-    let fraction = 1 - (1 - this.host.process.host.machine.draw(choice)) / PREEMPTION_PROBABILITY;
+  private randomDelay(point: PreemptionPoint): Micros | null {
+    const isIdlePoll = !this.hasNews && this.spins?.isParkingPoint(point) === true;
+    if (isIdlePoll || !this.eligible.visit(point)) return null;
+    let fraction = 1 - (1 - this.host.process.host.machine.draw(point.choice)) / PREEMPTION_PROBABILITY;
     if (fraction < 0) return null;
     // The 16th power: half of the delays are the shortest, one in ten exceeds 9 ms, and their mean is 3 ms.
     for (let i = 0; i < 4; i++) fraction *= fraction;
@@ -121,7 +163,7 @@ export class GoroutineScheduler {
     this.parked++;
     const complete = (): void => {
       sync.complete();
-      this.visits.clear();
+      this.eligible.beginPeriod();
       this.resume(goroutine, frame);
     };
     this.host.process.after(sync.duration, complete, sync.call);
@@ -139,7 +181,7 @@ export class GoroutineScheduler {
   next(willPoll: boolean): number {
     const goroutine = this.ready.shift();
     if (goroutine === undefined)
-      return willPoll || this.parked === 0 ? NONE : this.host.block(() => this.ready.length > 0);
+      return this.polling.shift() ?? (willPoll || this.isSettled ? NONE : this.host.block(() => this.hasWork));
     this.parked--;
     this.outOfTime.delete(goroutine);
     return goroutine;

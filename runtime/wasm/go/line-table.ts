@@ -8,6 +8,7 @@ const FUNCTION = { name: 4, frameSizes: 16, files: 20, lines: 24, unit: 32 } as 
 /** A program counter is a function's number times this, plus the number of a block in that function. */
 const BLOCKS = 0x1_00_00;
 const RETURN_ADDRESS_BYTES = 8;
+const ADDRESS_MAX = 0xff_ff_ff_ff;
 
 /** The call to which a return address belongs. */
 export interface CallSite {
@@ -44,13 +45,17 @@ export class LineTable {
   callers(memory: DataView, sp: number, count: number): CallSite[] {
     const sites: CallSite[] = [];
     for (let at = sp; sites.length < count && at + RETURN_ADDRESS_BYTES <= memory.byteLength;) {
-      const pc = memory.getUint32(at + 2, true) * BLOCKS + memory.getUint16(at, true);
-      const site = this.siteAt(pc);
+      const site = this.callAt(memory, at);
       if (site === null) break;
       sites.push(site);
       at += site.frameBytes;
     }
     return sites;
+  }
+
+  /** Returns the call whose return address is stored at `at`, or null at the end of a stack. */
+  callAt(memory: DataView, at: number): CallSite | null {
+    return this.siteAt(memory.getUint32(at + 2, true) * BLOCKS + memory.getUint16(at, true));
   }
 
   /** Returns the calls of a parked goroutine, given the registers that it has saved. */
@@ -60,8 +65,10 @@ export class LineTable {
   }
 
   private siteAt(pc: number): CallSite | null {
-    let site = this.sites.get(pc);
-    if (site === undefined) this.sites.set(pc, (site = this.lookUp(pc)));
+    // Addresses in a large module exceed 2^31, and a map is slow for keys that are not small integers.
+    const key = pc <= ADDRESS_MAX ? pc | 0 : pc;
+    let site = this.sites.get(key);
+    if (site === undefined) this.sites.set(key, (site = this.lookUp(pc)));
     return site;
   }
 

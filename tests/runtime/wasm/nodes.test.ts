@@ -115,6 +115,17 @@ describe.skipIf(lacksGo)('goroutines', () => {
     expect(answers).toEqual(['listening', 'done', 2]);
   });
 
+  it('park outside their lock if they spin, and share one timer', async () => {
+    const { answers, run } = await probe(GO_NODE, ['spinners'], { choices: { missing: 'dull' } });
+    expect(answers).toEqual([0]);
+    // The timer fires every 10 ms for two seconds.
+    expect(run().result.events).toBeLessThan(250);
+  });
+
+  it('are not taken for spinners in a long loop, which takes 10 ms for every 10,000 points', async () => {
+    expect((await probe(GO_NODE, ['long-loop'], { choices: { missing: 'dull' } })).answers).toEqual([[90, true]]);
+  });
+
   it('are not notified of a shutdown, and the result says so', async () => {
     const limits = async (input: object) => notChecked((await probe(GO_NODE, ['signal'], {}, input)).run());
     expect(await limits({ faults: [{ do: 'shutdown', target: 'n1', at: '2s', for: '1s' }] })).toContain(

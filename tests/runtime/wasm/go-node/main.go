@@ -99,6 +99,42 @@ var probes = map[string]func() any{
 		}
 		return "done"
 	},
+	// Three goroutines watch the clock under one lock. The result is the longest wait for that lock, in milliseconds.
+	"spinners": func() any {
+		deadline, longest := time.Now().Add(2*time.Second), time.Duration(0)
+		for i := 0; i < 3; i++ {
+			go func() {
+				for isOver := false; !isOver; {
+					mu.Lock()
+					isOver = time.Now().After(deadline)
+					mu.Unlock()
+				}
+			}()
+		}
+		for time.Now().Before(deadline) {
+			time.Sleep(105 * time.Millisecond)
+			start := time.Now()
+			mu.Lock()
+			mu.Unlock()
+			longest = max(longest, time.Since(start))
+		}
+		return longest.Milliseconds()
+	},
+	// The loop's only state is beside its lock. The results are its duration, and whether a timer fired meanwhile.
+	"long-loop": func() any {
+		work := &struct {
+			sync.Mutex
+			done, seen int
+		}{}
+		start := time.Now()
+		time.AfterFunc(25*time.Millisecond, func() { work.seen = work.done })
+		for work.done < 95_000 {
+			work.Lock()
+			work.done++
+			work.Unlock()
+		}
+		return []any{time.Since(start).Milliseconds(), work.seen > 0}
+	},
 	"signal": func() any { signal.Notify(make(chan os.Signal, 1), os.Interrupt); return "listening" },
 	"log":    func() any { fmt.Fprintln(os.Stderr, "grüße from", os.Getenv("HOSTNAME")); return nil },
 	"files":  files,

@@ -25,9 +25,9 @@ import type { Host } from './system/host.js';
 import { compileLogRules, LogReader, type LogRule } from './system/log-rules.js';
 import { AddressMap } from './system/net/address-map.js';
 import { commandProgram, goCommandIn, isCommandLine } from './command-program.js';
-import type { GoCommand } from './wasm/go/go-command.js';
-import { goProgram, usesOnlySockets, type LoadedProgram } from './wasm/go/go-program.js';
-import { loadWasmProgram } from './wasm/wasm-program.js';
+import { importedProgram, type GoCommand } from './wasm/go/go-command.js';
+import { goProgram, usesOnlySockets } from './wasm/go/go-program.js';
+import { loadWasmProgram, type LoadedProgram } from './wasm/wasm-program.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -209,7 +209,7 @@ export class ProgramTable {
     if (this.workload !== undefined) return undefined;
     const path = this.resolve(program);
     if (isCommandLine(program, path)) return goCommandIn(program, this.resolve('.'));
-    const source = compiledSourceAt(path);
+    const source = compiledSourceAt(path) ?? importedProgram(program, this.resolve('.'));
     return source && { source, callWith: (env) => ({ args: [], env }) };
   }
 

@@ -48,6 +48,8 @@ const INTRODUCED_IN = {
   laterWorkIsJudged: 5,
   /** `model: self` finds the fields that hold numbers from a sequence by experiment, and not only by their names. */
   tracedSequences: 5,
+  /** Go programs are built from their files for Linux. Otherwise, they have those for WASI, and a port of Bolt. */
+  linuxFiles: 5,
   /** A large Go program is preempted only in a random sample of its functions. */
   sampledPreemption: 5,
   /** A goroutine that returns to a point in the same state is parked until something happens. */

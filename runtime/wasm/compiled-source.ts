@@ -6,6 +6,14 @@ export interface CompiledSource {
   readonly language: 'go' | 'rust' | 'wasm';
   /** The absolute path of its file or folder. */
   readonly path: string;
+  /** Set for a Go package that is given by its import path. */
+  readonly imported?: ImportedPackage;
+}
+
+export interface ImportedPackage {
+  readonly importPath: string;
+  /** The folder whose module, or else GOPATH, provides the package. */
+  readonly from: string;
 }
 
 const BY_EXTENSION = new Map<string, CompiledSource['language']>([

@@ -4,6 +4,7 @@ import type { Micros } from '../../engine/time.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 import type { WasmMemory } from '../system/web-assembly-api.js';
 import type { WasmBinary } from './binary/wasm-binary.js';
+import type { ErrorNumbers } from './wasi/errno.js';
 import type { LinearMemory } from './wasi/linear-memory.js';
 
 /** Functions that a module imports, by name. A 64-bit argument is a bigint. */
@@ -34,6 +35,10 @@ export interface Build {
   ownFile(name: string): string | undefined;
   /** True for a file of the standard library. It is known for the modules that have preemption points. */
   isStandard?(name: string): boolean;
+  /** True if the module was built from the files for Linux, and expects Linux's error numbers. */
+  readonly isLinux?: boolean;
+  /** The ways in which the module differs from a build for Linux. Results list them as not checked. */
+  readonly limits?: readonly (readonly [what: string, reason: string])[];
 }
 
 /** A module that has been made suspendable. The method depends on the compiler that wrote it. */
@@ -65,6 +70,7 @@ export interface GuestHost {
   /** These two exist once the module is instantiated. */
   readonly exports: GuestExports;
   readonly memory: LinearMemory;
+  readonly errno: ErrorNumbers;
   /** True until the node has answered its setup requests. */
   isStarting(): boolean;
   /** The number of bytes that wait on stdin. */

@@ -3,7 +3,7 @@ import { ProtocolFault, UsageError } from '../../engine/errors.js';
 import { FRAMES_MAX, type StackFrame } from '../../engine/stack-frames.js';
 import type { Micros } from '../../engine/time.js';
 import { locationText } from '../javascript/process/call-site.js';
-import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
+import { outsideProcess, type SimulatedProcess } from '../javascript/process/simulated-process.js';
 import { RuntimeError } from '../system/web-assembly-api.js';
 import type { Guest, GuestExports, GuestHost, GuestRequest, Imports, Panic, PendingSync } from './guest.js';
 import { PackageLink } from './go/package-link.js';
@@ -11,17 +11,18 @@ import { signalCalls } from './sockets/signal-calls.js';
 import { SocketCalls } from './sockets/socket-calls.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
 import { FileCalls } from './wasi/file-calls.js';
-import { LinearMemory } from './wasi/linear-memory.js';
+import { LINUX_ERRNO, WASI_ERRNO, type ErrorNumbers } from './wasi/errno.js';
+import { LinearMemory, MEMORY_MB_MAX } from './wasi/linear-memory.js';
 import { processCalls } from './wasi/process-calls.js';
 import { StreamCalls } from './wasi/stream-calls.js';
 import { TimeCalls } from './wasi/time-calls.js';
 import { wasmFrames } from './wasm-frames.js';
-import { MEMORY_MB_MAX, type WasmProgram } from './wasm-program.js';
+import type { LoadedProgram, WasmProgram } from './wasm-program.js';
 
 const PANIC_CHARS_MAX = 500;
 /** The calls that have an effect outside the process. A fault may kill the process in one of them. */
 const HAS_EFFECT =
-  /^net_(connect|send)|^sock_shutdown|^fd_(close|p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
+  /^net_(connect|send)|^sock_shutdown|^linux_fallocate|^fd_(close|p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
 const STRIPPED = 'the module is stripped, so its attempts to use sockets, threads or child processes go unnoticed';
 /** Thrown through the module's frames when its process has ended. */
 const ENDED = new Error('the process has ended');
@@ -40,6 +41,8 @@ export interface WasmLaunch {
 export class WasmProcess implements GuestHost {
   readonly exports: GuestExports;
   readonly memory: LinearMemory;
+  readonly errno: ErrorNumbers;
+  private readonly program: WasmProgram;
   private readonly guest: Guest;
   private readonly streams = new StreamCalls(this);
   readonly time: TimeCalls;
@@ -53,9 +56,12 @@ export class WasmProcess implements GuestHost {
 
   constructor(
     readonly process: SimulatedProcess,
-    private readonly program: WasmProgram,
+    loaded: LoadedProgram,
     private readonly launch: WasmLaunch,
   ) {
+    const program = (this.program = process.host.cluster.rules.linuxFiles ? loaded : outsideProcess(loaded.former));
+    this.errno = program.build.isLinux === true ? LINUX_ERRNO : WASI_ERRNO;
+    for (const [what, reason] of program.build.limits ?? []) process.host.machine.reportNotChecked(what, reason);
     this.guest = program.attach(this);
     this.time = new TimeCalls(
       this,

@@ -7,25 +7,31 @@ import { Module, WASM_PAGE_BYTES } from '../system/web-assembly-api.js';
 import { WasmBinary } from './binary/wasm-binary.js';
 import type { CompiledSource } from './compiled-source.js';
 import { goModule } from './go/go-module.js';
-import { buildGo, buildNativeGo } from './go/go-project.js';
+import { buildFormerGo, buildGo, buildNativeGo } from './go/go-project.js';
 import type { Build, GuestModule } from './guest.js';
 import { InstancePool } from './instance-pool.js';
 import { buildNativeRust, buildRust } from './rust/cargo-project.js';
 import { rustModule } from './rust/rust-module.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
+import { MEMORY_MB_MAX } from './wasi/linear-memory.js';
 
-export const MEMORY_MB_MAX = 256;
 const TARGET_ADVICE = 'build a command with GOOS=wasip1 GOARCH=wasm, or with cargo build --target wasm32-wasip1';
 /** The files of toolchains and of downloaded packages, as far as their paths tell. */
 const LIBRARY_FILE = /\/(go[\w.@-]*|libexec)\/src\/[^./]+\/|\/pkg\/mod\/|\/registry\/|\/rustc[/-]|\/rustlib\//;
 
 /** A module that is ready to be instantiated. */
 export interface WasmProgram extends GuestModule {
+  readonly build: Build;
   readonly instances: InstancePool;
   /** The feature that each disabled function provides, by function index. */
   readonly refusedFunctions: ReadonlyMap<number, string>;
   /** True if the module has no names by which to recognize those functions. */
   readonly isStripped: boolean;
+}
+
+export interface LoadedProgram extends WasmProgram, Pick<Build, 'sources'> {
+  /** Returns the program for a run without the rule `linuxFiles`. The first call may have to build it. */
+  readonly former: () => WasmProgram;
 }
 
 const LANGUAGES = {
@@ -35,14 +41,23 @@ const LANGUAGES = {
 } as const;
 
 /** The latest program for each path. V8 keeps its optimized code for as long as the module lives. */
-const loaded = new Map<string, { readonly bytes: Buffer; readonly program: WasmProgram }>();
+const loaded = new Map<string, WasmProgram>();
 
 /** @throws UsageError if the build fails, or if the module is not a WASI command */
-export function loadWasmProgram({ language, path }: CompiledSource): WasmProgram & Pick<Build, 'sources'> {
-  const build = LANGUAGES[language].build(path);
-  if (loaded.get(path)?.bytes.equals(build.bytes) !== true)
-    loaded.set(path, { bytes: build.bytes, program: prepare(build, path) });
-  return { ...loaded.get(path)!.program, sources: build.sources };
+export function loadWasmProgram({ language, path, imported }: CompiledSource): LoadedProgram {
+  const build = LANGUAGES[language].build(path, imported);
+  const program = programOf(build, path, path);
+  let former = language === 'go' ? undefined : program;
+  return {
+    ...program,
+    sources: build.sources,
+    former: () => (former ??= programOf(buildFormerGo(path, imported), path, `former ${path}`)),
+  };
+}
+
+function programOf(build: Build, path: string, key: string): WasmProgram {
+  if (loaded.get(key)?.build.bytes.equals(build.bytes) !== true) loaded.set(key, prepare(build, path));
+  return loaded.get(key)!;
 }
 
 /** Builds a program for this machine, and returns the path of the executable. */
@@ -64,7 +79,7 @@ function prepare(build: Build, path: string): WasmProgram {
     for (const index of refusedFunctions.keys()) binary.disable(index);
     binary.limitMemory((MEMORY_MB_MAX * 1024 * 1024) / WASM_PAGE_BYTES);
     const instances = new InstancePool(new Module(binary.toBytes()), module.resetGlobals);
-    return { ...module, instances, refusedFunctions, isStripped: names.size === 0 };
+    return { ...module, build, instances, refusedFunctions, isStripped: names.size === 0 };
   } catch (error) {
     if (!(error instanceof RangeError) && (error as Error).name !== 'CompileError') throw error;
     throw cannotRun(

@@ -35,13 +35,15 @@ const access: Action = (given) => {
 
 const statfs: Action = (options) => {
   const convert = toOptions(options).bigint === true ? BigInt : Number;
-  return (_, { paths, process }) => {
-    const isFull = process.host.machine.isDiskFull();
-    const bfree = isFull ? 0 : FILE_SYSTEM.blocks - Math.ceil(paths.tree.usage.bytes / BLOCK_BYTES);
-    const fields = { ...FILE_SYSTEM, bfree, bavail: bfree, ffree: FILE_SYSTEM.files };
-    return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, convert(value)]));
-  };
+  return (_, files) =>
+    Object.fromEntries(Object.entries(fileSystemStatus(files)).map(([name, value]) => [name, convert(value)]));
 };
+
+export function fileSystemStatus({ paths, process }: Descriptors) {
+  const isFull = process.host.machine.isDiskFull();
+  const bfree = isFull ? 0 : FILE_SYSTEM.blocks - Math.ceil(paths.tree.usage.bytes / BLOCK_BYTES);
+  return { ...FILE_SYSTEM, bfree, bavail: bfree, ffree: FILE_SYSTEM.files };
+}
 
 function assign(fields: Partial<Inode>): ReturnType<Action> {
   return (inode, files) => {

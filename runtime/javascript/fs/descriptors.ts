@@ -20,7 +20,7 @@ const { O_RDONLY, O_WRONLY, O_RDWR, R_OK, W_OK } = constants;
 const ACCESS_MODE = O_WRONLY | O_RDWR;
 const ACCESS_OF_MODE = { [O_RDONLY]: R_OK, [O_WRONLY]: W_OK };
 
-interface OpenFile {
+export interface OpenFile {
   readonly inode: Inode;
   /** The path by which the file was opened. */
   readonly path?: string;
@@ -48,10 +48,7 @@ export class Descriptors {
   }
 
   open(path: string, flags: number, mode: number): number {
-    const { table } = this;
-    const free = table.indexOf(undefined);
-    const fd = free < 0 ? table.length : free;
-    if (fd >= DESCRIPTORS_MAX) throw new Errno('EMFILE');
+    const fd = this.lowestFree();
     noteIgnoredOptions(this.process, 'open', { O_DIRECT: (flags & constants.O_DIRECT) !== 0 });
     const { inode, isNew } = this.paths.open(path, flags, mode);
     if (inode instanceof Directory) {
@@ -62,8 +59,23 @@ export class Descriptors {
     if (inode instanceof RegularFile && flags & constants.O_TRUNC && !isNew) this.resize(inode, 0);
     else if (inode instanceof RegularFile && flags & ACCESS_MODE && inode.usage === null && inode.size > 0)
       this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
-    table[fd] = { inode, path, flags, position: 0 };
+    this.table[fd] = { inode, path, flags, position: 0 };
     return fd;
+  }
+
+  /** Returns another descriptor for the same open file. */
+  duplicate(fd: number): number {
+    const other = this.lowestFree();
+    this.table[other] = this.get(fd);
+    return other;
+  }
+
+  isOpen(open: OpenFile): boolean {
+    return this.table.includes(open);
+  }
+
+  allows(fd: number, access: 'read' | 'write'): boolean {
+    return (this.get(fd).flags & ACCESS_MODE) !== (access === 'read' ? O_WRONLY : O_RDONLY);
   }
 
   /** Announces a call on an inode; see `SimulatedProcess.beginCall`. */
@@ -129,12 +141,23 @@ export class Descriptors {
     trackAccess(process, inode, flags & constants.O_APPEND ? 'append' : 'write');
     // On Linux, a file in append mode ignores the position.
     const start = flags & constants.O_APPEND ? inode.size : (position ?? open.position);
-    if (start + bytes.length > inode.storedBytes && process.host.machine.isDiskFull()) throw new Errno('ENOSPC');
+    this.requireSpace(inode, start + bytes.length);
     const length = this.beginCall('write', inode) ? bytes.length : this.lengthBeforeKill(start, bytes.length);
     if (length === 0) return;
-    this.prepareChange(inode, start + length);
-    inode.write(start, bytes.subarray(0, length), process.host.cluster.now());
+    this.writeCache(inode, start, bytes.subarray(0, length));
     if (position === null) open.position = start + length;
+  }
+
+  /** Changes a file in the page cache, as a system call or a store to a mapping does. */
+  writeCache(file: RegularFile, start: number, bytes: Uint8Array): void {
+    this.prepareChange(file, start + bytes.length);
+    file.write(start, bytes, this.process.host.cluster.now());
+  }
+
+  /** Reserves space for the start of a file, without changing its size. */
+  allocate(file: RegularFile, end: number): void {
+    this.requireSpace(file, end);
+    file.allocatedBytes = Math.max(file.allocatedBytes, end);
   }
 
   truncate(fd: number, size: number): void {
@@ -158,6 +181,18 @@ export class Descriptors {
       log.commit(mark);
       this.paths.tree.ext4Mark = Math.max(this.paths.tree.ext4Mark, linkMark);
     };
+  }
+
+  private lowestFree(): number {
+    const free = this.table.indexOf(undefined);
+    const fd = free < 0 ? this.table.length : free;
+    if (fd >= DESCRIPTORS_MAX) throw new Errno('EMFILE');
+    return fd;
+  }
+
+  private requireSpace({ storedBytes, allocatedBytes }: RegularFile, end: number): void {
+    if (end > Math.max(storedBytes, allocatedBytes) && this.process.host.machine.isDiskFull())
+      throw new Errno('ENOSPC');
   }
 
   /** Draws the number of bytes that a write has stored when its process is killed. The default choice is 0. */

@@ -39,8 +39,10 @@ export class ProjectImage implements BaseImage {
   readonly project: string | undefined;
 
   private constructor(private readonly file: string) {
-    if (realStat(file)?.isFile() !== true) return;
-    const paths = [...new Set([file, withoutLinks(file)])];
+    // With GOPATH, the folder of a Go program's scenario need not have a go.mod.
+    const exists = realStat(file)?.isFile() === true;
+    if (!exists && posix.basename(file) !== 'go.mod') return;
+    const paths = [...new Set([file, exists ? withoutLinks(file) : file])];
     const roots = paths.map(projectRoots);
     this.project = roots[0]![0];
     const installed = paths

@@ -45,6 +45,10 @@ export class RegularFile extends Inode {
   /** The index of a sector that cannot be read until it is written again. */
   badSector: number | null = null;
   lastWriteStart = 0;
+  /** The length for which `fallocate` has reserved space, so that writes succeed on a full disk. */
+  allocatedBytes = 0;
+  /** Each is called after a write or a truncation, with the range that has changed. */
+  readonly observers = new Set<(start: number, end: number) => void>();
   /** The content, followed by spare capacity. */
   private buffer: Buffer = EMPTY;
 
@@ -78,12 +82,16 @@ export class RegularFile extends Inode {
     this.store(end);
     this.buffer.set(bytes, start);
     this.lastWriteStart = start;
+    for (const observe of this.observers) observe(start, end);
   }
 
   truncate(size: number, now: Micros): void {
     if (size === this.size) return;
-    this.record('truncate', size, Math.max(size, this.size), now);
+    const end = Math.max(size, this.size);
+    if (size < this.size) this.allocatedBytes = Math.min(this.allocatedBytes, size);
+    this.record('truncate', size, end, now);
     this.resize(size);
+    for (const observe of this.observers) observe(size, end);
   }
 
   undo({ start, oldSize, oldBytes }: FileChange): void {

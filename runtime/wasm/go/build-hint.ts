@@ -5,11 +5,9 @@ import type { GoPackage } from './go-packages.js';
 /** The heading of a package's compiler errors, or the message for a package without files for the target. */
 const FAILED_PACKAGE = /^# (\S+)|(\S+): build constraints exclude all Go files/gm;
 const MISSING_PACKAGE = /cannot find (package|module)|no required module provides|missing go\.sum entry/;
-const SYSTEM_CALL = /\b(syscall|unix)\.[A-Z]/;
-/** Nobody can port these packages, so the packages that import them have to change. */
-const SYSTEM_PACKAGE = /(^|\/)golang\.org\/x\/sys\//;
+const ASSEMBLY_ERROR = /asm: assembly of|missing function body/;
 const TAGS =
-  'mark the files that need Unix or a real CPU with //go:build !wasip1, and define what is then missing in port_wasip1.go';
+  'give the files that need cgo or assembly code the constraint //go:build cgo, and define what is then missing in a file with //go:build !cgo';
 
 interface Project {
   readonly tool: Tool;
@@ -17,24 +15,22 @@ interface Project {
   readonly ownPackages: readonly GoPackage[];
 }
 
+/** Returns the import paths of the packages that the output of `go build` blames. */
+export function failedPackages(errors: string): string[] {
+  return Array.from(errors.matchAll(FAILED_PACKAGE), (match) => match[1] ?? match[2]!);
+}
+
 /** Returns the remedy for a failed build for WASI, unless the compiler's errors are ordinary mistakes. */
 export function buildHint(errors: string, { tool, packages, ownPackages }: Project): string | undefined {
   if (MISSING_PACKAGE.test(errors)) return 'a dependency is missing; make `go build` succeed in this folder first';
-  const names = Array.from(errors.matchAll(FAILED_PACKAGE), (match) => match[1] ?? match[2]!);
-  const system = names.filter((name) => SYSTEM_PACKAGE.test(name));
-  const failed = packages.filter(
-    ({ ImportPath, Standard, Imports = [] }) =>
-      Standard !== true &&
-      !SYSTEM_PACKAGE.test(ImportPath) &&
-      (names.includes(ImportPath) || Imports.some((name) => system.includes(name))),
-  );
+  const names = failedPackages(errors);
+  const failed = packages.filter(({ ImportPath, Standard }) => Standard !== true && names.includes(ImportPath));
   const hints = failed.flatMap((one) => {
     const cgoFile = cgoFileOf(one, tool);
     const cgo = cgoFile && `${cgoFile} uses cgo, which Go cannot compile to WebAssembly`;
     if (!ownPackages.includes(one)) return dependencyHint(one, packages, cgo);
     if (cgo !== '') return `${cgo}; ${REAL_TIME_ADVICE}`;
-    if (errors.includes('asm: assembly of')) return `WebAssembly cannot run this assembly code: ${TAGS}`;
-    return system.length > 0 || SYSTEM_CALL.test(errors) ? `WASI lacks these system calls: ${TAGS}` : [];
+    return ASSEMBLY_ERROR.test(errors) ? `WebAssembly cannot run this assembly code: ${TAGS}` : [];
   });
   return hints.length === 0 ? undefined : [...new Set(hints)].join('\n');
 }

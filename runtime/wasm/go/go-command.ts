@@ -9,6 +9,10 @@ import { SIMPLE_LINE, simpleCommands } from '../../shell/former-dialects.js';
 import { Scope } from '../../shell/scope.js';
 import { Shell } from '../../shell/shell.js';
 import { compiledSourceAt, type CompiledSource } from '../compiled-source.js';
+import { findPackage } from './go-project.js';
+
+/** Without `go run`, an import path must start with a domain, and must not look like a script. */
+const WITH_DOMAIN = /^[a-z\d-]+(\.[a-z\d-]+)+\/(?!.*\.([cm]?[jt]sx?|sh|wasm)$)/;
 
 /** A Go package with its arguments. */
 export interface GoCommand {
@@ -29,7 +33,7 @@ export interface GoCommand {
 export function goCommand(line: string, base: string): GoCommand | undefined {
   const sourceAt = (word = ''): CompiledSource | undefined => {
     const path = resolve(base, word);
-    const source = /[./]/.test(word) && kindOf(path) ? compiledSourceAt(path) : undefined;
+    const source = /[./]/.test(word) && kindOf(path) ? compiledSourceAt(path) : importedProgram(word, base);
     return source?.language === 'go' ? source : undefined;
   };
   const commands = commandsOf(line);
@@ -48,11 +52,12 @@ export function goCommand(line: string, base: string): GoCommand | undefined {
   let end = first + 1;
   while (first > 0 && words[first]!.endsWith('.go') && words[end]?.endsWith('.go') === true) end++;
   const isFileList = end > first + 1 || words[first]!.endsWith('*.go');
-  const source = sourceAt(isFileList ? `${dirname(words[first]!)}/` : words[first]);
+  const target = isFileList ? `${dirname(words[first]!)}/` : words[first]!;
+  const source = sourceAt(target) ?? findPackage(target, base);
   if (source === undefined)
     throw new CommandError(
       `there is no Go package at ${words[first]}`,
-      "give a path from the scenario's folder, such as ./cmd/server",
+      "give a path from the scenario's folder, such as ./cmd/server, or an import path that `go list` finds there, without @version",
     );
   const isPattern = (word: Bash.Word): boolean => word.parts?.some(({ type }) => type === 'Glob') === true;
   return {
@@ -63,6 +68,12 @@ export function goCommand(line: string, base: string): GoCommand | undefined {
       return { args: call.words.slice(end), env: call.env };
     },
   };
+}
+
+/** Recognizes a program such as `go.etcd.io/etcd`, unless a file has that name. */
+export function importedProgram(word: string, base: string): CompiledSource | undefined {
+  const isCandidate = WITH_DOMAIN.test(word) && kindOf(resolve(base, word.split('/')[0]!)) === undefined;
+  return isCandidate ? findPackage(word, base) : undefined;
 }
 
 /** Only a line for Go must be a list of simple commands. */

@@ -37,3 +37,11 @@ export function filesOf(packages: readonly GoPackage[]): string[] {
 export function isInside(path: string, folder: string): boolean {
   return folder !== '' && `${path}${sep}`.startsWith(`${folder}${sep}`);
 }
+
+/** Returns the folder by which a module built with -trimpath names the files of a package. */
+export function trimmedFolder({ ImportPath, Module }: GoPackage): string {
+  if (ImportPath === 'command-line-arguments' || ImportPath.startsWith('_/')) return '.';
+  return Module?.Version === undefined
+    ? ImportPath
+    : `${Module.Path}@${Module.Version}${ImportPath.slice(Module.Path.length)}`;
+}

@@ -5,15 +5,13 @@ import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { shownPath } from '../../javascript/process/call-site.js';
 import type { StartableProgram } from '../../startable-program.js';
 import { WasmProcess } from '../wasm-process.js';
-import type { loadWasmProgram } from '../wasm-program.js';
+import type { LoadedProgram } from '../wasm-program.js';
 import type { GoCommand } from './go-command.js';
 
 /** Until this uptime, preemptions are brief, so that a server listens before the first packet arrives. */
 const START_TIME: Micros = US_PER_MS;
 const NETWORK_IMPORT = /"(net(\/(http|rpc)[\w/]*)?|crypto\/tls|google\.golang\.org\/grpc)"/;
 const STDIN_USE = /stdin|fmt\.Scan|maelstrom/i;
-
-export type LoadedProgram = ReturnType<typeof loadWasmProgram>;
 
 /** True if the user's own code imports a networking package, and shows no sign of Maelstrom's protocol. */
 export function usesOnlySockets({ sources }: LoadedProgram): boolean {
@@ -23,8 +21,12 @@ export function usesOnlySockets({ sources }: LoadedProgram): boolean {
 
 /** Returns a Go package as an ordinary program, for a node or for the clients. */
 export function goProgram({ source, callWith, patterns = [] }: GoCommand, program: LoadedProgram): StartableProgram {
-  const name = shownPath(source.path) || '.';
-  const projectFile = moduleFileOf(source.path) ?? program.sources.findLast((file) => file.endsWith('.go'))!;
+  const { path, imported } = source;
+  const name = imported?.importPath ?? (shownPath(path) || '.');
+  // The configuration of an imported program is beside the scenario.
+  const projectFile = imported
+    ? join(imported.from, 'go.mod')
+    : (moduleFileOf(path) ?? program.sources.findLast((file) => file.endsWith('.go'))!);
   return {
     name,
     inputs: program.sources,

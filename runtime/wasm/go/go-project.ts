@@ -1,11 +1,14 @@
-import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, posix, sep } from 'node:path';
+import type { CompiledSource, ImportedPackage } from '../compiled-source.js';
 import type { Build } from '../guest.js';
-import { buildError, cachedBuild, runTool, type Tool } from '../toolchain.js';
+import { buildError, cachedBuild, hashOf, runTool, type Tool } from '../toolchain.js';
 import { boltPort } from './bolt-port.js';
 import { buildHint } from './build-hint.js';
-import { filesOf, isInside, listPackages, type GoPackage } from './go-packages.js';
-import { mirrorFolder } from './mirror-folder.js';
+import { filesOf, isInside, listPackages, trimmedFolder, type GoPackage } from './go-packages.js';
+import { SELECTION_RECIPE, LINUX, LinuxSelection, WASI, type Selected } from './linux/linux-selection.js';
+import { addLinuxSyscall, SYSCALL_RECIPE } from './linux/syscall-package.js';
+import { mirrorFolder, type FileChanges } from './mirror-folder.js';
 import type { OverlayEdit } from './overlay-edit.js';
 import { applyEdit, OVERLAY_RECIPE, overlayOf } from './overlay.js';
 import { unixPort } from './unix-port.js';
@@ -14,9 +17,11 @@ import { unixPort } from './unix-port.js';
 const MINOR_VERSION_MIN = 21;
 const INSTALL = `install Go 1.${MINOR_VERSION_MIN} or newer: brew install go, or conda install -c conda-forge go-nocgo, or see https://go.dev/dl`;
 const KNOWN_VERSIONS = 'use Go 1.21 to 1.26';
-/** The compiler's heading for errors in a package that the overlay edits for sockets. */
-const SOCKET_PACKAGE_ERROR = /^# (net|net\/http|syscall|os\/signal|internal\/.*)$/m;
-const WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
+/** The compiler's heading for errors in a package that the overlay edits for sockets or for Linux. */
+const EDITED_PACKAGE_ERROR =
+  /^# (net|net\/http|syscall(\/js)?|os(\/signal)?|runtime|internal\/.*)$|syscall of \S+ is not as expected/m;
+const NOT_AS_LINUX = `the files for WASI were compiled instead, because this release of Go is unknown: ${KNOWN_VERSIONS}`;
+const IMPORT_PATH = /^\w[\w.~+/-]*$/;
 const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
 
 type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>;
@@ -26,17 +31,19 @@ class GoProject {
   readonly settings: Settings;
   readonly packages: readonly GoPackage[];
   readonly tool: Tool;
+  readonly pattern: string;
   private readonly targets: readonly string[];
 
   constructor(
-    private readonly path: string,
+    readonly path: string,
     env: Readonly<Record<string, string>>,
+    private readonly imported?: ImportedPackage,
   ) {
     const isFolder = statSync(path).isDirectory();
-    const go = { command: 'go', install: INSTALL, cwd: isFolder ? path : dirname(path) };
-    const pattern = isFolder ? '.' : `./${basename(path)}`;
+    const go = { command: 'go', install: INSTALL, cwd: imported?.from ?? (isFolder ? path : dirname(path)) };
+    const pattern = (this.pattern = imported?.importPath ?? (isFolder ? '.' : `./${basename(path)}`));
     this.settings = JSON.parse(runTool(go, ['env', '-json', ...SETTINGS], path)) as Settings;
-    if (env === WASI && Number(/go1\.(\d+)/.exec(this.settings.GOVERSION)?.[1] ?? 0) < MINOR_VERSION_MIN)
+    if ('GOOS' in env && Number(/go1\.(\d+)/.exec(this.settings.GOVERSION)?.[1] ?? 0) < MINOR_VERSION_MIN)
       throw buildError(path, `${this.settings.GOVERSION || 'this Go'} has no target wasip1`, INSTALL);
     this.tool = { ...go, env };
     this.packages = listPackages(this.tool, pattern, path);
@@ -47,27 +54,44 @@ class GoProject {
       throw buildError(path, `it is the package ${name}, not a command`, 'name the folder of a package main');
   }
 
-  /** The packages that the user can edit: those that are neither downloaded, vendored nor elsewhere in GOPATH. */
-  get ownPackages(): GoPackage[] {
-    const { Dir: main = this.path, ImportPath: name = '' } = this.packages.at(-1) ?? {};
+  /** Returns the packages of the program's own module, and others that are neither downloaded, vendored nor elsewhere in GOPATH. */
+  ownAmong(packages: readonly GoPackage[]): GoPackage[] {
+    const { Dir: main = this.path, ImportPath: name = '', Module: mainModule } = this.packages.at(-1) ?? {};
     const root = repositoryOf(main, name);
-    return this.packages.filter(({ Dir, Module }) => {
+    return packages.filter(({ Dir, Module }) => {
+      if (this.imported && Module !== undefined && Module.Path === mainModule?.Path) return true;
       if (Dir === undefined || Dir.includes(`${sep}vendor${sep}`)) return false;
       return Module === undefined ? isInside(Dir, root) : !isInside(Dir, this.settings.GOMODCACHE);
     });
   }
 
-  /** Returns the path of the executable. */
-  build(recipe: readonly string[], prepare: (folder: string) => readonly [Tool, ...flags: string[]]): string {
+  /** Returns the folder that `build` has filled, now or for the same sources and the same recipe. */
+  cached(recipe: readonly string[], build: (folder: string) => void): string {
     const libraries = this.packages.filter(({ Standard }) => Standard !== true);
     const files = [...filesOf(libraries), ...[this.settings.GOWORK].filter((file) => existsSync(file))];
     const inputs = [JSON.stringify([this.settings, this.tool.env, libraries]), ...recipe];
-    const folder = cachedBuild([...inputs, ...files.map((file) => readFileSync(file))], (partial) => {
-      const [tool, ...flags] = prepare(partial);
-      runTool(tool, ['build', '-buildvcs=false', ...flags, '-o', join(partial, 'node'), ...this.targets], this.path);
-    });
-    return join(folder, 'node');
+    return cachedBuild([...inputs, ...files.map((file) => readFileSync(file))], build);
   }
+
+  compile(folder: string, tool: Tool, ...flags: string[]): void {
+    runTool(tool, ['build', '-buildvcs=false', ...flags, '-o', join(folder, 'node'), ...this.targets], this.path);
+  }
+
+  /** Returns the path of the executable. */
+  build(recipe: readonly string[], prepare: (folder: string) => readonly [Tool, ...flags: string[]]): string {
+    return join(
+      this.cached(recipe, (folder) => this.compile(folder, ...prepare(folder))),
+      'node',
+    );
+  }
+}
+
+/** Returns the package that `go run` would find for an import path in a folder. */
+export function findPackage(importPath: string, from: string): CompiledSource | undefined {
+  if (!IMPORT_PATH.test(importPath)) return undefined;
+  const go = { command: 'go', install: INSTALL, cwd: from, env: LINUX };
+  const path = runTool(go, ['list', '-e', '-find', '-f', '{{.Dir}}', importPath], from).trim();
+  return existsSync(path) ? { language: 'go', path, imported: { importPath, from } } : undefined;
 }
 
 /** Builds a Go program for this machine, and returns the path of the executable. */
@@ -104,45 +128,105 @@ export function buildEditedNativeGo(
   });
 }
 
-/** Builds a Go program for WASI, with preemption points. */
-export function buildGo(path: string): Build {
-  const project = new GoProject(path, WASI);
+/** Builds the files that Linux would compile into a module for WASI, with preemption points. */
+export function buildGo(path: string, imported?: ImportedPackage): Build {
+  const project = new GoProject(path, LINUX, imported);
+  return firstThatCompiles(
+    () => buildForLinux(project, true),
+    () => buildForLinux(project, false),
+    () => ({ ...buildFormerGo(path, imported), limits: [['the files for Linux', NOT_AS_LINUX]] }),
+  );
+}
+
+/** Builds the files that WASI selects, for runs without the rule `linuxFiles`. */
+export function buildFormerGo(path: string, imported?: ImportedPackage): Build {
+  const project = new GoProject(path, WASI, imported);
+  const { packages } = project;
+  const ports = new Map([...boltPort(packages), ...unixPort(packages)]);
+  const build = (hasSockets: boolean): Build => {
+    const folder = project.cached([...OVERLAY_RECIPE, ...ports.values()], (partial) =>
+      compileModule(project, packages, partial, (standard) => new Map([...standard(hasSockets), ...ports])),
+    );
+    return moduleIn(folder, project, packages);
+  };
+  return firstThatCompiles(
+    () => build(true),
+    () => build(false),
+  );
+}
+
+/** In an unknown release, edits may match and yet not compile. Maelstrom nodes do not need those for sockets. */
+function firstThatCompiles(build: () => Build, ...others: (() => Build)[]): Build {
   try {
-    return buildModule(project, path, true);
+    return build();
   } catch (error) {
-    // In an unknown release, the edits for sockets may match and yet not compile. Maelstrom nodes do not need them.
-    if (!SOCKET_PACKAGE_ERROR.test((error as Error).message)) throw error;
-    return buildModule(project, path, false);
+    if (others.length === 0 || !EDITED_PACKAGE_ERROR.test((error as Error).message)) throw error;
+    return firstThatCompiles(others[0]!, ...others.slice(1));
   }
 }
 
-function buildModule(project: GoProject, path: string, hasSockets: boolean): Build {
-  const { packages, ownPackages } = project;
+function buildForLinux(project: GoProject, hasSockets: boolean): Build {
+  const hashOfFiles = (packages: readonly GoPackage[]): string =>
+    hashOf(filesOf(packages).map((file) => readFileSync(file)));
+  const folder = project.cached([...OVERLAY_RECIPE, ...SYSCALL_RECIPE, ...SELECTION_RECIPE], (partial) => {
+    const selection = new LinuxSelection(project);
+    const { limits, added } = selection.compile((packages, changes) =>
+      compileModule(project, packages, partial, (standard, source) => {
+        const overlay = standard(hasSockets);
+        if (addLinuxSyscall(source, selection.syscallPackage(), overlay)) return new Map([...overlay, ...changes]);
+        throw buildError(project.path, `the package syscall of ${project.settings.GOVERSION} is not as expected`);
+      }),
+    );
+    writeFileSync(join(partial, 'selection.json'), JSON.stringify({ limits, added, hash: hashOfFiles(added) }));
+  });
+  const { limits, added, hash } = JSON.parse(readFileSync(join(folder, 'selection.json'), 'utf8')) as Selected & {
+    hash: string;
+  };
+  if (hash === hashOfFiles(added))
+    return { ...moduleIn(folder, project, [...added, ...project.packages]), isLinux: true, limits };
+  // The key of the cache does not cover the packages that only fallback files import.
+  rmSync(folder, { recursive: true, force: true });
+  return buildForLinux(project, hasSockets);
+}
+
+/** @param edit returns all changed files, given the edits of the standard library and its folder */
+function compileModule(
+  project: GoProject,
+  packages: readonly GoPackage[],
+  folder: string,
+  edit: (standard: (hasSockets: boolean) => Map<string, string>, source: string) => FileChanges,
+): void {
+  const { path, settings } = project;
+  const ownPackages = project.ownAmong(packages);
   // With -trimpath, the module is the same on every machine. Without inlining, each of the user's calls has a frame.
   const flags = ['-trimpath', '-gcflags=-l', ...ownPackages.slice(0, -1).map((one) => `-gcflags=${one.ImportPath}=-l`)];
-  const ports = new Map([...boltPort(packages), ...unixPort(packages)]);
-  const file = project.build([...flags, ...OVERLAY_RECIPE, ...ports.values()], (folder) => {
-    const [tool, goRoot] = outsideModuleCache(project);
-    const unknown = (name: string): Error =>
-      buildError(
-        path,
-        `cannot add preemption points to the package ${name} of ${project.settings.GOVERSION}`,
-        KNOWN_VERSIONS,
-      );
-    const hintFor = (errors: string): string | undefined => buildHint(errors, project);
-    const files = new Map([...overlayOf(goRoot, unknown, hasSockets), ...ports]);
-    return [...withFiles({ ...tool, hintFor }, files, project.settings, folder), ...flags];
-  });
+  const [go, goRoot] = outsideModuleCache(project);
+  const unknown = (name: string): Error =>
+    buildError(path, `cannot add preemption points to the package ${name} of ${settings.GOVERSION}`, KNOWN_VERSIONS);
+  const hintFor = (errors: string): string | undefined => buildHint(errors, { tool: go, packages, ownPackages });
+  const files = edit((hasSockets) => overlayOf(goRoot, unknown, hasSockets), join(goRoot, 'src'));
+  const scratch = mkdtempSync(join(folder, 'sources-'));
+  const [tool, ...overlay] = withFiles({ ...go, env: { ...go.env, ...WASI }, hintFor }, files, settings, scratch);
+  project.compile(folder, tool, ...overlay, ...flags);
+  rmSync(scratch, { recursive: true });
+}
+
+function moduleIn(folder: string, project: GoProject, packages: readonly GoPackage[]): Build {
+  const ownPackages = project.ownAmong(packages);
   const folders = new Map(ownPackages.map((one) => [trimmedFolder(one), one.Dir!]));
-  const standard = new Set(packages.filter(({ Standard }) => Standard).map(({ ImportPath }) => ImportPath));
+  const others = new Set(packages.filter(({ Standard }) => Standard !== true).map(trimmedFolder));
   return {
-    bytes: readFileSync(file),
+    bytes: readFileSync(join(folder, 'node')),
     sources: filesOf(ownPackages),
     ownFile(name) {
-      const folder = folders.get(posix.dirname(name));
-      return folder === undefined || !name.endsWith('.go') ? undefined : join(folder, posix.basename(name));
+      const own = folders.get(posix.dirname(name));
+      return own === undefined || !name.endsWith('.go') ? undefined : join(own, posix.basename(name));
     },
-    isStandard: (name) => standard.has(posix.dirname(name)),
+    // A list for Linux lacks some of the standard packages that WASI uses.
+    isStandard(name) {
+      const home = posix.dirname(name);
+      return home !== '.' && !others.has(home) && existsSync(join(project.settings.GOROOT, 'src', home));
+    },
   };
 }
 
@@ -161,22 +245,18 @@ function outsideModuleCache({ tool, settings: { GOROOT, GOMODCACHE } }: GoProjec
  * Returns the tool and the flags with which a build sees these files. Go refuses an overlay in the module cache, so it gets
  * a mirror of the cache. A `replace` directive would put a path of this machine into the executable.
  */
-function withFiles(
-  go: Tool,
-  files: ReadonlyMap<string, string>,
-  { GOMODCACHE }: Settings,
-  folder: string,
-): [Tool, ...flags: string[]] {
-  const others = [...files].filter(([path]) => !isInside(path, GOMODCACHE));
+function withFiles(go: Tool, files: FileChanges, { GOMODCACHE }: Settings, folder: string): [Tool, ...flags: string[]] {
+  const others = new Map([...files].filter(([path]) => !isInside(path, GOMODCACHE)));
   const flags = ['-overlay', writeOverlay(others, folder)];
-  if (others.length === files.size) return [go, ...flags];
+  if (others.size === files.size) return [go, ...flags];
   const mirror = join(folder, 'modules');
   mirrorFolder(GOMODCACHE, mirror, files);
   return [{ ...go, env: { ...go.env, GOMODCACHE: mirror } }, ...flags];
 }
 
-function writeOverlay(files: readonly [path: string, text: string][], folder: string): string {
-  const replacements = files.map(([path, text], i) => {
+function writeOverlay(files: FileChanges, folder: string): string {
+  const replacements = Array.from(files, ([path, text], i) => {
+    if (text === null) return [path, ''] as const;
     const copy = join(folder, `${i}-${basename(path)}`);
     writeFileSync(copy, text);
     return [path, copy] as const;
@@ -184,14 +264,6 @@ function writeOverlay(files: readonly [path: string, text: string][], folder: st
   const file = join(folder, 'overlay.json');
   writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
   return file;
-}
-
-/** Returns the folder by which a module built with -trimpath names the files of a package. */
-function trimmedFolder({ ImportPath, Module }: GoPackage): string {
-  if (ImportPath === 'command-line-arguments' || ImportPath.startsWith('_/')) return '.';
-  return Module?.Version === undefined
-    ? ImportPath
-    : `${Module.Path}@${Module.Version}${ImportPath.slice(Module.Path.length)}`;
 }
 
 /** Returns the root of a package's repository in GOPATH, or else the package's own folder. */

@@ -24,6 +24,7 @@ export const OPTIONS = {
   IP_ADD_MEMBERSHIP: 115,
   IP_TTL: 116,
   IPV6_UNICAST_HOPS: 117,
+  TCP_USER_TIMEOUT: 118,
 } as const;
 
 export type SocketOption = keyof typeof OPTIONS;

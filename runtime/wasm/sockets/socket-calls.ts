@@ -5,7 +5,7 @@ import type { SocketAddress } from '../../system/net/addresses.js';
 import { connectionWaits, type OpenSocket } from '../../system/net/connection-waits.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import type { Guest, GuestHost, Imports } from '../guest.js';
-import { ERRNO } from '../wasi/errno.js';
+import type { ErrorName } from '../wasi/errno.js';
 import { FDSTAT_BYTES, NONBLOCK } from '../wasi/stream-calls.js';
 import { readAddress, writeAddress } from './address-codec.js';
 import { DatagramSocket } from './datagram-socket.js';
@@ -24,7 +24,7 @@ import { StreamSocket } from './stream-socket.js';
 import { UnixMessageSocket } from './unix-message-socket.js';
 
 /** Files have lower numbers. */
-const FIRST_POLLABLE = 1 << 20;
+export const FIRST_POLLABLE = 1 << 20;
 const OPTION_NAMES = new Map<number, SocketOption>(
   Object.entries(OPTIONS).map(([name, id]) => [id, name as SocketOption]),
 );
@@ -89,14 +89,14 @@ export class SocketCalls {
     const all = { ...others };
     for (const [name, call] of Object.entries(this.wasiCalls()))
       all[name] = (fd, a, b, c) => {
-        if (!this.open.has(fd)) return others[name]?.(fd, a, b, c) ?? ERRNO.ENOTSOCK;
+        if (!this.open.has(fd)) return others[name]?.(fd, a, b, c) ?? this.host.errno.ENOTSOCK;
         const result = call(fd, a, b, c);
-        return typeof result === 'string' ? errnoOf(result) : 0;
+        return typeof result === 'string' ? this.errnoOf(result) : 0;
       };
     for (const [name, call] of Object.entries(this.netCalls()))
       all[name] = (...args) => {
         const result = call(...args);
-        return typeof result === 'string' ? -errnoOf(result) : result;
+        return typeof result === 'string' ? -this.errnoOf(result) : result;
       };
     return all;
   }
@@ -154,7 +154,7 @@ export class SocketCalls {
       net_send: this.on((_, data, size, at, fd) =>
         this.send(fd, host.memory.slice(data, size), readAddress(host.memory, at)),
       ),
-      net_get_option: this.on(getOption),
+      net_get_option: this.on((socket, id) => this.getOption(socket, id)),
       net_set_option: this.on(setOption),
       net_lookup: (data: number, size: number, result: number) => {
         const key = host.memory.slice(data, size).toString();
@@ -202,6 +202,18 @@ export class SocketCalls {
     return pollable.send(bytes, to);
   }
 
+  private getOption(socket: GuestSocket, id: number): SocketResult {
+    const option = OPTION_NAMES.get(id);
+    if (option === 'SO_TYPE') return socket.type;
+    if (option !== 'SO_ERROR') return option === undefined ? 'ENOPROTOOPT' : Math.max(0, socket.options[option] ?? 0);
+    const error = socket.takeError();
+    return error === null ? 0 : this.errnoOf(error);
+  }
+
+  private errnoOf(code: string): number {
+    return this.host.errno[code as ErrorName];
+  }
+
   private refuseTls({ remoteHost }: TcpConnection): Error {
     const peer = remoteHost.runsService ? 'the service' : 'the JavaScript program on';
     return this.host.refuse(`TLS with ${peer} ${remoteHost.name}, which has no real TLS`, TLS_ADVICE);
@@ -209,18 +221,6 @@ export class SocketCalls {
 }
 
 type Calls = Record<string, (...args: never[]) => SocketResult>;
-
-function errnoOf(code: string): number {
-  return ERRNO[code as keyof typeof ERRNO];
-}
-
-function getOption(socket: GuestSocket, id: number): SocketResult {
-  const option = OPTION_NAMES.get(id);
-  if (option === 'SO_TYPE') return socket.type;
-  if (option !== 'SO_ERROR') return option === undefined ? 'ENOPROTOOPT' : Math.max(0, socket.options[option] ?? 0);
-  const error = socket.takeError();
-  return error === null ? 0 : errnoOf(error);
-}
 
 function setOption(socket: GuestSocket, id: number, value: number): SocketResult {
   const option = OPTION_NAMES.get(id);

@@ -1,5 +1,5 @@
 import type { StackFrame } from '../../../engine/stack-frames.js';
-import { US_PER_SECOND } from '../../../engine/time.js';
+import { US_PER_MS, US_PER_SECOND } from '../../../engine/time.js';
 import { nameOf } from '../../javascript/net/lookup.js';
 import { createSocketFile, findSocketFile } from '../../javascript/net/socket-files.js';
 import { FAILURE_TIME } from '../../javascript/net/socket-handle.js';
@@ -112,14 +112,16 @@ export class StreamSocket extends GuestSocket implements Pollable {
   override apply(option: SocketOption): void {
     if (option === 'SO_SNDBUF' || option === 'SO_RCVBUF')
       this.process.host.machine.reportNotChecked('TCP buffer sizes', FIXED_BUFFERS);
-    if (!option.includes('KEEP')) return;
-    const { SO_KEEPALIVE, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT } = this.options;
+    if (!option.includes('KEEP') && option !== 'TCP_USER_TIMEOUT') return;
+    const { SO_KEEPALIVE, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_USER_TIMEOUT = 0 } = this.options;
+    const userTimeout = TCP_USER_TIMEOUT * US_PER_MS;
+    if (this.connection !== undefined) this.connection.retransmitter.userTimeout = userTimeout;
     if (!SO_KEEPALIVE) return this.connection?.setKeepAlive(null);
     this.connection?.prober.setTimeouts({
       idleTime: TCP_KEEPIDLE! * US_PER_SECOND,
       probeInterval: TCP_KEEPINTVL! * US_PER_SECOND,
       probesMax: TCP_KEEPCNT!,
-      userTimeout: 0,
+      userTimeout,
     });
   }
 

@@ -6,7 +6,8 @@ import { durationOf } from '../../javascript/fs/task.js';
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { Errno } from '../../system/fs/system-error.js';
 import type { GuestHost, Imports, PendingSync } from '../guest.js';
-import { ERRNO } from './errno.js';
+import { LinuxCalls } from '../linux/linux-calls.js';
+import type { ErrorName, ErrorNumbers } from './errno.js';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC, O_SYNC } = constants;
 /** The flags of `open` for each bit of WASI's `oflags` and `fdflags`. */
@@ -29,6 +30,7 @@ const ROOT_FD = 3;
 /** The calls on files and directories, on the same simulated disk as those of JavaScript programs. */
 export class FileCalls {
   readonly imports: Imports;
+  private readonly linux: LinuxCalls;
   private opened: Descriptors | null = null;
   /** The entries of each directory that is being read. Removing one must not shift the others. */
   private readonly listings = new Map<number, [name: string, inode: Inode][]>();
@@ -37,8 +39,9 @@ export class FileCalls {
     private readonly host: GuestHost,
     private readonly root: string,
   ) {
-    const calls = Object.entries({ ...this.descriptorCalls(), ...this.pathCalls() });
-    this.imports = Object.fromEntries(calls.map(([name, call]) => [name, withErrno(call)]));
+    this.linux = new LinuxCalls(host, () => this.files);
+    const calls = Object.entries({ ...this.descriptorCalls(), ...this.pathCalls(), ...this.linux.calls() });
+    this.imports = Object.fromEntries(calls.map(([name, call]) => [name, withErrno(call, host.errno)]));
   }
 
   /** A program that never opens a file gets no disk. */
@@ -53,22 +56,23 @@ export class FileCalls {
   beginSync(fd: number): PendingSync | null {
     const path = this.files.pathOf(fd);
     if (path === undefined) return null;
+    this.linux.mappings.storeFile(fd);
     const call = `fsync ${posix.basename(posix.normalize(path)) || '/'}`;
     return { call, complete: this.files.beginSync(fd), duration: durationOf(this.host.process, 'fsync') };
   }
 
   private descriptorCalls(): Calls {
     const { host } = this;
-    const sync = (fd: number): number => {
+    const sync = (fd: number): number | ErrorName => {
       const pending = this.beginSync(fd);
-      if (pending === null) return fd < ROOT_FD ? ERRNO.EINVAL : ERRNO.EBADF;
+      if (pending === null) return fd < ROOT_FD ? 'EINVAL' : 'EBADF';
       return host.sleep(pending.duration, pending.call, pending.complete);
     };
     return {
       fd_prestat_get: (fd: number, result: number) =>
-        fd === ROOT_FD ? host.memory.setU32(result, 0) || host.memory.setU32(result + 4, 1) : ERRNO.EBADF,
+        fd === ROOT_FD ? host.memory.setU32(result, 0) || host.memory.setU32(result + 4, 1) : 'EBADF',
       fd_prestat_dir_name: (_fd: number, name: number) => void host.memory.bytes.write('/', name),
-      fd_close: (fd: number) => (fd < ROOT_FD ? 0 : this.files.close(fd)),
+      fd_close: (fd: number) => (fd < ROOT_FD ? 0 : this.linux.close(fd)),
       fd_read: (fd: number, vectors: number, count: number, result: number) =>
         this.read(fd, vectors, count, null, result),
       fd_pread: (fd: number, vectors: number, count: number, offset: bigint, result: number) =>
@@ -90,7 +94,7 @@ export class FileCalls {
         return host.memory.setU64(result + 8, RIGHTS.all) || host.memory.setU64(result + 16, RIGHTS.all);
       },
       fd_fdstat_set_flags: (fd: number, flags: number) =>
-        (this.files.get(fd).flags ^ flagsOf(flags, DESCRIPTOR_FLAGS)) & O_APPEND ? ERRNO.ENOTSUP : 0,
+        (this.files.get(fd).flags ^ flagsOf(flags, DESCRIPTOR_FLAGS)) & O_APPEND ? 'ENOTSUP' : 0,
       fd_filestat_get: (fd: number, result: number) => this.storeStatus(this.files.get(fd).inode, result),
       fd_filestat_set_size: (fd: number, size: bigint) => this.files.truncate(fd, sizeOf(size)),
       fd_filestat_set_times: (fd: number, ...times: Times) => this.setTimes(this.files.get(fd).inode, times),
@@ -140,6 +144,7 @@ export class FileCalls {
 
   private read(fd: number, vectors: number, count: number, position: number | null, result: number): number {
     const { memory } = this.host;
+    this.linux.mappings.storeFile(fd);
     return memory.setU32(
       result,
       memory.scatter(vectors, count, (length) => this.files.read(fd, length, position)),
@@ -149,16 +154,17 @@ export class FileCalls {
   private write(fd: number, vectors: number, count: number, position: number | null, result: number): number {
     const { files, host } = this;
     const bytes = host.memory.gather(vectors, count);
+    this.linux.mappings.storeFile(fd);
     files.write(fd, bytes, position);
     if (files.syncsWrites(fd)) files.beginSync(fd)();
     return host.memory.setU32(result, bytes.length);
   }
 
-  private seek(fd: number, offset: bigint, whence: number, result: number): number {
-    if (fd < ROOT_FD) return ERRNO.ESPIPE;
+  private seek(fd: number, offset: bigint, whence: number, result: number): number | ErrorName {
+    if (fd < ROOT_FD) return 'ESPIPE';
     const open = this.files.get(fd);
     const origin = [0, open.position, open.inode.size][whence];
-    if (origin === undefined) return ERRNO.EINVAL;
+    if (origin === undefined) return 'EINVAL';
     return this.host.memory.setU64(result, (open.position = sizeOf(BigInt(origin) + offset)));
   }
 
@@ -193,18 +199,19 @@ export class FileCalls {
   }
 }
 
-/** Calls that throw an `Errno`, or return an error number. No result means success. */
-type Calls = Record<string, (...args: never[]) => number | void>;
+/** Calls that throw an `Errno`, or return an error. No result means success. */
+type Calls = Record<string, (...args: never[]) => number | ErrorName | void>;
 type Path = [directory: number, address: number, length: number];
 type Times = [access: bigint, modification: bigint, which: number];
 type OpenArguments = [openFlags: number, rights: bigint, inherited: bigint, descriptorFlags: number, result: number];
 
-function withErrno(call: Calls[string]): Imports[string] {
+function withErrno(call: Calls[string], errno: ErrorNumbers): Imports[string] {
   return (...args) => {
     try {
-      return call(...args) ?? 0;
+      const result = call(...args) ?? 0;
+      return typeof result === 'string' ? errno[result] : result;
     } catch (error) {
-      if (error instanceof Errno) return ERRNO[error.code];
+      if (error instanceof Errno) return errno[error.code];
       throw error;
     }
   };

@@ -1,5 +1,7 @@
 import type { WasmMemory } from '../../system/web-assembly-api.js';
 
+export const MEMORY_MB_MAX = 256;
+
 /** Reads and writes the memory of an instance. A view is valid until the program runs again. */
 export class LinearMemory {
   private buffer = Buffer.alloc(0);

@@ -1,7 +1,6 @@
 import { outputOf } from '../../javascript/globals/standard-streams.js';
 import { ByteQueue } from '../../system/net/byte-queue.js';
 import type { GuestHost, Imports } from '../guest.js';
-import { ERRNO } from './errno.js';
 
 export const STDIN = 0;
 export const [STDOUT, STDERR] = [1, 2] as const;
@@ -24,9 +23,9 @@ export class StreamCalls {
     const { host, flags } = this;
     const calls = {
       fd_read: (fd: number, vectors: number, count: number, result: number) =>
-        fd === STDIN ? this.read(vectors, count, result) : ERRNO.EBADF,
+        fd === STDIN ? this.read(vectors, count, result) : host.errno.EBADF,
       fd_write: (fd: number, vectors: number, count: number, result: number) =>
-        fd === STDOUT || fd === STDERR ? this.write(fd, host.memory.gather(vectors, count), result) : ERRNO.EBADF,
+        fd === STDOUT || fd === STDERR ? this.write(fd, host.memory.gather(vectors, count), result) : host.errno.EBADF,
       fd_fdstat_get(fd: number, result: number) {
         host.memory.slice(result, FDSTAT_BYTES).fill(0)[2] = flags[fd]!;
         return 0;
@@ -45,7 +44,7 @@ export class StreamCalls {
 
   private read(vectors: number, count: number, result: number): number {
     const { host, input } = this;
-    if (input.length === 0 && this.flags[STDIN]! & NONBLOCK) return ERRNO.EAGAIN;
+    if (input.length === 0 && this.flags[STDIN]! & NONBLOCK) return host.errno.EAGAIN;
     return host.block(() => {
       if (input.length === 0) return false;
       const length = host.memory.scatter(vectors, count, (lengthMax) => input.take(Math.min(lengthMax, input.length)));

@@ -2,7 +2,6 @@ import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
 import { EPOCH_MS } from '../../system/process.js';
 import type { GuestHost, Imports } from '../guest.js';
-import { ERRNO } from './errno.js';
 
 const NS_PER_US = 1_000;
 const REALTIME = 0;
@@ -28,7 +27,7 @@ export class TimeCalls {
       return this.host.memory.setU64(result, clock === REALTIME ? this.distinct(time) : time * NS_PER_US);
     },
     poll_oneoff: (subscriptions: number, events: number, count: number, result: number) => {
-      if (count === 0) return ERRNO.EINVAL;
+      if (count === 0) return this.host.errno.EINVAL;
       const start = this.host.process.uptime();
       return this.host.block(() => this.poll(subscriptions, events, count, result, start));
     },

@@ -1,6 +1,7 @@
 import type { Checkpoint, Clients, Reply } from '../clients/clients.js';
 import type { Silence, UnknownOutcome } from '../clients/operation-ledger.js';
 import type { Probes } from '../clients/probes.js';
+import type { Observer } from '../config.js';
 import { UsageError } from '../errors.js';
 import type { FaultPeriod } from '../faults/fault-periods.js';
 import { isSparedByFaults } from '../faults/reachable-majority.js';
@@ -85,12 +86,12 @@ export class Aftermath {
     };
   }
 
-  /** Heals all faults, and continues until `steer` or a limit ends it. No result or observer sees the events. */
-  continue(steer: Steering): Continuation {
+  /** Heals all faults, and continues until `steer` or a limit ends it. Only `observer` sees the events. */
+  continue(steer: Steering, observer?: Observer): Continuation {
     const { system, driver } = this;
     const { kernel, faults, os } = system;
     this.result = detachedCopy(this.result, system);
-    kernel.recorder.reopen();
+    kernel.recorder.reopen(observer);
     kernel.choices.release();
     driver.loop.reopen();
     const probes = system.clients.startProbes();

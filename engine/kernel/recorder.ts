@@ -87,10 +87,11 @@ export class Recorder {
     this.hasListeners = true;
   }
 
-  /** Allows events after the end of the run, and hides them from the observer. */
-  reopen(): void {
+  /** Allows events after the end of the run, and shows them to `observer` in place of the run's own. */
+  reopen(observer?: SimulationConfig['observer']): void {
     this.stopping = this.stopped = false;
-    this.observer = undefined;
+    this.observer = observer;
+    this.hasListeners ||= observer !== undefined;
     this.isReopened = true;
   }
 

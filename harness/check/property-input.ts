@@ -82,7 +82,7 @@ function everHolds(condition: Condition, events: Events): boolean {
   return truth.now || events.some((event) => truth.at(event) || truth.now);
 }
 
-function described({ mark, event, name, node, detail }: EventPattern): string {
+export function described({ mark, event, name, node, detail }: EventPattern): string {
   const kind = mark === undefined ? `"${event}" event${name === undefined ? '' : ` of ${name}`}` : `mark "${mark}"`;
   return `${kind}${node === undefined ? '' : ` at ${node}`}${detail === undefined ? '' : ` with ${JSON.stringify(detail)}`}`;
 }

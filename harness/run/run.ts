@@ -202,8 +202,9 @@ export function finishRun(
 ): ScenarioRun {
   const [run, deferred] = simulation.runAndExamine(!explored?.cutShort, (aftermath) => {
     const later = deferredChecks(scenario, aftermath);
-    const judged = applyChecks(scenario, options, aftermath.result, watchOf?.(aftermath.result), explored);
-    return [account(judged, options, aftermath, repeater(scenario, options)), later] as const;
+    const watch = watchOf?.(aftermath.result);
+    const judged = applyChecks(scenario, options, aftermath.result, watch, explored);
+    return [account(judged, options, aftermath, repeater(scenario, options), watch?.events ?? []), later] as const;
   });
   return conclude(run, scenario, options, deferred);
 }

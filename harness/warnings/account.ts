@@ -1,12 +1,13 @@
 import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
-import type { Aftermath, Continuation } from '../../engine/control/aftermath.js';
-import { seconds, type HostServices, type Violation } from '../../engine/index.js';
+import type { Aftermath, Continuation, Steering } from '../../engine/control/aftermath.js';
+import { seconds, type HostServices, type ObservedEvent, type Violation } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
 import { patienceOf } from '../check/stalls.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import { asExpected, type JudgedRun, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
+import { AwaitedCondition } from './awaited-condition.js';
 import { findWarnings, healedNote, isMerelyLong, stallWarning, type Findings } from './find-warnings.js';
 import { lostCommits } from './lost-commits.js';
 import { NO_PROBES, Outstanding, resumedAt } from './outstanding.js';
@@ -23,8 +24,16 @@ export type Repeat = <T>(host: Pick<HostServices, 'locatedWaits'>, examine: (aft
 /**
  * Accounts for every operation of a run that its checks have passed, and diagnoses a liveness violation. If anything is
  * outstanding, the run is continued. If something then hangs, it is repeated to find the source line.
+ *
+ * @param events the events that the run's properties were checked against
  */
-export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermath, repeat: Repeat): ScenarioRun {
+export function account(
+  run: JudgedRun,
+  options: RunOptions,
+  aftermath: Aftermath,
+  repeat: Repeat,
+  events: readonly ObservedEvent[],
+): ScenarioRun {
   const [first] = run.violations;
   const isWanted = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
   const hasEnded = run.result.ending === 'finished' || run.verdict === 'ok';
@@ -32,7 +41,7 @@ export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermat
   if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)))
     return withStallWarnings(run, lostCommits(aftermath.trouble()));
   const locate = options.host?.locate ?? ((frame) => frame);
-  const follow = (one: Aftermath): Findings => followUp(run, one, locate);
+  const follow = (one: Aftermath): Findings => followUp(run, one, locate, AwaitedCondition.of(run, events));
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
   const unlocated = findings.outstanding.waits(findings.trouble).filter(({ stack }) => stack === undefined);
   if (findings.isConclusive && unlocated.length > 0) {
@@ -62,16 +71,36 @@ function mayContinue(run: JudgedRun, aftermath: Aftermath): boolean {
   );
 }
 
-function followUp(run: JudgedRun, aftermath: Aftermath, locate: Findings['locate']): Findings {
+function followUp(
+  run: JudgedRun,
+  aftermath: Aftermath,
+  locate: Findings['locate'],
+  awaited: Findings['awaited'],
+): Findings {
   const atEnd: Continuation = { trouble: aftermath.trouble(), probes: NO_PROBES };
   const outstanding = new Outstanding(run, atEnd.trouble);
   const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
+  const hasWorkload = (run.scenario.clients?.operations.length ?? 0) > 0;
+  const steer: Steering = (trouble, probes) => {
+    const next = outstanding.steer(trouble, probes);
+    if (next !== 'end' || awaited?.isPending(trouble) !== true) return next;
+    return hasWorkload ? 'probe' : 'wait';
+  };
   const impossible =
     nodeKindOf(run.scenario.protocol).isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
-  const later = isSettled(atEnd) ? atEnd : (impossible ?? aftermath.continue(outstanding.steer));
+  const isOver = steer(atEnd.trouble, NO_PROBES) === 'end';
+  const later = isOver ? atEnd : (impossible ?? aftermath.continue(steer, awaited?.observe));
   const isCutShort =
     (later.violation ?? later.obstacle) !== undefined || later.trouble.now - outstanding.end < CONCLUSIVE_MIN;
-  return { ...later, atEnd: atEnd.trouble, run, outstanding, locate, isConclusive: !isCutShort || isSettled(later) };
+  return {
+    ...later,
+    atEnd: atEnd.trouble,
+    run,
+    outstanding,
+    awaited,
+    locate,
+    isConclusive: !isCutShort || isSettled(atEnd) || isSettled(later),
+  };
 }
 
 function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle }: Findings): CheckCoverage[] {
@@ -101,18 +130,17 @@ function inOrder(warnings: readonly Warning[]): Warning[] {
 function withDiagnosis(
   violation: Violation,
   warnings: readonly Warning[],
-  { run, probes, outstanding }: Findings,
+  { run, probes, outstanding, awaited, trouble }: Findings,
 ): Violation {
-  const resumed = violation.property === 'progress' ? resumedAt(run, probes) : undefined;
+  const resumed = violation.property === 'progress' ? resumedAt(run, probes) : awaited?.heldAt;
   // One node may serve again while another is deadlocked.
-  if (resumed !== undefined && !warnings.some(({ kind }) => kind === 'hang'))
-    return {
-      ...violation,
-      diagnosis: `service is late, not stuck: it resumed at ${roughly(resumed)}${resumed > outstanding.end ? healedNote(outstanding) : ''}`,
-      cause: 'late',
-    };
+  if (resumed !== undefined && !warnings.some(({ kind }) => kind === 'hang')) {
+    const late = awaited ? 'the condition is late, not stuck: it held' : 'service is late, not stuck: it resumed';
+    const healed = resumed > outstanding.end ? healedNote(outstanding) : '';
+    return { ...violation, diagnosis: `${late} at ${roughly(resumed)}${healed}`, cause: 'late' };
+  }
   const stuck = warnings.find(({ kind }) => kind === 'hang' || (kind === 'stall' && violation.property === 'progress'));
-  if (stuck === undefined) return violation;
+  if (stuck === undefined) return awaited ? { ...violation, diagnosis: awaited.waitingText(trouble) } : violation;
   return {
     ...violation,
     diagnosis: stuck.message,

@@ -12,6 +12,7 @@ import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses } from './excuses.js';
 import { lostCommits } from './lost-commits.js';
+import type { AwaitedCondition } from './awaited-condition.js';
 import type { Outstanding } from './outstanding.js';
 import { atLine, errorKey, oneLine, roughly } from './warning-text.js';
 import type { Warning } from './warning.js';
@@ -24,6 +25,7 @@ export interface Findings extends Continuation {
   /** The state before the continuation. */
   readonly atEnd: ProgramTrouble;
   readonly outstanding: Outstanding;
+  readonly awaited: AwaitedCondition | undefined;
   /** False if the continuation was cut too short to tell late from never. */
   readonly isConclusive: boolean;
   readonly locate: (frame: StackFrame) => StackFrame;

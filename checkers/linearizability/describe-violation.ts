@@ -60,6 +60,10 @@ function neverWritten({ model, failing, all, aborted }: Stuck, wanted: unknown):
   const what = showExactly(wanted);
   const failed = writersOf(model, aborted, wanted).find((writer) => writer.call < failing.return);
   if (failed !== undefined) return `saw ${what}, which was only written by the failed ${describe(model, failed)}`;
+  // With its result left out, a refused compare-and-set declares the value that it tried to write.
+  const attempts = all.map((operation): Operation => ({ ...operation, outcome: 'ok', output: undefined }));
+  const refused = writersOf(model, attempts, wanted).find((writer) => writer.call < failing.return);
+  if (refused !== undefined) return `saw ${what}, which was only written by the refused ${describe(model, refused)}`;
   const later = writers[0];
   if (later === undefined) return `saw ${what}, which was never written`;
   return `returned before ${describe(model, later)} was invoked at ${moment(later.invokedAt, later.call, all)}`;

@@ -85,7 +85,7 @@ function returnedBy(operation: ShownOperation, cut: number): boolean {
 
 function label(operation: ShownOperation): string {
   if (operation.outcome === 'unknown') return `${operation.text} ?`;
-  if (operation.outcome === 'open') return operation.text;
+  if (operation.outcome === 'open' || operation.text.endsWith(' refused')) return operation.text;
   if (operation.outcome === 'failed') return `${operation.text} failed`;
   return operation.output !== undefined && operation.text.includes('→ ') ? operation.text : `${operation.text} ok`;
 }

@@ -52,9 +52,13 @@ function withContradicted(listed: readonly number[], judgement: Judgement | null
       one.type === 'invoke' &&
       plainEquals(one.key as Plain, key as Plain) &&
       seen.some((value) => value !== null && plainEquals(value, writtenBy(one))) &&
-      completionOf(history, i)?.type === 'fail',
+      isRefusal(completionOf(history, i)),
   );
   return [...failed.map(({ index }) => index), ...involved];
+}
+
+function isRefusal(completion: History[number] | undefined): boolean {
+  return completion?.type === 'fail' || (completion?.f === 'cas' && completion.value === false);
 }
 
 function writtenBy({ f, value }: History[number]): Plain {

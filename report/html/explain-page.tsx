@@ -16,6 +16,7 @@ import { Plot } from './plot.js';
  */
 export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (file: string) => string): string {
   const { file, property, message, keySteps = [], needed, sufficient, turning, turned, chain, mistake } = explanation;
+  const { suspects = [] } = explanation;
   const title = `✗ ${property ?? 'a failure'}: ${repro.scenario}`;
   const about = [`seed ${repro.seed}`, repro.bug === undefined ? '' : `planted bug ${repro.bug}`, file];
   const [which, ...sets] = sufficient === undefined ? [] : sufficientText(sufficient);
@@ -28,6 +29,19 @@ export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (fi
         <>
           <h2>Key steps</h2>
           <ChainDiagram chain={keySteps} message={message} hrefOf={hrefOf} />
+        </>
+      )}
+      {suspects.length === 0 ? null : (
+        <>
+          <h2>Suspects</h2>
+          <ul>
+            {suspects.map((suspect) => (
+              <li>
+                {suspect.file}:{suspect.line}: {suspect.says}
+                <pre>{suspect.code}</pre>
+              </li>
+            ))}
+          </ul>
         </>
       )}
       {which === undefined ? null : (

@@ -10,7 +10,8 @@ import { formatPlain } from '../../engine/content/format-plain.js';
  * system, the part is added unless the text already names it.
  */
 export function describeViolation({ property, message, part }: Violation): string {
-  const text = message.startsWith(property) ? message : `${property}: ${message}`;
+  const isNamed = message.startsWith(property) || message.startsWith(`not ${property}`);
+  const text = isNamed ? message : `${property}: ${message}`;
   return part === undefined || property.startsWith(`${part}/`) || message.includes(` boundary of ${part}`)
     ? text
     : `${text} (in ${part})`;

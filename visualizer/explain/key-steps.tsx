@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { legible } from '../../checkers/report/legible.js';
+import type { SourcePosition, Suspect } from '../../diagnosis/index.js';
 import { formatSeconds } from '../../engine/time.js';
 import { useRun } from '../app/view-context.js';
 import { revealLine } from '../events/story-panel.js';
@@ -25,6 +26,18 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
   const chosen = steps.find((step) => step === clicked.value && step.at === player.cursor.value);
   const past = steps.filter(({ at }) => at <= player.cursor.value);
   const hasSource = ({ source }: PlacedStep): boolean => source !== undefined;
+  const suspects = model.record.explanation?.suspects ?? [];
+  const suspect = useSignal<{ readonly index: number; readonly at: number } | null>(null);
+  const shownSuspect = suspect.value?.at === player.cursor.value ? suspect.value.index : -1;
+  const showSuspect = (index: number): void => {
+    const at = model.positionOf(suspects[index]!.event ?? 0) ?? player.cursor.value;
+    suspect.value = { index, at };
+    goTo(view, at);
+  };
+  const showStep = (step: PlacedStep): void => {
+    [suspect.value, clicked.value] = [null, step];
+    goTo(view, step.at);
+  };
   const coded = chosen ?? past.findLast(hasSource) ?? past.at(-1) ?? steps.find(hasSource);
   const current = chosen ?? past.at(-1);
   const list = useRef<HTMLOListElement>(null);
@@ -49,17 +62,18 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
                 type="button"
                 class="story-line"
                 aria-current={step === current ? 'step' : undefined}
-                onClick={() => goTo(view, (clicked.value = step).at)}
+                onClick={() => showStep(step)}
               >
                 <span class="step-number">{i + 1}</span>
                 <time>{formatSeconds(model.timeOf(step.at))}</time>
                 <span class="grow">
-                  {legible(step.says)} <Location step={step} />
+                  {legible(step.says)} <Location position={step.source?.statement ?? step.source} />
                 </span>
               </button>
             </li>
           ))}
         </ol>
+        <Suspects suspects={suspects} shown={shownSuspect} onShow={showSuspect} />
         {keySteps?.isTraced === false ? (
           <p class="footnote">
             This run could not be traced, so these are its last faults and the violation’s direct causes.
@@ -68,15 +82,43 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
           <p class="footnote">For the source lines, export the repro and pass it to “splitbrain open”.</p>
         ) : null}
       </section>
-      {steps.some(hasSource) ? <SourcePanel source={coded!.source} number={steps.indexOf(coded!) + 1} /> : null}
+      {shownSuspect >= 0 ? (
+        <SourcePanel source={{ handler: '', ...suspects[shownSuspect]! }} title="Suspect" />
+      ) : steps.some(hasSource) ? (
+        <SourcePanel source={coded!.source} title={`Step ${steps.indexOf(coded!) + 1}`} />
+      ) : null}
     </>
   );
 }
 
+interface SuspectProps {
+  readonly suspects: readonly Suspect[];
+  /** The index of the suspect whose source is shown, or -1. */
+  readonly shown: number;
+  readonly onShow: (index: number) => void;
+}
+
+function Suspects({ suspects, shown, onShow }: SuspectProps): JSX.Element | null {
+  return suspects.length === 0 ? null : (
+    <ul class="suspects" aria-label="Suspects">
+      {suspects.map((suspect, i) => (
+        <li key={i}>
+          <button type="button" class="story-line" aria-pressed={i === shown} onClick={() => onShow(i)}>
+            <strong>Suspect</strong>
+            <span class="grow">
+              {legible(suspect.says)} <Location position={suspect} />
+            </span>
+          </button>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 /** The file's name without its folders, which the source panel shows. */
-function Location({ step: { source } }: { readonly step: PlacedStep }): JSX.Element | null {
-  if (source === undefined) return null;
-  const { file, line } = source.statement ?? source;
+function Location({ position }: { readonly position: SourcePosition | undefined }): JSX.Element | null {
+  if (position === undefined) return null;
+  const { file, line } = position;
   return (
     <code>
       {file.split(/[\\/]/).at(-1)}:{line}

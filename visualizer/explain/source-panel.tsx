@@ -6,10 +6,10 @@ import { useRun } from '../app/view-context.js';
 /** Shows the lines around the start of a step and around its decisive statement, and scrolls to the statement. */
 export function SourcePanel({
   source,
-  number,
+  title,
 }: {
   readonly source: StepSource | undefined;
-  readonly number: number;
+  readonly title: string;
 }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -20,7 +20,7 @@ export function SourcePanel({
   return (
     <section class="panel source" aria-label="Source">
       <header class="panel-head">
-        <h2>Step {number}</h2>
+        <h2>{title}</h2>
         {source === undefined ? null : <code>{sourceText(source)}</code>}
       </header>
       <div class="scroll-y" ref={box} tabIndex={0} role="group" aria-label="Source lines">

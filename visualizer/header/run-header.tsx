@@ -3,7 +3,7 @@ import type { TraceFooter, Violation } from '../../engine/index.js';
 import { formatFrame } from '../../engine/stack-frames.js';
 import type { Published } from '../../report/embed/embed-run.js';
 import { describeViolation } from '../../report/model/sentences.js';
-import { shownVerdict, VERDICT_SIGNS } from '../../report/model/shown-verdict.js';
+import { shownVerdict, VERDICT_SIGNS, violationsText } from '../../report/model/shown-verdict.js';
 import { ExportMenu } from './export-menu.js';
 import { SettingsMenu } from './settings-menu.js';
 import { ViewButtons } from './view-buttons.js';
@@ -112,26 +112,22 @@ function VerdictBadge(): JSX.Element {
   const { footer, about } = model.record;
   const verdict = shownVerdict(footer);
   const isExpected = footer.verdict === 'violation' && about?.expected === true;
-  const properties = [...new Set(footer.violations.map((violation) => violation.property))];
+  const isViolated = footer.violations.length > 0;
   return (
     <p class={`verdict ${isExpected ? 'expected' : verdict}`} data-testid="verdict">
       <span class="verdict-sign" aria-hidden="true">
         {isExpected ? '✓' : VERDICT_SIGNS[verdict]}
       </span>
       <span>
-        <strong>
-          {verdict}
-          {isExpected ? ', as expected' : ''}
-        </strong>
-        {properties.length === 0
-          ? verdictSuffix(footer)
-          : `: ${properties.slice(0, 2).join(', ')}${properties.length > 2 ? ' …' : ''}`}
+        <strong>{isViolated ? violationsText(footer.violations) : verdict}</strong>
+        {isViolated ? null : verdictSuffix(footer)}
+        {isExpected ? ', as expected' : null}
       </span>
     </p>
   );
 }
 
-function verdictSuffix({ verdict, ending, notChecked = [], warnings }: TraceFooter): string {
+function verdictSuffix({ verdict, ending, notChecked = [], stalls, warnings = stalls }: TraceFooter): string {
   if (warnings !== undefined) return ', but no violation';
   if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
   return verdict === 'ok' && notChecked.length === 0 ? ': no violation found' : '';
@@ -174,14 +170,16 @@ function ViolationLine(props: { readonly violation: Violation }): JSX.Element {
   const view = useRun();
   const { violation } = props;
   const place = view.model.placeOf(violation);
+  const text = describeViolation(violation);
+  const name = text.startsWith(violation.property) ? violation.property : `not ${violation.property}`;
   return (
     <li>
       <span aria-hidden="true" class="sign">
         ✗
       </span>
       <span>
-        <strong>{violation.property}</strong>
-        {describeViolation(violation).slice(violation.property.length)}
+        <strong>{name}</strong>
+        {text.slice(name.length)}
         {violation.stack === undefined ? null : (
           <code class="stack">{violation.stack.map(formatFrame).join('\n')}</code>
         )}

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { shownVerdict, violationsText } from '../../report/model/shown-verdict.js';
 import { useRun, useRunComputed } from '../app/view-context.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { BrandLink } from './run-header.js';
@@ -30,16 +31,19 @@ export function StageHeader(props: {
   );
 }
 
-/** Names the violated properties, but only once playback has reached the violation. */
+/** Names the violated properties, but only once playback has reached the violation. A warning shows at the end. */
 function ViolationBadge(): JSX.Element | null {
   const { model, player } = useRun();
-  const violated = useRunComputed(() => {
-    const reached = model.record.footer.violations.filter((one) => model.placeOf(one) <= player.cursor.value);
-    return [...new Set(reached.map(({ property }) => property))].slice(0, 2).join(', ');
+  const { footer } = model.record;
+  const text = useRunComputed(() => {
+    const reached = footer.violations.filter((one) => model.placeOf(one) <= player.cursor.value);
+    if (reached.length > 0) return `✗ ${violationsText(reached)}`;
+    const isOver = player.cursor.value === model.events.length - 1;
+    return isOver && shownVerdict(footer) === 'warning' ? '! warning' : '';
   }).value;
-  return violated === '' ? null : (
+  return text === '' ? null : (
     <p class="stage-violation" data-testid="verdict">
-      ✗ violated: {violated}
+      {text}
     </p>
   );
 }

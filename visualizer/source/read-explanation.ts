@@ -1,3 +1,4 @@
+import type { Suspect } from '../../diagnosis/explain/suspects/suspect.js';
 import type { Comparison, PageExplanation, SourceLines } from '../../report/embed/page-explanation.js';
 import { isObject, isStrings } from '../../report/model/json-object.js';
 import { inflate } from './inflate.js';
@@ -15,12 +16,18 @@ export async function readExplanation(embedded: unknown): Promise<PageExplanatio
   const { keySteps, sources } = data;
   if (!Array.isArray(keySteps) || !keySteps.every(isStep) || !areSources(sources)) return undefined;
   const comparison = readComparison(data['comparison']);
-  return { keySteps, sources, ...(comparison && { comparison }) };
+  const suspects = Array.isArray(data['suspects']) ? data['suspects'].filter(isSuspect) : [];
+  return { keySteps, suspects, sources, ...(comparison && { comparison }) };
 }
 
 function isStep(step: unknown): step is PageExplanation['keySteps'][number] {
   if (!isObject(step) || typeof step['event'] !== 'number' || typeof step['says'] !== 'string') return false;
   return isPositionOrAbsent(step['source']);
+}
+
+function isSuspect(suspect: unknown): suspect is Suspect {
+  if (!isObject(suspect) || typeof suspect['says'] !== 'string') return false;
+  return isPositionOrAbsent(suspect) && typeof (suspect['code'] ?? '') === 'string';
 }
 
 function isPositionOrAbsent(position: unknown): boolean {

@@ -44,11 +44,11 @@ export function drawHeartbeats(
       context.fillRect(from, y + (isThin ? 4 : 8), Math.max(3, to - from), isThin ? HEIGHT / 2 : HEIGHT);
       const text = `${count} ${count === 1 ? 'heartbeat' : 'heartbeats'}`;
       if (isThin || widthOf(context, text) + 8 > to - from) continue;
-      space.reserve({ left: from + 6, top: y + 5, width: widthOf(context, text) + 6, height: 11 });
+      if (!space.claim({ left: from + 6, top: y + 8, width: widthOf(context, text) + 6, height: 11 })) continue;
       context.fillStyle = theme['--panel'];
-      context.fillRect(from + 6, y + 5, widthOf(context, text) + 6, 11);
+      context.fillRect(from + 6, y + 8, widthOf(context, text) + 6, 11);
       context.fillStyle = theme['--ink-2'];
-      context.fillText(text, from + 9, y + 11);
+      context.fillText(text, from + 9, y + 14);
     }
   }
 }

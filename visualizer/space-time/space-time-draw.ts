@@ -7,6 +7,7 @@ import { messageLabel } from '../../report/model/message-label.js';
 import { isCallTimeout } from '../../report/model/sentences.js';
 import { crossAt, fillTriangle, outlinedText, strokeSegments, type Segment } from '../canvas/pen.js';
 import { drawFaults, drawLanes, drawLaneLabels, drawParts, drawTicks } from './space-time-lanes.js';
+import { numberBoxes } from './draw-numbers.js';
 import { drawHeartbeats } from './heartbeat-bands.js';
 import { type Drawing, GUTTER, legSegment, rightOfGutter } from './space-time-geometry.js';
 import type { ColourName, Theme } from '../app/theme.js';
@@ -56,10 +57,15 @@ interface DrawOptions {
   readonly differsAt: number | null;
   /** Logical clocks count heartbeats, which are then drawn, but not marks and timers, which are then hidden. */
   readonly showsClocks: boolean;
+  /** The events that the overlay numbers. No label is drawn below a number. */
+  readonly numbered?: readonly { readonly at: number }[] | undefined;
 }
 
 /** Draws the static layer: everything that does not depend on the cursor. */
-export function drawSpaceTime(drawing: Drawing, { foldsHeartbeats, differsAt, showsClocks }: DrawOptions): Drawn {
+export function drawSpaceTime(
+  drawing: Drawing,
+  { foldsHeartbeats, differsAt, showsClocks, numbered = [] }: DrawOptions,
+): Drawn {
   const { context, axis, geometry } = drawing;
   drawParts(drawing);
   drawTicks(drawing);
@@ -67,6 +73,7 @@ export function drawSpaceTime(drawing: Drawing, { foldsHeartbeats, differsAt, sh
   return rightOfGutter(context, geometry, () => {
     drawLanes(drawing);
     const space = new LabelSpace();
+    for (const box of numberBoxes(drawing, numbered)) space.reserve(box);
     const { legs, ...drawn } = drawMessages(drawing, foldsHeartbeats && !showsClocks, space);
     if (!showsClocks) drawPoints(drawing, space);
     drawViolations(drawing);

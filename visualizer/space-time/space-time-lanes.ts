@@ -8,6 +8,7 @@ import { shortened, widthOf } from '../canvas/text-width.js';
 
 /** A fault band narrower than this, in pixels, has no label. */
 const LABEL_MIN = 34;
+const LABEL_STEP = 4;
 /** The space reserved for a tick label, in pixels. */
 const TICK_WIDTH = 96;
 
@@ -189,15 +190,18 @@ function drawLabel(
   context: CanvasRenderingContext2D,
   space: LabelSpace,
   text: string,
-  x: number,
+  from: number,
   y: number,
   room: number,
   ground: string,
   ink: string,
 ): void {
   const width = widthOf(context, text);
-  if (width + 8 > room) return;
-  space.reserve({ left: x - 4, top: y - 7, width: width + 8, height: 14 });
+  // The label moves to the right until it is clear of the others.
+  const end = from + room - width - 8;
+  let x = from;
+  while (x <= end && !space.claim({ left: x - 4, top: y - 7, width: width + 8, height: 14 })) x += LABEL_STEP;
+  if (x > end) return;
   context.fillStyle = ground;
   context.fillRect(x - 4, y - 7, width + 8, 14);
   context.fillStyle = ink;

@@ -53,7 +53,12 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
         void [axis.from.value, axis.to.value, axis.mode.value, theme.value, foldsHeartbeats.value, shownClock.value],
       draw(context) {
         geometry.current = geometryOf(model, axis, size.width, size.height);
-        const how = { foldsHeartbeats: foldsHeartbeats.value, differsAt, showsClocks: shownClock.value !== null };
+        const how = {
+          foldsHeartbeats: foldsHeartbeats.value,
+          differsAt,
+          showsClocks: shownClock.value !== null,
+          numbered,
+        };
         const result = drawSpaceTime({ context, model, axis, geometry: geometry.current, theme: theme.value }, how);
         if (!sameCounts(result, drawn.peek())) drawn.value = result;
       },

@@ -1,27 +1,54 @@
+import type { Explanation } from '../diagnosis/explain/explanation.js';
+import type { RunReport } from '../report/json/reports.js';
 import { widthOf } from '../report/text/layout.js';
 import { runScreen, withoutCauses } from '../report/text/run-screen.js';
 import { taskOptions, type CommandContext } from './context.js';
 
-/**
- * Replays a repro and prints the run. If the repro has been minimized, the causes of the failure are left out here,
- * because `briefExplanation` reports them.
- */
-export async function printRepro(
-  file: string,
-  isMinimized: boolean,
-  { terminal, pool }: CommandContext,
-): Promise<void> {
-  const { run } = await pool.submit({ kind: 'replay', file, colour: terminal.colour, columns: widthOf(terminal, 4) });
-  terminal.out(`${runScreen(isMinimized ? withoutCauses(run) : run, terminal)}\n`);
+export const FULL_HELP = 'print the whole run and explanation of a failure, not only the short report';
+
+export interface ReportFlags {
+  readonly workers: number;
+  readonly full?: boolean | undefined;
+}
+
+async function replayed(file: string, { terminal, pool }: CommandContext): Promise<RunReport> {
+  return (await pool.submit({ kind: 'replay', file, colour: terminal.colour, columns: widthOf(terminal, 4) })).run;
+}
+
+/** Replays a repro that has not been minimized, and prints the run. */
+export async function printRepro(file: string, context: CommandContext): Promise<void> {
+  context.terminal.out(`${runScreen(await replayed(file, context), context.terminal)}\n`);
 }
 
 /**
- * Formats the explanation that `fuzz` and `shrink` print below a minimized run. Returns an empty string if there is no
- * explanation.
+ * Prints the report of a minimized repro. If the failure cannot be explained, it prints the run.
+ *
+ * @param details lines to show before the commands
  */
-export async function briefExplanation(file: string, workers: number, context: CommandContext): Promise<string> {
-  const { explainBriefly } = await import('../runner/tasks/campaign/explain.js');
+export async function printFailure(
+  file: string,
+  details: readonly string[],
+  flags: ReportFlags,
+  context: CommandContext,
+): Promise<void> {
+  const { terminal } = context;
+  const run = await replayed(file, context);
+  const explanation = await explanationOf(file, flags, context);
+  if (explanation === null) return terminal.out(runScreen(run, terminal, false, details));
+  const { failureReport } = await import('../report/text/failure-report.js');
+  if (flags.full !== true) return terminal.out(failureReport(run, explanation, terminal, details));
   const { explanationLines } = await import('../report/text/explain-screen.js');
-  const explanation = await explainBriefly(file, taskOptions(context, workers));
-  return explanation === null ? '' : `${explanationLines(explanation, context.terminal).join('\n')}\n`;
+  const screen = runScreen(withoutCauses(run), terminal, false, details);
+  terminal.out([screen, '', ...explanationLines(explanation, terminal, true), ''].join('\n'));
+}
+
+/** Returns null if the failure has no explanation, or if the user has interrupted the command. */
+export async function explanationOf(
+  file: string,
+  { workers, full }: ReportFlags,
+  context: CommandContext,
+): Promise<Explanation | null> {
+  if (context.signal.aborted) return null;
+  const { explainMinimized } = await import('../runner/tasks/campaign/explain.js');
+  return explainMinimized(file, taskOptions(context, workers), full !== true);
 }

@@ -1,14 +1,14 @@
 import { legible } from '../../checkers/report/legible.js';
 import { explainForPage } from '../../runner/workers/jobs/explain-for-page.js';
 import { reportOf } from '../../runner/workers/jobs/run-job.js';
-import { withSourceFiles } from '../../runner/workers/jobs/step-sources.js';
+import { locatedSuspects, withSourceFiles } from '../../runner/workers/jobs/step-sources.js';
 import { locateFrame } from '../../runner/input/loading/user-sources.js';
-import { keyStepLines } from '../../report/text/explain-screen.js';
+import { failureReport } from '../../report/text/failure-report.js';
 import { widthOf } from '../../report/text/layout.js';
-import { runScreen, withoutCauses } from '../../report/text/run-screen.js';
+import { runScreen } from '../../report/text/run-screen.js';
 import { silentTerminal, type Terminal } from '../../report/text/terminal.js';
 import type { Scenario } from '../../harness/index.js';
-import { keyStepsOf } from '../../diagnosis/explain/chain.js';
+import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { recordNarration } from '../../report/model/record-narration.js';
 import { runRepro, type Repro } from '../../diagnosis/index.js';
@@ -23,7 +23,7 @@ export interface Advice {
 
 const READ_ONLY = 'A test wrote this page, which does not contain the scenario, so you cannot change the run here.';
 
-/** Runs a repro and formats it as the CLI would: the run, the lines that `more` returns, and the key steps. */
+/** Runs a repro and formats it as the CLI would: the default report, followed by the lines that `more` returns. */
 export function failureText(
   scenario: Scenario,
   repro: Repro,
@@ -37,7 +37,8 @@ export function failureText(
     executionMode: level === 'states' ? 'recorded' : 'direct',
     host,
   });
-  const keySteps = run.verdict === 'violation' ? withSourceFiles(keyStepsOf(scenario, repro, { host })) : [];
+  const found = run.verdict === 'violation' ? keyFindingsOf(scenario, repro, { host }) : { keySteps: [], suspects: [] };
+  const story = { keySteps: withSourceFiles(found.keySteps), suspects: locatedSuspects(found.suspects) };
   const partsOf = () => ({
     ...pageParts(run, repro.settings ?? {}, repro),
     ...explainForPage(run, repro, host, false),
@@ -51,8 +52,8 @@ export function failureText(
       ...(page === undefined ? {} : { htmlFile: page, partsOf }),
     };
     const report = reportOf(run, {}, level, outputs, { reproduce, look });
-    if (keySteps.length === 0) return [runScreen(report, terminal), ...more(terminal)];
-    return [runScreen(withoutCauses(report), terminal), ...more(terminal), ...keyStepLines(keySteps, terminal)];
+    const screen = story.keySteps.length > 0 ? failureReport(report, story, terminal) : runScreen(report, terminal);
+    return [screen, ...more(terminal)];
   });
 }
 

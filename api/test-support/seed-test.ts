@@ -1,6 +1,6 @@
 import { quoted } from '../../diagnosis/repro/typescript-text.js';
 import { flowed, wrapped } from '../../report/text/layout.js';
-import { shrunkLine } from '../../report/text/fuzz-screen.js';
+import { shrunkText } from '../../report/text/fuzz-screen.js';
 import { shown } from '../../runner/input/files/files.js';
 import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
 import type { Terminal } from '../../report/text/terminal.js';
@@ -143,7 +143,7 @@ function textOf(
 ): string {
   const { seed } = outcome;
   const more = (terminal: Terminal): string[] => [
-    ...(small === null ? [] : [shrunkLine(small, `seed ${seed}`, terminal)]),
+    ...(small === null ? [] : [`  ${shrunkText(small)}`]),
     ...(PLANNER_SETTING in settings
       ? flowed(
           'planner',

@@ -17,7 +17,7 @@ import {
   timeOption,
   workersOption,
 } from '../options.js';
-import { briefExplanation } from '../print-failure.js';
+import { explanationOf } from '../print-failure.js';
 import { isScript } from '../../runner/input/files/files.js';
 
 interface ExploreFlags extends TaskFlags<Omit<ExploreOptions, 'bounds' | 'timeMs' | 'memoryBytes'>> {
@@ -103,7 +103,7 @@ function targetOf(scenario: string | undefined, { from, at }: ExploreFlags): str
 }
 
 async function runExplore(target: string, flags: ExploreFlags, context: CommandContext): Promise<ExitCode> {
-  const { terminal, signal } = context;
+  const { terminal } = context;
   const { bound, time, memory, workers, json, from: _, ...given } = flags;
   const { explore } = await import('../../runner/tasks/explore/explore.js');
   const report = await explore(target, {
@@ -119,8 +119,9 @@ async function runExplore(target: string, flags: ExploreFlags, context: CommandC
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
   else {
     terminal.out((await import('../../report/text/explore-screen.js')).exploreScreen(report, terminal));
-    if (failing !== undefined && !signal.aborted)
-      terminal.out(`\n${(await briefExplanation(failing, workers, context)).trimEnd()}`);
+    const explanation = failing === undefined ? null : await explanationOf(failing, { workers }, context);
+    const { briefStoryLines } = await import('../../report/text/explain-screen.js');
+    if (explanation !== null) terminal.out(['', ...briefStoryLines(explanation, terminal)].join('\n'));
   }
   return report.interrupted ? EXIT.interrupted : EXIT[report.verdict];
 }

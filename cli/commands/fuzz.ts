@@ -7,7 +7,7 @@ import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../runner/tasks/defaults.js';
 import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { addedLines } from '../../report/text/added-lines.js';
-import { foundLines, fuzzScreen, shrunkLine, unfinishedLine } from '../../report/text/fuzz-screen.js';
+import { foundLines, foundText, fuzzScreen, unfinishedLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
 import { type CommandContext, type TaskFlags, taskOptions, withPool } from '../context.js';
@@ -25,7 +25,7 @@ import {
   timeOption,
   workersOption,
 } from '../options.js';
-import { briefExplanation, printRepro } from '../print-failure.js';
+import { FULL_HELP, printFailure, printRepro, type ReportFlags } from '../print-failure.js';
 import { printInputError } from '../print-input-error.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Repro } from '../../diagnosis/index.js';
@@ -36,6 +36,7 @@ interface FuzzFlags extends TaskFlags<Omit<FuzzOptions, 'timeMs' | 'onFailure'>>
   readonly junit?: string;
   readonly html?: string;
   readonly watch?: boolean;
+  readonly full?: boolean;
 }
 
 export function addFuzz(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
@@ -57,6 +58,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
     .option('-k, --keep-going', 'continue after failures, and group them by cause')
+    .option('--full', FULL_HELP)
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
@@ -117,7 +119,7 @@ async function runFuzz(
   context: CommandContext,
   failedSeeds: string[] | null,
 ): Promise<ExitCode> {
-  const { json, junit, watch, time, workers, pool: _, html: __, ...given } = flags;
+  const { json, junit, watch, time, workers, full, pool: _, html: __, ...given } = flags;
   const { fuzzKnownFirst } = await import('../../runner/tasks/campaign/fuzz.js');
   const options = { ...given, ...(time !== undefined && { timeMs: time }), ...taskOptions(context, workers) };
   const { terminal } = context;
@@ -125,7 +127,8 @@ async function runFuzz(
     // Otherwise the full report follows at once.
     if (flags.shrink === false && flags.keepGoing !== true) return;
     if (json === true) terminal.err(foundLines(failure, terminal));
-    else terminal.out(`${foundLines(failure, terminal)}\n`);
+    else if (flags.keepGoing === true) terminal.out(`${foundLines(failure, terminal)}\n`);
+    else terminal.out(foundText(failure));
   };
   const { writeErrors, ...report } = await fuzzKnownFirst(target, { ...options, onFailure }, failedSeeds);
   failedSeeds?.unshift(...report.failures.map(({ seed }) => seed));
@@ -137,7 +140,7 @@ async function runFuzz(
   if (saved !== undefined) rememberFailure(saved);
   else if (report.warnings !== undefined) await rememberRun(report.warnings[0]!.repro as unknown as Repro);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
-  else await print(report, workers, context);
+  else await print(report, { workers, full }, context);
   const isWritten = junit === undefined || (await writeJunit(junit, report, flags, context));
   const isDrawn = await writeMatrix(report, flags, context);
 
@@ -175,8 +178,8 @@ function worstFailure({ failures, causes }: FuzzReport): FuzzReport['failures'][
   return failures.find(({ seed }) => seed === causes[0]?.seeds[0]);
 }
 
-async function print(report: FuzzReport, workers: number, context: CommandContext): Promise<void> {
-  const { terminal, signal } = context;
+async function print(report: FuzzReport, flags: ReportFlags, context: CommandContext): Promise<void> {
+  const { terminal } = context;
   const first = worstFailure(report);
   // Two kinds of failure cannot be replayed: one whose run never finished (so it has no digest), and one whose repro
   // file could not be written.
@@ -186,13 +189,9 @@ async function print(report: FuzzReport, workers: number, context: CommandContex
     const what = { kind: 'stray', scenario: report.scenario, seed, verdict: 'violation' } as const;
     const screen = runawayScreen({ ...what, expected: false, digest: null, violations, reproduce }, terminal);
     terminal.out(`${[screen, ...addedLines(added, terminal)].join('\n')}\n`);
-  } else if (first !== undefined) {
-    const { small } = first;
-    await printRepro(small?.repro ?? first.repro, small !== undefined, context);
-    if (small !== undefined) terminal.out(`${shrunkLine(small, first.repro, terminal)}\n`);
-    if (small !== undefined && !signal.aborted) terminal.out(await briefExplanation(small.repro, workers, context));
-  }
-  terminal.out(fuzzScreen(report, terminal, 1));
+  } else if (first?.small !== undefined) await printFailure(first.small.repro, [], flags, context);
+  else if (first !== undefined) await printRepro(first.repro, context);
+  terminal.out(fuzzScreen(report, terminal, 1, flags.full));
   if (!report.interrupted) return;
   const small = report.failures.findLast((failure) => failure.small !== undefined)?.small;
   if (small !== undefined) terminal.out(unfinishedLine(small.repro, terminal));

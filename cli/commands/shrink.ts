@@ -2,15 +2,15 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { ShrinkOptions } from '../../runner/tasks/campaign/shrink.js';
 import { SHRINK_RUNS } from '../../runner/tasks/defaults.js';
-import { shrunkLine, unfinishedLine } from '../../report/text/fuzz-screen.js';
+import { shrunkText, unfinishedLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure, rememberFailure } from '../latest-failure.js';
 import { countOption, workersOption } from '../options.js';
-import { briefExplanation, printRepro } from '../print-failure.js';
+import { FULL_HELP, printFailure } from '../print-failure.js';
 
-type ShrinkFlags = TaskFlags<ShrinkOptions>;
+type ShrinkFlags = TaskFlags<ShrinkOptions> & { readonly full?: boolean };
 
 export function addShrink(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -26,6 +26,7 @@ export function addShrink(program: Command, context: CommandContext, done: (code
     .option('-n, --runs <n>', 'maximum number of runs', countOption, SHRINK_RUNS)
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--yaml', 'write commented YAML (implied if the output file ends in .yaml)')
+    .option('--full', FULL_HELP)
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
@@ -41,17 +42,18 @@ Examples:
 
 async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, signal } = context;
-  const { json, workers, ...options } = flags;
+  const { json, workers, full, ...options } = flags;
   const { shrink } = await import('../../runner/tasks/campaign/shrink.js');
   const { interrupted, ...report } = await shrink(file, { ...options, ...taskOptions(context, workers) });
   rememberFailure(report.repro);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
   else {
-    await printRepro(report.repro, true, context);
-    if (report.repro !== file) terminal.out(`${shrunkLine(report, file, terminal)}\n`);
-    if (report.test !== undefined) terminal.out(`${label('wrote', report.test, terminal)}\n`);
+    const details = [
+      ...(report.repro === file ? [] : [`  ${shrunkText(report)}`]),
+      ...(report.test === undefined ? [] : [label('wrote', report.test, terminal)]),
+    ];
+    await printFailure(report.repro, details, { workers, full }, context);
     if (interrupted) terminal.out(unfinishedLine(report.repro, terminal));
-    else terminal.out((await briefExplanation(report.repro, workers, context)).trimEnd());
   }
   return signal.aborted ? EXIT.interrupted : EXIT.ok;
 }

@@ -16,10 +16,15 @@ export function mergeParallel(links: readonly ChainLink[]): ChainLink[] {
 function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   if (a.message === undefined || b.message === undefined || a.message.says !== b.message.says) return null;
   const [sameFrom, sameAt] = [String(a.message.from) === String(b.message.from), String(a.at) === String(b.at)];
-  if (sameFrom && sameAt) return a.did === b.did ? b : null;
-  if (sameFrom && a.did === b.did) return linkOf({ ...b, at: [...new Set([...a.at, ...b.at])] });
+  const events = [...(a.events ?? [a.event]), b.event];
+  if (sameFrom && sameAt) return a.did === b.did ? { ...b, events } : null;
+  if (sameFrom && a.did === b.did) return linkOf({ ...b, events, at: [...new Set([...a.at, ...b.at])] });
   if (!sameAt || sameFrom || a.did !== '') return null;
-  return linkOf({ ...b, message: { ...b.message, from: [...new Set([...a.message.from, ...b.message.from])] } });
+  return linkOf({
+    ...b,
+    events,
+    message: { ...b.message, from: [...new Set([...a.message.from, ...b.message.from])] },
+  });
 }
 
 /**

@@ -43,13 +43,15 @@ export interface ChainLink extends PlacedEvent {
   readonly did: string;
   /** The code that ran, if the event is a step of a node. */
   readonly source?: StepSource;
+  /** If the link stands for several steps with the same content and effects, the ids of all of them. */
+  readonly events?: readonly number[];
 }
 
 /** The run options that `Narrator` needs to describe state changes. */
 export const WITH_STATES = { trace: 'states', executionMode: 'recorded' } as const;
 
 /** A message is reported as delayed if its latency exceeds this multiple of the median. */
-const DELAY_FACTOR = 4;
+export const LATE_FACTOR = 4;
 const OUTPUT_LINES_MAX = 2;
 const OUTPUT_LENGTH_MAX = 100;
 const PROGRAM_EFFECTS_MAX = 3;
@@ -265,7 +267,7 @@ export class Narrator {
     const call = name === 'reply:redirect' ? undefined : this.callOf(event);
     if (kind !== 'deliver' || (name.startsWith('reply:') && call === undefined)) return null;
     const took = this.latencyOf(event)!;
-    const late = took > DELAY_FACTOR * this.usual ? `, ${formatDuration(took)} in flight` : '';
+    const late = took > LATE_FACTOR * this.usual ? `, ${formatDuration(took)} in flight` : '';
     const again = this.secondDeliveries.has(id) ? ', duplicate' : '';
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
     const note = this.options.notes?.has(id) === true ? `, ${this.options.notes.get(id)}` : '';

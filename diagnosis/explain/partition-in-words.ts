@@ -30,11 +30,21 @@ export function blockedLinksInWords(groups: Groups): string {
   return links.join(', ') || 'no link';
 }
 
+/** The sentences of skipped faults are part of the digest, so they are reworded for display. */
+const REWORDED = [
+  ['nobody there to strike', 'no node matches its target'],
+  ['nobody there at one of its ends', 'no node matches one of its ends'],
+  ['nobody there to part from anybody', 'it would separate no nodes'],
+  [' is left out: no majority would be left', ': it would leave no majority'],
+] as const;
+
 /**
  * Describes a fault event. The trace's own sentence lists overlapping groups, but is fixed because stored traces are
  * compared with it.
  */
 export function faultEventInWords(event: TraceEvent): string {
+  if (event.name === 'skipped')
+    return REWORDED.reduce((text, [recorded, shown]) => text.replace(recorded, shown), event.why ?? 'a fault');
   const { action, groups } = faultNoteOf(event);
   if (action?.do !== 'partition' || !('groups' in action.shape)) return event.why ?? 'a fault';
   // Only the beginning of a partition has `groups`.

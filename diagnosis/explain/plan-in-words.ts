@@ -143,7 +143,7 @@ function happeningInWords(fault: Fault): string {
     case 'heal':
       return 'partitions heal';
     case 'link':
-      return `${fault.types?.join(', ') ?? 'messages'}${routeInWords(fault)}: ${ruleInWords(fault.rule)}`;
+      return `${fault.types?.join(', ') ?? 'messages'}${routeInWords(fault)}${fault.bothWays === true ? ' and back' : ''}: ${ruleInWords(fault.rule)}`;
     case 'reset':
       return `reset a connection${routeInWords(fault)}${keptInWords(fault.keep)}`;
     case 'withhold':

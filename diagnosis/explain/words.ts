@@ -46,7 +46,7 @@ export function wholeValue(value: Plain): string {
     return `[${[...(value as Iterable<Plain>)].map(wholeValue).join(', ')}]`;
   if (value instanceof Map) return named([...(value as ReadonlyMap<string, Plain>)]);
   const { key, from, to, op, ...others } = value as Readonly<Record<string, Plain>>;
-  if (key !== undefined && from !== undefined && to !== undefined && fieldsOf(others).length === 0)
+  if ((key !== undefined || from === null) && from !== undefined && to !== undefined && fieldsOf(others).length === 0)
     return [...(op === undefined ? [] : [wholeValue(op)]), swapInWords(key, from, to)].join(' ');
   // Without names, a field is known only by its position, so none may be left out.
   const fields = informativeFields(value);
@@ -65,10 +65,14 @@ export function swapInWords(key: Plain, from: Plain, to: Plain): string {
 export function exactValue(value: Plain): string {
   if (value === undefined) return 'unset';
   if (typeof value !== 'object') return shorten(scalarInWords(value), EXACT_MAX);
-  const text = formatPlain(value, 4 * EXACT_MAX);
-  if (text.length <= EXACT_MAX) return text;
-  const cut = text.lastIndexOf(', ', EXACT_MAX);
-  return cut < 0 ? shorten(text, EXACT_MAX) : withClosingBrackets(`${text.slice(0, cut)}, …`);
+  return shortenByFields(formatPlain(value, 4 * EXACT_MAX), EXACT_MAX);
+}
+
+/** Cuts a formatted value between two fields, because a truncated number looks like a different number. */
+export function shortenByFields(text: string, length: number): string {
+  if (text.length <= length) return text;
+  const cut = text.lastIndexOf(', ', length);
+  return cut < 0 ? shorten(text, length) : withClosingBrackets(`${text.slice(0, cut)}, …`);
 }
 
 function withClosingBrackets(text: string): string {
@@ -126,7 +130,7 @@ function fieldsOf(value: object): Fields {
 }
 
 /** Returns the fields of a record or map, except those that are undefined or match `NOISE_FIELD`. */
-function informativeFields(value: object): Fields {
+export function informativeFields(value: object): Fields {
   const fields = value instanceof Map ? [...(value as ReadonlyMap<string, Plain>)] : Object.entries(value as object);
   // Omit the `call` field if it holds an id, but keep it if it holds the request itself.
   const isInformative = ([key, part]: Fields[number]): boolean =>

@@ -11,6 +11,12 @@ const HEX_BYTES_MAX = 12;
 const WORD = /[\p{L}\d]{3}/u;
 /** In a string, these reveal a binary protocol. */
 const CONTROL = /[^\P{Cc}\t\r\n]/u;
+const JSON_MAX = 150;
+const JSON_STRING_MAX = 24;
+/** A prefix of digits is the packet type of Socket.IO. */
+const JSON_START = /^\d*[[{]/;
+const JSON_STRING = /"((?:[^"\\]|\\.)*)"/g;
+const NAME = /^[a-z_][\w-]*$/i;
 
 /** Converts bytes to a string with one character for each. */
 export function latin1(bytes: Uint8Array): string {
@@ -24,7 +30,7 @@ export function latin1(bytes: Uint8Array): string {
 export function payloadText(payload: string | Uint8Array): string {
   const isString = typeof payload === 'string';
   const text = isString ? payload.slice(0, EXAMINED_MAX) : latin1(payload.subarray(0, EXAMINED_MAX));
-  if (isString && !CONTROL.test(text)) return shorten(text.replace(/\s+/g, ' ').trim(), TEXT_MAX);
+  if (isString && !CONTROL.test(text)) return shortText(text.replace(/\s+/g, ' ').trim());
   const parts: string[] = [];
   let end = 0;
   const addGap = (gap: string): void => void parts.push(gap.length > GAP_BYTES_MAX ? '…' : hex(gap));
@@ -38,6 +44,16 @@ export function payloadText(payload: string | Uint8Array): string {
   else addGap(text.slice(end));
   const shown = shorten(parts.filter((part) => part !== '').join(' '), TEXT_MAX);
   return shown.includes('…') ? `${shown} (${isString ? utf8Length(payload) : payload.length} bytes)` : shown;
+}
+
+/** The decisive field of a JSON message is often its last, so its quotes and long strings give way first. */
+function shortText(text: string): string {
+  if (text.length <= TEXT_MAX || !JSON_START.test(text)) return shorten(text, TEXT_MAX);
+  const compact = text.replaceAll(JSON_STRING, (literal, content: string) => {
+    if (content.length > JSON_STRING_MAX) return shorten(content, JSON_STRING_MAX / 2);
+    return NAME.test(content) ? content : literal;
+  });
+  return shorten(compact, JSON_MAX);
 }
 
 function hex(text: string): string {

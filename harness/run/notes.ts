@@ -11,7 +11,8 @@ import { didYouMean } from '../nearest.js';
 /**
  * Returns the notes to print with a run's verdict: parts of the plan that had no effect, and unhandled messages.
  *
- * @param faultCount limits the notes about faults to this many at the start of the plan
+ * @param faultCount the number of faults, at the start of the plan, that the scenario declares. The others, such as the
+ *   fuzzer's, share one note.
  */
 export function notesOf(result: RunResult, faultCount = Infinity): string[] {
   const notes = result.unusedOverrides.map((key) => `the override ${key} was not used: the run never made that choice`);
@@ -20,9 +21,11 @@ export function notesOf(result: RunResult, faultCount = Infinity): string[] {
     const place = afterEvent === undefined ? `at ${formatDuration(afterTime)}` : `after event ${afterEvent}`;
     notes.push(`the intervention ${place} (${what}) had no effect: ${why}`);
   }
+  const added = result.idleFaults.filter(({ number }) => number >= faultCount).length;
   for (const idle of result.idleFaults)
-    if (idle.number < faultCount)
+    if (idle.number < faultCount || added === 1)
       notes.push(`fault ${idle.number + 1} (${idle.fault.do}) was never injected: ${whyIdle(idle, result)}`);
+  if (added > 1) notes.push(`${added} of the added faults were never injected`);
   const killed = result.marks.get(KILLED_MARK);
   if (killed !== undefined)
     notes.push(

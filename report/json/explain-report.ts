@@ -19,6 +19,7 @@ const chainLink = placedEvent.extend({
     .optional()
     .describe('The message that was delivered to those nodes, or lost on the way'),
   did: z.string().describe("A description of the event's effects"),
+  events: listOf(count).optional().describe('If the entry stands for several like steps, the ids of all of them'),
   source: source.optional().describe('The handler that ran, if the event is a step of a node'),
 });
 const needed = z.boolean().describe('True if the failure disappears when this part is removed');
@@ -32,7 +33,7 @@ export const explainShape = z.object({
   message: z.string().describe('The violation message'),
   keySteps: listOf(chainLink)
     .optional()
-    .describe('Up to twelve steps and missing messages that matter most to the failure, in time order'),
+    .describe('The faults, steps and missing messages that matter most to the failure, in time order'),
   suspects: listOf(
     position.extend({
       says: z.string().describe('The evidence against the line'),

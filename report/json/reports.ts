@@ -84,6 +84,7 @@ const storyLine = z.object({
   text: z.string(),
   kind: z.enum(['fault', 'healed', 'mark', 'violation', 'node', 'output']),
   node: z.string().optional().describe('For a line of console output: the node or client that printed it'),
+  isMinor: z.literal(true).optional().describe('A skipped fault, or output that does not concern the failure'),
 });
 
 const times = z.record(z.string(), z.int().min(1));

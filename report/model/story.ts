@@ -53,16 +53,25 @@ function* storyEntries(
 /** The event kinds that `storyOf` needs, apart from events with console output. */
 export const STORY_KINDS = ['fault', 'crash', 'halt', 'violation', 'mark'] as const satisfies readonly TraceKind[];
 
-/** Returns a brief timeline of a run, which lists faults, leader changes, decisions, halts, violations and output. */
-export function storyOf(events: Iterable<TraceEvent>, layout?: TraceLayout): StoryLine[] {
+/**
+ * Returns a brief timeline of a run, which lists faults, leader changes, decisions, halts, violations and output.
+ *
+ * @param related for a failure, the steps whose output concerns it
+ */
+export function storyOf(
+  events: Iterable<TraceEvent>,
+  layout?: TraceLayout,
+  related?: ReadonlySet<number>,
+): StoryLine[] {
   const leaders: Leaders = new Map();
   const copies = copiesByNode(layout);
   const entries = storyEntries(events, (event) => describeBriefly(event, leaders, copies.get(event.node ?? '')?.name));
-  return Array.from(entries, ([{ kind, text }, event]): StoryLine =>
-    kind === 'output'
-      ? { timeUs: event.time, kind, node: event.node ?? '', text }
-      : { timeUs: event.time, kind: lineKind(event), text },
-  );
+  return Array.from(entries, ([{ kind, text }, event]): StoryLine => {
+    const { id, time: timeUs, node, name } = event;
+    const isMinor = kind === 'output' ? related?.has(id) === false : event.kind === 'fault' && name === 'skipped';
+    const line = kind === 'output' ? { timeUs, kind, node: node ?? '', text } : { timeUs, kind: lineKind(event), text };
+    return isMinor ? { ...line, isMinor } : line;
+  });
 }
 
 /** Returns a brief timeline for a run that has no trace. This timeline lists only faults and violations. */

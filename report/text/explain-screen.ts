@@ -1,6 +1,15 @@
+import { shorten } from '../../engine/content/format-plain.js';
 import { formatSeconds } from '../../engine/time.js';
 import { legible } from '../../checkers/report/legible.js';
-import type { ChainLink, Mistake, Needed, PlacedEvent, SufficientSet, TurningPoint } from '../../diagnosis/index.js';
+import type {
+  ChainLink,
+  Mistake,
+  Needed,
+  PlacedEvent,
+  SufficientSet,
+  Suspect,
+  TurningPoint,
+} from '../../diagnosis/index.js';
 import { sourceText } from '../../diagnosis/explain/data-flow/source-position.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../diagnosis/explain/explanation.js';
 import { intervalOf, type FailingShare } from '../../diagnosis/explain/turning-point.js';
@@ -10,7 +19,9 @@ import { linesOf, paragraph, proseWidth, widthOf } from './layout.js';
 
 const PARTS_MAX = 8;
 const LINKS_MAX = 12;
-const TEXT_INDENT = 14;
+const TEXT_INDENT = 12;
+/** Matches the place of a handler in a protocol, such as `onMessage.Vote`, but not the name of a program's function. */
+const HANDLER_PATH = /^on(Start$|[A-Z]\w+\.)/;
 const BARS = '▁▂▃▄▅▆▇█';
 
 /**
@@ -36,58 +47,75 @@ export function explainScreen(explanation: Explanation, terminal: Terminal, isFu
  * run could not be traced, the end of the chain replaces the key steps.
  */
 export function explanationLines(explanation: Explanation, terminal: Terminal, isFull = false): string[] {
-  const { file, needed, sufficient, turning, turned, chain, mistake } = explanation;
-  const section = (title: string, lines: readonly string[]): string[] => sectionLines(title, lines, terminal);
-  const steps = briefSteps(explanation);
-  const digits = digitsFor(steps.length > 0 ? steps : chain);
+  const { file, suspects = [], needed, sufficient, turning, turned, chain, mistake } = explanation;
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : ['', heading(title, terminal), ...lines];
+  const located = (links: readonly ChainLink[]): string[] =>
+    links.flatMap((link) => stepLines(link, link.source && sourceText(link.source), terminal));
   const more = `    ${terminal.paint('dim', 'full chain:')} npx splitbrain explain ${shellWord(file)} --full`;
   return [
-    ...keyStepLines(steps, terminal),
-    ...(isFull || file === '' ? [] : [more]),
-    ...(sufficient === undefined
-      ? []
-      : section('faults sufficient to cause the failure', setLines(sufficient, terminal))),
+    ...section('key steps', [...located(briefSteps(explanation)), ...(isFull || file === '' ? [] : [more])]),
+    ...section('suspects', suspectLines(suspects, terminal)),
+    ...section('faults sufficient to cause the failure', sufficient ? setLines(sufficient, terminal) : []),
     ...section('needed to reproduce', neededLines(needed, terminal)),
-    ...(turning === null ? [] : section('turning point', turningLines(turning, turned, terminal))),
-    ...(isFull
-      ? section(
-          'causal chain',
-          chain.flatMap((link) => stepLines(link, terminal, digits)),
-        )
-      : []),
-    ...(mistake === null ? [] : section('effect of the planted bug', mistakeLines(mistake, terminal, digits))),
+    ...section('turning point', turning ? turningLines(turning, turned, terminal) : []),
+    ...section('causal chain', isFull ? located(chain) : []),
+    ...section('effect of the planted bug', mistake ? mistakeLines(mistake, terminal) : []),
   ].slice(1);
 }
 
-/** Formats the section with the key steps, after an empty line. */
-export function keyStepLines(steps: readonly ChainLink[], terminal: Terminal): string[] {
-  const lines = steps.flatMap((link) => stepLines(link, terminal, digitsFor(steps)));
-  return sectionLines('key steps', lines, terminal);
+/** The parts of an explanation that the default report shows. */
+export type BriefStory = Partial<Pick<Explanation, 'file' | 'keySteps' | 'chain' | 'suspects' | 'needed'>>;
+
+/** Formats the key steps, the settings that they need and the suspects, in as few lines as possible. */
+export function briefStoryLines(story: BriefStory, terminal: Terminal): string[] {
+  const { file, suspects = [], needed } = story;
+  const more = file === undefined ? '' : terminal.paint('dim', '   more: npx splitbrain explain');
+  const settings = linesOf(legible(needed?.settings.join('; ') ?? ''), proseWidth(terminal) - TEXT_INDENT);
+  return [
+    heading('key steps', terminal) + more,
+    ...(settings[0] === '' ? [] : labelled('needs', settings, terminal)),
+    ...briefSteps(story).flatMap((link) => briefStepLines(link, terminal)),
+    ...(suspects.length === 0 ? [] : [heading('suspects', terminal), ...suspectLines(suspects, terminal)]),
+  ];
 }
 
-function sectionLines(title: string, lines: readonly string[], terminal: Terminal): string[] {
-  return ['', `  ${terminal.paint('bold', title)}`, ...lines];
+function heading(title: string, { paint }: Terminal): string {
+  return `  ${paint('bold', title)}`;
 }
 
-/** Very short runs need a third decimal, or all their events would show the same time. */
-function digitsFor(links: readonly ChainLink[]): number {
-  return (links.at(-1)?.time ?? 0) < 100_000 ? 3 : 2;
-}
-
-function briefSteps({ keySteps = [], chain }: Explanation): readonly ChainLink[] {
+function briefSteps({ keySteps = [], chain = [] }: BriefStory): readonly ChainLink[] {
   return keySteps.length > 0 ? keySteps : chain.filter(isNotable).slice(-LINKS_MAX);
 }
 
+/** Formats a step with the position of its statement. A handler is known by its message, so it gets no extra line. */
+function briefStepLines(link: ChainLink, terminal: Terminal): string[] {
+  const bare = stepLines(link, undefined, terminal);
+  if (link.source === undefined) return bare;
+  const { file, line } = link.source.statement ?? link.source;
+  const lines = stepLines(link, `${file.split(/[\\/]/).at(-1)}:${line}`, terminal);
+  return HANDLER_PATH.test(link.source.handler) && lines.length > bare.length ? bare : lines;
+}
+
 /** Formats a step with the position of its code, which follows the text if there is room. */
-function stepLines(link: ChainLink, terminal: Terminal, digits: number): string[] {
+function stepLines(link: ChainLink, position: string | undefined, terminal: Terminal): string[] {
   const width = widthOf(terminal) - TEXT_INDENT;
   const lines = linesOf(legible(link.says), width);
-  if (link.source !== undefined) {
-    const place = legible(sourceText(link.source));
+  if (position !== undefined) {
+    const place = legible(position);
     const start = lines.at(-1)!.length + place.length + 2 <= width ? `${lines.pop()!}  ` : '';
     lines.push(start + terminal.paint('dim', place));
   }
-  return withTime(link, lines, terminal, digits);
+  return labelled(formatSeconds(link.time), lines, terminal);
+}
+
+function suspectLines(suspects: readonly Suspect[], terminal: Terminal): string[] {
+  return suspects.flatMap(({ file, line, says, code }) => [
+    ...paragraph(legible(`${file}:${line}  ${says}`), 4, terminal),
+    ...(code === undefined
+      ? []
+      : [`      ${terminal.paint('dim', '│')} ${shorten(legible(code), widthOf(terminal, 8))}`]),
+  ]);
 }
 
 /**
@@ -100,19 +128,19 @@ export function isNotable({ message, did }: ChainLink): boolean {
 }
 
 /** Formats an event with its time, wrapped to the terminal width. */
-export function eventLines(event: PlacedEvent, terminal: Terminal, digits = 2): string[] {
-  return withTime(event, linesOf(legible(event.says), proseWidth(terminal) - TEXT_INDENT), terminal, digits);
+export function eventLines({ time, says }: PlacedEvent, terminal: Terminal): string[] {
+  return labelled(formatSeconds(time), linesOf(legible(says), proseWidth(terminal) - TEXT_INDENT), terminal);
 }
 
-function withTime({ time }: PlacedEvent, lines: readonly string[], terminal: Terminal, digits: number): string[] {
-  const first = `${terminal.paint('dim', formatSeconds(time, digits).padStart(TEXT_INDENT - 3))}   `;
+function labelled(label: string, lines: readonly string[], terminal: Terminal): string[] {
+  const first = `${terminal.paint('dim', label.padStart(TEXT_INDENT - 2))}  `;
   return lines.map((line, i) => (i === 0 ? first : ' '.repeat(TEXT_INDENT)) + line);
 }
 
-function mistakeLines(mistake: Mistake, terminal: Terminal, digits: number): string[] {
+function mistakeLines(mistake: Mistake, terminal: Terminal): string[] {
   return [
     ...paragraph(legible(mistake.summary), 4, terminal),
-    ...eventLines(mistake.step, terminal, digits),
+    ...eventLines(mistake.step, terminal),
     ...mistakeTexts(mistake).flatMap((text) => paragraph(legible(text), TEXT_INDENT, terminal)),
   ];
 }

@@ -15,22 +15,27 @@ const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
 const MESSAGE_MAX = 160;
 
-/** Formats the size of a minimized failure and the path of the original repro. */
-export function shrunkLine(
-  { faults, operations, runs }: { readonly faults: number; readonly operations: number; readonly runs: number },
-  found: string,
-  terminal: Terminal,
-): string {
-  const text = `to ${partsText(faults, operations)} in ${counted(runs, 'run')}; original repro: ${found}`;
-  return prose('shrunk', text, terminal).join('\n');
+/** Formats the size of a minimized failure. */
+export function shrunkText({
+  faults,
+  operations,
+  runs,
+}: Readonly<Record<'faults' | 'operations' | 'runs', number>>): string {
+  return `shrunk to ${partsText(faults, operations)} in ${counted(runs, 'run')}`;
 }
 
 /**
  * Formats the summary of a campaign: its failures, its coverage and, if nothing failed, a bound on the failure rate.
  *
  * @param shown the number of failures already printed above the summary
+ * @param isFull true to list the strategies, marks and faults even if the campaign has failed
  */
-export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Terminal, shown = 0): string {
+export function fuzzScreen(
+  campaign: Omit<FuzzReport, 'campaign'>,
+  terminal: Terminal,
+  shown = 0,
+  isFull = false,
+): string {
   const { paint } = terminal;
   const report = legibleReport(campaign);
   const { runs, failed, failures, undecided, interrupted, seconds, stalled = [], warnings = [] } = report;
@@ -55,8 +60,11 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   const lines = [
     `${mark} ${paint('bold', report.scenario)}   ${many(runs, 'run')} in ${seconds.toFixed(1)} s (${rate})   ${parts.join(', ')}`,
   ];
+  const small = failed === shown ? failures[0]?.small : undefined;
+  if (small !== undefined) lines[0] += paint('dim', `, ${shrunkText(small)}`);
   if (failed > shown) lines.push(...causeLines(report, terminal));
-  lines.push(...strategyLines(report, terminal));
+  const isDetailed = isFull || failures.length === 0;
+  if (isDetailed) lines.push(...strategyLines(report, terminal));
   const unwritten = failures.filter((failure) => failure.unwritten !== undefined);
   if (unwritten[0] !== undefined) {
     const seeds = unwritten.map(({ seed }) => seed).join(', ');
@@ -73,12 +81,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   // A finding in one pair of requests says nothing about the other pairs.
   const isSweep = report.matrix !== undefined;
   if (failures.length === 0 || isSweep) lines.push(...checkLines(report, terminal));
-  const marks = tallies(report.marks);
-  if (marks.length > 0) lines.push(...wrapped('reached', marks, terminal));
-  else lines.push(label('reached', 'no marks: the protocol has none, or no run reached one', terminal));
-  const faults = tallies(report.faults.struck);
-  if (faults.length > 0) lines.push(...wrapped('faults', faults, terminal));
-  else lines.push(label('faults', 'none injected in any run', terminal));
+  if (isDetailed) lines.push(...reachLines(report, terminal));
   lines.push(...codeCoverageLines(report.coverage, runs, terminal));
   if (failures.length === 0 && !isUnchecked && !isIdle && !isSweep) lines.push(...failureBoundLines(report, terminal));
   return lines.join('\n');
@@ -90,6 +93,18 @@ export function campaignWarnings({
   stalled = [],
 }: Pick<FuzzReport, 'warnings' | 'stalled'>): readonly Omit<WarnedRuns, 'cause' | 'repro'>[] {
   return warnings ?? stalled.map(({ reason, ...runs }) => ({ kind: 'stall', message: reason, ...runs }));
+}
+
+function reachLines(report: Pick<FuzzReport, 'marks' | 'faults'>, terminal: Terminal): string[] {
+  const [marks, faults] = [tallies(report.marks), tallies(report.faults.struck)];
+  return [
+    ...wrapped(
+      'reached',
+      marks.length > 0 ? marks : ['no marks: the protocol has none, or no run reached one'],
+      terminal,
+    ),
+    ...wrapped('faults', faults.length > 0 ? faults : ['none injected in any run'], terminal),
+  ];
 }
 
 function strategyLines({ failures }: Pick<FuzzReport, 'failures'>, terminal: Terminal): string[] {

@@ -1,6 +1,7 @@
 import { formatFrame } from '../../engine/stack-frames.js';
 import { formatDuration, formatLongDuration, formatSeconds } from '../../engine/time.js';
 import type { Phase, RunReport, StoryLine } from '../json/reports.js';
+import { violationName } from '../model/shown-verdict.js';
 import type { Terminal } from './terminal.js';
 import { addedLines } from './added-lines.js';
 import { codeCoverageLines } from './code-coverage-lines.js';
@@ -78,33 +79,32 @@ function headline(report: RunReport, terminal: Terminal): string {
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
 }
 
-/**
- * Returns the name of a violation for the headline. If the message starts with a phrase such as `not linearizable (key
- * x)`, that phrase is used, because it is more informative than the property name.
- */
-function violationName({ property, message, part }: RunReport['violations'][number]): string {
-  const name = /^not [\w-]+( \(key [^)]*\))?/.exec(message)?.[0] ?? property;
-  return part === undefined || name.startsWith(`${part}/`) ? name : `${name} in ${part}`;
-}
-
-function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
+/** Formats the headline of a failed run, its violations and their evidence. */
+export function violationLines(report: RunReport, terminal: Terminal): string[] {
   const { paint } = terminal;
   const lines = [headline(report, terminal)];
   if (report.published !== undefined) lines.push(...dimParagraph(report.summary, 2, terminal), '');
   for (const violation of report.violations) {
     if (violation.diagnosis !== undefined) lines.push(...paragraph(violation.diagnosis, 4, terminal));
-    const at = violation.time === undefined ? '' : paint('dim', `   at ${formatLongDuration(violation.time)}`);
+    const at = violation.time === undefined ? '' : `   at ${formatLongDuration(violation.time)}`;
     // The drawing replaces the message, unless the message also says at which boundary the violation first appears.
     const namesBoundary =
       violation.part !== undefined || (report.parts !== undefined && violation === report.violations[0]);
     if (violation.property !== 'linearizable' || report.drawing === null || namesBoundary) {
       const described = paragraph(violation.message, 4, terminal);
-      lines.push(...described.slice(0, -1), `${described.at(-1)!}${at}`);
+      const hasRoom = described.at(-1)!.length + at.length <= proseWidth(terminal);
+      lines.push(...described.slice(0, -1), described.at(-1)! + (hasRoom && at !== '' ? paint('dim', at) : ''));
     }
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
   }
   lines.push(...warningLines(report, terminal));
   if (report.drawing !== null) lines.push(...evidence(report.drawing, report).map((line) => `  ${line}`.trimEnd()));
+  return lines;
+}
+
+function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
+  const { paint } = terminal;
+  const lines = violationLines(report, terminal);
   const described = report.published === undefined && !logs ? beforeViolation(report) : report.story;
   const story = storyLines(described, report.published, terminal, logs);
   if (story.length > 0) lines.push('', ...story);

@@ -61,17 +61,27 @@ function runEntries(story: readonly StoryLine[], { paint }: Terminal, isComplete
  * limit, so that it cannot crowd out the faults.
  */
 function omissions(story: readonly StoryLine[]): { omitted: Set<StoryLine>; notes: Map<StoryLine, string> } {
-  const events = story.filter(({ kind }) => kind !== 'output');
-  const middle = events.length <= LINES_MAX ? [] : events.slice(4, 5 - LINES_MAX);
-  const earlier = story.filter(({ kind }) => kind === 'output').slice(0, -OUTPUT_LINES_MAX);
+  const [output, events] = [story.filter(isOutput), story.filter((line) => !isOutput(line))];
+  const skipped = events.filter(({ isMinor }) => isMinor === true);
+  const kept = events.filter((line) => line.isMinor !== true || line === skipped[0]);
+  const middle = kept.length <= LINES_MAX ? [] : kept.slice(4, 5 - LINES_MAX);
+  const printed = new Set(output.filter(({ isMinor }) => isMinor !== true).slice(-OUTPUT_LINES_MAX));
+  const hidden = output.filter((line) => !printed.has(line));
   const notes = new Map<StoryLine, string>();
+  if (skipped.length > 1 && !middle.includes(skipped[0]!))
+    notes.set(skipped[0]!, `${skipped.length} faults were skipped; --logs lists them`);
   if (middle.length > 0) notes.set(middle[0]!, `${middle.length} more`);
-  if (earlier.length > 0)
+  const adjective = hidden.some(({ isMinor }) => isMinor === true) ? 'other' : 'earlier';
+  if (hidden.length > 0)
     notes.set(
-      earlier.at(-1)!,
-      `${counted(earlier.length, 'earlier line')} of output; run or replay with --logs to see all`,
+      hidden[0]!,
+      `${counted(hidden.length, `${adjective} line`)} of output; run or replay with --logs to see all`,
     );
-  return { omitted: new Set([...middle, ...earlier]), notes };
+  return { omitted: new Set([...middle, ...hidden, ...skipped.slice(1)]), notes };
+}
+
+function isOutput({ kind }: StoryLine): boolean {
+  return kind === 'output';
 }
 
 type PublishedEvent = NonNullable<RunReport['published']>['events'][number];

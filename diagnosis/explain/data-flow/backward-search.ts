@@ -1,8 +1,9 @@
-import { append, groupBy } from '../../../checkers/maps.js';
+import { append } from '../../../checkers/maps.js';
 import type { Dependencies, Lead, MissedMessage } from './dependencies.js';
-import type { Fact } from './fact.js';
+import { behaviourFact, type Fact } from './fact.js';
 import type { RecordedStep } from './recorded-steps.js';
 import type { StepHistory } from './step-history.js';
+import { StepInterest } from './step-interest.js';
 import type { Symptoms } from './symptoms.js';
 
 /** A step with the facts that it contributed, most relevant first, or a message that did not arrive. */
@@ -39,28 +40,16 @@ export function searchBackwards(symptoms: Symptoms, dependencies: Dependencies, 
 function isRepetition(a: Lead, b: Lead, history: StepHistory): boolean {
   if (!('fact' in a && 'fact' in b)) return false;
   const [one, other] = [a.fact.step, b.fact.step];
-  return one.node.id === other.node.id && behaviourOf(one, history) === behaviourOf(other, history);
+  return one.node.id === other.node.id && history.behaviourOf(one) === history.behaviourOf(other);
 }
 
-/** The factors by which a finding's weight is multiplied to give its score. */
-const FACTOR = {
-  /** A restart, or the delivery of a late or duplicated message. Bugs tend to be in the handling of such events. */
-  disturbed: 3,
-  missed: 1.5,
-  /** A step that erased a traced durable value. */
-  erasing: 2,
-  marked: 1.3,
-  /** A step that changed no state. */
-  passive: 0.75,
-  /** A node's first start, which only sets up its initial state. */
-  initial: 0.15,
-  /** The bonus for behaviour that occurs once in the run. It shrinks as the behaviour becomes routine. */
-  rare: 1.5,
-  /** The share that the second most relevant fact of a step adds to the first. */
-  secondFact: 0.3,
-  /** Applied once for each selected finding of the same kind, so that one kind does not fill the list. */
-  alreadyShown: 0.45,
-} as const;
+/** The fraction of its weight that the second most relevant fact of a step adds to the first. */
+const SECOND_FACT = 0.3;
+/** The weight of a step that no data leads to, but that is disturbed or keeps repeating. */
+const UNTRACED_WEIGHT = 0.05;
+const MISSED_FACTOR = 5;
+/** Applied once for each selected finding of the same kind, so that one kind does not fill the list. */
+const ALREADY_SHOWN = 0.6;
 const SCORE_MIN = 0.1;
 
 interface Candidate {
@@ -69,62 +58,47 @@ interface Candidate {
   score: number;
 }
 
-/** Selects up to `most` findings, best first. A finding is good if it is close to a symptom and is not routine. */
+/**
+ * Selects up to `most` findings, best first. A finding is good if it is close to a symptom and is not routine.
+ *
+ * @param required the steps that come first in any case
+ */
 export function mostRelevant(
   leads: readonly Lead[],
   symptoms: Symptoms,
   history: StepHistory,
   most: number,
+  required: readonly RecordedStep[] = symptoms.visible,
 ): Finding[] {
-  const candidates = candidatesOf(leads, symptoms, history);
+  const candidates = candidatesOf(leads, new StepInterest(history, symptoms.isLiveness), history, required);
   const selected: Finding[] = [];
   while (selected.length < most) {
     const best = candidates.sort((a, b) => a.score - b.score).pop();
     if (best === undefined || best.score < SCORE_MIN) break;
     selected.push(best.finding);
-    for (const other of candidates) if (other.kind === best.kind) other.score *= FACTOR.alreadyShown;
+    for (const other of candidates) if (other.kind === best.kind) other.score *= ALREADY_SHOWN;
   }
   return selected;
 }
 
-function candidatesOf(leads: readonly Lead[], { visible }: Symptoms, history: StepHistory): Candidate[] {
-  const byBehaviour = groupBy(history.steps, (step) => behaviourOf(step, history));
+function candidatesOf(
+  leads: readonly Lead[],
+  interest: StepInterest,
+  history: StepHistory,
+  required: readonly RecordedStep[],
+): Candidate[] {
   const byStep = new Map<RecordedStep, Extract<Lead, { fact: Fact }>[]>();
   const candidates: Candidate[] = [];
   for (const lead of leads) {
     if ('fact' in lead) append(byStep, lead.fact.step, lead);
-    else candidates.push({ finding: lead, kind: 'missed', score: lead.weight * FACTOR.missed });
+    else candidates.push({ finding: lead, kind: 'missed', score: lead.weight * MISSED_FACTOR });
   }
+  for (const step of [...required, ...interest.conspicuous()])
+    if (!byStep.has(step)) byStep.set(step, [{ fact: behaviourFact(step), weight: UNTRACED_WEIGHT }]);
   for (const [step, own] of byStep) {
-    const kind = behaviourOf(step, history);
-    const weight = own[0]!.weight + FACTOR.secondFact * (own[1]?.weight ?? 0);
-    const rarity = 1 + FACTOR.rare / Math.sqrt(byBehaviour.get(kind)!.length);
-    const erased = own[0]!.fact.paths?.some((path) => path[0] === 'durable' && history.erases(step, path));
-    const score = visible.includes(step)
-      ? Number.MAX_VALUE
-      : weight * rarity * interestOf(step, history) * (erased === true ? FACTOR.erasing : 1);
-    candidates.push({ finding: { step, facts: own.map(({ fact }) => fact) }, kind, score });
+    const weight = own[0]!.weight + SECOND_FACT * (own[1]?.weight ?? 0);
+    const score = required.includes(step) ? Number.MAX_VALUE : weight * interest.of(own[0]!.fact);
+    candidates.push({ finding: { step, facts: own.map(({ fact }) => fact) }, kind: history.behaviourOf(step), score });
   }
   return candidates;
-}
-
-/** Summarizes a step by its handler, the fields that it changed or erased, and the types of its messages and marks. */
-function behaviourOf(step: RecordedStep, history: StepHistory): string {
-  const outputs = [...history.caused(step.event.id, 'send'), ...history.caused(step.event.id, 'mark')];
-  const fields = history.changedBy(step).map((path) => `${history.erases(step, path) ? '-' : ''}${path[1]}`);
-  return [step.title, ...new Set([...fields, ...outputs.map(({ name }) => name)])].join();
-}
-
-function interestOf(step: RecordedStep, history: StepHistory): number {
-  const { event } = step;
-  const isFirst = event.kind === 'start' && event.why === 'first';
-  const isRestart = event.kind === 'start' && !isFirst;
-  const isDisturbed =
-    isRestart || history.isDuplicate(step) || history.isLate(event.name ?? '', history.latencyOf(event));
-  return (
-    (isDisturbed ? FACTOR.disturbed : 1) *
-    (isFirst ? FACTOR.initial : 1) *
-    (history.changedBy(step).length === 0 ? FACTOR.passive : 1) *
-    (history.caused(event.id, 'mark').length > 0 ? FACTOR.marked : 1)
-  );
 }

@@ -6,20 +6,19 @@ import type { Repro } from '../../repro/repro.js';
 import { failingStep } from '../last-causes.js';
 import type { ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
+import { protocolStory } from '../story/protocol-story.js';
 import { handlerSuspects } from '../suspects/handler-suspects.js';
 import type { Suspect } from '../suspects/suspect.js';
-import { mostRelevant, searchBackwards } from './backward-search.js';
+import { searchBackwards } from './backward-search.js';
 import { sourceOf } from './call-site.js';
 import { Dependencies } from './dependencies.js';
 import { behaviourFact, type Fact } from './fact.js';
-import { missedLink, stepLink, stopLink, twinLinks } from './finding-in-words.js';
 import { InvariantReads } from './invariant-reads.js';
 import { probe, type RunFacts } from './probe.js';
 import { recordSteps } from './recorded-steps.js';
 import { StepHistory } from './step-history.js';
 import { symptomsOf } from './symptoms.js';
 
-const KEY_STEPS_MAX = 12;
 /** The trace keeps every state of the run in memory, so longer runs are not traced. */
 export const EXPLAINED_EVENTS_MAX = 200_000;
 
@@ -76,14 +75,8 @@ export function traceDataFlow(
     return { keySteps: ofOverload.map((link) => (link.at.length > 0 ? located(link) : link)), suspects: [], located };
   const symptoms = symptomsOf(failed, history, reads?.failed ?? []);
   const leads = searchBackwards(symptoms, new Dependencies(history, runFacts), history);
-  const suspects = handlerSuspects({ symptoms, leads, history, runFacts });
-  const keySteps = mostRelevant(leads, symptoms, history, KEY_STEPS_MAX).map((finding) => {
-    if ('step' in finding) return withSource(stepLink(finding.step, finding.facts, history), finding.facts);
-    return missedLink(finding.missed, history);
-  });
-  keySteps.push(...twinLinks(history).filter((link) => keySteps.every(({ event }) => event !== link.event)));
-  const last = broken === undefined ? null : failingStep(run);
-  if (last !== null && ['crash', 'halt', 'disk'].includes(history.trace.event(last).kind))
-    keySteps.push(stopLink(history.trace.event(last)));
-  return { keySteps: keySteps.sort((a, b) => a.event - b.event), suspects, located };
+  const traced = { symptoms, leads, history, runFacts };
+  const last = (symptoms.isLiveness ? null : failingStep(run)) ?? history.trace.length;
+  const suspects = handlerSuspects(traced);
+  return { keySteps: protocolStory(traced, suspects, last, withSource), suspects, located };
 }

@@ -1,10 +1,18 @@
 import { append, getOrInsert, groupBy } from '../../../checkers/maps.js';
 import { partitionPoint } from '../../../checkers/partition-point.js';
-import { applyChanges, type Micros, type TraceEvent, type TraceLog } from '../../../engine/index.js';
+import {
+  applyChanges,
+  plainEquals,
+  type Micros,
+  type Plain,
+  type TraceEvent,
+  type TraceLog,
+} from '../../../engine/index.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
 import { median } from '../../../harness/statistics.js';
 import { TracedCalls } from '../calls.js';
 import { shiftInWords } from '../changes-in-words.js';
+import { LATE_FACTOR } from '../narrator.js';
 import type { NodeState, RecordedStep } from './recorded-steps.js';
 import type { Path, StateReads } from './state-reads.js';
 
@@ -22,8 +30,6 @@ interface PathWriters {
 
 /** A field with many entries, such as a log, has many writers. Only this many of the latest are considered. */
 const WRITERS_PER_FIELD_MAX = 6;
-/** A message counts as late if its latency exceeds this multiple of the median. */
-const LATE_FACTOR = 4;
 
 /** Indexes the steps of a run by node and by event, and finds the step that last wrote a value. */
 export class StepHistory {
@@ -32,6 +38,7 @@ export class StepHistory {
   private readonly byNode = new Map<string, RecordedStep[]>();
   private readonly positions = new Map<RecordedStep, number>();
   private readonly changes = new Map<RecordedStep, readonly Path[]>();
+  private readonly behaviours = new Map<RecordedStep, string>();
   private readonly writers = new Map<string, ReadonlyMap<string, PathWriters>>();
   private readonly consequences = new Map<number, TraceEvent[]>();
   private readonly usualLatency: { readonly request: Micros; readonly message: Micros };
@@ -90,6 +97,36 @@ export class StepHistory {
   /** True if the step handled the second copy of a duplicated message. */
   isDuplicate({ event }: RecordedStep): boolean {
     return event.kind === 'deliver' && this.caused(event.cause, 'deliver')[0]!.id !== event.id;
+  }
+
+  /** True if the step handled a late or duplicated message. */
+  isDisturbed(step: RecordedStep): boolean {
+    return this.isDuplicate(step) || this.isLate(step.event.name ?? '', this.latencyOf(step.event));
+  }
+
+  /** Summarizes a step by its handler, the fields that it changed or erased, and the types of its messages and marks. */
+  behaviourOf(step: RecordedStep): string {
+    return getOrInsert(this.behaviours, step, () => {
+      const outputs = [...this.caused(step.event.id, 'send'), ...this.caused(step.event.id, 'mark')];
+      const fields = this.changedBy(step).map((path) => `${this.erases(step, path) ? '-' : ''}${path[1]}`);
+      return [step.title, ...new Set([...fields, ...outputs.map(({ name }) => name)])].join();
+    });
+  }
+
+  /** Returns the step that handled the first copy of a duplicated message, or the first attempt of a retried request. */
+  firstTransmission(step: RecordedStep): RecordedStep | undefined {
+    const { event, title, args } = step;
+    if (this.isDuplicate(step)) return this.stepAt(this.caused(event.cause, 'deliver')[0]!.id);
+    const { session } = (args[0] ?? {}) as { readonly session?: Plain };
+    if (!title.startsWith('onRequest.') || (session ?? null) === null) return undefined;
+    const first = this.steps.find(
+      (other) =>
+        other.title === title &&
+        other.event.peer === event.peer &&
+        plainEquals((other.args[0] as { readonly session: Plain }).session, session) &&
+        !this.caused(other.event.id, 'send').some(({ name }) => name === 'reply:redirect'),
+    );
+    return first !== undefined && first.event.id < event.id ? first : undefined;
   }
 
   /** Returns the state that a step replaced. For a restart, this is the state before the crash. */

@@ -25,6 +25,7 @@ export interface Symptoms {
   readonly leads: readonly Lead[];
   /** The steps in which the failure showed, which are always reported. */
   readonly visible: readonly RecordedStep[];
+  readonly isLiveness: boolean;
 }
 
 /** The relevance of each kind of symptom, relative to the step in which the failure showed. */
@@ -89,7 +90,7 @@ export function symptomsOf(
   const relayed = [paths.at(-1)?.request, ...paths.map((path) => path?.source)].filter((fact) => fact !== undefined);
   const ofPaths = relayed.map((fact) => ({ fact, weight: WEIGHT.earlier }));
   const leads = [...ofOperations.flat(), ...ofPaths, ...ofInvariant, ...ofLast, ...ofStall];
-  return { leads, visible: [...visible, ...relayed.map(({ step }) => step)] };
+  return { leads, isLiveness, visible: [...visible, ...relayed.map(({ step }) => step)] };
 }
 
 function lastStep(run: ScenarioRun, history: StepHistory): RecordedStep | undefined {

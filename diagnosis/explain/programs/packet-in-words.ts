@@ -2,12 +2,14 @@ import { jsonOr } from '../../../checkers/values.js';
 import { shorten } from '../../../engine/content/format-plain.js';
 import type { Plain, TraceEvent } from '../../../engine/index.js';
 import { latin1, payloadText } from '../../../engine/programs/payload-text.js';
-import { inWords, isRecord } from '../words.js';
+import { abridge } from '../story/abridge.js';
+import { isRecord } from '../words.js';
 
 type Fields = Readonly<Record<string, Plain>>;
 
 const MESSAGES_MAX = 4;
 const STRING_MAX = 40;
+const JSON_MAX = 150;
 const HEADER_BYTES_MAX = 8;
 
 /** True for a packet of a program's TCP or UDP socket. */
@@ -50,7 +52,10 @@ export function packetInWords({
     const json = jsonIn(data);
     if (!isRecord(json)) return `${name} ${payloadText(data)}`.trimEnd();
     const short = (value: Plain): Plain => (typeof value === 'string' ? shorten(value, STRING_MAX) : value);
-    return inWords(name, Object.fromEntries(Object.entries(json).map(([key, value]) => [key, short(value)])));
+    const fields = abridge(Object.fromEntries(Object.entries(json).map(([key, value]) => [key, short(value)])), {
+      length: JSON_MAX,
+    });
+    return fields === '' ? name : `${name} (${fields})`;
   }
   const shown = decoded
     .slice(0, MESSAGES_MAX)

@@ -1,7 +1,8 @@
 import { setupEnd } from '../../../engine/config.js';
-import type { Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
+import type { FaultNote, Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { formatSeconds } from '../../../engine/time.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
@@ -11,6 +12,7 @@ import { collapseRepeats, mergeParallel } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
+import { StoryFaults } from '../story/story-faults.js';
 import { programSuspects } from '../suspects/program-suspects.js';
 import type { Suspect } from '../suspects/suspect.js';
 import { CodePositions } from './code-positions.js';
@@ -18,14 +20,15 @@ import { withExceptionSource } from './exception-source.js';
 import { missingEffect } from './missing-effect.js';
 import { isRoutine, isSocketPacket, isTcpPacket } from './packet-in-words.js';
 import { relevanceOf } from './relevance.js';
+import { repeatedRequests } from './repeated-requests.js';
 import { Statements } from './statements.js';
 import { stuckStep } from './stuck-step.js';
 
 const KEY_STEPS_MAX = 12;
-/** The number of key steps that faults may take, unless the other steps leave more room. */
-const FAULTS_MAX = 4;
-/** The relevance of the beginning of a fault. Its end, and the crash of an unrelated node, rank lower. */
-const FAULT_BEGIN = 0.8;
+/** The number of key steps that faults cannot take. */
+const STEPS_MIN = 7;
+/** The number of crashes, halts and restarts in a story. */
+const STOPS_MAX = 8;
 /** A run with at most this many noteworthy events is listed in full. A longer one is listed by relevance. */
 const CHAIN_MAX = 60;
 
@@ -40,6 +43,7 @@ const INTEREST = { effect: 1, unusualMessage: 1, confirmation: 0.9, ownCode: 0.8
 
 const FAULT_EVENTS = ['fault', 'crash', 'halt', 'start'] as const;
 const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
+const OUTCOMES: ReadonlySet<string> = new Set(['ok', 'fail', 'info']);
 
 interface Story {
   readonly events: number;
@@ -94,10 +98,12 @@ function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): St
   );
   const isFault = (id: number): boolean => FAULT_EVENTS.some((kind) => kind === trace.event(id).kind);
   const ids = events.map(({ id }) => id).filter((id) => events.length <= CHAIN_MAX || relevance.has(id) || isFault(id));
+  const retries = repeatedRequests(trace, last);
+  const retryNotes = retries.map(([first, id]) => [id, `retry of ${formatSeconds(trace.event(first).time)}`] as const);
   const narrator = new Narrator(trace, new Set(ids), {
     ownCode: new Set([...positions.keys(), last]),
     failingStep: last,
-    notes: missing?.notes,
+    notes: new Map([...retryNotes, ...(missing?.notes ?? [])]),
     joinedReads,
   });
   const described = ids.flatMap((id) => {
@@ -113,8 +119,6 @@ function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): St
     (link.time < start || statements.isUnrelated(link.event) || isInsideOtherPart(trace.event(link.event), run)
       ? 0
       : (relevance.get(link.event) ?? 0) * interestOf(link, trace, statements));
-  const rank = ({ event }: ChainLink): number =>
-    relevance.get(event) ?? (trace.event(event).name === 'begin' ? FAULT_BEGIN : 0);
   // Every node starts at time 0, and most print a line when they do. That is neither a fault nor a step of the story.
   const isFirstStart = (id: number): boolean =>
     id !== last && trace.event(id).kind === 'start' && trace.event(id).time === 0;
@@ -122,12 +126,18 @@ function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): St
   const steps = links
     .filter((link) => !isFault(link.event) && (fixedScores.has(link.event) || score(link) > scoreMin))
     .sort((a, b) => score(b) - score(a));
-  const faults = links
-    .filter(({ event }) => isFault(event) && !isFirstStart(event))
-    .sort((a, b) => rank(a) - rank(b))
-    .slice(-Math.max(FAULTS_MAX, KEY_STEPS_MAX - steps.length));
+  const isStop = (id: number): boolean => isFault(id) && trace.event(id).kind !== 'fault' && !isFirstStart(id);
+  const stops = links
+    .filter(({ event }) => isStop(event))
+    .sort((a, b) => (relevance.get(a.event) ?? 0) - (relevance.get(b.event) ?? 0))
+    .slice(-STOPS_MAX);
   const suspects = programSuspects([...stuckStep(run), ...steps], run);
-  return { events: last, links, suspects, keySteps: overloadSteps(run) ?? keyStepsAmong([...faults, ...steps], run) };
+  return {
+    events: last,
+    links,
+    suspects,
+    keySteps: overloadSteps(run) ?? keyStepsAmong(withFirstAttempts(steps, links, retries), stops, run, last),
+  };
 }
 
 /** The clients' set-up phase is left out, unless the failure occurs in it. */
@@ -136,11 +146,37 @@ function startOfStory({ scenario, result }: ScenarioRun, last: number): Micros {
   return result.trace!.event(last).time > end ? end : 0;
 }
 
-/** @param ranked the candidates, with the most important first */
-function keyStepsAmong(ranked: readonly ChainLink[], run: ScenarioRun): ChainLink[] {
+/** Ranks the first attempt of a request right after its retry. */
+function withFirstAttempts(
+  ranked: readonly ChainLink[],
+  all: readonly ChainLink[],
+  retries: readonly (readonly [number, number])[],
+): ChainLink[] {
+  const firstOf = new Map(retries.map(([first, retry]) => [retry, all.find(({ event }) => event === first)]));
+  return [...new Set(ranked.flatMap((link) => [link, firstOf.get(link.event) ?? link]))];
+}
+
+/**
+ * @param ranked the candidates, with the most important first
+ * @param stops the crashes, halts and restarts
+ */
+function keyStepsAmong(
+  ranked: readonly ChainLink[],
+  stops: readonly ChainLink[],
+  run: ScenarioRun,
+  last: number,
+): ChainLink[] {
+  const trace = run.result.trace!;
+  const faults = new StoryFaults(trace, last, (note) => !isCrashFault(note));
   const stuck = stuckStep(run);
-  const others = ranked.filter(({ event }) => event !== stuck[0]?.event);
-  return [...stuck, ...others].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event);
+  // The line of an operation's outcome repeats its invocation.
+  const isBareInvocation = ({ event, did, at }: ChainLink): boolean =>
+    trace.event(event).kind === 'invoke' &&
+    !did.includes('; ') &&
+    ranked.some((one) => one.event > event && one.at[0] === at[0] && OUTCOMES.has(trace.event(one.event).kind));
+  const others = ranked.filter((link) => link.event !== stuck[0]?.event && !isBareInvocation(link));
+  const steps = [...stuck, ...others].slice(0, Math.max(STEPS_MIN, KEY_STEPS_MAX - faults.count - stops.length));
+  return [...steps, ...stops, ...faults.links(steps)].sort((a, b) => a.event - b.event);
 }
 
 /** A merged link has the id of its last event. This gives it the highest score among all of its events. */
@@ -179,7 +215,7 @@ function lastMarkingStep({ result, violations }: ScenarioRun): number | undefine
 /** Leaves out the handshakes and retransmissions of TCP, unless the program's own code reacted to them. */
 function isNoteworthy(event: TraceEvent, trace: TraceLog, ranOwnCode: boolean): boolean {
   const { kind, cause, why, output, changes = [] } = event;
-  if (kind === 'fault') return !isCrashFault(event);
+  if (kind === 'fault') return !isCrashFault(faultNoteOf(event));
   if (kind !== 'deliver' && kind !== 'drop') return true;
   const sent = trace.event(cause);
   if (kind === 'drop') return why === 'lost' || !isTcpPacket(sent.body);
@@ -193,9 +229,7 @@ function isNoteworthy(event: TraceEvent, trace: TraceLog, ranOwnCode: boolean): 
 }
 
 /** The crash and the restart of each node are listed, so the fault that caused them needs no entry. */
-function isCrashFault(event: TraceEvent): boolean {
-  if (event.kind !== 'fault') return false;
-  const { action, nodes } = faultNoteOf(event);
+function isCrashFault({ action, nodes }: FaultNote): boolean {
   return nodes.length > 0 && (action?.do === 'crash' || action?.do === 'restart');
 }
 

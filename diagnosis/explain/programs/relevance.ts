@@ -3,6 +3,7 @@ import type { TraceEvent, TraceLog } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { evidenceOf } from '../data-flow/operations.js';
+import { failingStep } from '../last-causes.js';
 import { isSocketPacket, isTcpPacket } from './packet-in-words.js';
 import { repeatedRequests } from './repeated-requests.js';
 import { tellingSteps } from './telling-steps.js';
@@ -68,7 +69,7 @@ export function relevanceOf(run: ScenarioRun, last: number): ReadonlyMap<number,
       for (const answer of answers.get(`${id} ${peer}`) ?? []) raise(answer.id, weight);
     if ((weight *= DECAY) < RELEVANCE_MIN) break;
   }
-  for (const pair of repeatedRequests(trace, steps)) {
+  for (const pair of repeatedRequests(trace, last)) {
     const higher = Math.max(...pair.map((id) => relevance.get(id) ?? 0));
     if (higher > 0) for (const id of pair) raise(id, higher);
   }
@@ -82,6 +83,12 @@ export function relevanceOf(run: ScenarioRun, last: number): ReadonlyMap<number,
     for (const { id } of own.filter(({ id }) => id < crash.id).slice(-NEIGHBOURS_MAX)) follow(id, WEIGHT.neighbour);
   }
   return relevance;
+}
+
+/** Returns the steps whose output concerns a failure: its close causes, and those that printed something rare. */
+export function relatedSteps(run: ScenarioRun): ReadonlySet<number> {
+  const relevance = relevanceOf(run, failingStep(run) ?? run.result.trace!.length);
+  return new Set([...relevance].flatMap(([id, weight]) => (weight >= WEIGHT.neighbour ? id : [])));
 }
 
 /** Returns the last step of each node that the violation names, in which it recorded a mark or changed its state. */

@@ -6,23 +6,38 @@ import { connectionOf, isRoutine, packetInWords } from './packet-in-words.js';
  * so no chain of causes leads to the attempt that it has given up, although that attempt can take effect before the
  * retry or after it.
  *
- * @param steps the steps of the run, in order
+ * @param last the id of the last event to consider
  * @returns the ids of both deliveries of each request
  */
-export function repeatedRequests(trace: TraceLog, steps: readonly TraceEvent[]): [number, number][] {
+export function repeatedRequests(trace: TraceLog, last: number): [number, number][] {
   const openings = [...trace.events(['send'])].filter(({ name }) => name === 'SYN');
   const clientOf = new Map(openings.map((opening) => [connectionOf(opening), opening.node]));
   const latest = new Map<string, TraceEvent>();
-  return steps.flatMap((step): [number, number][] => {
-    if (step.kind !== 'deliver') return [];
-    const sent = trace.event(step.cause);
-    // Without content, two messages with one label are not known to be the same request.
-    if (!sent.decoded?.some(({ detail }) => detail) || isRoutine(sent)) return [];
-    if (clientOf.get(connectionOf(sent)) !== sent.node) return [];
-    const key = `${sent.node} ${step.node} ${packetInWords(sent)}`;
-    const earlier = latest.get(key);
-    latest.set(key, step);
-    const isRepeated = earlier !== undefined && connectionOf(trace.event(earlier.cause)) !== connectionOf(sent);
-    return isRepeated ? [[earlier.id, step.id]] : [];
-  });
+  /** For each client, the requests that have arrived since its last successful operation. */
+  const ofOperation = new Map<string | null, TraceEvent[]>();
+  return [...trace.events(['invoke', 'ok', 'deliver'])]
+    .filter(({ id }) => id <= last)
+    .flatMap((step): [number, number][] => {
+      if (step.kind === 'ok' || (step.kind === 'invoke' && !ofOperation.has(step.node))) ofOperation.set(step.node, []);
+      if (step.kind !== 'deliver') return [];
+      const sent = trace.event(step.cause);
+      // Without content, two messages with one label are not known to be the same request.
+      if (!sent.decoded?.some(({ detail }) => detail) || isRoutine(sent)) return [];
+      if (clientOf.get(connectionOf(sent)) !== sent.node) return [];
+      const key = `${sent.node} ${step.node} ${packetInWords(sent)}`;
+      const isElsewhere = (other: TraceEvent): boolean => connectionOf(trace.event(other.cause)) !== connectionOf(sent);
+      const attempts = ofOperation.get(sent.node);
+      const earlier =
+        latest.get(key) ?? attempts?.find((one) => isElsewhere(one) && isResentAs(trace.event(one.cause), sent));
+      latest.set(key, step);
+      attempts?.push(step);
+      return earlier !== undefined && isElsewhere(earlier) ? [[earlier.id, step.id]] : [];
+    });
+}
+
+/** A retry may have more fields than the first attempt, such as the id of the old session. */
+function isResentAs(first: TraceEvent, retry: TraceEvent): boolean {
+  const wordsOf = (sent: TraceEvent): string[] => packetInWords(sent).split(/\W+/);
+  const [words, again] = [wordsOf(first), new Set(wordsOf(retry))];
+  return first.name === retry.name && words.every((word) => again.has(word));
 }

@@ -58,13 +58,13 @@ export function explainWithRepro(
   });
 }
 
-/** Returns the short explanation that `fuzz` and `shrink` print for a minimized repro, or null if none can be found. */
-export function explainBriefly(file: string, options: TaskOptions): Promise<Explanation | null> {
+/** Returns the explanation that `fuzz` and `shrink` print for a minimized repro, or null if none can be found. */
+export function explainMinimized(file: string, options: TaskOptions, isBrief: boolean): Promise<Explanation | null> {
   return runTask(options, {}, async (task) => {
     const repro = await readReproFile(file);
     // A determinism failure means that the execution modes gave different results, so no single event explains it.
     if (repro.property === DETERMINISM) return null;
-    return explainRepro(file, repro, { isBrief: true }, task).catch(ignoreRunaway);
+    return explainRepro(file, repro, { isBrief }, task).catch(ignoreRunaway);
   });
 }
 

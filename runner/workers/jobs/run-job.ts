@@ -34,6 +34,7 @@ import { timeSpent } from '../../../harness/run/time-spent.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';
 import { modelOf } from '../../../harness/schema/scenario.js';
 import { lastCauses } from '../../../diagnosis/explain/last-causes.js';
+import { relatedSteps } from '../../../diagnosis/explain/programs/relevance.js';
 import type { PageParts } from '../../../search/fuzz/page-parts.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import { checkOutputs, withLineEnds, writeAtomically } from '../../input/files/files.js';
@@ -234,6 +235,8 @@ export function reportOf(
   const layout = traceLayout(scenario);
   // Under an operating system, any step may print something.
   const storyKinds = nodeKindOf(scenario.protocol).boot === undefined ? STORY_KINDS : undefined;
+  const related =
+    storyKinds === undefined && run.verdict === 'violation' && result.trace ? relatedSteps(run) : undefined;
   return {
     kind: 'scenario',
     scenario: scenario.name,
@@ -273,14 +276,19 @@ export function reportOf(
     syncs,
     faults: faultsInjected(run),
     ...(added === undefined ? {} : { added }),
-    story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(storyKinds), layout),
+    story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(storyKinds), layout, related),
     ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
     ...publishedReport(scenario),
     ...causesOf(run),
     drawing: evidenceDrawing(run, { colour: outputs.colour, columnsMax: outputs.columns }),
     ...lines,
     ...written,
-    notes: [...(outputs.notes ?? []), ...harmlessBugNote(run), ...planNotes(run), ...idleNotes(run)],
+    notes: [
+      ...(outputs.notes ?? []),
+      ...harmlessBugNote(run),
+      ...planNotes(run),
+      ...notesOf(result, scenario.faults?.length ?? 0),
+    ],
   };
 }
 
@@ -403,9 +411,4 @@ function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceDa
     model: modelOf(scenario) ?? undefined,
     judgement: judgement ?? undefined,
   });
-}
-
-/** The fuzzer has to guess undeclared message types, so it adds dozens of faults that never fire. They get no note. */
-function idleNotes({ scenario: { protocol, faults = [] }, result }: ScenarioRun): string[] {
-  return notesOf(result, nodeKindOf(protocol).declaresMessages ? Infinity : faults.length);
 }

@@ -1,0 +1,102 @@
+import { groupBy } from '../../../checkers/maps.js';
+import type { Fact } from './fact.js';
+import type { RecordedStep } from './recorded-steps.js';
+import type { StepHistory } from './step-history.js';
+
+/** The factor for each trait of a step. The values were fitted to the planted bugs that are not held out. */
+const FACTOR = {
+  restart: 4,
+  /** The delivery of a late or duplicated message. */
+  disturbed: 3,
+  /** The last occurrence of a behaviour that began with the faults, and goes on in a liveness failure. */
+  stuck: 3,
+  /** A message that such a delivery caused. */
+  echo: 1.5,
+  marked: 1.5,
+  /** A step that erased a traced durable value. */
+  erasing: 1.5,
+  /** A message led the node to write to others than its sender, as when it completes a quorum. */
+  deciding: 1.5,
+  request: 0.65,
+  timer: 0.6,
+  /** A step before the first request, or a node's first start. */
+  initial: 0.6,
+  toItself: 0.4,
+} as const;
+/** The bonus for behaviour that occurs once in the run. It shrinks as the behaviour becomes routine. */
+const RARE_BONUS = 1.5;
+/** A step at the end of the run is this many times as interesting as one at its start. */
+const RECENCY = 2;
+/** A behaviour goes on if it still occurs after this fraction of the run's events. */
+const LATE_FRACTION = 0.7;
+
+/** Rates how likely a step is to contain a mistake, apart from the data that leads to it. */
+export class StepInterest {
+  private readonly byBehaviour: ReadonlyMap<string, readonly RecordedStep[]>;
+  private readonly stuck: ReadonlySet<RecordedStep>;
+  private readonly firstRequest: number;
+  private readonly end: number;
+
+  constructor(
+    private readonly history: StepHistory,
+    isLiveness: boolean,
+  ) {
+    const { steps, trace } = history;
+    this.byBehaviour = groupBy(steps, (step) => history.behaviourOf(step));
+    this.firstRequest = steps.find(isRequest)?.event.id ?? 0;
+    this.end = steps.at(-1)?.event.id ?? 1;
+    const [fault] = trace.events(['fault']);
+    const since = Math.min(
+      fault?.id ?? Infinity,
+      steps.find((step) => history.isDisturbed(step))?.event.id ?? Infinity,
+    );
+    const novel = isLiveness ? [...this.byBehaviour.values()].filter(([first]) => first!.event.id >= since) : [];
+    const repeated = novel
+      .flatMap((same) => [...groupBy(same, ({ node }) => node.id).values()])
+      .filter(({ length }) => length > 1);
+    this.stuck = new Set(
+      repeated.map((same) => same.at(-1)!).filter(({ event }) => event.id > LATE_FRACTION * this.end),
+    );
+  }
+
+  /** Returns the steps that may belong in a story although no data leads to them. */
+  conspicuous(): RecordedStep[] {
+    return this.history.steps.filter(
+      (step) => this.stuck.has(step) || this.history.isDisturbed(step) || isRestart(step),
+    );
+  }
+
+  of({ step, paths = [] }: Fact): number {
+    const { history } = this;
+    const { event, node } = step;
+    const sender = event.kind === 'deliver' ? history.causeOf(event) : undefined;
+    const isToOther = ({ name = '', peer }: RecordedStep['event']): boolean =>
+      peer !== event.peer && !name.startsWith('reply:');
+    const traits: Record<keyof typeof FACTOR, boolean> = {
+      restart: isRestart(step),
+      disturbed: history.isDisturbed(step),
+      stuck: this.stuck.has(step),
+      echo: sender !== undefined && history.isDisturbed(sender),
+      marked: history.caused(event.id, 'mark').length > 0,
+      erasing: paths.some((path) => path[0] === 'durable' && history.erases(step, path)),
+      deciding: event.kind === 'deliver' && history.caused(event.id, 'send').some(isToOther),
+      request: isRequest(step),
+      timer: event.kind === 'timer',
+      initial: event.id < this.firstRequest || event.why === 'first',
+      toItself: event.peer === node.id,
+    };
+    const rarity = (1 + RARE_BONUS / Math.sqrt(this.byBehaviour.get(history.behaviourOf(step))!.length)) ** 2;
+    return Object.entries(FACTOR).reduce(
+      (product, [trait, factor]) => (traits[trait as keyof typeof FACTOR] ? product * factor : product),
+      rarity * RECENCY ** (event.id / this.end),
+    );
+  }
+}
+
+function isRequest({ title }: RecordedStep): boolean {
+  return title.startsWith('onRequest.');
+}
+
+function isRestart({ event }: RecordedStep): boolean {
+  return event.kind === 'start' && event.why !== 'first';
+}

@@ -1,0 +1,157 @@
+import { groupBy } from '../../../checkers/maps.js';
+import { formatPlain } from '../../../engine/content/format-plain.js';
+import { formatDuration, type Plain, type TraceEvent } from '../../../engine/index.js';
+import { formatPath, valueAt } from '../../../engine/trace/changes.js';
+import { requestInWords } from '../call-in-words.js';
+import { shiftInWords } from '../changes-in-words.js';
+import type { Fact } from '../data-flow/fact.js';
+import type { RecordedStep } from '../data-flow/recorded-steps.js';
+import { startsWith, type Path } from '../data-flow/state-reads.js';
+import type { StepHistory } from '../data-flow/step-history.js';
+import { exactValue, isEmpty, isRecord, NOISE_FIELD, repeats, wholeValue } from '../words.js';
+import { abridge, abridgeValue } from './abridge.js';
+
+const WRITES_MAX = 2;
+const REPLIES_MAX = 2;
+const RECEIVERS_MAX = 2;
+const VALUE_LENGTH = 36;
+/** Matches the names of fields that usually hold a reading of a clock. */
+const TIME_FIELD = /(At|Until|[dD]eadline|[eE]xpir(y|es))$/;
+
+/**
+ * Describes what a step did, in about `length` characters. Its replies, its last mark and the fact that matters most
+ * are always there.
+ */
+export function effectsInWords(
+  step: RecordedStep,
+  facts: readonly Fact[],
+  history: StepHistory,
+  length: number,
+): string {
+  const { id } = step.event;
+  const outgoing = history.caused(id, 'send');
+  const replies = outgoing.filter(({ name }) => name!.startsWith('reply:'));
+  const messages = outgoing.filter((send) => !replies.includes(send));
+  // An answer to the step's own message is a matter of course.
+  const isNews = (send: TraceEvent): boolean =>
+    send.peer !== step.event.peer || history.calls.of(send.id) !== undefined;
+  const news = new Set(messages.filter(isNews).map(({ name }) => name));
+  const sends = sendsInWords(messages.filter(({ name }) => news.has(name)));
+  const marks = history.caused(id, 'mark').slice(-1).map(markText);
+  const endings = [
+    ...replies.slice(0, REPLIES_MAX).map(replyInWords),
+    ...history.caused(id, 'halt').map(({ why }) => `halts: ${why}`),
+  ];
+  const hasOutput = marks.length + outgoing.length + endings.length > 0;
+  const writes = writesInWords(step, shownPaths(step, facts, history, hasOutput), history, marks.join());
+  const [first, ...others] = facts[0]!.paths === undefined ? [...sends, ...writes] : [writes[0], ...sends, ...writes];
+  const isFirstNeeded =
+    marks.length + endings.length === 0 || facts[0]!.paths?.some((path) => history.erases(step, path));
+  const kept = new Set([...marks, ...endings, ...(isFirstNeeded === true && first !== undefined ? [first] : [])]);
+  for (const part of [first, ...others])
+    if (part !== undefined && (kept.size === 0 || [...kept, part].join('; ').length <= length)) kept.add(part);
+  const text = [...marks, ...writes, ...sends, ...endings].filter((part) => kept.has(part)).join('; ');
+  const answers = marks.length > 0 ? [] : sendsInWords(messages.filter(({ name }) => !news.has(name)));
+  const longer = [text, ...answers].filter((part) => part !== '').join('; ');
+  return text === '' || longer.length <= length ? longer : text;
+}
+
+function markText({ name, body }: TraceEvent): string {
+  const detail = isRecord(body)
+    ? abridge(body, { length: VALUE_LENGTH })
+    : body === undefined
+      ? ''
+      : abridgeValue(body, VALUE_LENGTH);
+  return `${name!.replaceAll('-', ' ')}${detail === '' ? '' : ` (${detail})`}`;
+}
+
+/** Describes sends by message type, and calls by their request. */
+function sendsInWords(sends: readonly TraceEvent[]): string[] {
+  const actionOf = ({ name = '', body }: TraceEvent): string =>
+    name.startsWith('request:') ? `calls ${requestInWords(name, body)} at` : `sends ${name} to`;
+  return Array.from(groupBy(sends, actionOf), ([action, same]) => {
+    const peers = [...new Set(same.map(({ peer }) => peer))];
+    return `${action} ${peers.length > RECEIVERS_MAX ? `${peers.length} nodes` : peers.join(', ')}`;
+  });
+}
+
+function replyInWords({ name, peer, body }: TraceEvent): string {
+  const { result, reason, to } = body as Readonly<Record<string, Plain>>;
+  if (name === 'reply:ok') return `replies to ${peer} with ${exactValue(result ?? null)}`;
+  if (name === 'reply:unknown') return `tells ${peer} that the outcome is unknown`;
+  return name === 'reply:fail'
+    ? `rejects ${peer}: ${formatPlain(reason)}`
+    : `redirects ${peer}${to === null ? '' : ` to ${exactValue(to)}`}`;
+}
+
+/** Returns the traced writes, and then the other writes to the disk. Bookkeeping is left out if there is anything else. */
+function shownPaths(step: RecordedStep, facts: readonly Fact[], history: StepHistory, hasOutput: boolean): Path[] {
+  const traced = facts.flatMap(({ paths = [] }) => paths);
+  const changed = history.changedBy(step);
+  const all = [...traced, ...changed.filter(([half]) => half === 'durable' || traced.length === 0)];
+  // For example, a proposer that starts its next phase empties the list of those who answered the last one.
+  const isCleanUp = (path: Path): boolean =>
+    hasOutput && step.event.kind !== 'start' && path[0] === 'volatile' && path.length > 2 && history.erases(step, path);
+  const telling = all.filter((path) => !isTimestamp(path) && !isCleanUp(path));
+  const erased = telling.filter((path) => traced.includes(path) && history.erases(step, path));
+  return telling.length > 0 || hasOutput ? [...erased, ...telling] : all;
+}
+
+/** True for a request's id, or for the time at which something happened. The end of a lease is not bookkeeping. */
+export function isTimestamp(path: Path): boolean {
+  const field = String(path.findLast((part) => NOISE_FIELD.test(String(part))) ?? 'Until');
+  return !field.endsWith('Until') && !field.startsWith('session');
+}
+
+/** Describes writes as `commitIndex: 1 → 2`, unless the step's mark already has the value. */
+function writesInWords(step: RecordedStep, paths: readonly Path[], history: StepHistory, mark: string): string[] {
+  const before = history.stateBefore(step);
+  const shift = (path: Path): string | null => shiftInWords(valueAt(before, path), valueAt(step.after, path));
+  // A short list is shown whole, and so is a short record with several changes.
+  const isOneChange = (parent: Path): boolean => {
+    const [was, is] = [valueAt(before, parent), valueAt(step.after, parent)];
+    if (Math.max(wholeValue(was).length, wholeValue(is).length) > VALUE_LENGTH) return false;
+    return (
+      Array.isArray(is) ||
+      history.changedBy(step).filter((one) => startsWith(one, parent) && !isTimestamp(one)).length > 1
+    );
+  };
+  const shown: Path[] = [];
+  for (const path of paths) {
+    if (shown.length === WRITES_MAX || shown.some((one) => startsWith(path, one))) continue;
+    const parents = path.map((_, i) => path.slice(0, i + 1)).slice(1, -1);
+    const place = parents.findLast(isOneChange) ?? parents.find((parent) => shift(parent) !== null) ?? path;
+    if (!repeats(mark, valueAt(step.after, place))) shown.push(place);
+  }
+  return shown.map((path) => {
+    const [was, is] = [valueAt(before, path), valueAt(step.after, path)];
+    const name = formatPath(path.slice(1));
+    const time = TIME_FIELD.test(name) ? timeInWords(is, step) : undefined;
+    if (shift(path) !== null && !isOneChange(path)) return `${name} ${shift(path)}`;
+    if (time !== undefined || isEmpty(was) || hasGrown(was, is))
+      return `${name} = ${time ?? abridgeValue(is, VALUE_LENGTH)}`;
+    return `${name}: ${changeInWords(was, is)}`;
+  });
+}
+
+function changeInWords(was: Plain, is: Plain): string {
+  const texts = [was, is].map((value) => abridgeValue(value, VALUE_LENGTH));
+  return (texts[0] === texts[1] ? [was, is].map(exactValue) : texts).join(' → ');
+}
+
+function hasGrown(was: Plain, is: Plain): boolean {
+  return (
+    Array.isArray(was) &&
+    Array.isArray(is) &&
+    is.length > was.length &&
+    wholeValue(is.slice(0, was.length)) === wholeValue(was)
+  );
+}
+
+/** A clock starts at an arbitrary value, so a reading is shown relative to the step's own. */
+function timeInWords(value: Plain, { answers }: RecordedStep): string | undefined {
+  const readings = answers.filter(([question]) => question === 'monotonic' || question === 'wall');
+  if (typeof value !== 'number' || value === 0 || !Number.isFinite(value) || readings.length === 0) return undefined;
+  const [offset] = readings.map(([, now]) => value - Number(now)).sort((a, b) => Math.abs(a) - Math.abs(b));
+  return offset === 0 ? 'now' : `now ${offset! > 0 ? '+' : '−'} ${formatDuration(Math.round(Math.abs(offset!)))}`;
+}

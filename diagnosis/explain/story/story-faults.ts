@@ -1,0 +1,163 @@
+import { groupBy } from '../../../checkers/maps.js';
+import { counted } from '../../../checkers/values.js';
+import { UNNAMED_PARTITION } from '../../../engine/faults/kinds/partition.js';
+import type { FaultNote, Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
+import { formatSeconds } from '../../../engine/time.js';
+import { faultNoteOf } from '../../../engine/trace/fault-note.js';
+import { median } from '../../../harness/statistics.js';
+import { roughly } from '../../../harness/warnings/warning-text.js';
+import { LATE_FACTOR, linkOf, type ChainLink } from '../narrator.js';
+import { faultEventInWords } from '../partition-in-words.js';
+import { actionInWords } from '../plan-in-words.js';
+import { isSocketPacket, segmentKey } from '../programs/packet-in-words.js';
+
+/** A minimized run rarely has more faults. Beyond this number, those that concern the story are preferred. */
+const FAULTS_MAX = 8;
+
+/** A message that was lost or late, with the event of its loss or arrival. */
+interface Victim {
+  readonly send: TraceEvent;
+  readonly fate: TraceEvent;
+}
+
+interface InjectedFault {
+  readonly begin: TraceEvent;
+  readonly note: FaultNote;
+  readonly endsAt: Micros | undefined;
+  readonly victims: readonly Victim[];
+}
+
+/** For each kind of fault that acts on messages, whether it can be the reason for a victim's fate. */
+const AFFECTS: Readonly<Record<string, (note: FaultNote, victim: Victim) => boolean>> = {
+  partition: ({ name = UNNAMED_PARTITION, groups = [] }, { send, fate }) =>
+    fate.why === name && !groups.some((group) => group.includes(send.node!) && group.includes(send.peer!)),
+  link: (note, victim) => (victim.fate.kind === 'deliver' || victim.fate.why === 'lost') && isOnLink(note, victim.send),
+  crash: ({ nodes }, { send, fate }) => fate.why === 'receiver is down' && nodes.includes(send.peer!),
+  reset: (_, { fate }) => fate.why === 'connection reset',
+  pause: ({ nodes }, { send, fate }) => fate.kind === 'deliver' && nodes.includes(send.peer!),
+};
+
+/** The faults of a run, each with the messages that it lost or delayed. */
+export class StoryFaults {
+  private readonly faults: readonly InjectedFault[];
+  private readonly victims: readonly Victim[];
+
+  /**
+   * @param last the id of the last event that can have caused the failure
+   * @param isWanted false for a fault that the caller describes itself
+   */
+  constructor(
+    private readonly trace: TraceLog,
+    last: number,
+    isWanted: (note: FaultNote) => boolean = () => true,
+  ) {
+    const events = [...trace.events(['fault'])];
+    const ends = new Map(events.filter(({ name }) => name === 'end').map((end) => [faultNoteOf(end).fault, end.time]));
+    this.victims = victimsIn(trace, last);
+    this.faults = events.flatMap((begin) => {
+      const note = faultNoteOf(begin);
+      if (begin.name !== 'begin' || begin.id > last || note.action === undefined || !isWanted(note)) return [];
+      const [endsAt, affects] = [ends.get(note.fault), AFFECTS[note.action.do]];
+      const isDuring = ({ send, fate }: Victim): boolean =>
+        fate.time >= begin.time && (fate.kind === 'drop' ? fate : send).time <= (endsAt ?? Infinity);
+      return { begin, note, endsAt, victims: this.victims.filter((one) => isDuring(one) && affects?.(note, one)) };
+    });
+  }
+
+  get count(): number {
+    return this.faults.length;
+  }
+
+  /** @param steps the other links of the story. A fault names one of their messages if it can. */
+  links(steps: readonly ChainLink[]): ChainLink[] {
+    const { trace, faults } = this;
+    const inStory = new Set(steps.flatMap(({ event }) => [event, trace.event(event).cause]));
+    const nodes = new Set(steps.flatMap(({ at }) => at));
+    const concern = ({ victims, note }: InjectedFault): number =>
+      victims.some(({ send }) => inStory.has(send.id)) ? 2 : Number(note.nodes.some((node) => nodes.has(node)));
+    // A fault that fires again before the next step of the story shares a line with its first firing.
+    const stepsBefore = ({ begin }: InjectedFault): number => steps.filter(({ event }) => event < begin.id).length;
+    const series = [...groupBy(faults, (fault) => `${stepsBefore(fault)} ${fault.begin.why}`).values()];
+    const rank = (same: readonly InjectedFault[]): number => Math.max(...same.map(concern));
+    const shown = series
+      .toReversed()
+      .sort((a, b) => rank(b) - rank(a))
+      .slice(0, FAULTS_MAX);
+    const links = shown.map((same) => {
+      const { id: event, time } = same[0]!.begin;
+      const victims = [...new Set(same.flatMap((fault) => fault.victims))];
+      const did = [faultText(same), ...lostWrites(same, trace), ...victimText(victims, inStory)].join('; ');
+      return linkOf({ event, time, at: [], did });
+    });
+    return [...links, ...summaryLink(series.filter((same) => !shown.includes(same)).flat())];
+  }
+
+  /** Returns the sends of the messages that were lost at random or by an intervention, and so belong to no fault. */
+  strayLosses(): TraceEvent[] {
+    const explained = new Set(this.faults.flatMap(({ victims }) => victims));
+    return this.victims
+      .filter((one) => one.fate.why?.startsWith('lost') && !explained.has(one))
+      .map(({ send }) => send);
+  }
+}
+
+/** A TCP segment counts once, however often it is retransmitted. */
+function victimsIn(trace: TraceLog, last: number): Victim[] {
+  const all = [...trace.events(['drop', 'deliver'])].map((fate) => ({ send: trace.event(fate.cause), fate }));
+  const latencies = all.flatMap((one) => (one.fate.kind === 'deliver' && delayOf(one) > 0 ? delayOf(one) : []));
+  const lateAfter = latencies.length === 0 ? Infinity : LATE_FACTOR * median(latencies);
+  const victims = all.filter((one) => one.send.id <= last && (one.fate.kind === 'drop' || delayOf(one) > lateAfter));
+  return [...groupBy(victims, ({ send }) => segmentKey(send) ?? send.id).values()].map(([first]) => first!);
+}
+
+function delayOf({ send, fate }: Victim): Micros {
+  return fate.time - send.time;
+}
+
+function isOnLink({ action }: FaultNote, { node, peer, name, body }: TraceEvent): boolean {
+  if (action?.do !== 'link') return false;
+  const has = (end: unknown, member: unknown): boolean =>
+    end === undefined || [end].flat().some((one) => one === member);
+  const goes = (from: unknown, to: unknown): boolean => has(action.from, from) && has(action.to, to);
+  // A packet can have several labels.
+  const isOfType = isSocketPacket(body) || has(action.types, name);
+  return isOfType && (goes(node, peer) || (action.bothWays === true && goes(peer, node)));
+}
+
+function faultText(same: readonly InjectedFault[]): string {
+  const { begin, note, endsAt } = same.at(-1)!;
+  const { action } = note;
+  // The trace's sentence for a link does not have the latency.
+  const what = action?.do === 'link' && action.rule.latency ? actionInWords(action) : faultEventInWords(begin);
+  if (same.length > 1) return `${what}, ${same.length} times until ${formatSeconds(endsAt ?? begin.time)}`;
+  // A fault that lasts one microsecond only aims at the messages of that instant.
+  return endsAt === undefined || endsAt <= begin.time + 1 ? what : `${what} until ${formatSeconds(endsAt)}`;
+}
+
+function lostWrites(faults: readonly InjectedFault[], trace: TraceLog): string[] {
+  const crashes = [...trace.events(['crash'])].filter(({ cause }) => faults.some(({ begin }) => begin.id === cause));
+  const lost = crashes.reduce((sum, { body }) => sum + (typeof body === 'number' ? body : 0), 0);
+  return lost === 0 ? [] : [`loses ${counted(lost, 'unsynced write')}`];
+}
+
+function victimText(victims: readonly Victim[], inStory: ReadonlySet<number>): string[] {
+  const hasContent = ({ send: { background, body } }: Victim): boolean =>
+    background !== true && (!isSocketPacket(body) || 'data' in (body as object));
+  const victim = victims.find(({ send }) => inStory.has(send.id)) ?? victims.find(hasContent) ?? victims[0];
+  if (victim === undefined) return [];
+  const { name = '', node, peer } = victim.send;
+  const message = `${name.replace(/^request:/, '')} ${node} → ${peer}`;
+  const delay = roughly(delayOf(victim));
+  const others = victims.length === 1 ? '' : ` and ${victims.length - 1} more`;
+  return [victim.fate.kind === 'drop' ? `drops ${message}${others}` : `delays ${message} (by ${delay})${others}`];
+}
+
+function summaryLink(faults: readonly InjectedFault[]): ChainLink[] {
+  if (faults.length === 0) return [];
+  const kinds = Array.from(
+    groupBy(faults, ({ note }) => note.action!.do),
+    ([kind, same]) => `${kind} ×${same.length}`,
+  );
+  const { id: event, time } = faults[0]!.begin;
+  return [linkOf({ event, time, at: [], did: `${counted(faults.length, 'other fault')}: ${kinds.join(', ')}` })];
+}

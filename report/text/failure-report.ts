@@ -1,0 +1,33 @@
+import type { RunReport } from '../json/reports.js';
+import { briefStoryLines, type BriefStory } from './explain-screen.js';
+import { copyLines, label } from './layout.js';
+import { legibleReport } from './legible-report.js';
+import { violationLines } from './run-screen.js';
+import type { Terminal } from './terminal.js';
+
+/** The violation may take this many lines, most of which are the drawing of a long counterexample. */
+const VIOLATION_LINES_MAX = 16;
+
+/**
+ * Formats the default report of a minimized failure: the violation, the story, the suspect lines and the commands.
+ *
+ * @param details lines to show before the commands
+ */
+export function failureReport(
+  run: RunReport,
+  explanation: BriefStory,
+  terminal: Terminal,
+  details: readonly string[] = [],
+): string {
+  const shown = legibleReport(run);
+  const violation = violationLines(shown, terminal);
+  const omitted = violation.splice(VIOLATION_LINES_MAX, Infinity).length;
+  if (omitted > 0) violation.push(terminal.paint('dim', `    … ${omitted} more lines; replay shows them`));
+  return [
+    ...violation,
+    ...briefStoryLines(explanation, terminal),
+    ...details,
+    ...shown.files.map((file) => label('wrote', file, terminal)),
+    ...copyLines(shown.reproduce, shown.look, terminal),
+  ].join('\n');
+}

@@ -52,10 +52,12 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   const inMainRealm = mainRealmFactory('definePrograms') as typeof definePrograms | undefined;
   if (inMainRealm) return inMainRealm(definition);
   const table = new ProgramTable(definition as ProgramsDefinition);
-  const { name = 'programs', messages = [], crashScope, marks, faultModel } = definition;
+  const { name = 'programs', messages = [], crashScope, marks } = definition;
+  const { faultModel = table.all.every((one) => one.faultModel) ? table.all[0]?.faultModel : undefined } = definition;
   const { client, env } = table;
   const logMarks = table.logRules.map(({ mark }) => mark);
-  const invariants = [...(definition.invariants ?? []), ...table.all.flatMap((program) => program.invariants ?? [])];
+  const ofPrograms = new Set(table.all.flatMap((program) => program.invariants ?? []));
+  const invariants = [...(definition.invariants ?? []), ...ofPrograms];
   const handlers = <T>(names: readonly string[], handler: T): Record<string, T> =>
     Object.fromEntries(names.map((one) => [one, handler]));
   const protocol = {

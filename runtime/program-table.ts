@@ -19,7 +19,7 @@ import { servicePrograms } from './services/maelstrom/services.js';
 import { simulatedNode } from './services/maelstrom/simulated-node.js';
 import { MAELSTROM_WORKLOADS, type MaelstromWorkload } from './services/maelstrom/workload-name.js';
 import type { WireFormat } from './system/labels/wire-format.js';
-import { compiledSourceAt, whyNoProgram, type CompiledSource } from './wasm/compiled-source.js';
+import { compiledSourceAt, keyOfSource, whyNoProgram, type CompiledSource } from './wasm/compiled-source.js';
 import { readEnvFile } from './env-file.js';
 import type { Host } from './system/host.js';
 import { compileLogRules, LogReader, type LogRule } from './system/log-rules.js';
@@ -27,6 +27,7 @@ import { AddressMap } from './system/net/address-map.js';
 import { commandProgram, goCommandIn, isCommandLine } from './command-program.js';
 import { importedProgram, type GoCommand } from './wasm/go/go-command.js';
 import { goProgram, usesOnlySockets } from './wasm/go/go-program.js';
+import { goTestProgram } from './wasm/go/test/go-test-program.js';
 import { loadWasmProgram, type LoadedProgram } from './wasm/wasm-program.js';
 
 const RESTART_DELAY_MS = 100;
@@ -200,8 +201,9 @@ export class ProgramTable {
   }
 
   private moduleOf(source: CompiledSource): LoadedProgram {
-    if (!this.modules.has(source.path)) this.modules.set(source.path, loadWasmProgram(source));
-    return this.modules.get(source.path)!;
+    const key = keyOfSource(source);
+    if (!this.modules.has(key)) this.modules.set(key, loadWasmProgram(source));
+    return this.modules.get(key)!;
   }
 
   /** Recognizes an ordinary Go program, with or without arguments. */
@@ -235,7 +237,10 @@ export class ProgramTable {
       return bound === undefined ? builtIn : { ...builtIn, ...bound };
     }
     const command = this.goCommandOf(program);
-    if (command !== undefined) return this.startable(goProgram(command, this.moduleOf(command.source)));
+    if (command !== undefined) {
+      const asProgram = command.source.isTest === true ? goTestProgram : goProgram;
+      return this.startable(asProgram(command, this.moduleOf(command.source)));
+    }
     const path = this.resolve(program);
     const problem = whyNoProgram(path, shownPath(path));
     if (problem !== null) {

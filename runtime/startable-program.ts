@@ -1,4 +1,4 @@
-import type { Invariant } from '../engine/index.js';
+import type { FaultModel, Invariant } from '../engine/index.js';
 import type { RuntimeRules } from '../engine/programs/runtime-version.js';
 import type { DeviceClass, Host } from './system/host.js';
 import type { SimulatedProcess } from './javascript/process/simulated-process.js';
@@ -31,6 +31,8 @@ export interface StartableProgram extends BuiltInProgram {
   readonly inputs?: readonly string[];
   /** The invariants that the program's options declare. */
   readonly invariants?: readonly Invariant<object>[];
+  /** The default fault model of a system that runs nothing but such programs. */
+  readonly faultModel?: FaultModel;
   /** The node from which a database server replicates at first. */
   readonly standbyOf?: string | undefined;
   /** A host name whose node can change during a run. `owner` is the host that runs this program. */

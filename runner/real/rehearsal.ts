@@ -73,6 +73,9 @@ export async function rehearse(scenario: Scenario, options: RunOptions): Promise
     runScenario(watched, { ...options, trace: 'events', evidence: false, choices: { ...options.choices, revise } }),
   );
   const launches = started.map(([program, process]) => launchOf(forRealRun(program, scenario), process));
+  const tests = launches.find(({ program }) => program.compiled?.source.isTest === true)?.program;
+  if (tests !== undefined)
+    throw new UsageError('programs', `${tests.name} cannot run as a real process`, 'run that command in your shell');
   const packages = new Set(launches.filter(isReal).flatMap(({ program }) => program.compiled?.source.path ?? []));
   return {
     run,

@@ -8,6 +8,13 @@ export interface CompiledSource {
   readonly path: string;
   /** Set for a Go package that is given by its import path. */
   readonly imported?: ImportedPackage;
+  /** True if the program is the test binary of a Go package. */
+  readonly isTest?: boolean;
+}
+
+/** Identifies the module that a source is built into. */
+export function keyOfSource({ path, isTest }: CompiledSource): string {
+  return isTest === true ? `tests of ${path}` : path;
 }
 
 export interface ImportedPackage {

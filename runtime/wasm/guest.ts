@@ -95,6 +95,13 @@ export interface PendingSync {
   readonly complete: () => void;
 }
 
+/** A goroutine, or a task of another language. */
+export interface GuestTask {
+  readonly id: number;
+  /** Returns where the task is parked, if it is. `description` completes "it is …". */
+  position(): { readonly description: string; readonly frames: readonly StackFrame[] } | undefined;
+}
+
 /** The language runtime inside one instance of a module. */
 export interface Guest {
   /** Returns all imports by module name, given those of WASI. */
@@ -109,6 +116,10 @@ export interface Guest {
   onAnswer?(id: string): void;
   /** Called when the program uses a client's connection. */
   onServed?(fd: number, event: ServerEvent): void;
+  /** Called when a test of a test binary begins. */
+  onTestStart?(): void;
+  /** Returns the task that has called the current import. */
+  runningTask?(): GuestTask;
   /** Lists the unfinished work of a suspended program. */
   waits(): GuestWait[];
   /** True if the program must leave `poll_oneoff` although it has no event. */

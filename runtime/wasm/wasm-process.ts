@@ -35,6 +35,16 @@ export interface WasmLaunch {
   readonly isStarting: () => boolean;
   /** False for a Maelstrom node, which gets neither sockets nor signals. */
   readonly hasSockets: boolean;
+  /** The functions that an overlay imports for this kind of program only. */
+  readonly imports?: Imports;
+}
+
+export interface WasmEnding {
+  /** Undefined after a trap. */
+  readonly status: number | undefined;
+  readonly panic: Panic | undefined;
+  /** The end of what the program has written to stderr. */
+  readonly stderr: string;
 }
 
 /** One instance of a WASI command in a simulated process. It runs until it blocks, whenever an event may unblock it. */
@@ -43,12 +53,12 @@ export class WasmProcess implements GuestHost {
   readonly memory: LinearMemory;
   readonly errno: ErrorNumbers;
   private readonly program: WasmProgram;
-  private readonly guest: Guest;
+  readonly guest: Guest;
   private readonly streams = new StreamCalls(this);
   readonly time: TimeCalls;
   readonly link: PackageLink;
-  /** Called just before the program exits with status 0. */
-  onReturn: (() => void) | undefined;
+  /** Called when the program exits or traps. It may end the process in another way. */
+  onEnd: ((ending: WasmEnding) => void) | undefined;
   private readonly sockets: SocketCalls;
   private readonly files: FileCalls;
   /** Tries to complete the call in which the program is blocked. It is null while the program runs. */
@@ -152,6 +162,7 @@ export class WasmProcess implements GuestHost {
       ...this.time.imports,
       ...this.sockets.over(this.streams.over(this.files.imports)),
       ...(hasSockets ? signalCalls(this.process, this.sockets) : NO_SIGNALS),
+      ...this.launch.imports,
       proc_exit: (status: number) => {
         this.end(status);
         throw ENDED;
@@ -179,8 +190,9 @@ export class WasmProcess implements GuestHost {
 
   /** @param how the exit status, or the trap */
   private end(how: number | Error): void {
-    if (how === 0) this.onReturn?.();
-    const panic = this.guest.panicIn(this.streams.stderr, how);
+    const { stderr } = this.streams;
+    const panic = this.guest.panicIn(stderr, how);
+    this.onEnd?.({ status: typeof how === 'number' ? how : undefined, panic, stderr });
     if (panic?.isOutOfMemory === true)
       fail(this.process, `ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, panic.frames);
     else if (panic !== undefined) endWithPanic(this.process, panic);

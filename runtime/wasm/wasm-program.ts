@@ -5,7 +5,7 @@ import { UsageError } from '../../engine/errors.js';
 import { shownPath } from '../javascript/process/call-site.js';
 import { Module, WASM_PAGE_BYTES } from '../system/web-assembly-api.js';
 import { WasmBinary } from './binary/wasm-binary.js';
-import type { CompiledSource } from './compiled-source.js';
+import { keyOfSource, type CompiledSource } from './compiled-source.js';
 import { goModule } from './go/go-module.js';
 import { buildFormerGo, buildGo, buildNativeGo } from './go/go-project.js';
 import type { Build, GuestModule } from './guest.js';
@@ -44,14 +44,15 @@ const LANGUAGES = {
 const loaded = new Map<string, WasmProgram>();
 
 /** @throws UsageError if the build fails, or if the module is not a WASI command */
-export function loadWasmProgram({ language, path, imported }: CompiledSource): LoadedProgram {
-  const build = LANGUAGES[language].build(path, imported);
-  const program = programOf(build, path, path);
+export function loadWasmProgram(source: CompiledSource): LoadedProgram {
+  const { language, path } = source;
+  const build = LANGUAGES[language].build(path, source);
+  const program = programOf(build, path, keyOfSource(source));
   let former = language === 'go' ? undefined : program;
   return {
     ...program,
     sources: build.sources,
-    former: () => (former ??= programOf(buildFormerGo(path, imported), path, `former ${path}`)),
+    former: () => (former ??= programOf(buildFormerGo(path, source), path, `former ${keyOfSource(source)}`)),
   };
 }
 

@@ -10,6 +10,7 @@ import { Scope } from '../../shell/scope.js';
 import { Shell } from '../../shell/shell.js';
 import { compiledSourceAt, type CompiledSource } from '../compiled-source.js';
 import { findPackage } from './go-project.js';
+import { testArguments } from './test/test-arguments.js';
 
 /** Without `go run`, an import path must start with a domain, and must not look like a script. */
 const WITH_DOMAIN = /^[a-z\d-]+(\.[a-z\d-]+)+\/(?!.*\.([cm]?[jt]sx?|sh|wasm)$)/;
@@ -24,50 +25,69 @@ export interface GoCommand {
 }
 
 /**
- * Reads a line such as `go run ./cmd/kv -id $HOSTNAME` or `DEBUG=1 ./cmd/kv -v`.
+ * Reads a line such as `go run ./cmd/kv -id $HOSTNAME`, `DEBUG=1 ./cmd/kv -v` or `go test ./kv -run Put`.
  *
  * @param base the folder to which paths are relative
  * @returns undefined if the line runs no Go package
  * @throws CommandError if the line is invalid
  */
 export function goCommand(line: string, base: string): GoCommand | undefined {
-  const sourceAt = (word = ''): CompiledSource | undefined => {
-    const path = resolve(base, word);
-    const source = /[./]/.test(word) && kindOf(path) ? compiledSourceAt(path) : importedProgram(word, base);
-    return source?.language === 'go' ? source : undefined;
-  };
   const commands = commandsOf(line);
-  const syntax = commands.find(({ name }) => name?.value === 'go' || sourceAt(name?.value));
+  const syntax = commands.find(({ name }) => name?.value === 'go' || sourceAt(name?.value ?? '', base));
   if (syntax === undefined) return undefined;
   if (commands.length > 1 || syntax.redirects.length > 0)
     throw new CommandError('a Go program must be the only command of its line, without redirections');
   // Variables stay unexpanded here, because the package is built before any node has them.
   const { words } = expand(line, Object.fromEntries(line.match(/\w+/g)?.map((name) => [name, `$${name}`]) ?? []));
+  if (words[0] === 'go' && words[1] === 'test') return testCommand(line, words, base);
   const first = words[0] === 'go' ? 2 : 0;
   if (first > 0 && (words[1] !== 'run' || words[2]?.startsWith('-') !== false))
     throw new CommandError(
-      'expected go run, a package and its arguments',
+      'expected go run or go test, a package and its arguments',
       'put build flags in the variable GOFLAGS of your shell',
     );
   let end = first + 1;
   while (first > 0 && words[first]!.endsWith('.go') && words[end]?.endsWith('.go') === true) end++;
   const isFileList = end > first + 1 || words[first]!.endsWith('*.go');
   const target = isFileList ? `${dirname(words[first]!)}/` : words[first]!;
-  const source = sourceAt(target) ?? findPackage(target, base);
-  if (source === undefined)
-    throw new CommandError(
-      `there is no Go package at ${words[first]}`,
-      "give a path from the scenario's folder, such as ./cmd/server, or an import path that `go list` finds there, without @version",
-    );
   const isPattern = (word: Bash.Word): boolean => word.parts?.some(({ type }) => type === 'Glob') === true;
   return {
-    source,
+    source: packageAt(target, base, words[first]),
     patterns: syntax.args.slice(end - 1).flatMap((word) => (word.type === 'Word' && isPattern(word) ? word.text : [])),
     callWith(env) {
       const call = expand(line, env);
       return { args: call.words.slice(end), env: call.env };
     },
   };
+}
+
+/** @param words the words of the line, with their variables unexpanded */
+function testCommand(line: string, words: readonly string[], base: string): GoCommand {
+  const { target } = testArguments(words.slice(2), (word) => word.startsWith('$'));
+  return {
+    source: { ...packageAt(target, base), isTest: true },
+    callWith(env) {
+      const call = expand(line, env);
+      const expanded = testArguments(call.words.slice(2));
+      if (expanded.target === target) return { args: expanded.args, env: call.env };
+      throw new CommandError(`the package ${expanded.target} comes from a variable`, 'write it in the command');
+    },
+  };
+}
+
+function sourceAt(word: string, base: string): CompiledSource | undefined {
+  const path = resolve(base, word);
+  const source = /[./]/.test(word) && kindOf(path) ? compiledSourceAt(path) : importedProgram(word, base);
+  return source?.language === 'go' ? source : undefined;
+}
+
+function packageAt(target: string, base: string, written = target): CompiledSource {
+  const source = sourceAt(target, base) ?? findPackage(target, base);
+  if (source !== undefined) return source;
+  throw new CommandError(
+    `there is no Go package at ${written}`,
+    "give a path from the scenario's folder, such as ./cmd/server, or an import path that `go list` finds there, without @version",
+  );
 }
 
 /** Recognizes a program such as `go.etcd.io/etcd`, unless a file has that name. */
@@ -81,7 +101,7 @@ function commandsOf(line: string): ReturnType<typeof simpleCommands> {
   try {
     return simpleCommands({ file: '', line: 1, text: line });
   } catch (error) {
-    if (error instanceof CommandError && !/\bgo\s+run\b/.test(line)) return [];
+    if (error instanceof CommandError && !/\bgo\s+(run|test)\b/.test(line)) return [];
     throw error;
   }
 }

@@ -9,6 +9,7 @@ import {
   type GuestHost,
   type GuestModule,
   type GuestRequest,
+  type GuestTask,
   type GuestWait,
   type Imports,
   type Panic,
@@ -74,6 +75,7 @@ interface GoExports extends GuestExports {
 interface GoCode {
   readonly build: Build;
   readonly hasSockets: boolean;
+  readonly isTest: boolean;
   readonly hasBolt: boolean;
   readonly points: Map<CallSite, PreemptionPoint | null>;
   readonly ownFrames: Map<CallSite, StackFrame | undefined>;
@@ -110,6 +112,7 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
   const hasSockets = binary.imports.includes('net_socket');
   const code: GoCode = {
     hasSockets,
+    isTest: binary.imports.includes('test_event'),
     hasBolt: [...bodies.keys()].some((name) => name.endsWith('bolt.mmap')),
     build,
     points: new Map(),
@@ -156,7 +159,7 @@ class GoGuest implements Guest {
     private readonly host: GuestHost,
     private readonly code: GoCode,
   ) {
-    this.scheduler = new GoroutineScheduler(host, () => this.frames(), code.hasSockets);
+    this.scheduler = new GoroutineScheduler(host, () => this.frames(), code);
     const { machine } = host.process.host;
     if (code.build.isStandard === undefined) machine.reportNotChecked('goroutine schedules', NOT_VARIED);
     machine.reportNotChecked('data races', ONE_THREAD);
@@ -221,6 +224,19 @@ class GoGuest implements Guest {
 
   onServed(fd: number, event: ServerEvent): void {
     this.roles?.onServed(fd, event, this.running);
+  }
+
+  onTestStart(): void {
+    this.scheduler.beginPeriod();
+  }
+
+  runningTask(): GuestTask {
+    const id = this.running;
+    const position = (): ReturnType<GuestTask['position']> => {
+      const goroutine = this.roles?.table.parked().find(({ address }) => address === id);
+      return goroutine && { description: goroutine.description, frames: this.ownOrLibrary(goroutine.calls) };
+    };
+    return { id, position };
   }
 
   waits(): GuestWait[] {

@@ -10,6 +10,8 @@ export interface GoPackage extends Partial<Record<(typeof FILE_FIELDS)[number], 
   readonly Name?: string;
   readonly Dir?: string;
   readonly Standard?: boolean;
+  /** True unless the package matches the pattern, or belongs to its tests. */
+  readonly DepOnly?: boolean;
   readonly Imports?: readonly string[];
   readonly Module?: {
     readonly Path: string;
@@ -20,10 +22,31 @@ export interface GoPackage extends Partial<Record<(typeof FILE_FIELDS)[number], 
 }
 
 /** Lists the packages that match a pattern, each after its dependencies. */
-export function listPackages(go: Tool, pattern: string, program: string): GoPackage[] {
-  const fields = `-json=ImportPath,Name,Dir,Standard,Imports,Module,${FILE_FIELDS.join(',')}`;
-  const listed = runTool(go, ['list', '-e', '-deps', fields, pattern], program);
-  return JSON.parse(`[${listed.replaceAll('\n}\n{', '},{')}]`) as GoPackage[];
+export function listPackages(go: Tool, pattern: string, program: string, isTest = false): GoPackage[] {
+  const fields = `-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,Module,${FILE_FIELDS.join(',')}`;
+  const listed = runTool(go, ['list', '-e', '-deps', `-test=${isTest}`, fields, pattern], program);
+  const packages = JSON.parse(`[${listed.replaceAll('\n}\n{', '},{')}]`) as GoPackage[];
+  return isTest ? withMergedTests(packages) : packages;
+}
+
+/**
+ * For the tests of `p`, Go lists `p`, the variant `p [p.test]` with its test files, the external tests `p_test [p.test]`
+ * and a generated `p.test`. The result has a single `p` instead, which comes last and has all files of its folder.
+ */
+function withMergedTests(packages: readonly GoPackage[]): GoPackage[] {
+  const plainName = (name: string): string => name.replace(/ \[.*\]$/, '');
+  const tested = packages.find(({ DepOnly }) => DepOnly !== true)!;
+  const variants = packages.filter(({ Dir, ImportPath }) => Dir === tested.Dir && !ImportPath.endsWith('.test'));
+  const union = (field: 'GoFiles' | 'EmbedFiles' | 'Imports'): string[] => [
+    ...new Set(variants.flatMap((one) => one[field] ?? []).map(plainName)),
+  ];
+  const others = packages
+    .filter(({ Dir }) => Dir !== tested.Dir)
+    .map((one) => ({ ...one, ImportPath: plainName(one.ImportPath) }));
+  return [
+    ...new Map(others.map((one) => [one.ImportPath, one])).values(),
+    { ...tested, GoFiles: union('GoFiles'), EmbedFiles: union('EmbedFiles'), Imports: union('Imports') },
+  ];
 }
 
 export function filesOf(packages: readonly GoPackage[]): string[] {

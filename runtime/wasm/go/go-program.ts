@@ -43,7 +43,8 @@ export function goProgram({ source, callWith, patterns = [] }: GoCommand, progra
       const instance = new WasmProcess(process, program, { ...callWith(process.env), isStarting, hasSockets: true });
       if (!process.host.machine.isClient) return instance.run();
       const functions = new Promise((resolve) => (instance.link.onServe = resolve));
-      instance.onReturn = () => {
+      instance.onEnd = ({ status }) => {
+        if (status !== 0) return;
         const hint = 'register its requests with splitbrain.Handle, and end main with splitbrain.Serve()';
         process.abort(new UsageError('programs', `the client ${name} has exited`, hint));
       };
@@ -53,7 +54,7 @@ export function goProgram({ source, callWith, patterns = [] }: GoCommand, progra
   };
 }
 
-function moduleFileOf(path: string): string | undefined {
+export function moduleFileOf(path: string): string | undefined {
   if (existsSync(join(path, 'go.mod'))) return join(path, 'go.mod');
   return dirname(path) === path ? undefined : moduleFileOf(dirname(path));
 }

@@ -11,6 +11,7 @@ import { addLinuxSyscall, SYSCALL_RECIPE } from './linux/syscall-package.js';
 import { mirrorFolder, type FileChanges } from './mirror-folder.js';
 import type { OverlayEdit } from './overlay-edit.js';
 import { applyEdit, OVERLAY_RECIPE, overlayOf } from './overlay.js';
+import { addTestingHooks, TESTING_RECIPE } from './test/testing-overlay.js';
 import { unixPort } from './unix-port.js';
 
 /** The first version with the target wasip1 is 1.21. */
@@ -25,6 +26,7 @@ const IMPORT_PATH = /^\w[\w.~+/-]*$/;
 const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
 
 type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>;
+type GoVariant = Pick<CompiledSource, 'imported' | 'isTest'>;
 
 /** A Go package, or a single Go file, with its dependencies for one target. */
 class GoProject {
@@ -32,13 +34,17 @@ class GoProject {
   readonly packages: readonly GoPackage[];
   readonly tool: Tool;
   readonly pattern: string;
+  readonly isTest: boolean;
+  private readonly imported: ImportedPackage | undefined;
   private readonly targets: readonly string[];
 
   constructor(
     readonly path: string,
     env: Readonly<Record<string, string>>,
-    private readonly imported?: ImportedPackage,
+    { imported, isTest = false }: GoVariant = {},
   ) {
+    this.imported = imported;
+    this.isTest = isTest;
     const isFolder = statSync(path).isDirectory();
     const go = { command: 'go', install: INSTALL, cwd: imported?.from ?? (isFolder ? path : dirname(path)) };
     const pattern = (this.pattern = imported?.importPath ?? (isFolder ? '.' : `./${basename(path)}`));
@@ -46,11 +52,12 @@ class GoProject {
     if ('GOOS' in env && Number(/go1\.(\d+)/.exec(this.settings.GOVERSION)?.[1] ?? 0) < MINOR_VERSION_MIN)
       throw buildError(path, `${this.settings.GOVERSION || 'this Go'} has no target wasip1`, INSTALL);
     this.tool = { ...go, env };
-    this.packages = listPackages(this.tool, pattern, path);
+    this.packages = listPackages(this.tool, pattern, path, isTest);
     const { Name: name = 'main', ImportPath = '', GoFiles = [] } = this.packages.at(-1) ?? {};
     // Outside modules and GOPATH, a package is named after its absolute path, which would end up in the executable.
     this.targets = ImportPath.startsWith('_/') ? GoFiles.map((file) => `./${file}`) : [pattern];
-    if (name !== 'main')
+    if (isTest && !GoFiles.some((file) => file.endsWith('_test.go'))) throw buildError(path, 'it has no test files');
+    if (!isTest && name !== 'main')
       throw buildError(path, `it is the package ${name}, not a command`, 'name the folder of a package main');
   }
 
@@ -69,12 +76,17 @@ class GoProject {
   cached(recipe: readonly string[], build: (folder: string) => void): string {
     const libraries = this.packages.filter(({ Standard }) => Standard !== true);
     const files = [...filesOf(libraries), ...[this.settings.GOWORK].filter((file) => existsSync(file))];
-    const inputs = [JSON.stringify([this.settings, this.tool.env, libraries]), ...recipe];
+    const inputs = [
+      JSON.stringify([this.settings, this.tool.env, libraries]),
+      ...recipe,
+      ...(this.isTest ? TESTING_RECIPE : []),
+    ];
     return cachedBuild([...inputs, ...files.map((file) => readFileSync(file))], build);
   }
 
   compile(folder: string, tool: Tool, ...flags: string[]): void {
-    runTool(tool, ['build', '-buildvcs=false', ...flags, '-o', join(folder, 'node'), ...this.targets], this.path);
+    const command = this.isTest ? ['test', '-c', '-vet=off'] : ['build'];
+    runTool(tool, [...command, '-buildvcs=false', ...flags, '-o', join(folder, 'node'), ...this.targets], this.path);
   }
 
   /** Returns the path of the executable. */
@@ -129,18 +141,18 @@ export function buildEditedNativeGo(
 }
 
 /** Builds the files that Linux would compile into a module for WASI, with preemption points. */
-export function buildGo(path: string, imported?: ImportedPackage): Build {
-  const project = new GoProject(path, LINUX, imported);
+export function buildGo(path: string, variant?: GoVariant): Build {
+  const project = new GoProject(path, LINUX, variant);
   return firstThatCompiles(
     () => buildForLinux(project, true),
     () => buildForLinux(project, false),
-    () => ({ ...buildFormerGo(path, imported), limits: [['the files for Linux', NOT_AS_LINUX]] }),
+    () => ({ ...buildFormerGo(path, variant), limits: [['the files for Linux', NOT_AS_LINUX]] }),
   );
 }
 
 /** Builds the files that WASI selects, for runs without the rule `linuxFiles`. */
-export function buildFormerGo(path: string, imported?: ImportedPackage): Build {
-  const project = new GoProject(path, WASI, imported);
+export function buildFormerGo(path: string, variant?: GoVariant): Build {
+  const project = new GoProject(path, WASI, variant);
   const { packages } = project;
   const ports = new Map([...boltPort(packages), ...unixPort(packages)]);
   const build = (hasSockets: boolean): Build => {
@@ -204,7 +216,12 @@ function compileModule(
   const unknown = (name: string): Error =>
     buildError(path, `cannot add preemption points to the package ${name} of ${settings.GOVERSION}`, KNOWN_VERSIONS);
   const hintFor = (errors: string): string | undefined => buildHint(errors, { tool: go, packages, ownPackages });
-  const files = edit((hasSockets) => overlayOf(goRoot, unknown, hasSockets), join(goRoot, 'src'));
+  const source = join(goRoot, 'src');
+  const files = edit((hasSockets) => {
+    const standard = overlayOf(goRoot, unknown, hasSockets);
+    if (!project.isTest || addTestingHooks(source, standard)) return standard;
+    throw buildError(path, `the package testing of ${settings.GOVERSION} is not as expected`, KNOWN_VERSIONS);
+  }, source);
   const scratch = mkdtempSync(join(folder, 'sources-'));
   const [tool, ...overlay] = withFiles({ ...go, env: { ...go.env, ...WASI }, hintFor }, files, settings, scratch);
   project.compile(folder, tool, ...overlay, ...flags);

@@ -7,7 +7,8 @@ import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
 import { SpinDetector } from './spin-detector.js';
 
 const PREEMPTION_PROBABILITY = 0.125;
-const DELAY_MAX: Micros = 50 * US_PER_MS;
+/** No message ends a delay in a test binary, and tests assume that their goroutines are not held up for long. */
+const DELAY_MAX = { server: 50 * US_PER_MS, test: 2 * US_PER_MS };
 /** The shortest delay. Every other runnable goroutine still runs first. */
 const YIELD: Micros = 1;
 /** After this many points in one step, time passes, so that a goroutine that polls cannot starve the others. */
@@ -45,14 +46,16 @@ export class GoroutineScheduler {
   private points = 0;
   private slices = 0;
   private busyUntil: Micros = 0;
+  /** If false, a random preemption also ends a row of slices. Stored runs of Maelstrom nodes rely on that. */
+  private readonly isBusyUntilIdle: boolean;
 
   constructor(
     private readonly host: GuestHost,
     /** Returns the running goroutine's frames in the user's code. */
     private readonly frames: () => StackFrame[],
-    /** If false, a random preemption also ends a row of slices. Stored runs of Maelstrom nodes rely on that. */
-    private readonly isBusyUntilIdle: boolean,
+    private readonly program: { readonly hasSockets: boolean; readonly isTest: boolean },
   ) {
+    this.isBusyUntilIdle = program.hasSockets;
     const { machine, cluster } = host.process.host;
     this.eligible = new PreemptionPoints(machine, cluster.rules.sampledPreemption);
     this.spins = cluster.rules.parkedSpinners ? new SpinDetector() : undefined;
@@ -78,6 +81,11 @@ export class GoroutineScheduler {
     if (this.isBusyUntilIdle ? this.parked > 0 : this.outOfTime.size > 0) return;
     // A loop that has only waited for a lock needs one full slice to count as busy again.
     this.slices = this.host.process.host.cluster.now() < this.busyUntil ? BUSY.slices - 1 : 0;
+  }
+
+  /** Lets the next points preempt as often as those after a message. */
+  beginPeriod(): void {
+    this.eligible.beginPeriod();
   }
 
   onInput(): void {
@@ -125,7 +133,9 @@ export class GoroutineScheduler {
   }
 
   private endOfSlice(goroutine: number): Micros | null {
-    if (++this.points <= (this.slices < BUSY.slices ? SLICE.points : BUSY.points)) return null;
+    // A test that computes for long must not be slowed down until it seems to hang.
+    const isBusy = this.slices >= BUSY.slices && !this.program.isTest;
+    if (++this.points <= (isBusy ? BUSY.points : SLICE.points)) return null;
     if (this.outOfTime.size === 0) this.slices++;
     if (this.isBusyUntilIdle && this.slices >= BUSY.slices)
       this.busyUntil = this.host.process.host.cluster.now() + BUSY.memory;
@@ -138,9 +148,9 @@ export class GoroutineScheduler {
     if (isIdlePoll || !this.eligible.visit(point)) return null;
     let fraction = 1 - (1 - this.host.process.host.machine.draw(point.choice)) / PREEMPTION_PROBABILITY;
     if (fraction < 0) return null;
-    // The 16th power: half of the delays are the shortest, one in ten exceeds 9 ms, and their mean is 3 ms.
+    // The 16th power: half of the delays are the shortest, and one in ten exceeds a fifth of the longest.
     for (let i = 0; i < 4; i++) fraction *= fraction;
-    return YIELD + Math.floor(fraction * DELAY_MAX);
+    return YIELD + Math.floor(fraction * (this.program.isTest ? DELAY_MAX.test : DELAY_MAX.server));
   }
 
   private resumeAfter(goroutine: number, delay: Micros, frame: StackFrame | undefined): void {

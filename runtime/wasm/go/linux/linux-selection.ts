@@ -19,6 +19,7 @@ interface Project {
   readonly path: string;
   readonly tool: Tool;
   readonly pattern: string;
+  readonly isTest: boolean;
   /** The packages for `LINUX`. The last one is the program. */
   readonly packages: readonly GoPackage[];
   ownAmong(packages: readonly GoPackage[]): GoPackage[];
@@ -148,6 +149,7 @@ export class LinuxSelection {
   }
 
   private list(env: Tool['env'], pattern: string): GoPackage[] {
-    return listPackages({ ...this.project.tool, env: { ...env } }, pattern, this.project.path);
+    const { tool, path, isTest } = this.project;
+    return listPackages({ ...tool, env: { ...env } }, pattern, path, isTest && pattern === this.project.pattern);
   }
 }

@@ -1,0 +1,98 @@
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
+import { whyNoCommand } from '../../../runtime/command-program.js';
+import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { testArguments } from '../../../runtime/wasm/go/test/test-arguments.js';
+import { printed } from '../programs.js';
+import { BUILD_MS, lacksGo, lineThat } from './probes.js';
+
+const FOLDER = fileURLToPath(new URL('go-test/', import.meta.url));
+const TESTS = join(FOLDER, 'lab/counter_test.go');
+
+it.each([
+  ['go test -race ./lab', 'the race detector does not work'],
+  ['go test ./lab -bench .', 'the flag -bench of go test is not supported'],
+  ['go test ./lab -run', 'needs a value'],
+  ['go test ./...', 'expected one package'],
+  ['go test ./missing', 'there is no Go package at ./missing'],
+])('rejects the command line %s', (line, message) => {
+  expect(whyNoCommand(line, join(FOLDER, 'scenario.yaml'))).toContain(message);
+});
+
+it('reads flags before and after the package, in every spelling', () => {
+  const { target, args } = testArguments('-v --count=2 ./lab -test.run A=B -short=false -args -update x'.split(' '));
+  expect(target).toBe('./lab');
+  expect(args.slice(-6).join(' ')).toBe('-test.v=true -test.count=2 -test.run=A=B -test.short=false -update x');
+});
+
+describe.skipIf(lacksGo)('go test as a program', () => {
+  let protocol: ReturnType<typeof definePrograms>;
+  beforeAll(() => {
+    protocol = definePrograms({ base: FOLDER, programs: 'go test ./lab $FLAGS', env: { FLAGS: '' } });
+  }, BUILD_MS);
+
+  const run = (FLAGS: string, how: Partial<RunOptions> = {}, input: Partial<ScenarioInput> = {}) => {
+    const fields = { name: 'test', summary: 'A test.', nodes: 1, until: '5s', protocol, options: { FLAGS } };
+    const scenario = defineScenario({ ...fields, ...input });
+    return inMacrotask(() => runScenario(scenario, { seed: '1', choices: { missing: 'default' }, ...how }));
+  };
+
+  it.each(['TwoAdds', 'LongLoop', 'Parallel', 'MisleadingOutput'])('passes Test%s', async (name) => {
+    expect(await run(`-run ${name}`)).toMatchObject({ verdict: 'ok', warnings: [] });
+  });
+
+  it.each([
+    ['Broken/error', 'TestBroken/error failed: two lines', 'reports an error'],
+    ['Broken/panic', 'TestBroken/panic panicked: assignment to entry in nil map', 'panics'],
+    ['Broken/goroutine', 'a goroutine, during TestBroken/goroutine, panicked: elsewhere', 'panics elsewhere'],
+    ['Broken/exit', 'the test binary exited with status 3 during TestBroken/exit', 'exits'],
+    ['Broken/stuck', 'TestBroken/stuck has not ended by the end of the run: it is blocked in a chan', 'waits for ever'],
+    ['Broken/stuck -timeout 1s', 'TestBroken/stuck has not ended within -timeout', 'waits for ever'],
+  ])('reports -run %s', async (pattern, message, comment) => {
+    const { violations } = await run(`-run ${pattern}`);
+    expect(violations).toMatchObject([{ message: expect.stringContaining(message) }]);
+    expect(violations[0]!.stack![0]).toMatchObject(lineThat(comment, TESTS));
+  });
+
+  it('reports an example with the wrong output', async () => {
+    expect((await run('-run Example')).violations[0]!.message).toContain('Example_wrong failed: got: 0; want: 1');
+  });
+
+  it('loses an update with one preemption', async () => {
+    const overrides = new Map([['preempt:lab.(*Counter).Add n1#1', 0.9]]);
+    const failed = await run('-run TwoAdds', { choices: { missing: 'default', overrides }, trace: 'events' });
+    expect(failed.violations[0]!.stack![0]).toMatchObject(lineThat('loses an update', TESTS));
+    expect(printed(failed)).toEqual(['TestTwoAdds: expected 2 additions, got 1']);
+  });
+
+  it("runs an external test for Linux in its package's folder", async () => {
+    const [violation] = (await run('-run Files')).violations;
+    expect(violation!.message).toContain('lab [counter.go counter_test.go] from testdata <nil>');
+    expect(violation!.stack![0]).toMatchObject(lineThat('shows its files', join(FOLDER, 'lab/external_linux_test.go')));
+  });
+
+  it.each(['-run Nothing', '-run Parallel/nothing', '-run Short -short'])('is undecided with %s', async (flags) => {
+    expect(await run(flags)).toMatchObject({ verdict: 'undecided', undecided: expect.stringContaining('ran no test') });
+  });
+
+  it('lists skipped tests', async () => {
+    const { verdict, result } = await run('-run Short|TwoAdds -short');
+    expect(verdict).toBe('ok');
+    expect(result.reportedNotChecked).toContainEqual({ check: 'skipped tests', reason: 'TestShort' });
+  });
+
+  it('does not blame a test that a crash has cut short', async () => {
+    const faults = [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }] as const;
+    expect((await run('-run Broken/stuck', {}, { faults })).verdict).toBe('undecided');
+  });
+
+  it.each([
+    ['-count x', 'invalid value "x" for flag -test.count'],
+    ['-run (', 'invalid regexp'],
+    ['-args -update', 'flag provided but not defined: -update'],
+  ])('refuses %s', async (flags, message) => {
+    await expect(run(flags)).rejects.toThrow(message);
+  });
+});

@@ -9,6 +9,12 @@ const UNNAMED_MAX = 4;
 /** Fields omitted from descriptions: the message type, request ids, signatures and local timestamps. */
 export const NOISE_FIELD = /^(type|ref|sessions?|call|signature)$|(At|Until|Timeout)$/;
 
+/** True for the path of a request's id, or of the time at which something happened, but not for the end of a lease. */
+export function isTimestamp(path: readonly (string | number)[]): boolean {
+  const field = path.map(String).findLast((part) => NOISE_FIELD.test(part));
+  return field !== undefined && !field.endsWith('Until') && !field.startsWith('session');
+}
+
 type Fields = readonly (readonly [string, Plain])[];
 
 /** Formats a name with its details: `RequestVote (term 3, lastLogIndex 2)`. */

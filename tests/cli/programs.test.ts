@@ -34,7 +34,7 @@ describe('a failure that fuzz finds', () => {
   it('is shrunk and explained, with console output and without warnings', () => {
     expect([fuzzed.status, fuzzed.stderr]).toEqual([1, '']);
     expect(fuzzed.stdout).toContain('violation: not linearizable');
-    expect(fuzzed.stdout).toContain(PRINTED);
+    expect(fuzzed.stdout).toContain('prints "count is 1 </script>\\u001b[2J"');
     expect(fuzzed.stdout).toMatch(/^ +c\d +\|—+ read x → /m);
     expect(fuzzed.stdout).toMatch(/shrunk +to 3 operations/);
     expect(fuzzed.stdout).toMatch(/POST \/counters\/:id\/increments.*server\.js:\d+/);

@@ -104,7 +104,7 @@ describe('explaining a composed system', () => {
   it('follows a result from the client through the proxy to the store', async () => {
     const { steps, keySteps } = await explained(smallSystem({ ...crash, check: register }));
     expect(steps.slice(-4)).toEqual([
-      'db-1: restarts after a crash at 200 ms; value: 1 → null',
+      'db-1: restarts; value: 1 → null',
       'c1 → edge-1  read x; edge-1: calls read x at db-1',
       'edge-1 → db-1  read x; db-1: replies to edge-1 with null',
       'db-1 → edge-1  response to read x: null; edge-1: replies to c1 with null',
@@ -115,7 +115,7 @@ describe('explaining a composed system', () => {
   it("starts from the calls to a part if that part's own check fails", async () => {
     const parts = { edge: { protocol: proxy, uses: { next: 'db' } }, db: { protocol: store, check: register } };
     const { steps } = await explained(smallSystem({ ...crash, parts }));
-    expect(steps).toContain('db-1: restarts after a crash at 200 ms; value: 1 → null');
+    expect(steps).toContain('db-1: restarts; value: 1 → null');
     expect(steps.at(-1)).toBe('edge-1 → db-1  read x; db-1: replies to edge-1 with null');
   });
 

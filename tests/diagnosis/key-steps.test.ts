@@ -112,6 +112,25 @@ describe('the key steps of a bug without a switch', () => {
     expect(stepMatching(links, /^n1 → n2 {2}Copy/)?.source?.handler).toBe('onMessage.Copy');
   });
 
+  it('have the fault, with the message that it delayed', async () => {
+    const { says } = await explained(defineScenario(overtaken));
+    expect(says[0]).toBe('Copy from n1 to n2: latency 200 ms until 0.120 s; delays Copy n1 → n2 (by 200 ms)');
+  });
+
+  it('show the field that mattered, however late and deep it is in a message', async () => {
+    const padding = Object.fromEntries([...'abcdefghijklmnop'].map((letter) => [`${letter}Statistic`, 12_345]));
+    const wrapped = defineProtocol({
+      name: 'wrapped',
+      durable: () => ({ version: 5 }),
+      volatile: () => ({}),
+      onStart: (node) => node.broadcast({ type: 'Gossip', ...padding, state: { ...padding, row: { version: 3 } } }),
+      onMessage: { Gossip: (node, { state }) => void (node.durable.version = state.row.version) },
+      invariants: [monotonic],
+    });
+    const { says } = await explained(defineScenario({ ...base, protocol: wrapped }));
+    expect(says.at(-1)).toMatch(/Gossip \(.*state.*row \{version 3\}.*…\); n\d: version: 5 → 3$/);
+  });
+
   it('include the step whose value an invariant remembered', async () => {
     const { says } = await explained(
       defineScenario({ ...overtaken, protocol: { ...register, invariants: [monotonic] } }),
@@ -133,9 +152,12 @@ describe('the key steps of a bug without a switch', () => {
   });
 
   it.each([
-    [false, /^n1: restarts after a crash at 120 ms that lost 1 unsynced write; version: 1 → 0$/],
-    [true, /^n1: a crash at 120 ms that lost 1 unsynced write$/],
-  ])('show a disk write that a crash lost, with whileDown %s', async (whileDown, lastStep) => {
+    [
+      false,
+      ['crash n1 until 0.130 s; loses 1 unsynced write; drops Ping n2 → n1 and 1 more', 'n1: restarts; version: 1 → 0'],
+    ],
+    [true, ['crash n1; loses 1 unsynced write']],
+  ])('show a disk write that a crash lost, with whileDown %s', async (whileDown, lastSteps) => {
     const { says } = await explained(
       defineScenario({
         ...base,
@@ -145,7 +167,7 @@ describe('the key steps of a bug without a switch', () => {
         faults: [{ do: 'crash', whom: 'n1', at: '120ms', for: '10ms' }],
       }),
     );
-    expect(says.at(-1)).toMatch(lastStep);
+    expect(says.slice(-lastSteps.length)).toEqual(lastSteps);
     expect(says).toContainEqual(expect.stringContaining('write x 1; n1: version: 0 → 1'));
   });
 
@@ -172,14 +194,27 @@ describe('the key steps of a bug without a switch', () => {
 
 it.each([
   ['raft-truncates-unconditionally', /truncated log/],
-  ['two-phase-commit-forgets-decision', /restarts after a crash/],
-])('finds the decisive step of %s in at most twelve, without changing the run', async (name, decisive) => {
+  ['two-phase-commit-forgets-decision', /: restarts; /],
+])('finds the decisive step of %s in at most fourteen, without changing the run', async (name, decisive) => {
   const repro = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
   const scenario = scenarioNamed(repro.scenario) as Scenario;
   const { keySteps = [] } = await chainOf(scenario, repro);
-  expect(keySteps.length).toBeLessThanOrEqual(12);
+  expect(keySteps.length).toBeLessThanOrEqual(14);
   expect(stepMatching(keySteps, decisive)?.source?.file).toContain(`protocols/${scenario.protocol.name}/`);
   const { plan: _, ...rest } = repro;
   const { run } = recordSteps(scenarioOf(scenario, repro), rest, null, {});
   expect(run.result.digest).toBe(runRepro(scenario, repro).result.digest);
+});
+
+it('tells the README’s stale read with its partition, one line for each election, and no timestamps', async () => {
+  const scenario = scenarioNamed('raft/bug-stale-read') as Scenario;
+  const { keySteps = [] } = await chainOf(
+    scenario,
+    makeRepro(runScenario(scenario, { seed: '2', bug: 'reads-local' }), {}),
+  );
+  const says = keySteps.map((link) => link.says);
+  expect(says).toContainEqual(expect.stringMatching(/^partition \{n1\} \| \{n2 n3\} until 0.800 s; drops \w+ n2 → n1/));
+  expect(says[0]).toMatch(/^n1: timer election fires; after \d routine messages, became leader \(term 1\)$/);
+  expect(says.join()).not.toContain('timerResetAt');
+  expect(says.at(-1)).toBe('c2 → n1  read x; n1: replies to c2 with null');
 });

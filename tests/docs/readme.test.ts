@@ -22,9 +22,10 @@ function linesOf(fences: readonly Fence[]): string[] {
     .filter((line) => line.startsWith('npx splitbrain ') && !/ open /.test(line));
 }
 
-async function itRuns(line: string): Promise<void> {
+async function itRuns(line: string): Promise<string> {
   const { output, status } = await splitbrain(line.slice('npx splitbrain '.length), place);
   expect(status, output).toBe(line.includes('--bug') ? 1 : 0);
+  return output;
 }
 
 describe('README.md', () => {
@@ -37,7 +38,11 @@ describe('README.md', () => {
 
   const lines = linesOf(fences);
   it('shows the command that starts it', () => expect(lines).toHaveLength(1));
-  it.each(lines)('%s', { timeout: 300_000 }, itRuns);
+  it.each(lines)('%s fits on one screen', { timeout: 300_000 }, async (line) => {
+    const report = (await itRuns(line)).trimEnd().split('\n');
+    expect(report.length, report.join('\n')).toBeLessThanOrEqual(30);
+    expect(report.filter(({ length }) => length > 120)).toEqual([]);
+  });
 });
 
 describe('docs/getting-started.md', () => {
@@ -47,7 +52,7 @@ describe('docs/getting-started.md', () => {
   for (const fence of fences) {
     if (fence.text.startsWith('// likes/')) it(`line ${fence.line}: writes`, () => writeFilesOf([fence], place));
     itMatchesShownOutput(fence, place);
-    for (const line of linesOf([fence])) it(line, { timeout: 300_000 }, () => itRuns(line));
+    for (const line of linesOf([fence])) it(line, { timeout: 300_000 }, async () => void (await itRuns(line)));
   }
 
   it('creates, runs, fuzzes, explains and replays', () => expect(fences.flatMap(commandsOf)).toHaveLength(5));

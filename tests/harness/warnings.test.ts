@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, seconds } from '../../engine/index.js';
 import { defineScenario, openRun, runScenario } from '../../harness/index.js';
+import { notesOf } from '../../harness/run/notes.js';
 import { mergedTally, TallySum } from '../../search/fuzz/campaign-tally.js';
 import { byCause } from '../../search/fuzz/causes.js';
 import { runRepro, shrink, tryRepro, writtenOut } from '../../diagnosis/index.js';
@@ -91,6 +92,27 @@ it('late and stuck runs have different causes', () => {
   expect(byCause(outcomes).map((alike) => alike.map(({ message }) => message))).toEqual([
     [expect.stringMatching(/resumed at 5\./), expect.stringMatching(/resumed at 3\d/)],
     [expect.stringContaining('still not served 20 minutes after the run')],
+  ]);
+});
+
+it.each([
+  [12, /^the condition is late, not stuck: it held at 1[34](\.\d)? s$/],
+  [NEVER, /^still waiting at .* for a successful get; it last held at 9\d\d ms; the last get ended at .*: timed out$/],
+])('a failed eventually says when it held, or what is still awaited (asleep for %s s)', (sleepS, diagnosis) => {
+  const properties = [{ property: 'eventually', holds: { event: 'ok', name: 'get' }, within: '5s' }];
+  const [violation] = run({ options: { sleepS }, faults, properties, clients: { target: 'leader' } }).violations;
+  expect(violation!.diagnosis).toMatch(diagnosis);
+});
+
+it('faults that were added to a scenario share one note', () => {
+  const idle = { do: 'crash', target: 'n1', when: { mark: 'error' } };
+  const { result } = runScenario(scenario({ faults: [idle] }), {
+    seed: '1',
+    faults: scenario({ faults: [idle, idle] }).faults,
+  });
+  expect(notesOf(result, 1)).toEqual([
+    expect.stringMatching(/^fault 1 \(crash\)/),
+    '2 of the added faults were never injected',
   ]);
 });
 

@@ -186,7 +186,7 @@ describe('story, operations and causes', () => {
       'n5: vote-granted {term: 2, to: n4}',
       'n3: vote-granted {term: 2, to: n4}',
       'n4 is leader, term 2',
-      'linearizable: not linearizable (key x): read x → 1 returned after write x=2 was acknowledged at 1.283 s',
+      'not linearizable (key x): read x → 1 returned after write x=2 was acknowledged at 1.283 s',
       'ended: partition {n1 n2} | {n3 n4 n5}',
       'n2 is follower, term 2',
       'n2: stepped-down {from: leader, term: 2}',

@@ -31,6 +31,19 @@ describe('the story of a run', () => {
     ]);
   });
 
+  it('has one line for all skipped faults, and one for the output that does not concern the failure', () => {
+    const skipped: StoryLine = { timeUs: 0, kind: 'healed', text: 'skipped: crash', isMinor: true };
+    const printed: StoryLine = { timeUs: 1e6, kind: 'output', node: 'web', text: 'lost the lock' };
+    const noise: StoryLine = { ...printed, text: 'GET /health', isMinor: true };
+    const story = [{ ...skipped }, { ...skipped }, { ...noise }, printed, { ...noise }];
+    expect(storyLines(story, undefined, terminal)).toEqual([
+      '     …       2 faults were skipped; --logs lists them',
+      '     …       2 other lines of output; run or replay with --logs to see all',
+      '    1.000 s  web │ lost the lock',
+    ]);
+    expect(storyLines(story, undefined, terminal, true)).toHaveLength(5);
+  });
+
   it('omits the middle of a long story, but keeps all published events', () => {
     const lines = storyLines(faults(30), published, terminal);
     expect(lines.filter((line) => line.includes('│'))).toHaveLength(4);

@@ -174,7 +174,7 @@ until: 9s`,
     expect(stdout).toContain(' splitbrain/protocols/raft/restart.ts:');
     expect(stdout).not.toContain(ROOT);
     await open('replay', repro);
-    await click(/restarts after a crash/);
+    await click(/: restarts; /);
     expect(await region('Source').locator('header code').innerText()).toMatch(
       /^splitbrain\/protocols\/raft\/restart.ts:/,
     );

@@ -35,7 +35,7 @@ describe.skipIf(browserMissing)('the visualizer', () => {
   it('loads from a file without console errors or network requests', async () => {
     const { page, complaints, requests } = shared;
     await expect.poll(() => page.title()).toContain('raft/stale-read');
-    expect(await page.getByTestId('verdict').innerText()).toMatch(/violation.*linearizable/s);
+    expect(await page.getByTestId('verdict').innerText()).toMatch(/^✗\s+not linearizable$/);
     await page.getByRole('button', { name: 'Play' }).click();
     await page.waitForTimeout(300);
     expect(complaints).toEqual([]);

@@ -161,7 +161,7 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
     await follow(page, '#scenario=two-generals/intro');
     expect(await page.locator('[data-testid=verdict], .track-violation').count()).toBe(0);
     await page.keyboard.press('End');
-    expect(await page.getByTestId('verdict').innerText()).toContain('violated');
+    expect(await page.getByTestId('verdict').innerText()).toMatch(/^✗ (not|violation:) /);
   });
 
   it('continues a run that has ended', async () => {

@@ -73,7 +73,6 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
             </li>
           ))}
         </ol>
-        <Suspects suspects={suspects} shown={shownSuspect} onShow={showSuspect} />
         {keySteps?.isTraced === false ? (
           <p class="footnote">
             This run could not be traced, so these are its last faults and the violation’s direct causes.
@@ -82,10 +81,13 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
           <p class="footnote">For the source lines, export the repro and pass it to “splitbrain open”.</p>
         ) : null}
       </section>
-      {shownSuspect >= 0 ? (
-        <SourcePanel source={{ handler: '', ...suspects[shownSuspect]! }} title="Suspect" />
-      ) : steps.some(hasSource) ? (
-        <SourcePanel source={coded!.source} title={`Step ${steps.indexOf(coded!) + 1}`} />
+      {steps.some(hasSource) || suspects.length > 0 ? (
+        <SourcePanel
+          source={shownSuspect < 0 ? coded?.source : { handler: '', ...suspects[shownSuspect]! }}
+          title={shownSuspect < 0 ? `Step ${steps.indexOf(coded!) + 1}` : legible(suspects[shownSuspect]!.says)}
+        >
+          <Suspects suspects={suspects} shown={shownSuspect} onShow={showSuspect} />
+        </SourcePanel>
       ) : null}
     </>
   );
@@ -100,18 +102,14 @@ interface SuspectProps {
 
 function Suspects({ suspects, shown, onShow }: SuspectProps): JSX.Element | null {
   return suspects.length === 0 ? null : (
-    <ul class="suspects" aria-label="Suspects">
+    <div class="suspects" role="group" aria-label="Suspects">
+      <strong>Suspects</strong>
       {suspects.map((suspect, i) => (
-        <li key={i}>
-          <button type="button" class="story-line" aria-pressed={i === shown} onClick={() => onShow(i)}>
-            <strong>Suspect</strong>
-            <span class="grow">
-              {legible(suspect.says)} <Location position={suspect} />
-            </span>
-          </button>
-        </li>
+        <button key={i} type="button" title={suspect.says} aria-pressed={i === shown} onClick={() => onShow(i)}>
+          <Location position={suspect} />
+        </button>
       ))}
-    </ul>
+    </div>
   );
 }
 

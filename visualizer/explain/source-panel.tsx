@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { sourceText, type StepSource } from '../../diagnosis/explain/data-flow/source-position.js';
 import { useRun } from '../app/view-context.js';
@@ -7,9 +7,11 @@ import { useRun } from '../app/view-context.js';
 export function SourcePanel({
   source,
   title,
+  children,
 }: {
   readonly source: StepSource | undefined;
   readonly title: string;
+  readonly children?: ComponentChildren;
 }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -29,6 +31,7 @@ export function SourcePanel({
           <Excerpt key={file} file={file} source={source!} />
         ))}
       </div>
+      {children}
     </section>
   );
 }

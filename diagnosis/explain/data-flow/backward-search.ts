@@ -50,11 +50,11 @@ const UNTRACED_WEIGHT = 0.05;
 const MISSED_FACTOR = 5;
 /** Applied once for each selected finding of the same kind, so that one kind does not fill the list. */
 const ALREADY_SHOWN = 0.6;
-const SCORE_MIN = 0.1;
+const SCORE_MIN = 0.8;
 
 interface Candidate {
   readonly finding: Finding;
-  readonly kind: string;
+  readonly kinds: readonly string[];
   score: number;
 }
 
@@ -76,7 +76,8 @@ export function mostRelevant(
     const best = candidates.sort((a, b) => a.score - b.score).pop();
     if (best === undefined || best.score < SCORE_MIN) break;
     selected.push(best.finding);
-    for (const other of candidates) if (other.kind === best.kind) other.score *= ALREADY_SHOWN;
+    for (const other of candidates)
+      if (other.kinds.some((kind) => best.kinds.includes(kind))) other.score *= ALREADY_SHOWN;
   }
   return selected;
 }
@@ -91,14 +92,19 @@ function candidatesOf(
   const candidates: Candidate[] = [];
   for (const lead of leads) {
     if ('fact' in lead) append(byStep, lead.fact.step, lead);
-    else candidates.push({ finding: lead, kind: 'missed', score: lead.weight * MISSED_FACTOR });
+    else candidates.push({ finding: lead, kinds: ['missed'], score: lead.weight * MISSED_FACTOR });
   }
   for (const step of [...required, ...interest.conspicuous()])
     if (!byStep.has(step)) byStep.set(step, [{ fact: behaviourFact(step), weight: UNTRACED_WEIGHT }]);
   for (const [step, own] of byStep) {
     const weight = own[0]!.weight + SECOND_FACT * (own[1]?.weight ?? 0);
     const score = required.includes(step) ? Number.MAX_VALUE : weight * interest.of(own[0]!.fact);
-    candidates.push({ finding: { step, facts: own.map(({ fact }) => fact) }, kind: history.behaviourOf(step), score });
+    // The end of a pause releases many late messages at once.
+    const kinds = [
+      history.behaviourOf(step),
+      ...(history.isDisturbed(step) ? [`${step.node.id} ${step.event.time}`] : []),
+    ];
+    candidates.push({ finding: { step, facts: own.map(({ fact }) => fact) }, kinds, score });
   }
   return candidates;
 }

@@ -1,4 +1,4 @@
-import { append, getOrInsert, groupBy } from '../../../checkers/maps.js';
+import { append, countEach, getOrInsert, groupBy } from '../../../checkers/maps.js';
 import { partitionPoint } from '../../../checkers/partition-point.js';
 import {
   applyChanges,
@@ -42,6 +42,7 @@ export class StepHistory {
   private readonly writers = new Map<string, ReadonlyMap<string, PathWriters>>();
   private readonly consequences = new Map<number, TraceEvent[]>();
   private readonly usualLatency: { readonly request: Micros; readonly message: Micros };
+  private markCounts: ReadonlyMap<string | undefined, number> | undefined;
   private writable: ReadonlySet<string> | undefined;
 
   constructor(
@@ -97,6 +98,12 @@ export class StepHistory {
   /** True if the step handled the second copy of a duplicated message. */
   isDuplicate({ event }: RecordedStep): boolean {
     return event.kind === 'deliver' && this.caused(event.cause, 'deliver')[0]!.id !== event.id;
+  }
+
+  /** Returns the number of marks in the run that have the name of this one. */
+  timesMarked({ name }: TraceEvent): number {
+    this.markCounts ??= countEach(Array.from(this.trace.events(['mark']), (mark) => mark.name));
+    return this.markCounts.get(name)!;
   }
 
   /** True if the step handled a late or duplicated message. */

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../checkers/maps.js';
+import { isTimestamp } from '../words.js';
 import type { Fact } from './fact.js';
 import type { RecordedStep } from './recorded-steps.js';
 import type { StepHistory } from './step-history.js';
@@ -19,8 +20,12 @@ const FACTOR = {
   deciding: 1.5,
   request: 0.65,
   timer: 0.6,
-  /** A step before the first request, or a node's first start. */
+  /** A step before the first request. */
   initial: 0.6,
+  /** The traced write is only a timestamp. */
+  bookkeeping: 0.5,
+  /** A node's first start, which only sets up its state. */
+  firstStart: 0.4,
   toItself: 0.4,
 } as const;
 /** The bonus for behaviour that occurs once in the run. It shrinks as the behaviour becomes routine. */
@@ -82,7 +87,9 @@ export class StepInterest {
       deciding: event.kind === 'deliver' && history.caused(event.id, 'send').some(isToOther),
       request: isRequest(step),
       timer: event.kind === 'timer',
-      initial: event.id < this.firstRequest || event.why === 'first',
+      initial: event.id < this.firstRequest,
+      bookkeeping: paths.length > 0 && paths.every(isTimestamp),
+      firstStart: event.why === 'first',
       toItself: event.peer === node.id,
     };
     const rarity = (1 + RARE_BONUS / Math.sqrt(this.byBehaviour.get(history.behaviourOf(step))!.length)) ** 2;

@@ -38,7 +38,7 @@ export function abridge(record: object, { length, rankOf = () => RANK.unused, ov
   if (whole.length <= length && all.length <= LEAVES_MAX) return whole;
   const ranked = leaves
     .map((leaf) => ({ leaf, rank: rankOf(leaf) }))
-    .filter(({ leaf, rank }) => rank === RANK.decisive || filled.includes(leaf))
+    .filter(({ leaf, rank }) => rank === RANK.decisive || isTelling(leaf) || leaf.path.at(-1) === 'value')
     .sort((a, b) => b.rank - a.rank || Number(isTelling(b.leaf)) - Number(isTelling(a.leaf)));
   const kept = new Set<Leaf>();
   const text = (): string => fieldsText(leaves.filter((leaf) => kept.has(leaf)));
@@ -46,6 +46,7 @@ export function abridge(record: object, { length, rankOf = () => RANK.unused, ov
     const lengthMax = overruns && rank === RANK.decisive ? Math.max(length, DECISIVE_LENGTH_MAX) : length;
     if (kept.add(leaf).size > 1 && text().length > lengthMax) kept.delete(leaf);
   }
+  if (kept.size === 0) kept.add(leaves[0]!);
   return filled.every((leaf) => kept.has(leaf)) && all.length <= LEAVES_MAX ? text() : `${text()}, …`;
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../checkers/maps.js';
+import { identityOf } from '../../../engine/byzantine/twin-names.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { formatDuration, type Plain, type TraceEvent } from '../../../engine/index.js';
 import { formatPath, valueAt } from '../../../engine/trace/changes.js';
@@ -8,7 +9,7 @@ import type { Fact } from '../data-flow/fact.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import { startsWith, type Path } from '../data-flow/state-reads.js';
 import type { StepHistory } from '../data-flow/step-history.js';
-import { exactValue, isEmpty, isRecord, NOISE_FIELD, repeats, wholeValue } from '../words.js';
+import { exactValue, isEmpty, isRecord, isTimestamp, repeats, wholeValue } from '../words.js';
 import { abridge, abridgeValue } from './abridge.js';
 
 const WRITES_MAX = 2;
@@ -19,7 +20,7 @@ const VALUE_LENGTH = 36;
 const TIME_FIELD = /(At|Until|[dD]eadline|[eE]xpir(y|es))$/;
 
 /**
- * Describes what a step did, in about `length` characters. Its replies, its last mark and the fact that matters most
+ * Describes what a step did, in about `length` characters. Its replies, its rarest mark and the fact that matters most
  * are always there.
  */
 export function effectsInWords(
@@ -31,13 +32,20 @@ export function effectsInWords(
   const { id } = step.event;
   const outgoing = history.caused(id, 'send');
   const replies = outgoing.filter(({ name }) => name!.startsWith('reply:'));
-  const messages = outgoing.filter((send) => !replies.includes(send));
+  const isTraced = ({ name = '', peer, body }: TraceEvent): boolean =>
+    facts.some(({ selects }) => selects?.({ kind: 'send', name, to: identityOf(peer!), body }));
+  const isRoutine = (send: TraceEvent): boolean => send.background === true || step.event.kind === 'start';
+  const messages = outgoing.filter((send) => !replies.includes(send) && (!isRoutine(send) || isTraced(send)));
   // An answer to the step's own message is a matter of course.
   const isNews = (send: TraceEvent): boolean =>
     send.peer !== step.event.peer || history.calls.of(send.id) !== undefined;
   const news = new Set(messages.filter(isNews).map(({ name }) => name));
   const sends = sendsInWords(messages.filter(({ name }) => news.has(name)));
-  const marks = history.caused(id, 'mark').slice(-1).map(markText);
+  const marks = history
+    .caused(id, 'mark')
+    .sort((a, b) => history.timesMarked(b) - history.timesMarked(a))
+    .slice(-1)
+    .map(markText);
   const endings = [
     ...replies.slice(0, REPLIES_MAX).map(replyInWords),
     ...history.caused(id, 'halt').map(({ why }) => `halts: ${why}`),
@@ -95,12 +103,6 @@ function shownPaths(step: RecordedStep, facts: readonly Fact[], history: StepHis
   const telling = all.filter((path) => !isTimestamp(path) && !isCleanUp(path));
   const erased = telling.filter((path) => traced.includes(path) && history.erases(step, path));
   return telling.length > 0 || hasOutput ? [...erased, ...telling] : all;
-}
-
-/** True for a request's id, or for the time at which something happened. The end of a lease is not bookkeeping. */
-export function isTimestamp(path: Path): boolean {
-  const field = String(path.findLast((part) => NOISE_FIELD.test(String(part))) ?? 'Until');
-  return !field.endsWith('Until') && !field.startsWith('session');
 }
 
 /** Describes writes as `commitIndex: 1 → 2`, unless the step's mark already has the value. */

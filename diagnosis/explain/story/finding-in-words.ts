@@ -11,9 +11,9 @@ import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
 import { contentInWords, linkOf, type ChainLink } from '../narrator.js';
 import { silentTimers } from '../silent-timers.js';
-import { inWords, isRecord } from '../words.js';
+import { inWords, isRecord, isTimestamp } from '../words.js';
 import { abridge, RANK, type Abridgement } from './abridge.js';
-import { effectsInWords, isTimestamp } from './effects-in-words.js';
+import { effectsInWords } from './effects-in-words.js';
 import { leafRanker } from './leaf-ranker.js';
 
 /** A step of this length fits on one line of the report, with its time. */

@@ -86,7 +86,12 @@ export class StoryFaults {
     const links = shown.map((same) => {
       const { id: event, time } = same[0]!.begin;
       const victims = [...new Set(same.flatMap((fault) => fault.victims))];
-      const did = [faultText(same), ...lostWrites(same, trace), ...victimText(victims, inStory)].join('; ');
+      // The next line may be the lost message itself.
+      const [next] = steps.filter((step) => step.event > event).sort((a, b) => a.event - b.event);
+      const isShown = victims.some(({ send }) => send.id === next?.event);
+      const did = [faultText(same), ...lostWrites(same, trace), ...(isShown ? [] : victimText(victims, inStory))].join(
+        '; ',
+      );
       return linkOf({ event, time, at: [], did });
     });
     return [...links, ...summaryLink(series.filter((same) => !shown.includes(same)).flat())];

@@ -4,6 +4,7 @@ import {
   kv,
   linearizable,
   mutex,
+  casRegister,
   register,
   valueToJson,
   type AnyModel,
@@ -93,6 +94,17 @@ describe('the text report', () => {
     expect(why([...read(1, 5), [30, 0, 'invoke', 'write', 5], [40, 0, 'ok', 'write', 5]])).toBe(
       'returned before write=5 was invoked at 0.030 s',
     );
+  });
+
+  test('a read of the value of a refused compare-and-set', () => {
+    const steps: Step[] = [
+      [1, 0, 'invoke', 'cas', [null, 1]],
+      [2, 1, 'invoke', 'read', null],
+      [3, 1, 'ok', 'read', 1],
+      [4, 0, 'ok', 'cas', false],
+    ];
+    const [key] = linearizable(history(steps), casRegister, { evidence: true }).keys;
+    expect(key?.evidence?.why).toBe('saw 1, which was only written by the refused cas null→1');
   });
 
   test('a lock that was refused although it was free', () => {

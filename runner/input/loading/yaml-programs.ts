@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { AnyProtocol } from '../../../engine/index.js';
 import type { Problem } from '../../../harness/schema/problems.js';
 import type { ProgramSource } from '../../../harness/schema/program-settings.js';
@@ -9,6 +9,7 @@ import { isPort } from '../../../runtime/program-table.js';
 import { SERVICES } from '../../../runtime/services/all-services.js';
 import { serviceProgram } from '../../../runtime/services/service.js';
 import { whyNoProgram } from '../../../runtime/wasm/compiled-source.js';
+import { importedProgram } from '../../../runtime/wasm/go/go-command.js';
 import { shown } from '../files/files.js';
 import { programsSchema, serviceSchema, type ProgramFields } from './programs-schema.js';
 import type { LoadedDecoders } from './yaml-decoders.js';
@@ -36,6 +37,7 @@ function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): An
       return serviceProgram(service, written[service.name]);
     }
     const file = resolve(base, '..', written);
+    if (importedProgram(written, dirname(resolve(base))) !== undefined) return written;
     const isCommand = isCommandLine(written, file) && (path[0] === 'programs' || /\s/.test(written));
     const message = isCommand ? whyNoCommand(written, resolve(base)) : whyNoProgram(file, shown(file));
     if (message !== null) problems.push({ path, message });

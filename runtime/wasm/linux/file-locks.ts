@@ -34,7 +34,14 @@ export class FileLocks {
   tryLock(wanted: FileLock): boolean {
     if (this.conflictOf(wanted) !== undefined) return false;
     this.unlock(wanted);
-    this.locks.push(wanted);
+    const { inode, owner, start, end, isExclusive } = wanted;
+    const isSameKind = (held: FileLock): boolean =>
+      held.inode === inode && held.owner === owner && held.isExclusive === isExclusive;
+    // Adjacent locks of one kind become one lock.
+    const before = this.locks.find((held) => isSameKind(held) && held.end === start);
+    const after = this.locks.find((held) => isSameKind(held) && held.start === end);
+    this.locks = this.locks.filter((held) => held !== before && held !== after);
+    this.locks.push({ ...wanted, start: before?.start ?? start, end: after?.end ?? end });
     return true;
   }
 

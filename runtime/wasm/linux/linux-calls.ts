@@ -60,6 +60,7 @@ export class LinuxCalls {
       linux_fallocate: this.fallocate.bind(this),
       linux_mmap: this.mmap.bind(this),
       linux_munmap: this.munmap.bind(this),
+      linux_mremap: this.mremap.bind(this),
       linux_msync: this.msync.bind(this),
       linux_madvise: this.madvise.bind(this),
     };
@@ -154,8 +155,7 @@ export class LinuxCalls {
     const mapping: Mapping = { address, length, reserved };
     const isAnonymous = (flags & MAP.anonymous) !== 0;
     if (flags & MAP.fixed) throw this.host.refuse('a mapping at a fixed address', REFUSAL_ADVICE);
-    if (address === 0 || (isAnonymous && length > reserved))
-      throw this.host.refuse(`a mapping of ${length} bytes, for which it has no memory`, MAPPING_ADVICE);
+    if (address === 0 || (isAnonymous && length > reserved)) throw this.refuseSize(length);
     if (isAnonymous) return this.mappings.add(mapping);
     const files = this.files();
     const { inode: file } = files.get(fd);
@@ -170,11 +170,27 @@ export class LinuxCalls {
   }
 
   private munmap(address: number, length: bigint): Result {
+    const { view } = this.takeMapping(address, length);
+    if (view !== undefined) this.dropDescriptor(view.fd);
+  }
+
+  private mremap(oldAddress: number, oldLength: bigint, length: bigint, address: number, reserved: number): Result {
+    const { view } = this.takeMapping(oldAddress, oldLength);
+    if (view === undefined) throw this.host.refuse('mremap for a private or anonymous mapping', REFUSAL_ADVICE);
+    if (address === 0) throw this.refuseSize(Number(length));
+    this.mappings.add({ address, length: Number(length), reserved, view });
+  }
+
+  private takeMapping(address: number, length: bigint): Mapping {
     const mapping = this.mappings.at(address);
     if (mapping?.address !== address || mapping.length !== Number(length))
-      throw this.host.refuse('munmap for something other than one whole mapping', REFUSAL_ADVICE);
+      throw this.host.refuse('munmap or mremap for something other than one whole mapping', REFUSAL_ADVICE);
     this.mappings.remove(mapping);
-    if (mapping.view !== undefined) this.dropDescriptor(mapping.view.fd);
+    return mapping;
+  }
+
+  private refuseSize(length: number): Error {
+    return this.host.refuse(`a mapping of ${length} bytes, for which it has no memory`, MAPPING_ADVICE);
   }
 
   /** Stores the descriptor that the caller must sync, if the mapping has one. */

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -16,19 +16,35 @@ import { BUILD_MS, lacksGo, notChecked, probe } from './probes.js';
 beforeEach(() => void vi.stubEnv('GOPROXY', 'off'));
 afterEach(() => vi.unstubAllEnvs());
 
-/** A project, and a module cache in which Go believes that it has downloaded one module. */
-function projectUsing(module: string, main: string, files: Record<string, string> = {}) {
-  const download = `cache/cache/download/${module}/@v/v1.0.0`;
+/** A project, and a module cache in which Go believes that it has downloaded some modules. The files are those of the first. */
+function projectUsing(modules: readonly string[], main: string, files: Record<string, string> = {}) {
+  const downloads = modules.flatMap((module) => [
+    [`cache/cache/download/${module}/@v/v1.0.0.mod`, `module ${module}\ngo 1.21\n`],
+    [`cache/cache/download/${module}/@v/v1.0.0.ziphash`, `h1:${'A'.repeat(43)}=`],
+  ]);
   const root = folderWith({
-    'app/go.mod': `module app\ngo 1.21\nrequire ${module} v1.0.0\n`,
+    'app/go.mod': `module app\ngo 1.21\n${modules.map((module) => `require ${module} v1.0.0\n`).join('')}`,
     'app/main.go': main,
-    [`${download}.mod`]: `module ${module}\n`,
-    [`${download}.ziphash`]: `h1:${'A'.repeat(43)}=`,
-    ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`cache/${module}@v1.0.0/${name}`, text])),
+    ...Object.fromEntries(downloads),
+    ...Object.fromEntries(Object.entries(files).map(([name, text]) => [`cache/${modules[0]}@v1.0.0/${name}`, text])),
   });
   for (const [name, value] of Object.entries({ GOMODCACHE: `${root}/cache`, GOFLAGS: '-mod=mod', GOSUMDB: 'off' }))
     vi.stubEnv(name, value);
-  return { app: `${root}/app`, dependency: `${root}/cache/${module}@v1.0.0` };
+  return { app: `${root}/app`, dependency: `${root}/cache/${modules[0]}@v1.0.0` };
+}
+
+/** Like `projectUsing`, with Debian's sources in the cache. */
+function projectUsingReal(modules: readonly string[], folder: string) {
+  const project = projectUsing(modules, readFileSync(new URL(`${folder}/main.go`, import.meta.url), 'utf8'));
+  for (const module of modules)
+    cpSync(`${GOPATH}/src/${module}`, `${project.app}/../cache/${module}@v1.0.0`, { recursive: true });
+  return project;
+}
+
+function runOf(app: string, programs: string) {
+  const protocol = definePrograms({ base: `${app}/`, programs });
+  const scenario = defineScenario({ name: 'test', summary: 'A test.', nodes: 1, until: '1s', protocol });
+  return inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events' }));
 }
 
 function hintOf(path: string): unknown {
@@ -55,9 +71,7 @@ function expectKeys(file: Buffer): void {
 
 describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, () => {
   it.skipIf(lacksGoPackage('go.etcd.io/bbolt'))('runs bbolt from the module cache, and builds only once', async () => {
-    const main = readFileSync(new URL('go-bolt/main.go', import.meta.url), 'utf8');
-    const { app, dependency } = projectUsing('go.etcd.io/bbolt', main);
-    cpSync(`${GOPATH}/src/go.etcd.io/bbolt`, dependency, { recursive: true });
+    const { app, dependency } = projectUsingReal(['go.etcd.io/bbolt', 'golang.org/x/sys'], 'go-bolt');
     vi.stubEnv('GOCACHE', execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim());
     vi.stubEnv('XDG_CACHE_HOME', `${app}/..`);
     const mount = vi.spyOn(FileSystem.prototype, 'mount');
@@ -71,7 +85,7 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
       '4096 timeout',
       '150 keys, big, <nil>',
     ]);
-    expect(existsSync(`${dependency}/bolt_wasm.go`)).toBe(false);
+    expect(existsSync(`${dependency}/bolt_linux_.go`)).toBe(false);
     buildGo(app);
     expect(readdirSync(`${app}/../splitbrain/builds`)).toHaveLength(1);
   });
@@ -106,20 +120,32 @@ describe.skipIf(lacksGo)('dependencies of Go programs', { timeout: BUILD_MS }, (
     },
   );
 
-  it('shares a port and joins a multicast group with golang.org/x/sys/unix', async () => {
-    const main = readFileSync(new URL('go-unix/main.go', import.meta.url), 'utf8');
-    const { app } = projectUsing('golang.org/x/sys', main, { 'unix/linux.go': '//go:build linux\n\npackage unix' });
-    const protocol = definePrograms({ base: `${app}/`, programs: 'go run .' });
-    const scenario = defineScenario({ name: 'test', summary: 'A test.', nodes: 1, until: '1s', protocol });
-    expect(printed(await inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events' })))).toEqual([
-      'hi',
-      'hi',
+  it.skipIf(lacksGoPackage('golang.org/x/sys'))(
+    'shares a port and joins a multicast group with x/sys/unix',
+    async () => {
+      const { app } = projectUsingReal(['golang.org/x/sys'], 'go-unix');
+      expect(printed(await runOf(app, 'go run .'))).toEqual(['hi', 'hi']);
+    },
+  );
+
+  it('runs a command from the module cache by its import path, with its embedded files', async () => {
+    const { app } = projectUsing(['example.com/server'], 'package main', {
+      'main_linux.go': `package main
+        import (_ "embed"; "os")
+        //go:embed static/page
+        var page string
+        func main() { config, _ := os.ReadFile(os.Args[1]); println(page, string(config)) }`,
+      'static/page': 'embedded',
+    });
+    writeFileSync(`${app}/server.conf`, 'beside the scenario');
+    expect(printed(await runOf(app, 'go run example.com/server server.conf'))).toEqual([
+      'embedded beside the scenario',
     ]);
   });
 
   it('names a dependency that does not compile, and the way to replace it', () => {
-    const { app } = projectUsing('example.com/lock', 'package main\nimport _ "example.com/lock"\nfunc main() {}', {
-      'lock.go': 'package lock\nimport "syscall"\nvar _ = syscall.Mlockall',
+    const { app } = projectUsing(['example.com/lock'], 'package main\nimport _ "example.com/lock"\nfunc main() {}', {
+      'lock.go': 'package lock\nfunc inAssembly()',
     });
     expect(hintOf(app)).toMatch(/example.com\/lock v1.0.0, which your program imports.*-replace example.com\/lock=/);
   });

@@ -8,7 +8,8 @@ export const UNIX_PACKAGE = /(^|\/)golang\.org\/x\/sys\/unix$/;
 /** A name whose suffix is a build constraint, which `_` before the extension or before `_test` disables. */
 const PLATFORM_SUFFIX = /^([^.]*_(?:linux|amd64))((?:_test)?\..*)$/;
 const CONSTRAINT = /^\/\/(go:build| ?\+build) /;
-const SYSCALL_LINK = /^(\/\/go:linkname \w+) syscall\.prlimit$/;
+/** Packages such as golang.org/x/net link to unexported system calls. The hooks of the runtime stay in WASI's package. */
+const SYSCALL_LINK = /^(\/\/go:linkname \w+) syscall\.(?!runtime)/;
 /** Comments and literals are matched whole, so that nothing within them is replaced. */
 const TOKEN = new RegExp(
   [
@@ -59,7 +60,7 @@ function withoutAssembly(original: string): string {
 function forLinux(text: string): string {
   let part: 'constraints' | 'imports' | 'declarations' = 'constraints';
   return text.replace(TOKEN, (token) => {
-    if (SYSCALL_LINK.test(token)) return token.replace(SYSCALL_LINK, `$1 ${LINUX_SYSCALL}.prlimit`);
+    if (SYSCALL_LINK.test(token)) return token.replace(SYSCALL_LINK, `$1 ${LINUX_SYSCALL}.`);
     if (part === 'declarations') return PLATFORM.get(token) ?? token;
     if (token === 'package') part = 'imports';
     if (DECLARATIONS.includes(token)) part = 'declarations';

@@ -83,13 +83,33 @@ func socketCall(trap uintptr, a arguments) (int, error) {
 		size, address, err := wasi.Recvfrom(fd, bytesAt(a[1], a[2]), int(a[3]&^MSG_DONTWAIT))
 		storeAddress(address, a[4], a[5])
 		return size, err
+	case SYS_SENDMSG, SYS_RECVMSG:
+		return transferMessage(trap == SYS_SENDMSG, fd, at[Msghdr](a[1]), int(a[2]&^MSG_DONTWAIT))
 	case SYS_GETSOCKOPT, SYS_SETSOCKOPT:
-		return 0, socketOption(trap == SYS_SETSOCKOPT, fd, [2]uintptr{a[1], a[2]}, a[3])
+		return 0, socketOption(trap == SYS_SETSOCKOPT, fd, [2]uintptr{a[1], a[2]}, a[3], a[4])
 	}
 	return 0, notMine
 }
 
-func socketOption(sets bool, fd int, key [2]uintptr, address uintptr) error {
+func transferMessage(sends bool, fd int, message *Msghdr, flags int) (int, error) {
+	name, vectors := uintptr(unsafe.Pointer(message.Name)), unsafe.Slice(message.Iov, message.Iovlen)
+	data := gather(vectors)
+	if sends && message.Controllen > 0 {
+		panic(refuse("a control message, such as SCM_RIGHTS"))
+	} else if sends {
+		return wasi.SendmsgN(fd, data, nil, loadAddress(name, uintptr(message.Namelen)), 0)
+	}
+	size, _, resultFlags, address, err := wasi.Recvmsg(fd, data, nil, flags)
+	data = data[:size]
+	for _, vector := range vectors {
+		data = data[copy(unsafe.Slice(vector.Base, vector.Len), data):]
+	}
+	storeAddress(address, name, uintptr(unsafe.Pointer(&message.Namelen)))
+	message.Controllen, message.Flags = 0, int32(resultFlags)
+	return size, err
+}
+
+func socketOption(sets bool, fd int, key [2]uintptr, address, size uintptr) error {
 	if name, isIgnored := ignoredOptions[key]; isIgnored && sets {
 		return ignore(name)
 	}
@@ -105,6 +125,8 @@ func socketOption(sets bool, fd int, key [2]uintptr, address uintptr) error {
 		return wasi.SetsockoptLinger(fd, 0, id, at[wasi.Linger](address))
 	case id == wasi.IP_ADD_MEMBERSHIP:
 		return wasi.SetsockoptInet4Addr(fd, 0, id, *at[[4]byte](address))
+	case size == 1:
+		return wasi.SetsockoptInt(fd, 0, id, int(*at[byte](address)))
 	}
 	return wasi.SetsockoptInt(fd, 0, id, int(*at[int32](address)))
 }

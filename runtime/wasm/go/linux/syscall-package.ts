@@ -25,7 +25,8 @@ const COPIED_TYPES = {
 /** WASI has this error, and Linux does not. */
 const UNUSED_ERRNO = '200';
 
-const DIRECTIVE = /^\/\/go:(build|linkname|nosplit|norace|noescape|uintptrkeepalive)\b.*/gm;
+/** A `linkname` with one name stays, because it allows other packages to link to the function. */
+const DIRECTIVE = /^\/\/go:(build|linkname \S+ \w+|nosplit|norace|noescape|uintptrkeepalive)\b.*/gm;
 const RAW_CALL_IMPORT = /^\t(\w+ )?"(internal\/runtime|runtime\/internal)\/syscall(\/linux)?"$/m;
 /** A function that is written in assembly or in the runtime, with its name and its results. */
 const WITHOUT_BODY = /^func (\w+)\([^()\n]*\)([^{\n/]*)$/gm;

@@ -18,6 +18,7 @@ const IMPORTS = [
   'linux_fallocate(fd, mode int32, offset, length int64)',
   'linux_mmap(fd, protection, flags int32, offset, length int64, address, reserved uint32)',
   'linux_munmap(address uint32, length int64)',
+  'linux_mremap(old uint32, oldLength, length int64, address, reserved uint32)',
   'linux_madvise(address uint32, advice int32)',
   'linux_msync(address uint32, length int64, fd unsafe.Pointer)',
   'random_get(data unsafe.Pointer, size int32)',
@@ -52,8 +53,6 @@ func reserveMemory(size uintptr) uintptr
 
 //go:linkname releaseMemory runtime.splitbrainRelease
 func releaseMemory(address, size uintptr)
-
-//go:linkname prlimit
 
 type Conn = wasi.Conn
 type RawConn = wasi.RawConn
@@ -150,9 +149,9 @@ func descriptorCall(trap uintptr, a arguments) (int, error) {
 	case SYS_PWRITE64:
 		return wasi.Pwrite(fd, bytesAt(a[1], a[2]), int64(a[3]))
 	case SYS_WRITEV:
-		return wasi.Write(fd, gather(a[1], a[2]))
+		return wasi.Write(fd, gather(unsafe.Slice(at[Iovec](a[1]), a[2])))
 	case SYS_PWRITEV:
-		return wasi.Pwrite(fd, gather(a[1], a[2]), int64(a[3]))
+		return wasi.Pwrite(fd, gather(unsafe.Slice(at[Iovec](a[1]), a[2])), int64(a[3]))
 	case SYS_LSEEK:
 		offset, err := wasi.Seek(fd, int64(a[1]), int(a[2]))
 		return int(offset), err
@@ -164,6 +163,8 @@ func descriptorCall(trap uintptr, a arguments) (int, error) {
 		return 0, wasi.Fsync(fd)
 	case SYS_FTRUNCATE:
 		return 0, wasi.Ftruncate(fd, int64(a[1]))
+	case SYS_FCHMOD:
+		return 0, wasi.Fchmod(fd, uint32(a[1]))
 	case SYS_FALLOCATE:
 		return 0, linux_fallocate(int32(fd), int32(a[1]), int64(a[2]), int64(a[3]))
 	case SYS_FSTAT:
@@ -200,8 +201,8 @@ func duplicate(fd int) (int, error) {
 	return int(other), errno
 }
 
-func gather(vectors, count uintptr) (all []byte) {
-	for _, vector := range unsafe.Slice(at[Iovec](vectors), count) {
+func gather(vectors []Iovec) (all []byte) {
+	for _, vector := range vectors {
 		all = append(all, unsafe.Slice(vector.Base, vector.Len)...)
 	}
 	return
@@ -279,6 +280,10 @@ func pathCall(trap uintptr, a arguments) (int, error) {
 		return 0, wasi.Stat(pathAt(a[0], a[1]), &status)
 	case SYS_FCHMODAT:
 		return 0, wasi.Chmod(pathAt(a[0], a[1]), uint32(a[2]))
+	case SYS_UTIMENSAT:
+		if a[1] != 0 && a[2] != 0 && a[3] == 0 {
+			return 0, wasi.UtimesNano(pathAt(a[0], a[1]), at[[2]Timespec](a[2])[:])
+		}
 	case SYS_NEWFSTATAT:
 		stat := wasi.Stat
 		if a[3]&_AT_SYMLINK_NOFOLLOW != 0 {
@@ -324,10 +329,16 @@ func memoryCall(trap uintptr, a arguments) (int, error) {
 		return int(address), errno
 	case SYS_MUNMAP:
 		errno := linux_munmap(uint32(a[0]), int64(a[1]))
-		if errno == 0 {
-			releaseMemory(a[0], reservedBytes(a[1]))
-		}
+		releaseMemory(a[0], reservedBytes(a[1]))
 		return 0, errno
+	case SYS_MREMAP:
+		if mayMove := a[3] == 1; mayMove && a[2] != 0 {
+			size := reservedBytes(a[2])
+			address := reserveMemory(size)
+			errno := linux_mremap(uint32(a[0]), int64(a[1]), int64(a[2]), uint32(address), uint32(size))
+			releaseMemory(a[0], reservedBytes(a[1]))
+			return int(address), errno
+		}
 	case SYS_MSYNC:
 		fd := int32(-1)
 		if errno := linux_msync(uint32(a[0]), int64(a[1]), unsafe.Pointer(&fd)); fd < 0 || a[2]&MS_SYNC == 0 {

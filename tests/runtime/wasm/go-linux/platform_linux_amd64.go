@@ -1,0 +1,3 @@
+package main
+
+const platform = "the file for linux/amd64"

@@ -1,10 +1,13 @@
 import { withinLimit } from '../javascript/globals/web-assembly.js';
-import { Instance } from '../system/web-assembly-api.js';
+import { Instance, WASM_PAGE_BYTES, type WasmMemory } from '../system/web-assembly-api.js';
 import type { GuestExports, GuestModule, Imports } from './guest.js';
 
-const IDLE_MAX = 16;
-/** A memory cannot shrink, and clearing a larger one takes longer than creating an instance. */
-const REUSED_BYTES_MAX = 32 * 1024 * 1024;
+const IDLE_MAX = { instances: 16, bytes: 768 * 1024 * 1024 };
+/**
+ * A memory cannot shrink, and clearing a larger one than this takes longer than creating an instance. That cost grows
+ * with the module, and so does its initial memory.
+ */
+const REUSED_MAX = { bytes: 32 * 1024 * 1024, timesInitial: 10 };
 
 type Linked = Record<string, Imports>;
 
@@ -18,12 +21,13 @@ interface Slot {
 
 /**
  * Hands out the instances of one module. If the module allows it, a process gets the instance of one that has ended,
- * with a copy of the initial memory. New instances are a third of a short run's cost, because V8 fills a large table of
- * functions for each, and collects garbage after every few memories.
+ * with a copy of the initial memory. New instances are a third of a short run's cost and half of etcd's, because V8
+ * fills a large table of functions for each, and collects garbage whenever memories have grown.
  */
 export class InstancePool {
   private readonly idle: Slot[] = [];
   private initialMemory: Uint8Array | undefined;
+  private newestMemory: WasmMemory | undefined;
 
   constructor(
     private readonly compiled: object,
@@ -37,10 +41,15 @@ export class InstancePool {
     for (const [module, name] of slot.names) slot.calls.push(imports[module]![name]!);
     const release = (): void => {
       slot.calls.length = 0;
-      if (this.idle.length < IDLE_MAX && slot.exports.memory.buffer.byteLength <= REUSED_BYTES_MAX)
-        this.idle.push(slot);
+      const bytes = [...this.idle, slot].reduce((sum, { exports }) => sum + exports.memory.buffer.byteLength, 0);
+      const hasRoom = this.idle.length < IDLE_MAX.instances && bytes <= IDLE_MAX.bytes;
+      if (hasRoom && this.isWorthClearing(slot.exports.memory)) this.idle.push(slot);
     };
     return { exports: slot.exports, release };
+  }
+
+  private isWorthClearing({ buffer }: WasmMemory): boolean {
+    return buffer.byteLength <= Math.max(REUSED_MAX.bytes, REUSED_MAX.timesInitial * this.initialMemory!.length);
   }
 
   private restored(): Slot | undefined {
@@ -61,6 +70,10 @@ export class InstancePool {
       (forwarded[module] ??= {})[name] = (...args) => calls[i]!(...args);
     const exports = this.instantiate(forwarded);
     this.initialMemory ??= new Uint8Array(exports.memory.buffer).slice();
+    // A program grows its memory in small steps, and for a large memory, V8 collects all garbage after almost each.
+    if (this.newestMemory !== undefined && this.isWorthClearing(this.newestMemory))
+      exports.memory.grow((this.newestMemory.buffer.byteLength - this.initialMemory.length) / WASM_PAGE_BYTES);
+    this.newestMemory = exports.memory;
     return { exports, names, calls };
   }
 

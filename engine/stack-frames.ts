@@ -7,6 +7,13 @@ export interface StackFrame {
   readonly column: number;
 }
 
+/** The reason for which a program's line is reported, other than that it ran. */
+export type CodeUse = 'query' | 'file' | 'mark';
+
+export function isInPackage({ file }: Pick<StackFrame, 'file'>): boolean {
+  return file.split(/[\\/]/).includes('node_modules');
+}
+
 /** The most frames kept for one exception. The stack of an endless recursion repeats itself. */
 export const FRAMES_MAX = 10;
 

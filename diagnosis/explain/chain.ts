@@ -56,7 +56,10 @@ export function chainOf(
   return traceFailure(scenario, repro, options, false);
 }
 
-/** @param isBrief true to leave out the links of a protocol's chain, which take hundreds of runs, if it has key steps */
+/**
+ * @param isBrief true to leave out the step of a planted bug and, if there are key steps, the links of a protocol's
+ *   chain, which take hundreds of runs
+ */
 export async function traceFailure(
   scenario: Scenario,
   repro: Repro,
@@ -97,7 +100,7 @@ export async function traceFailure(
     keySteps,
     suspects,
     message: messageOf(run),
-    mistake: mistakeOf(planned, rest, options),
+    mistake: isBrief ? null : mistakeOf(planned, rest, options),
   };
 }
 

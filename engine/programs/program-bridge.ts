@@ -263,6 +263,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
       disk: protocol.faultModel?.disk === false ? { loseUnsynced: false, ...disk } : disk,
       locatedWaits: kernel.config.host?.locatedWaits,
       tracksCode: kernel.config.host?.codeReporter !== undefined,
+      throwReporter: () => kernel.config.host?.throwReporter?.(this.cause),
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       reportJoinedRead: (packets) => kernel.config.host?.onJoinedRead?.(this.cause, packets),
       traceEffects:

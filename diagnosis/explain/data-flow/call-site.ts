@@ -1,9 +1,30 @@
 import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
 import type { Fact } from './fact.js';
-import type { Execution } from './probe.js';
+import { probeStack, type Access, type Execution } from './probe.js';
 import type { SourcePosition, StepSource } from './source-position.js';
 import { overlaps } from './state-reads.js';
 import { watcherStack } from './watcher.js';
+
+let ownFiles: readonly (string | undefined)[] | undefined;
+
+/** Returns the frames of protocol code in the stack of an access, with the handler first. */
+export function handlerFrames({ stack }: Access): StackFrame[] {
+  const own = (ownFiles ??= [probeStack(), watcherStack()].map((error) => framesOf(error)[0]?.file));
+  const frames = framesOf(stack);
+  const first = frames.findIndex(({ file }) => !own.includes(file));
+  // The handler is the last frame above the probe that called it.
+  const caller = frames.findIndex(({ file }, i) => i > first && file === own[0]);
+  return frames
+    .slice(0, caller < 0 ? undefined : caller)
+    .filter(({ file }) => !own.includes(file))
+    .reverse();
+}
+
+/** True if the access is the write or the effect that a fact consists of. */
+export function produces(access: Access, { paths, selects }: Fact): boolean {
+  if (paths === undefined) return access.kind === 'effect' && selects!(access.effect);
+  return access.kind === 'write' && paths.some((path) => overlaps(path, access.path));
+}
 
 /**
  * Locates a step's handler and the statement behind its most relevant fact. Returns undefined if the handler used
@@ -11,22 +32,15 @@ import { watcherStack } from './watcher.js';
  *
  * @param execution an execution with stacks
  */
-export function sourceOf(facts: readonly Fact[], { entry, writes, effects }: Execution): StepSource | undefined {
-  const own = [entry, watcherStack()].map((error) => framesOf(error)[0]?.file);
-  const frames = framesOf(entry);
-  const first = frames.findIndex(({ file }) => !own.includes(file));
-  // The handler is the last frame above the probe that called it.
-  const caller = frames.findIndex(({ file }, i) => i > first && file === own[0]);
-  const handler = frames.slice(0, caller < 0 ? undefined : caller).findLast(({ file }) => !own.includes(file));
+export function sourceOf(facts: readonly Fact[], { accesses }: Execution): StepSource | undefined {
+  const handler = accesses[0] && handlerFrames(accesses[0])[0];
   if (handler === undefined) return undefined;
-  const stacks = facts.map(({ paths, selects }) =>
-    paths === undefined
-      ? effects.find(selects!)
-      : writes.findLast(({ path }) => paths.some((one) => overlaps(one, path))),
-  );
-  const statement = framesOf((stacks.find((found) => found !== undefined) ?? writes.at(-1))?.stack).find(
-    ({ file }) => !own.includes(file),
-  );
+  const ofFacts = facts.map((fact) => {
+    const own = accesses.filter((access) => produces(access, fact));
+    return fact.paths === undefined ? own[0] : own.at(-1);
+  });
+  const access = ofFacts.find((found) => found !== undefined) ?? accesses.findLast(({ kind }) => kind === 'write');
+  const statement = access && handlerFrames(access).at(-1);
   return {
     handler: facts[0]!.step.title,
     ...positionOf(handler),
@@ -34,6 +48,6 @@ export function sourceOf(facts: readonly Fact[], { entry, writes, effects }: Exe
   };
 }
 
-export function positionOf({ file, line, column }: StackFrame): SourcePosition {
-  return { file, line, column };
+export function positionOf({ file, line, column }: SourcePosition): SourcePosition {
+  return { file, line, ...(column !== undefined && { column }) };
 }

@@ -77,6 +77,6 @@ export function traceDataFlow(
   const leads = searchBackwards(symptoms, new Dependencies(history, runFacts), history);
   const traced = { symptoms, leads, history, runFacts };
   const last = (symptoms.isLiveness ? null : failingStep(run)) ?? history.trace.length;
-  const suspects = handlerSuspects(traced);
+  const suspects = handlerSuspects(traced, { scenario, repro, failed, options });
   return { keySteps: protocolStory(traced, suspects, last, withSource), suspects, located };
 }

@@ -28,8 +28,14 @@ export interface Effect {
   /** The receiver of a message, the port and backend of a call, the reference of a request, or the key of a timer. */
   readonly to?: string | undefined;
   readonly body: Plain;
-  readonly stack?: Error | undefined;
 }
+
+/** One use of the node or the message. A path into the message begins with `message`. */
+export type Access = { readonly stack: Error } & (
+  | { readonly kind: 'read' | 'write'; readonly path: Path }
+  | { readonly kind: 'effect'; readonly effect: Effect }
+  | { readonly kind: 'clock' | 'random' }
+);
 
 /** The body of a `call` effect. */
 export interface CallBody extends Pick<AnyRequest, 'args' | 'session'> {
@@ -42,10 +48,8 @@ export interface Execution {
   readonly state: NodeState;
   readonly effects: readonly Effect[];
   readonly reads: StateReads;
-  /** The stack at the handler's first access to its node or message. Set only if stacks were requested. */
-  readonly entry: Error | undefined;
-  /** The stack at each write to the state. Empty unless stacks were requested. */
-  readonly writes: readonly { readonly path: Path; readonly stack: Error }[];
+  /** The handler's accesses, in order. Empty unless stacks were requested. */
+  readonly accesses: readonly Access[];
 }
 
 /** The facts about a run that all its steps share. */
@@ -62,6 +66,8 @@ const REPLY_TYPES = { ok: 'reply:ok', failed: 'reply:fail', unknown: 'reply:unkn
 
 /** A state that never occurred in the run may send a handler into an endless loop, so accesses are limited. */
 const ACCESSES_MAX = 200_000;
+/** Stacks are slow to take, so only the first few reads of each property name are located. The rest are mostly loops. */
+const LOCATED_READS_MAX = 5;
 
 /**
  * Executes a handler again on a private copy of a state, and reports what it read and did. Handlers are deterministic,
@@ -75,6 +81,11 @@ export function probe(call: Call, facts: RunFacts, withStacks = false): Executio
   return new ProtocolCode(facts.host).call(name, () => new Probe(call, facts, withStacks).execute());
 }
 
+/** Returns an error whose first stack frame is in this file, like `watcherStack`. */
+export function probeStack(): Error {
+  return new Error();
+}
+
 /** Returns a string that is equal for equal values. */
 export function fingerprint(value: unknown): string {
   return formatPlain(value, 20_000);
@@ -86,9 +97,9 @@ class Probe implements AccessListener {
   private readonly copies = new Map<object, { readonly path: Path; readonly original: object }>();
   private readonly reads = new StateReads();
   private readonly effects: Effect[] = [];
-  private readonly writes: { path: Path; stack: Error }[] = [];
+  private readonly located: Access[] = [];
+  private readonly readCounts = new Map<string, number>();
   private readonly answers: Call['answers'][number][];
-  private entry: Error | undefined;
   private accesses = 0;
   private isOver = false;
 
@@ -108,14 +119,14 @@ class Probe implements AccessListener {
     try {
       handler(this.standIn(state), first, args[1]);
       // The engine copies the messages when the step ends, which reads every part of the state that they contain.
-      for (const { body } of this.effects) fingerprint(body);
+      if (!this.withStacks) for (const { body } of this.effects) fingerprint(body);
     } catch (error) {
-      const stack = this.withStacks && error instanceof Error ? error : undefined;
-      this.effects.push({ kind: 'throw', name: String(error), body: undefined, stack });
+      const effect: Effect = { kind: 'throw', name: String(error), body: undefined };
+      this.effects.push(effect);
+      if (this.withStacks && error instanceof Error) this.located.push({ kind: 'effect', effect, stack: error });
     }
     this.isOver = true;
-    const { effects, reads, entry, writes } = this;
-    return { before, state, effects, reads, entry, writes };
+    return { before, state, effects: this.effects, reads: this.reads, accesses: this.located };
   }
 
   watches(value: object): boolean {
@@ -126,11 +137,14 @@ class Probe implements AccessListener {
     if (this.isOver) return value;
     this.count();
     const { path, original } = this.copies.get(owner)!;
-    if (key === SHAPE || owner instanceof Set) {
+    const isShape = key === SHAPE || owner instanceof Set;
+    const here = isShape ? path : [...path, key as string | number];
+    if (this.withStacks && this.isWorthLocating(owner, here))
+      this.located.push({ kind: 'read', path: here, stack: new Error() });
+    if (isShape) {
       this.reads.add(path, true);
       return value;
     }
-    const here = [...path, key as string | number];
     const old: unknown = original instanceof Map ? original.get(key) : Reflect.get(original, key as string);
     // A value that this step stored does not depend on an earlier step.
     if (!Object.is(old, value)) return value;
@@ -147,11 +161,20 @@ class Probe implements AccessListener {
     const { path } = this.copies.get(owner)!;
     const isWhole = key === SHAPE || owner instanceof Set;
     if (owner instanceof Set) this.reads.add(path, true);
-    if (this.withStacks) this.writes.push({ path: isWhole ? path : [...path, key as string], stack: new Error() });
+    if (this.withStacks)
+      this.located.push({ kind: 'write', path: isWhole ? path : [...path, key as string], stack: new Error() });
+  }
+
+  /** `node.durable` and the items of a collection are only steps on the way to a value. */
+  private isWorthLocating(owner: object, path: Path): boolean {
+    if (path.length === 1) return this.located.length === 0;
+    const name = Array.isArray(owner) || owner instanceof Map ? `${path[1]}[]` : `${path[1]} ${path.at(-1)}`;
+    const count = (this.readCounts.get(name) ?? 0) + 1;
+    this.readCounts.set(name, count);
+    return count <= LOCATED_READS_MAX;
   }
 
   private count(): void {
-    if (this.withStacks) this.entry ??= new Error();
     if (++this.accesses > ACCESSES_MAX) throw new Error('the handler does not return');
   }
 
@@ -163,18 +186,22 @@ class Probe implements AccessListener {
 
   private effect(kind: Effect['kind'], name: string, to: string | undefined, body: unknown): void {
     this.count();
-    this.effects.push({ kind, name, to, body: body as Plain, stack: this.withStacks ? new Error() : undefined });
+    const effect = { kind, name, to, body: body as Plain };
+    this.effects.push(effect);
+    if (this.withStacks) this.located.push({ kind: 'effect', effect, stack: new Error() });
   }
 
   /** Returns the recorded answer, or `otherwise` if an edited state has led the handler to a new question. */
   private answer<Answer>(question: string, otherwise: Answer): Answer {
     this.count();
+    if (this.withStacks) this.located.push({ kind: 'random', stack: new Error() });
     const at = this.answers.findIndex(([asked]) => asked === question);
     return at < 0 ? otherwise : (this.answers.splice(at, 1)[0]![1] as Answer);
   }
 
   private clock(name: string): number {
     this.count();
+    if (this.withStacks) this.located.push({ kind: 'clock', stack: new Error() });
     return (this.call.answers.find(([asked]) => asked === name)?.[1] as number | undefined) ?? this.call.event.time;
   }
 

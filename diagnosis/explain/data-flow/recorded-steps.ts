@@ -48,7 +48,7 @@ export function recordSteps(
   scenario: Scenario,
   repro: Repro,
   observer: Observer | null,
-  options: Pick<RunOptions, 'host'>,
+  options: Partial<RunOptions>,
 ): { readonly run: ScenarioRun; readonly steps: readonly RecordedStep[] } {
   const calls: Call[] = [];
   const stateRecorder: Invariant<object> = {

@@ -1,14 +1,21 @@
+import { append } from '../../../checkers/maps.js';
 import type { HostServices } from '../../../engine/index.js';
+import type { CodeUse } from '../../../engine/stack-frames.js';
 import { positionOf } from '../data-flow/call-site.js';
-import type { StepSource } from '../data-flow/source-position.js';
+import type { SourcePosition, StepSource } from '../data-flow/source-position.js';
 
 /** Sampling stacks is slow, so one run examines only this many events. */
 const EVENTS_MAX = 5_000;
 
 /** Observes a run of programs. The run needs a trace, or console calls would return before they report a position. */
 export class CodePositions {
-  /** The first and the last line of own code that each step executed. Steps that ran only packages have no entry. */
+  /**
+   * The first line of own code that each step executed, and its last query or file operation, or else its last line.
+   * Steps that ran only packages have no entry.
+   */
   readonly positions = new Map<number, StepSource>();
+  /** The lines behind the queries, file operations and marks of each step. */
+  readonly uses = new Map<number, (SourcePosition & { readonly use: CodeUse })[]>();
   /** The number of packets that a step has read at once, if there were several. */
   readonly joinedReads = new Map<number, number>();
 
@@ -19,9 +26,11 @@ export class CodePositions {
     onJoinedRead: (event, packets) => void this.joinedReads.set(event, packets),
     codeReporter: (event) => {
       if (event > this.last || event <= this.last - EVENTS_MAX) return undefined;
-      return (frame) => {
+      return (frame, use) => {
+        if (use !== undefined) append(this.uses, event, { ...positionOf(frame), use });
         const first = this.positions.get(event) ?? { handler: frame.function ?? 'callback', ...positionOf(frame) };
-        this.positions.set(event, { ...first, statement: positionOf(frame) });
+        const stored = this.uses.get(event)?.findLast((one) => one.use !== 'mark');
+        this.positions.set(event, { ...first, statement: positionOf(stored ?? frame) });
       };
     },
   };

@@ -1,4 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
+import { isInPackage } from '../../../engine/stack-frames.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { positionOf } from '../data-flow/call-site.js';
 import { linkOf, type ChainLink } from '../narrator.js';
@@ -13,19 +14,24 @@ import { connectionOf } from './packet-in-words.js';
  */
 export function withExceptionSource(
   link: ChainLink,
-  { violations: [violation], result }: ScenarioRun,
+  run: ScenarioRun,
   positions: ReadonlyMap<number, StepSource>,
 ): ChainLink {
-  const trace = result.trace!;
-  const { stack = [], event } = violation!;
-  if (event === undefined || trace.event(event).cause !== link.event || trace.event(event).body === undefined)
-    return link;
-  const frame = stack.find(({ file }) => !/(^|[\\/])node_modules[\\/]/.test(file)) ?? stack[0];
+  if (throwingStep(run) !== link.event) return link;
+  const trace = run.result.trace!;
+  const { stack = [] } = run.violations[0]!;
+  const frame = stack.find((one) => !isInPackage(one)) ?? stack[0];
   if (frame !== undefined) return { ...link, source: { handler: frame.function ?? 'callback', ...positionOf(frame) } };
   const opened = link.source === undefined ? positions.get(openingStep(trace, trace.event(link.event))) : undefined;
   return opened === undefined
     ? link
     : linkOf({ ...link, did: `${link.did} (on the connection opened here)`, source: opened });
+}
+
+/** Returns the id of the step that threw, if the violation is an exception. */
+export function throwingStep({ violations: [violation], result }: ScenarioRun): number | undefined {
+  const event = violation?.event === undefined ? undefined : result.trace!.event(violation.event);
+  return event?.body === undefined ? undefined : event.cause;
 }
 
 /** Returns the id of the step in which the receiver of a TCP packet opened or accepted its connection, or else 0. */

@@ -14,7 +14,7 @@ import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
 import { StoryFaults } from '../story/story-faults.js';
 import { programSuspects } from '../suspects/program-suspects.js';
-import type { Suspect } from '../suspects/suspect.js';
+import type { FailingRepro, Suspect } from '../suspects/suspect.js';
 import { CodePositions } from './code-positions.js';
 import { withExceptionSource } from './exception-source.js';
 import { missingEffect } from './missing-effect.js';
@@ -60,8 +60,9 @@ interface Story {
 export function programStory(
   scenario: Scenario,
   repro: Repro,
-  { host }: Pick<RunOptions, 'host'>,
+  options: Pick<RunOptions, 'host'>,
 ): Story & { readonly run: ScenarioRun } {
+  const { host } = options;
   const early = new CodePositions();
   const run = runRepro(scenario, repro, { host: { ...host, ...early.host }, ...WITH_STATES });
   const observe = (last: number): CodePositions => {
@@ -70,11 +71,12 @@ export function programStory(
     runRepro(scenario, repro, { host: { ...host, ...late.host }, trace: 'events', evidence: false });
     return late;
   };
-  return { run, ...storyOf(run, observe) };
+  return { run, ...storyOf({ scenario, repro, failed: run, options }, observe) };
 }
 
 /** @param observe returns the positions in the code for the steps that lead up to an event */
-function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): Story {
+function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions): Story {
+  const run = failing.failed;
   const trace = run.result.trace!;
   if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [], suspects: [] };
   const { isLiveness } = outcomeOf(run);
@@ -86,7 +88,8 @@ function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): St
   const fixedScores = new Map([...(missing?.scores ?? []), ...statements.raceScores()]);
   const relevance = new Map([...relevanceOf(run, unanswered ?? last), ...fixedScores]);
   for (const [id, weight] of statements.weights()) relevance.set(id, Math.max(weight, relevance.get(id) ?? 0));
-  const { positions, joinedReads } = observe(Math.max(...(missing?.scores.keys() ?? [last])));
+  const code = observe(Math.max(...(missing?.scores.keys() ?? [last])));
+  const { positions, joinedReads } = code;
   const marking = new Set(Array.from(trace.events(['mark']), ({ cause }) => cause));
   const events = [...trace.events([...FAULT_EVENTS, ...OTHER_KINDS])].filter(
     (event) =>
@@ -131,7 +134,7 @@ function storyOf(run: ScenarioRun, observe: (last: number) => CodePositions): St
     .filter(({ event }) => isStop(event))
     .sort((a, b) => (relevance.get(a.event) ?? 0) - (relevance.get(b.event) ?? 0))
     .slice(-STOPS_MAX);
-  const suspects = programSuspects([...stuckStep(run), ...steps], run);
+  const suspects = programSuspects({ ranked: steps, statements, code, last }, failing);
   return {
     events: last,
     links,

@@ -22,7 +22,7 @@ interface CheckedWrite {
   readonly write: TableAccess;
 }
 
-type Race = readonly [first: CheckedWrite, second: CheckedWrite];
+export type Race = readonly [first: CheckedWrite, second: CheckedWrite];
 
 const WRITE = /^(INSERT|UPDATE|DELETE|MERGE)$/;
 const BOUNDARY = /^(BEGIN|COMMIT|ROLLBACK)$/;

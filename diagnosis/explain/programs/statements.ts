@@ -2,7 +2,7 @@ import type { Micros, Plain, TraceEvent, TraceLog } from '../../../engine/index.
 import type { StepSource } from '../data-flow/source-position.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 import { connectionOf } from './packet-in-words.js';
-import { racesAmong, racesOnKeys, writtenTable, type TableAccess } from './races.js';
+import { racesAmong, racesOnKeys, writtenTable, type Race, type TableAccess } from './races.js';
 
 /** The relevance of the last statement before a failure, and the factor by which it falls for each earlier one. */
 const WEIGHT = 0.95;
@@ -17,6 +17,7 @@ const RACES_MAX = 2;
  * messages, so following causes would find only one of the two transactions in a lost update.
  */
 export class Statements {
+  readonly races: readonly Race[];
   /** The immediate result of each statement, by the id of its delivery. */
   private readonly results = new Map<number, string>();
   /** The ids of the `send` events that carry those results. */
@@ -36,7 +37,8 @@ export class Statements {
     last: number,
   ) {
     const { accesses, commands } = accessesIn(trace, from, last);
-    for (const [first, second] of [...racesAmong(accesses), ...racesOnKeys(commands)].slice(0, RACES_MAX)) {
+    this.races = [...racesAmong(accesses), ...racesOnKeys(commands)].slice(0, RACES_MAX);
+    for (const [first, second] of this.races) {
       for (const { event } of [first.read, first.write, second.read]) this.racing.set(event, '');
       this.racing.set(second.write.event, `races with the ${first.write.command} of ${first.write.name}`);
     }

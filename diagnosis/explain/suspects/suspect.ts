@@ -1,24 +1,30 @@
+import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
+import type { Repro } from '../../repro/repro.js';
 import type { SourcePosition } from '../data-flow/source-position.js';
 
-/** A line of code that probably contains the mistake, or is close to it. */
+/** A line of code that may contain the mistake, or be close to it. */
 export interface Suspect extends SourcePosition {
-  /** The evidence against the line, such as `erased votedFor at n2`. */
+  /** The evidence against the line, such as `erases votedFor when n2 restarts`. */
   readonly says: string;
   /** The id of the step in which the line ran. */
   readonly event?: number;
+  /** Set if a program merely ran the line on its way to the failure. Such a line cannot tell two causes apart. */
+  readonly isWeak?: boolean;
+}
+
+/** A failure with everything that is needed to run it again. */
+export interface FailingRepro {
+  /** The scenario with the repro's plan applied. */
+  readonly scenario: Scenario;
+  readonly repro: Repro;
+  readonly failed: ScenarioRun;
+  readonly options: Pick<RunOptions, 'host'>;
 }
 
 export const SUSPECTS_MAX = 3;
-/** Lines that are at most this far apart count as one place. */
 const PLACE_LINES = 5;
 
-/** Returns the first few suspects that are in different places. */
-export function distinctPlaces(ranked: readonly Suspect[]): Suspect[] {
-  const kept: Suspect[] = [];
-  for (const suspect of ranked) {
-    const isNear = ({ file, line }: Suspect): boolean =>
-      file === suspect.file && Math.abs(line - suspect.line) <= PLACE_LINES;
-    if (kept.length < SUSPECTS_MAX && !kept.some(isNear)) kept.push(suspect);
-  }
-  return kept;
+/** True if two lines are so close that a reader who looks at one sees the other. */
+export function isSamePlace(a: SourcePosition, b: SourcePosition): boolean {
+  return a.file === b.file && Math.abs(a.line - b.line) <= PLACE_LINES;
 }

@@ -1,7 +1,8 @@
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { nodeError } from '../globals/node-error.js';
 import { captureScope } from '../process/timers.js';
-import type { SimulatedProcess } from '../process/simulated-process.js';
+import { fileTracker, trackCode } from '../process/code-tracker.js';
+import { running, type SimulatedProcess } from '../process/simulated-process.js';
 import { noteLimit } from '../process/limits.js';
 import { callSite } from '../process/call-site.js';
 
@@ -30,6 +31,7 @@ const isInProgram = (): boolean => callSite() !== undefined;
 export function runNow<T>(task: Task<T>, onSync?: () => void): T {
   for (let next = task.next(); ; next = task.next()) {
     if (next.done === true) return next.value;
+    if (next.value !== 'device' && running.process !== null) trackCode(running.process, 'file');
     if (next.value === 'fsync') onSync?.();
     if (typeof next.value !== 'string')
       throw nodeError(TypeError, 'ERR_INVALID_RETURN_VALUE', 'Expected a synchronous callback, but got a promise');
@@ -47,11 +49,16 @@ export function runLater<T>(
   succeed: (result: T) => void,
   fail: (error: unknown) => void,
 ): void {
+  const trackFile = fileTracker(process);
   const schedule = (wait: Wait | Promise<unknown>): void => {
     if (typeof wait !== 'string') return void wait.then(resume, fail);
-    if (wait !== 'device') return void process.after(durationOf(process, wait), resume, describe(wait));
+    if (wait !== 'device') return void process.after(durationOf(process, wait), call, describe(wait));
     const scope = captureScope();
     process.soon(() => scope.runInAsyncScope(resume));
+  };
+  const call = (): void => {
+    trackFile?.();
+    resume();
   };
   const resume = (): void => {
     let next: ReturnType<Task<T>['next']>;

@@ -1,5 +1,5 @@
 import { createHook, executionAsyncResource, type AsyncHook } from 'node:async_hooks';
-import type { StackFrame } from '../../../engine/stack-frames.js';
+import type { CodeUse, StackFrame } from '../../../engine/stack-frames.js';
 import { isOwn, ownFrame, programFrames } from './call-site.js';
 import { running, type SimulatedProcess } from './simulated-process.js';
 import { manifestOf } from '../loader/source-files.js';
@@ -8,20 +8,39 @@ import { manifestOf } from '../loader/source-files.js';
 const origins = new WeakMap<object, StackFrame | undefined>();
 
 /** Reports the position in the program's own code, if the run is being explained and such code is on the stack. */
-export function trackCode({ host }: SimulatedProcess): StackFrame | undefined {
+export function trackCode({ host }: SimulatedProcess, use?: CodeUse): StackFrame | undefined {
   const report = host.cluster.codeReporter();
   const frame = report && ownFrame();
-  if (frame !== undefined) report!(frame);
+  if (frame !== undefined) report!(frame, use);
   return frame;
 }
 
 /** Reports the line that has asked for a query. A query builder sends it several promises later, from its own code. */
 export function trackQuery(process: SimulatedProcess): void {
   const report = process.host.cluster.codeReporter();
-  if (report === undefined || trackCode(process) !== undefined) return;
+  const frame = report && requestingFrame();
+  if (frame !== undefined) report!(frame, 'query');
+}
+
+/**
+ * Returns a function that reports the line that has asked for a file operation, or undefined unless the run is being
+ * explained. The system calls of an asynchronous operation come in later steps, in which that line is on no stack.
+ */
+export function fileTracker({ host: { cluster } }: SimulatedProcess): (() => void) | undefined {
+  const frame = cluster.codeReporter() && requestingFrame();
+  if (frame === undefined) return undefined;
+  return () => {
+    // A package may begin its next operation in the callback of this one.
+    origins.set(executionAsyncResource(), frame);
+    cluster.codeReporter()?.(frame, 'file');
+  };
+}
+
+function requestingFrame(): StackFrame | undefined {
+  const frame = ownFrame() ?? origins.get(executionAsyncResource());
+  if (frame !== undefined) return frame;
   const waiting = programFrames(true);
-  const frame = origins.get(executionAsyncResource()) ?? waiting.find(isOwn) ?? inApplicationPackage(waiting);
-  if (frame !== undefined) report(frame);
+  return waiting.find(isOwn) ?? inApplicationPackage(waiting);
 }
 
 /**

@@ -18,7 +18,7 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
   return {
     mark(name, detail) {
       if (typeof name !== 'string') throw new TypeError(`splitbrain.mark: expected a name, got ${typeof name}`);
-      trackCode(process);
+      trackCode(process, 'mark');
       // Promise callbacks that were already queued still run after the process has ended.
       if (process.end === null) process.host.machine.mark(name, toPlain(detail, `the detail of the mark ${name}`));
     },

@@ -7,6 +7,7 @@ import { Backlog, type Phase } from './backlog.js';
 import { callSite } from './call-site.js';
 import { LoopPosition } from './loop-position.js';
 import { drain } from './macrotask.js';
+import { throwSiteIn } from './throw-site.js';
 import { Immediate, Timeout, Timers, type Callback } from './timers.js';
 import { survey } from '../../system/survey.js';
 
@@ -247,6 +248,16 @@ export class SimulatedProcess extends Process {
   /** Runs `callback`, and then everything that follows from it without any time passing. */
   step(callback: () => void): void {
     if (this.threads?.isBlocked === true) return this.threads.nest(this, callback);
+    const report = this.host.cluster.throwReporter();
+    if (report === undefined || this.end !== null) return this.runStep(callback);
+    const frames = throwSiteIn(() => {
+      this.runStep(callback);
+      return this.end?.kind === 'exception' ? this.end.error : undefined;
+    });
+    report(frames);
+  }
+
+  private runStep(callback: () => void): void {
     running.process = this;
     this.isInStep = true;
     this.lastCall = null;

@@ -179,7 +179,7 @@ function keyStepsAmong(
     ranked.some((one) => one.event > event && one.at[0] === at[0] && OUTCOMES.has(trace.event(one.event).kind));
   const others = ranked.filter((link) => link.event !== stuck[0]?.event && !isBareInvocation(link));
   const steps = [...stuck, ...others].slice(0, Math.max(STEPS_MIN, KEY_STEPS_MAX - faults.count - stops.length));
-  return [...steps, ...stops, ...faults.links(steps)].sort((a, b) => a.event - b.event);
+  return [...stops, ...faults.links(steps), ...steps].sort((a, b) => a.event - b.event);
 }
 
 /** A merged link has the id of its last event. This gives it the highest score among all of its events. */

@@ -10,7 +10,8 @@ const EVENTS_MAX = 5_000;
 /** Observes a run of programs. The run needs a trace, or console calls would return before they report a position. */
 export class CodePositions {
   /**
-   * The first line of own code that each step executed, and its last query or file operation, or else its last line.
+   * The first line of own code that each step executed, and its last file operation, or else its last line. After a
+   * query that is the line that awaits the result, even if a helper has sent the query.
    * Steps that ran only packages have no entry.
    */
   readonly positions = new Map<number, StepSource>();
@@ -29,7 +30,7 @@ export class CodePositions {
       return (frame, use) => {
         if (use !== undefined) append(this.uses, event, { ...positionOf(frame), use });
         const first = this.positions.get(event) ?? { handler: frame.function ?? 'callback', ...positionOf(frame) };
-        const stored = this.uses.get(event)?.findLast((one) => one.use !== 'mark');
+        const stored = this.uses.get(event)?.findLast((one) => one.use === 'file');
         this.positions.set(event, { ...first, statement: positionOf(stored ?? frame) });
       };
     },

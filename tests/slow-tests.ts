@@ -256,6 +256,7 @@ const LONG_RUNNING = [
   'tests/runtime/warnings.test.ts',
   'tests/runtime/wasm/command.test.ts',
   'tests/runtime/wasm/dependencies.test.ts',
+  'tests/runtime/wasm/go-test.test.ts',
   'tests/runtime/wasm/linux.test.ts',
   'tests/runtime/wasm/nodes.test.ts',
   'tests/runtime/wasm/sockets.test.ts',

@@ -97,7 +97,7 @@ export class ClientOperations {
     if (key !== undefined && isRecord(result) && 'context' in result) {
       this.workload.setContext(this.pool.clients[open.client]!.name, key as Plain, result['context']);
     }
-    if (key !== undefined && request !== 'append') {
+    if (request !== 'append') {
       this.workload.setSeen(
         this.pool.clients[open.client]!.name,
         key as Plain,

@@ -22,6 +22,7 @@ import { Probes } from './probes.js';
 import type { Reader, ReadTask } from './read-round.js';
 import { BY_POLICY, routeOf } from './script-route.js';
 import { WarmUp } from './warm-up.js';
+import { hasKeylessSeen } from './keyless-seen.js';
 import { RequestGenerator } from './workload.js';
 import { SetupPhase } from './setup-phase.js';
 
@@ -87,6 +88,7 @@ export class Clients {
       script,
       isOpen,
       (name, client) => kernel.os?.variable(name, client),
+      rulesOf(kernel.config.runtimeVersion).keylessSeen && hasKeylessSeen(kernel.config),
     ));
     const { keepsReplies = false, faults = [], runtimeVersion, protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {

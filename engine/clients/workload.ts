@@ -88,6 +88,8 @@ export class RequestGenerator {
     isOpen: boolean,
     /** Returns the value of a variable that a run of programs defines, or undefined. */
     private readonly programVariable: (name: string, client: string) => Plain,
+    /** True if `$seen` does not depend on a key. */
+    private readonly isKeyless: boolean,
   ) {
     this.courses = config.operations.map((spec) =>
       compileOperation(spec, (request) => usualArguments(request, kindsOf(protocol, request))),
@@ -200,7 +202,8 @@ export class RequestGenerator {
 
   /** Records the value that a client saw for a key, for use as `$seen`. */
   setSeen(client: string, key: Plain, value: Plain): void {
-    this.seen?.set(`${client} ${String(key)}`, value);
+    if (this.isKeyless) this.seen?.set(client, value);
+    else if (key !== undefined) this.seen?.set(`${client} ${String(key)}`, value);
   }
 
   /** Records the context that the store returned for a key, for use as `$context`. */
@@ -215,7 +218,7 @@ export class RequestGenerator {
       case '$unique':
         return ++this.uniques;
       case '$seen':
-        return this.seen?.get(`${client} ${key}`) ?? null;
+        return this.seen?.get(this.isKeyless ? client : `${client} ${key}`) ?? null;
       case '$context':
         return this.contexts.get(`${client} ${key}`) ?? null;
       case '$node':

@@ -40,6 +40,8 @@ const INTRODUCED_IN = {
   quietStreamRemovals: 5,
   /** A standby that restarts opens at its minimum recovery point, and forgets the position that it has received. */
   standbyRestarts: 5,
+  /** If no request has a key, `$seen` is the client's last result. Otherwise, it is always null then. */
+  keylessSeen: 5,
   /** The shell and psql give the results of the real ones, or refuse. */
   exactShell: 5,
   /** The HTTP stand-in records all values of a repeated key in a query or a form. Otherwise, it keeps the last. */

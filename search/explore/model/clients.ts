@@ -201,7 +201,7 @@ export class Clients {
     const { type, value } = completion;
     if (type === 'fail') return this.close(state, client, completion);
     const learned: Record<string, Plain> = { [`$${this.workload.templates[template]?.keep}`]: result };
-    if (keyOf(args) !== undefined && name !== 'append')
+    if ((keyOf(args) !== undefined || this.workload.isKeyless) && name !== 'append')
       learned['$seen'] = (Array.isArray(value) ? value[1] : value) as Plain;
     if (keyOf(args) !== undefined && isRecord(result) && 'context' in result) learned['$context'] = result['context'];
     const kept = Object.entries({ ...client.variables, ...learned }).filter(

@@ -1,3 +1,5 @@
+import { hasKeylessSeen } from '../../../engine/clients/keyless-seen.js';
+import { rulesOf } from '../../../engine/programs/runtime-version.js';
 import { compileOperation } from '../../../engine/clients/rounds.js';
 import { filledIn, mentions } from '../../../engine/clients/template.js';
 import { isRecord } from '../../../engine/clients/operation-value.js';
@@ -34,6 +36,8 @@ export class ModelRequests {
   readonly limits: Bounds;
   /** The variables whose values a client must remember between requests. */
   readonly remembered: readonly string[];
+  /** True if `$seen` follows the results of requests without a key. */
+  readonly isKeyless: boolean;
 
   constructor(private readonly setup: Setup) {
     const { protocol, config, nodes, bounds, origin } = setup;
@@ -69,6 +73,7 @@ export class ModelRequests {
       ? [...new Set(scripted.map(({ client }) => client))]
       : Array.from({ length: bounds.clients }, (_, i) => `c${i + 1}`);
     this.limits = this.isScript ? { ...bounds, requests: scripted.length, clients: this.clients.length } : bounds;
+    this.isKeyless = rulesOf(config.runtimeVersion).keylessSeen && hasKeylessSeen(config);
     this.remembered = [
       ...['$seen', '$context'].filter((name) => this.mentions(name)),
       ...this.templates.flatMap(({ keep }) => (keep === undefined ? [] : `$${keep}`)),

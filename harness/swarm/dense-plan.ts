@@ -41,7 +41,8 @@ import { historyCheckOf } from '../check/history/history-checks.js';
 const ASYNCHRONOUS = { leaderless: 0.5, withLeader: 0.1 } as const;
 /** From planner 5 on, the fraction of the seeds that only lose nodes, if the scenario checks its recovery. */
 const LONE_OUTAGE = { withClients: 0.1, withoutClients: 0.3 } as const;
-const LEADING_ROLES: readonly string[] = ['leader', 'primary'];
+/** The usual names of the role that leads a cluster. */
+export const LEADING_ROLES: readonly string[] = ['leader', 'primary'];
 
 /**
  * Versions 2 and 3 of the planner. It packs many faults into a window that is usually short, ties most of them to the

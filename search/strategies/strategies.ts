@@ -5,6 +5,7 @@ export { chaos } from './chaos/chaos.js';
 export { dense } from './dense/dense.js';
 export { endAtCrash } from './end-at-crash/end-at-crash.js';
 export { outlast } from './outlast/outlast.js';
+export { overtake } from './overtake/overtake.js';
 export { phases } from './phases/phases.js';
 export { pressure } from './pressure/pressure.js';
 export { repeat } from './repeat/repeat.js';

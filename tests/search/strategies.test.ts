@@ -44,7 +44,7 @@ describe('the portfolio', () => {
     expect(Math.max(...crashes)).toBe(1);
   });
 
-  it.each(['sweep', 'repeat', 'outlast', 'barrier', 'pressure', 'phases', 'chaos'])(
+  it.each(['sweep', 'repeat', 'outlast', 'barrier', 'pressure', 'phases', 'chaos', 'overtake'])(
     'has %s, whose plans are valid at any time scale',
     (strategies) => {
       const odd = fc.record({

@@ -8,6 +8,7 @@ import { observe } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import { runAimed } from '../probes/run-aimed.js';
 import type { Strategy } from '../strategy.js';
+import { weightFor } from '../weight-for.js';
 
 const POINTS_PER_RUN = 3;
 const RELEASES = 3;
@@ -18,7 +19,7 @@ const RELEASES = 3;
  */
 export const barrier: Strategy = {
   name: 'barrier',
-  weight: ({ protocol }) => (nodeKindOf(protocol).isCostly === true ? 2 : 0),
+  weight: (scenario) => weightFor(scenario, { handlers: 0, programs: 2, peers: 1 }),
   search(context) {
     const { scenario, seed, turn } = context;
     const { points, timers, begin, settled, roundTrip } = observe(context);

@@ -9,12 +9,14 @@ import { observe } from '../probes/observe.js';
 import { horizonOf, runAimed } from '../probes/run-aimed.js';
 import { tiersOf, type Tier } from '../probes/tiers.js';
 import type { Strategy } from '../strategy.js';
+import { weightFor } from '../weight-for.js';
 import { upheavals } from './upheavals.js';
 
 /** Many changes of leader in one run, and restarts that overlap. It needs no roles, so it also suits programs. */
 export const chaos: Strategy = {
   name: 'chaos',
-  weight: (scenario) => (clustersOf(scenario).length > 0 ? 1 : 0),
+  weight: (scenario) =>
+    clustersOf(scenario).length > 0 ? weightFor(scenario, { handlers: 1, programs: 1, peers: 3 }) : 0,
   search(context) {
     const { scenario, seed } = context;
     const clusters = clustersOf(scenario);

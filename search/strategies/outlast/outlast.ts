@@ -1,6 +1,6 @@
-import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
+import { weightFor } from '../weight-for.js';
 import { seconds, type Fault, type Micros } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { distinctDelays, observe, type Observation } from '../probes/observe.js';
@@ -21,7 +21,7 @@ const OPERATIONS = 40;
  */
 export const outlast: Strategy = {
   name: 'outlast',
-  weight: ({ protocol }) => (nodeKindOf(protocol).isCostly === true ? 3 : 1),
+  weight: (scenario) => weightFor(scenario, { handlers: 1, programs: 3, peers: 1 }),
   search(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);

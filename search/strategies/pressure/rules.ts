@@ -64,7 +64,8 @@ export function drawRule(frame: Frame, point: Point): Fault[] {
   return rules.some(([value]) => value > 0) ? random.weighted(rules)() : [];
 }
 
-function mayBeDuplicated(scenario: Scenario, { node, peer, isOnConnection }: Point): boolean {
+/** True if the fault model lets the network duplicate the messages of a point. */
+export function mayBeDuplicated(scenario: Scenario, { node, peer, isOnConnection }: Point): boolean {
   if (node === undefined || peer === undefined || isOnConnection) return false;
   const protocol = protocolOfNode(scenario.protocol, node.nodes[0]!);
   // Calls between parts are never duplicated.

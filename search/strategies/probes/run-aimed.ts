@@ -12,6 +12,19 @@ import type { Swarm } from '../../../harness/swarm/swarm-plan.js';
 /** The most that a run of programs is made longer. It outlasts the common timeouts of one and two minutes. */
 const EXTENSION_MAX = seconds(150);
 
+/** The arguments of `runAimed`. */
+export interface AimedPlan {
+  readonly faults: readonly Fault[];
+  readonly end: Micros;
+  readonly load?: Omit<OpeningPhase, 'until'>;
+}
+
+/** True if a plan may give the clients an opening phase. */
+export function mayVaryLoad(scenario: Scenario): boolean {
+  const { clients } = scenario;
+  return clients !== undefined && !hasOwnTimeline(scenario) && isUnlimited(clients) && clients.opening === undefined;
+}
+
 /** Returns the time by which aimed faults must have ended. It is after `until` if a run may be made longer. */
 export function horizonOf(scenario: Scenario): Micros {
   const { clients, protocol, availability, recovery, budget } = scenario;
@@ -39,13 +52,12 @@ export function runAimed(
 ): Attempt {
   const { clients, swarm, protocol } = scenario;
   const isFree = clients !== undefined && !hasOwnTimeline(scenario);
-  const mayVary = isFree && isUnlimited(clients) && clients.opening === undefined;
   const planFor = (all: readonly Fault[], quiet: Micros) => {
     const extension = quiet - faultPeriodOf(scenario).last;
     const added = {
       faults: all,
       ...(extension > 0 && { until: quiet + recoveryTimeOf(scenario) }),
-      ...(mayVary && load && { clients: { opening: { ...load, until: end } } }),
+      ...(mayVaryLoad(scenario) && load && { clients: { opening: { ...load, until: end } } }),
       ...(swarm?.disk === false && nodeKindOf(protocol).boot !== undefined && { disk: { loseUnsynced: false } }),
     };
     return planOf(scenario, added, isFree && !checksFinalState(scenario) ? quiet + 1 : undefined);

@@ -1,7 +1,7 @@
 import { targetOf } from '../../../engine/faults/target-key.js';
-import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
+import { weightFor } from '../weight-for.js';
 import { groupBy } from '../../../checkers/maps.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
@@ -17,7 +17,7 @@ const POINTS_PER_RUN = 3;
 /** Repeats one fault at one point while the sender keeps running, to exhaust whatever each fault leaks there. */
 export const repeat: Strategy = {
   name: 'repeat',
-  weight: ({ protocol }) => (nodeKindOf(protocol).isCostly === true ? 2 : 0),
+  weight: (scenario) => weightFor(scenario, { handlers: 0, programs: 2, peers: 1 }),
   search(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);

@@ -1,6 +1,6 @@
-import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
+import { weightFor } from '../weight-for.js';
 import { formatDuration, type Fault, type Micros, type NotChecked } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
@@ -17,7 +17,7 @@ const CROWD = 24;
  */
 export const sweep: Strategy = {
   name: 'sweep',
-  weight: ({ protocol }) => (nodeKindOf(protocol).isCostly === true ? 3 : 1),
+  weight: (scenario) => weightFor(scenario, { handlers: 1, programs: 3, peers: 2 }),
   search(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);

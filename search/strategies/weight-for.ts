@@ -1,0 +1,25 @@
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { Scenario } from '../../harness/index.js';
+import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
+import { plannerOf } from '../../harness/swarm/planner-version.js';
+import { tiersOf } from './probes/tiers.js';
+
+/** A strategy's weights for each kind of system. */
+interface Weights {
+  readonly handlers: number;
+  /** For an application and its services, whose bugs are mostly in the handling of errors and timeouts. */
+  readonly programs: number;
+  /**
+   * From planner 5 on, for programs whose nodes are all alike, as those of a replicated server are. Their runs are slow,
+   * so they get few of the long ones.
+   */
+  readonly peers: number;
+}
+
+/** Selects the weight that applies to a scenario. */
+export function weightFor(scenario: Scenario, { handlers, programs, peers }: Weights): number {
+  if (nodeKindOf(scenario.protocol).isCostly !== true) return handlers;
+  const tiers = tiersOf(scenario);
+  const arePeers = tiers.length === 1 && tiers[0]!.nodes.length >= FEW_NODES;
+  return arePeers && plannerOf(scenario) >= 5 ? peers : programs;
+}

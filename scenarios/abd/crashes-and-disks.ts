@@ -34,7 +34,7 @@ export const scenarios: readonly ScenarioInput[] = [
     ],
     check: linearizableStore,
     progress: '1500ms',
-    swarm: { planner: 2 },
+    swarm: {},
   },
   {
     name: 'abd/single-writer',
@@ -52,7 +52,7 @@ export const scenarios: readonly ScenarioInput[] = [
     faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }],
     check: linearizableStore,
     progress: '1500ms',
-    swarm: { planner: 2 },
+    swarm: {},
   },
   {
     name: 'abd/majority-lost',
@@ -122,7 +122,7 @@ export const scenarios: readonly ScenarioInput[] = [
     faults: [{ do: 'crash', target: 'all', at: '1s', for: '200ms', times: 3, every: '900ms' }],
     check: linearizableStore,
     progress: '1500ms',
-    swarm: { planner: 2 },
+    swarm: {},
   },
 ];
 

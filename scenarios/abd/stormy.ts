@@ -17,7 +17,7 @@ const storm = {
   check: linearizableStore,
   progress: '2s',
   properties: succeedAfterFaults('2500ms', 'read', 'write'),
-  swarm: { planner: 1, late: true, powerCutsAfter: ['kept-newer'] },
+  swarm: { late: true, powerCutsAfter: ['kept-newer'] },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioInput = {

@@ -37,7 +37,7 @@ const stormy: SystemDefinition = {
   teaches:
     'A stateless server keeps its store linearizable, as long as it never reports an unknown outcome as a failure.',
   until: '10s',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const scenarios: readonly SystemDefinition[] = [leaderCrash, stormy];

@@ -201,7 +201,7 @@ export const scenarios = scenariosOf(bully, [
       { do: 'crash', target: { random: 2 }, at: '500ms', for: '330ms', times: 8, every: '510ms' },
       { do: 'crash', target: 'leader', at: '700ms', for: '90ms', times: 6, every: '770ms' },
     ],
-    swarm: { planner: 1, families: ['crash'], disk: false, requests: [{ request: 'elect' }] },
+    swarm: { families: ['crash'], disk: false, requests: [{ request: 'elect' }] },
   },
   {
     name: 'bully/stormy-quorum',
@@ -226,7 +226,7 @@ export const scenarios = scenariosOf(bully, [
     ],
     // Partitions continue until 400 ms before the end, so the nodes are not required to settle.
     properties: [marksOnce('a coordinator is elected', 'became-coordinator', '350ms')],
-    swarm: { planner: 1, families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
+    swarm: { families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
   },
   bullyComplexity,
   bullyIntro,

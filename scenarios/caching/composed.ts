@@ -140,6 +140,6 @@ export const scenarios: readonly SystemDefinition[] = [
     progress: '2s',
     properties: bothAreServed('2s'),
     until: '6s',
-    swarm: { planner: 2, families: ['pause', 'partition', 'link', 'clock'], options: variedOptions },
+    swarm: { families: ['pause', 'partition', 'link', 'clock'], options: variedOptions },
   },
 ];

@@ -14,7 +14,7 @@ const storm = {
     { do: 'pause', target: { random: 1 }, at: '1s', for: '600ms', times: 3, every: '2100ms' },
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 3, every: '2500ms' },
   ],
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true },
   // The last fault ends at 7.09 s. The time allowed for the `progress` check must fit between then and the end of the
   // run.
   progress: '2500ms',
@@ -178,7 +178,7 @@ export const scenarios: readonly ScenarioInput[] = [
       { do: 'partition', shape: { isolate: 'store' }, at: '500ms', for: '5ms', times: 20, every: '500ms' },
       { do: 'crash', target: 'cache', at: '28s', for: '10ms' },
     ],
-    swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'], late: true, options: tightOptions },
+    swarm: { families: ['pause', 'partition', 'link', 'clock'], late: true, options: tightOptions },
     progress: '1500ms',
     properties: bothAreServed('1500ms'),
   },

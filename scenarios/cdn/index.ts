@@ -133,7 +133,6 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     properties: bothAreServed('2s'),
     until: '6s',
     swarm: {
-      planner: 2,
       options: {
         'edge/coalesce': [true, false],
         'edge/ttlMs': [100, 2_000],

@@ -18,7 +18,7 @@ const stormy: ScenarioInput = {
     { do: 'pause', target: { random: 2 }, at: '100ms', for: '700ms', times: 3, every: '500ms' },
     { do: 'link', rule: { hold: true }, from: { random: 1 }, at: '300ms', for: '1s' },
   ],
-  swarm: { planner: 1, families: ['pause', 'clock'], disk: false },
+  swarm: { families: ['pause', 'clock'], disk: false },
 };
 
 export const scenarios = scenariosOf(changRoberts, [

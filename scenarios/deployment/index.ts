@@ -143,7 +143,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     check: linearizableStore,
     progress: '2s',
     until: '8s',
-    swarm: { planner: 2, options: true },
+    swarm: { options: true },
   },
   strategies,
 ];

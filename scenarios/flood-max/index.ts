@@ -17,7 +17,7 @@ const stormy: ScenarioInput = {
   network: { latency: { uniform: ['0ms', '18ms'] }, duplicate: 0.2 },
   clocks: { offsetMax: '5s', driftPpmMax: 2000 },
   until: '1s',
-  swarm: { planner: 1, families: [], disk: false },
+  swarm: { families: [], disk: false },
 };
 
 export const scenarios = scenariosOf(floodMax, [

@@ -142,7 +142,6 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     progress: '2s',
     until: '6s',
     swarm: {
-      planner: 2,
       requests: ['service', 'monolith'].map((to) => ({
         request: 'setRoutes',
         args: { version: '$unique', routes: half(to) },

@@ -99,7 +99,7 @@ const stormy: ScenarioInput = {
   // A scenario with properties runs to its end, where Convergence is checked.
   properties: [{ property: 'eventually', name: 'a read succeeds', holds: { event: 'ok', name: 'read' }, within: '5s' }],
   until: '12s',
-  swarm: { planner: 2, options: { style: ['push', 'pull', 'push-pull'], staggered: [true, false] } },
+  swarm: { options: { style: ['push', 'pull', 'push-pull'], staggered: [true, false] } },
 };
 
 export const scenarios = scenariosOf(gossip, [happyPath, staleRead, overtakenWrite, behindBalancer, stormy, rounds]);

@@ -139,7 +139,6 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     properties: bothAreServed('2s'),
     until: '5s',
     swarm: {
-      planner: 2,
       options: {
         'web/version': ['http1', 'http1', 'http2', 'http3'],
         'web/connectionsMax': [1, 2],

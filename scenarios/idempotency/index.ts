@@ -114,7 +114,6 @@ const stormy: SystemDefinition = {
   progress: '2s',
   until: '6s',
   swarm: {
-    planner: 2,
     requests: [
       { request: 'once', args: { idempotencyKey: 'order', request: 'append', args: { key: 'charges', value: 25 } } },
     ],

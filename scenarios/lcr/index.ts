@@ -65,7 +65,7 @@ export const scenarios = scenariosOf(lcr, [
     network: { latency: { uniform: ['0ms', '18ms'] }, duplicate: 0.2 },
     clocks: { offsetMax: '5s', driftPpmMax: 2000 },
     until: '2s',
-    swarm: { planner: 1, families: [], disk: false },
+    swarm: { families: [], disk: false },
   },
   lcrComplexity,
 ]);

@@ -28,7 +28,6 @@ export const stormy: ScenarioInput = {
   progress: '8s',
   properties: [marksOnce('a lease is granted', 'granted', '3s')],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock'],
     late: true,
     powerCutsAfter: ['granted'],

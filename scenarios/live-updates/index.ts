@@ -52,7 +52,7 @@ const stormy: SystemDefinition = {
   progress: '2s',
   properties: everyDeviceIsUpdated('3s'),
   until: '7s',
-  swarm: { planner: 2, options: { 'feed/transport': ['polling', 'long-polling', 'websocket'] } },
+  swarm: { options: { 'feed/transport': ['polling', 'long-polling', 'websocket'] } },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

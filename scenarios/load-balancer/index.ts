@@ -116,7 +116,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     progress: '2s',
     until: '8s',
     // Without idempotency keys, a request that the network duplicates would take effect twice behind any proxy.
-    swarm: { planner: 2, duplicates: false, options: true },
+    swarm: { duplicates: false, options: true },
   },
   slowBackend,
   twoChoices,

@@ -122,7 +122,6 @@ export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experi
     ],
     until: '3s',
     swarm: {
-      planner: 2,
       options: { compaction: ['leveled', 'size-tiered'], bloomBitsPerKey: [0, 3, 10], stalledMax: [1, 20] },
     },
   },

@@ -37,7 +37,6 @@ const storm = {
     { do: 'link', rule: { loss: 0.1 }, at: '3s', for: '3s' },
   ],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock'],
     late: true,
     powerCutsAfter: ['sent', 'effect'],

@@ -211,7 +211,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
       { property: 'eventually', name: 'a cutover succeeds', holds: { event: 'ok', name: 'cutover' }, within: '2500ms' },
     ],
     until: '5s',
-    swarm: { planner: 2, options: { 'proxy/lanes': [1, 8], 'proxy/pauseMsMax': [100, 500] } },
+    swarm: { options: { 'proxy/lanes': [1, 8], 'proxy/pauseMsMax': [100, 500] } },
   },
   drift,
 ];

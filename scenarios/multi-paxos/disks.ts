@@ -13,7 +13,7 @@ export const unsyncedDisk: ScenarioInput = {
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   check: linearizableStore,
   progress: '2s',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const unsyncedDiskCareless: ScenarioInput = {

@@ -42,7 +42,7 @@ export const leaderCrash: ScenarioInput = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const gap: ScenarioInput = {
@@ -98,7 +98,7 @@ export const laggingLearner: ScenarioInput = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const minority: ScenarioInput = {

@@ -19,7 +19,7 @@ export const scenarios: readonly ScenarioInput[] = [
     faults: [{ do: 'crash', target: { random: 3, of: { not: 'leader' } }, at: '1s', for: '3s' }],
     check: linearizableStore,
     progress: '1500ms',
-    swarm: { planner: 2 },
+    swarm: {},
   },
   {
     name: 'multi-paxos/flexible-quorums-stuck',

@@ -8,7 +8,7 @@ const underAdministration = {
   network: dataCentre,
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
+  swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
 } as const satisfies Partial<ScenarioInput>;
 
 export const scenarios: readonly ScenarioInput[] = [

@@ -20,7 +20,7 @@ const stormy: ScenarioInput = {
   check: linearizableStore,
   progress: '2s',
   properties: [...shortElections('multi-paxos', 'usual'), ...served],
-  swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'took-snapshot', 'installed-snapshot'] },
+  swarm: { late: true, powerCutsAfter: ['became-leader', 'took-snapshot', 'installed-snapshot'] },
 };
 
 export const scenarios: readonly ScenarioInput[] = [
@@ -72,7 +72,6 @@ export const scenarios: readonly ScenarioInput[] = [
       marksOnce('the configuration changes', 'placed-configuration', '3s'),
     ],
     swarm: {
-      planner: 1,
       late: true,
       requests: [
         { request: 'reconfigure', args: { configuration: ['$node', '$node', '$node'] } },

@@ -53,7 +53,7 @@ export const stormy: ScenarioDefinition = {
     { property: 'eventually', name: 'a write succeeds', holds: { event: 'ok', name: 'write' }, within: '2s' },
   ],
   until,
-  swarm: { planner: 2, options: { conflicts: ['crdt', 'crdt', 'crdt', 'version-vectors', 'last-writer-wins'] } },
+  swarm: { options: { conflicts: ['crdt', 'crdt', 'crdt', 'version-vectors', 'last-writer-wins'] } },
 };
 
 export const stormyFailover: SystemDefinition = {
@@ -70,5 +70,5 @@ export const stormyFailover: SystemDefinition = {
   progress: '2s',
   properties: bothAreServed('2s'),
   until,
-  swarm: { planner: 2 },
+  swarm: {},
 };

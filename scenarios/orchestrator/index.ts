@@ -155,7 +155,6 @@ const stormy: SystemDefinition = {
   properties: [converges('4500ms')],
   until: '7s',
   swarm: {
-    planner: 2,
     options: { 'cluster/cacheDelayMs': [0, 450], 'cluster/metricDelayMs': [0, 600] },
   },
 };

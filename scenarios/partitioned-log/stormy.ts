@@ -18,7 +18,7 @@ export const storm = {
     },
   ],
   progress: '2500ms',
-  swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'] },
+  swarm: { late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'] },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioInput = {

@@ -14,7 +14,7 @@ export const lossyDisks: ScenarioInput = {
   clients: { ...proposers, think: { exponential: { mean: '150ms' } } },
   faults: [{ do: 'crash', target: { random: 2 }, at: '30ms', for: '20ms', times: 12, every: '47ms' }],
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const wipedDisk: ScenarioInput = {

@@ -29,7 +29,7 @@ export const stormy: ScenarioInput = {
   ],
   progress: '1500ms',
   properties: [marksOnce('a value is chosen', 'learned', '1500ms')],
-  swarm: { planner: 1, late: true, powerCutsAfter: ['promised', 'voted', 'began-phase-2'] },
+  swarm: { late: true, powerCutsAfter: ['promised', 'voted', 'began-phase-2'] },
 };
 
 export const stormyOptions: ScenarioInput = {

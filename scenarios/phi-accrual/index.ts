@@ -77,7 +77,7 @@ const stormy: ScenarioInput = {
   options: { windowSize: 20, intervalMaxMs: 400, repairedAfterMs: 11_200 },
   progress: '4s',
   until: '14s',
-  swarm: { planner: 2, options: { threshold: [3, 8], windowSize: [2, 5, 20] } },
+  swarm: { options: { threshold: [3, 8], windowSize: [2, 5, 20] } },
 };
 
 export const scenarios = scenariosOf(phiAccrual, [

@@ -23,7 +23,7 @@ export const semiSynchronous: ScenarioInput = {
   ],
   check: linearizableStore,
   progress: '2s',
-  swarm: { planner: 1, late: true, powerCutsAfter: ['took-over'] },
+  swarm: { late: true, powerCutsAfter: ['took-over'] },
 };
 
 export const lostAcknowledgedWrites: ScenarioInput = {

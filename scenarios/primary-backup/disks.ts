@@ -34,5 +34,5 @@ export const unsyncedDisk: ScenarioInput = {
   faults: [{ do: 'crash', target: 'all', at: '1s', for: '200ms', times: 3, every: '1200ms' }],
   check: linearizableStore,
   progress: '2s',
-  swarm: { planner: 2 },
+  swarm: {},
 };

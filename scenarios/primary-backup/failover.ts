@@ -33,7 +33,7 @@ export const primaryCrash: ScenarioInput = {
   ],
   check: linearizableStore,
   progress: '2500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const manualFailover: ScenarioInput = {
@@ -146,7 +146,7 @@ export const twoSites: ScenarioInput = {
   faults: [{ do: 'crash', target: { zone: 'active' }, at: '2s', for: '3s' }],
   check: linearizableStore,
   progress: '2s',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const lastCopy: ScenarioInput = {

@@ -68,7 +68,7 @@ export const splitBrainWitness: ScenarioInput = {
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '2s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 /** Messages from n1 are lost for a while, and n2 takes over. n1 receives only direct replies from n2 and n3. */

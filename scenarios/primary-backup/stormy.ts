@@ -23,7 +23,7 @@ const storm = {
   ],
   progress: '2500ms',
   properties: [...shortElections('primary-backup', 'usual'), ...served],
-  swarm: { planner: 1, late: true, powerCutsAfter: ['changed-in-sync', 'took-over'] },
+  swarm: { late: true, powerCutsAfter: ['changed-in-sync', 'took-over'] },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioInput = {

@@ -77,7 +77,6 @@ export const stormy: SystemDefinition = {
   ],
   until: '7s',
   swarm: {
-    planner: 2,
     options: {
       'broker/prefetch': [2, 10],
       'broker/backoffPer': ['message', 'queue'],

@@ -35,7 +35,7 @@ export const stormy: ScenarioInput = {
     'Fuzz it with --bug to find the planted bugs.',
   options: { ...inStorm, versions: 'dotted' },
   clients: { ...contextualWorkload, stop: '22s' },
-  swarm: { planner: 1, late: true },
+  swarm: { late: true },
 };
 
 /** Each key acts as a register. There are no siblings, because timestamps order the writes. */
@@ -45,7 +45,7 @@ const registers = {
   clients: { ...registerWorkload, stop: '22s' },
   check: regularStore,
   properties: succeedAtAll('4s', 'read', 'write'),
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link'], disk: true, late: true },
+  swarm: { families: ['crash', 'pause', 'partition', 'link'], disk: true, late: true },
 } as const satisfies Partial<ScenarioInput>;
 
 /** All nodes repeatedly lose power while they have unsynced writes. */
@@ -67,7 +67,7 @@ export const storms: readonly ScenarioInput[] = [
       'A replica syncs a version before acknowledging it, and a coordinator syncs its counter before sending a ' +
       'version. A crash therefore loses nothing that another node has seen, and no counter value is used twice.',
     disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
-    swarm: { planner: 1 },
+    swarm: {},
   },
   {
     ...powerFailures,
@@ -92,7 +92,7 @@ export const storms: readonly ScenarioInput[] = [
       'replica eventually. Until then, reads may be stale.',
     options: { ...inStorm, versions: 'dotted', sloppy: true, r: 1, w: 1 },
     clients: { ...contextualWorkload, stop: '22s' },
-    swarm: { planner: 1, late: true },
+    swarm: { late: true },
   },
   {
     ...registers,
@@ -138,7 +138,6 @@ export const storms: readonly ScenarioInput[] = [
     options: { ...inStorm, versions: 'dotted', ring: ['n1', 'n2', 'n3', 'n4'] },
     clients: { ...contextualWorkload, stop: '22s' },
     swarm: {
-      planner: 1,
       late: true,
       requests: [
         { request: 'join', args: { node: '$node' } },

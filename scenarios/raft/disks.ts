@@ -23,7 +23,7 @@ export const unsyncedDisk: ScenarioInput = {
   clients: busyWriters,
   faults: blackouts,
   progress: '2s',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const unsyncedDiskCareless: ScenarioInput = {

@@ -23,7 +23,7 @@ export const leadershipTransfer: ScenarioInput = {
   script: ['n1', 'n2', 'n3', 'n4', 'n5'].map((to, i) => administer(`${i + 1}s`, 'transferLeadership', { to })),
   faults: [{ do: 'partition', shape: { isolate: 'n4' }, at: '3900ms', for: '800ms' }],
   check: linearizableWithAdministration,
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const bugDuplicatedVote: ScenarioInput = {

@@ -60,7 +60,7 @@ export const leaderCrash: ScenarioInput = {
     },
   ],
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const minorityPartition: ScenarioInput = {
@@ -76,7 +76,7 @@ export const minorityPartition: ScenarioInput = {
   clients: { ...mixedWorkload, stop: '5500ms' },
   faults: [{ do: 'partition', shape: { isolate: { random: 2, of: { not: 'leader' } } }, at: '1500ms', for: '2s' }],
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const majorityPartition: ScenarioInput = {
@@ -109,7 +109,7 @@ export const pausedLeader: ScenarioInput = {
     'steps down. Until then it cannot serve clients, because every reply needs confirmation from a majority.',
   faults: [{ do: 'pause', target: 'leader', at: '1500ms', for: '1s', times: 3, every: '1500ms' }],
   check: linearizableStore,
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const slowLeader: ScenarioInput = {
@@ -182,7 +182,7 @@ export const restartAll: ScenarioInput = {
   clients: { ...mixedWorkload, stop: '6500ms' },
   faults: [{ do: 'crash', target: 'all', at: '2s', for: '500ms', times: 2, every: '2s' }],
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const rollingUpgrade: ScenarioInput = {
@@ -199,7 +199,7 @@ export const rollingUpgrade: ScenarioInput = {
     at: `${i + 1}s`,
   })),
   check: linearizableStore,
-  swarm: { planner: 1, families: ['partition', 'link', 'pause'], disk: true },
+  swarm: { families: ['partition', 'link', 'pause'], disk: true },
 };
 
 export const bugOldVote: ScenarioInput = {

@@ -49,7 +49,7 @@ export const scenarios: readonly ScenarioInput[] = [
       { do: 'stop', target: ['n1', 'n2'], at: '5s' },
     ],
     check: linearizableWithAdministration,
-    swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
+    swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
   },
   {
     name: 'raft/joint-consensus',

@@ -14,7 +14,7 @@ export const deafLeader: ScenarioInput = {
   options: { preVote: true, checkQuorum: true },
   faults: [{ do: 'partition', shape: { from: { not: 'leader' }, to: 'leader' }, at: '2s', for: '3s' }],
   check: linearizableStore,
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const flappingLink: ScenarioInput = {
@@ -39,7 +39,7 @@ export const preVote: ScenarioInput = {
   options: { preVote: true, checkQuorum: true },
   faults: flapping,
   check: linearizableStore,
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 /** The constrained-election scenario from Omni-Paxos (Ng, Haridi, Carbone, EuroSys 2023). */

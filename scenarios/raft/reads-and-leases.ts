@@ -75,7 +75,7 @@ export const clockSkewLease: ScenarioInput = {
   faults: [{ do: 'partition', shape: { isolate: 'leader' }, at: '1s', for: '700ms', times: 3, every: '1500ms' }],
   check: linearizableStore,
   progress: '1s',
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link'], disk: true },
+  swarm: { families: ['crash', 'pause', 'partition', 'link'], disk: true },
 };
 
 export const clockSkewLeaseBroken: ScenarioInput = {

@@ -26,7 +26,7 @@ export const logCompaction: ScenarioInput = {
     { do: 'partition', shape: { isolate: { random: 1, of: { not: 'leader' } } }, at: '4s', for: '2s' },
   ],
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 /** Drops all AppendEntries, including heartbeats, from n1 to this server from time `at` onwards. */

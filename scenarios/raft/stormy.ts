@@ -35,7 +35,7 @@ export const stormy: ScenarioInput = {
   // The limit is generous because, during fuzzing, the network may lose 20% of all messages for the whole run.
   progress: '2500ms',
   properties: [...shortElections('raft', 'usual'), ...succeedAfterFaults('3s', 'read', 'write')],
-  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
+  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
 };
 
 export const stormyDisks: ScenarioInput = {
@@ -114,7 +114,6 @@ export const stormyMembership: ScenarioInput = {
   progress: '4s',
   properties: servesAndReconfigures,
   swarm: {
-    planner: 1,
     late: true,
     requests: [
       { request: 'addServer', args: { server: '$node' } },
@@ -154,7 +153,7 @@ export const stormySnapshots: ScenarioInput = {
   check: linearizableWithAdministration,
   progress: '4s',
   properties: servesAndReconfigures,
-  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['installed-snapshot', 'compacted-log'] },
+  swarm: { late: true, requests: transfers, powerCutsAfter: ['installed-snapshot', 'compacted-log'] },
 };
 
 export const stormyLateMessages: ScenarioInput = {
@@ -174,7 +173,7 @@ export const stormyLateMessages: ScenarioInput = {
   check: linearizableWithAdministration,
   progress: '2500ms',
   properties: succeedAfterFaults('3s', 'read', 'write'),
-  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader'] },
+  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader'] },
 };
 
 export const stormyReads: ScenarioInput = {
@@ -204,7 +203,7 @@ export const stormyReads: ScenarioInput = {
   check: linearizableWithAdministration,
   progress: '4s',
   properties: succeedAfterFaults('4500ms', 'read', 'write'),
-  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot'] },
+  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot'] },
 };
 
 export const stormyLease: ScenarioInput = {
@@ -230,7 +229,7 @@ export const stormyLease: ScenarioInput = {
   check: linearizableWithAdministration,
   progress: '3s',
   properties: succeedAfterFaults('3500ms', 'read', 'write'),
-  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'lease-read-served'] },
+  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'lease-read-served'] },
 };
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -270,7 +269,6 @@ export const stormyLocal: ScenarioInput = {
   ],
   check: { ...linearizableWithAdministration, consistency: 'eventual', settle: '2500ms' },
   swarm: {
-    planner: 1,
     late: true,
     requests: transfers,
     powerCutsAfter: ['became-leader', 'installed-snapshot', 'truncated-log'],

@@ -60,7 +60,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     check: linearizableStore,
     progress: '2s',
     until: '6s',
-    swarm: { planner: 2 },
+    swarm: {},
   },
   policies,
 ];

@@ -59,7 +59,7 @@ const stormy: SystemDefinition = {
   check: linearizableStore,
   progress: '2500ms',
   until: '7s',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const scenarios = [deadAddress, registryDown, serveStale, stormy, ttl];

@@ -16,7 +16,6 @@ const storm = {
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1200ms', for: '400ms', times: 2, every: '1100ms' },
   ],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock'],
     late: true,
     powerCutsAfter: ['charged', 'reserved', 'refunded', 'confirmed'],

@@ -54,7 +54,6 @@ const stormy: SystemDefinition = {
   progress: '2s',
   until: '7s',
   swarm: {
-    planner: 2,
     requests: ['register', 'deregister'].map((request) => ({ request, args: { service: 'app', address: 'app-1' } })),
   },
 };

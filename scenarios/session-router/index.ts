@@ -126,7 +126,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     progress: '2s',
     properties: bothAreServed('2s'),
     until: '4s',
-    swarm: { planner: 2, options: { 'router/waitMs': [0, 50], 'router/sessionsMax': [1, 1_000] } },
+    swarm: { options: { 'router/waitMs': [0, 50], 'router/sessionsMax': [1, 1_000] } },
   },
   readLatency,
 ];

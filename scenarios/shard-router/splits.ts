@@ -67,5 +67,5 @@ export const stormy: SystemDefinition = {
   check,
   progress: '1500ms',
   until: '5s',
-  swarm: { planner: 2 },
+  swarm: {},
 };

@@ -60,5 +60,5 @@ export const stormyTransactions: SystemDefinition = {
   check: { isolation: 'strict-serializable', leaveOut: ['split'] },
   progress: '2s',
   until: '6s',
-  swarm: { planner: 2 },
+  swarm: {},
 };

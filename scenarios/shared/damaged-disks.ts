@@ -18,5 +18,5 @@ export const damagedDisks = {
   survivable: true,
   check: linearizableStore,
   progress: '2500ms',
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'disk', 'membership'] },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'disk', 'membership'] },
 } as const satisfies Partial<ScenarioInput>;

@@ -122,7 +122,6 @@ export const stormy: ScenarioInput = {
   progress: '4s',
   properties: [marksOnce('a leader is elected', 'became-leader', '4s')],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock'],
     late: true,
     powerCutsAfter: ['became-leader'],

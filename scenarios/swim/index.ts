@@ -75,7 +75,6 @@ export const scenarios = scenariosOf(swim, [
     progress: '4s',
     until: '22s',
     swarm: {
-      planner: 2,
       options: {
         suspicionMultiplier: [0, 1, 3],
         indirectProbes: [0, 2],

@@ -143,5 +143,5 @@ export const stormy: ScenarioDefinition = {
   progress: '2s',
   // An abort also counts as a reply, so the `progress` check alone would accept a protocol that always aborts.
   properties: [marksOnce('a transaction commits', 'commit', '2s')],
-  swarm: { planner: 1, families: ['crash'], disk: true },
+  swarm: { families: ['crash'], disk: true },
 };

@@ -20,7 +20,6 @@ const storm = {
   // `checkpointEvery` updates have committed.
   properties: [marksOnce('updates reach a checkpoint', 'checkpoint', '4s')],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock'],
     late: true,
     powerCutsAfter: ['checkpoint'],

@@ -22,7 +22,6 @@ const storm = {
   // rather than as a violation.
   properties: [marksOnce('a transaction commits', 'commit', '60s')],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link'],
     disk: true,
     late: true,

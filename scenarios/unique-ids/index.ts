@@ -118,7 +118,6 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     progress: '1500ms',
     until: '4s',
     swarm: {
-      planner: 2,
       families: ['crash', 'pause', 'partition', 'link'],
       options: { 'ids/design': ['snowflake', 'ticket', 'ranges'], 'ids/prefetch': [true, false] },
     },

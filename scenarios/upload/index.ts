@@ -120,7 +120,7 @@ export const scenarios: readonly (SystemDefinition | Experiment)[] = [
     // Some seeds give the clients a timeout that is shorter than an upload, so this checks the outcome at the device.
     properties: [{ property: 'eventually', name: 'an upload succeeds', holds: { mark: 'uploaded' }, within: '3s' }],
     until: '6s',
-    swarm: { planner: 2, options: { 'files/partBytes': [100_000, 150_000, null] } },
+    swarm: { options: { 'files/partBytes': [100_000, 150_000, null] } },
   },
   resentBytesExperiment,
 ];

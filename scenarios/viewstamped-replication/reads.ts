@@ -22,7 +22,7 @@ export const fastReads: ScenarioInput = {
   survivable: true,
   check: linearizableStore,
   progress: '1s',
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'membership'] },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'membership'] },
 };
 
 export const fastReadsBroken: ScenarioInput = {

@@ -30,7 +30,7 @@ export const changingGroups: ScenarioInput = {
   ],
   check: linearizableWithAdministration,
   progress: '2s',
-  swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
+  swarm: { families: ['pause', 'partition', 'link', 'clock'] },
 };
 
 export const reconfiguration: ScenarioInput = {

@@ -33,7 +33,7 @@ export const stormy: ScenarioInput = {
   check: linearizableStore,
   progress: '2s',
   properties: [...shortElections('viewstamped-replication', 'usual'), ...served, replicasRecover],
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true },
 };
 
 export const stormySmall: ScenarioInput = {
@@ -88,7 +88,6 @@ export const stormyReconfiguration: ScenarioInput = {
     happens('replicas recover', { mark: 'recovered' }, '2s'),
   ],
   swarm: {
-    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'],
     late: true,
     // Always use five members. Two of the six nodes may be down at a time, which a smaller group would not survive.
@@ -128,5 +127,5 @@ export const stormyFastReads: ScenarioInput = {
     replicasRecover,
     { name: 'leases serve reads', property: 'eventually', holds: { mark: 'fast-read' }, within: '2500ms' },
   ],
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'membership'], late: true },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'membership'], late: true },
 };

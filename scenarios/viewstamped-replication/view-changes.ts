@@ -37,7 +37,7 @@ export const primaryCrash: ScenarioInput = {
   survivable: true,
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'] },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'] },
 };
 
 export const laggingReplica: ScenarioInput = {
@@ -56,7 +56,7 @@ export const laggingReplica: ScenarioInput = {
   faults: [{ do: 'partition', shape: { isolate: { random: 1, of: { not: 'leader' } } }, at: '1s', for: '2s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
+  swarm: { families: ['pause', 'partition', 'link', 'clock'] },
 };
 
 export const partitions: ScenarioInput = {
@@ -79,7 +79,7 @@ export const partitions: ScenarioInput = {
   ],
   check: linearizableStore,
   progress: '2s',
-  swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
+  swarm: { families: ['pause', 'partition', 'link', 'clock'] },
 };
 
 export const bugLongestLog: ScenarioInput = {

@@ -14,7 +14,7 @@ export const unsyncedDisk: ScenarioInput = {
   check: linearizableStore,
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   progress: '2s',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const lyingDisk: ScenarioInput = {
@@ -49,5 +49,5 @@ export const damagedDisk: ScenarioInput = {
   survivable: true,
   check: linearizableStore,
   progress: '3s',
-  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'disk', 'membership'] },
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'disk', 'membership'] },
 };

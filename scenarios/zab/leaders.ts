@@ -33,7 +33,7 @@ export const leaderCrash: ScenarioInput = {
   check: linearizableStore,
   properties: [{ property: 'one leader a term', leads: { mark: 'became-leader' }, term: 'epoch' }],
   progress: '3500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const lateFollowers: ScenarioInput = {
@@ -57,7 +57,7 @@ export const lateFollowers: ScenarioInput = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { planner: 2 },
+  swarm: {},
 };
 
 export const twoLeaders: ScenarioInput = {

@@ -20,7 +20,7 @@ const storm = {
       within: '2500ms',
     },
   ],
-  swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'joined', 'took-snapshot', 'truncated'] },
+  swarm: { late: true, powerCutsAfter: ['became-leader', 'joined', 'took-snapshot', 'truncated'] },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioInput = {
@@ -99,7 +99,7 @@ export const stormySync: ScenarioInput = {
   // protocol is correct. The time limit is therefore longer than the run, so that a run without a successful read or
   // write is reported as undecided rather than as a violation.
   properties: succeedAtAll('20s', 'read', 'write'),
-  swarm: { planner: 1, families: ['link'], late: true },
+  swarm: { families: ['link'], late: true },
 };
 
 export const stormyLocal: ScenarioInput = {

@@ -1,39 +1,40 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { groupBy } from '../../checkers/maps.js';
+import { runScenario, type Scenario } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
-import { drawSwarm } from '../../harness/swarm/swarm.js';
+import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
+import { strategyOf } from '../../search/strategies/portfolio.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
 
-function fuzz(scenario: Scenario, seed: number, bug?: string): ScenarioRun {
-  const { added } = drawSwarm(scenario, `${seed}`);
-  return runScenario(scenario, {
-    seed: `${seed}`,
-    ...added,
-    evidence: false,
-    ...(bug === undefined ? {} : { bug }),
-  });
+/** Returns the first failing seed, counting from 1. */
+function firstFound(scenario: Scenario, bug: string, seedsMax: number): number | null {
+  for (let seed = 1; seed <= seedsMax; seed++)
+    if (fuzzSeed(scenario, `${seed}`, { settings: {}, bug }).verdict === 'violation') return seed;
+  return null;
 }
 
-/** Returns the first failing seed, counting from 1, and the property that it violates. */
-function firstFound(scenario: Scenario, bug: string, seedsMax: number): { seed: number; property: string } | null {
-  for (let seed = 1; seed <= seedsMax; seed++) {
-    const [violation] = fuzz(scenario, seed, bug).violations;
-    if (violation !== undefined) return { seed, property: violation.property };
-  }
-  return null;
+/** Returns the first seeds of each strategy that applies to the scenario. */
+function seedsOfEachStrategy(scenario: Scenario): string[] {
+  const seeds = Array.from({ length: 60 * SOAK }, (_, i) => `${i + 1}`);
+  const byStrategy = groupBy(seeds, (seed) => strategyOf(scenario, seed).strategy);
+  return [...byStrategy.values()].flatMap((own) => own.slice(0, SOAK));
 }
 
 const targets = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario' && entry.swarm !== undefined);
 
 describe('swarms', () => {
+  it('use the default planner', () => {
+    expect(targets.filter(({ swarm }) => swarm!.planner !== undefined).map(({ name }) => name)).toEqual([]);
+  });
+
   it.each(targets.map((scenario) => [scenario.name, scenario] as const))(
     'find no violation in the correct %s',
     (_, scenario) => {
       // The tests of each protocol run its main storms with more seeds.
-      for (let seed = 1; seed <= SOAK; seed++) {
-        const { verdict, violations, undecided } = fuzz(scenario, seed);
-        expect(verdict, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe('ok');
+      for (const seed of seedsOfEachStrategy(scenario)) {
+        const { verdict, strategy, message } = fuzzSeed(scenario, seed, { settings: {} });
+        expect(verdict, `seed ${seed} (${strategy}): ${message}`).toBe('ok');
       }
     },
   );

@@ -4,6 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import { DEFAULT_SERVER } from '../../runtime/javascript/net/name-servers.js';
 import { shownPath } from '../../runtime/javascript/process/call-site.js';
 import type { GoPackage } from '../../runtime/wasm/go/go-packages.js';
+import type { CompiledSource } from '../../runtime/wasm/compiled-source.js';
 import { buildEditedNativeGo } from '../../runtime/wasm/go/go-project.js';
 import { editOf, prologues, type OverlayEdit } from '../../runtime/wasm/go/overlay-edit.js';
 
@@ -171,12 +172,13 @@ const OWN_SOCKET = /^(?![ \t]*\/\/).*\b(syscall|unix)\.(Socket\(|SYS_SOCKET\b)/m
  * Builds a Go program for this machine, with a standard library whose sockets lead only to a `GoProcess`.
  * @throws UsageError if the program cannot be confined in this way
  */
-export function buildConfinedGo(path: string): string {
+export function buildConfinedGo(source: CompiledSource): string {
   const check = ({ Dir = '', GoFiles = [], Standard, ImportPath }: GoPackage): void => {
     const file = Standard ? undefined : GoFiles.find((name) => OWN_SOCKET.test(readFileSync(join(Dir, name), 'utf8')));
-    if (file !== undefined) throw cannotConfine(path, `${ImportPath}/${file} opens sockets without the package net`);
+    if (file !== undefined)
+      throw cannotConfine(source.path, `${ImportPath}/${file} opens sockets without the package net`);
   };
-  return buildEditedNativeGo(path, EDITS, { net: NET, syscall: SYSCALL }, check);
+  return buildEditedNativeGo(source, EDITS, { net: NET, syscall: SYSCALL }, check);
 }
 
 export function cannotConfine(path: string, reason: string): UsageError {

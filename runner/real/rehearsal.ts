@@ -76,11 +76,12 @@ export async function rehearse(scenario: Scenario, options: RunOptions): Promise
   const tests = launches.find(({ program }) => program.compiled?.source.isTest === true)?.program;
   if (tests !== undefined)
     throw new UsageError('programs', `${tests.name} cannot run as a real process`, 'run that command in your shell');
-  const packages = new Set(launches.filter(isReal).flatMap(({ program }) => program.compiled?.source.path ?? []));
+  const sources = launches.filter(isReal).flatMap(({ program }) => program.compiled?.source ?? []);
+  const packages = new Map(sources.map((source) => [source.path, source]));
   return {
     run,
     launches,
-    executables: new Map([...packages].map((path) => [path, buildConfinedGo(path)])),
+    executables: new Map([...packages].map(([path, source]) => [path, buildConfinedGo(source)])),
     failures: new Set(started.flatMap(([, process]) => failureOf(process) ?? [])),
     unusualStreams,
     unsyncedAtCrash,

@@ -51,6 +51,7 @@ const RECOVERED =
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const BOLT_COPY = 'using a value after its transaction, or writing to it, can crash on Linux but not here';
+const MAPPED_COPY = 'an access after munmap, beyond the file or against its protection crashes on Linux but not here';
 const ONE_THREAD = 'goroutines run on one thread, and switch only where they synchronize';
 const PREBUILT = { reason: 'it is a prebuilt module', advice: 'give the folder of its Go package instead' };
 const MAELSTROM_NODE = {
@@ -178,6 +179,10 @@ class GoGuest implements Guest {
   link(wasi: Imports): Record<string, Imports> {
     const splitbrain = {
       ...wasi,
+      linux_mmap: (...args: never[]) => {
+        if (!this.code.hasBolt) this.host.process.host.machine.reportNotChecked('misuse of mapped memory', MAPPED_COPY);
+        return wasi['linux_mmap']!(...args);
+      },
       preempt: (goroutine: number, isIo: number) => this.preempt(goroutine, isIo === 1),
       sync: (goroutine: number, fd: number) => Number(this.scheduler.sync(goroutine, fd)),
       next: (willPoll: number) => this.scheduler.next(willPoll === 1),

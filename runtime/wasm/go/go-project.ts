@@ -118,12 +118,12 @@ export function buildNativeGo(path: string): string {
  * @param check throws if a package is unsuitable
  */
 export function buildEditedNativeGo(
-  path: string,
+  { path, ...variant }: CompiledSource,
   edits: readonly OverlayEdit[],
   additions: Readonly<Record<string, string>>,
   check: (one: GoPackage) => void,
 ): string {
-  const project = new GoProject(path, { CGO_ENABLED: '0' });
+  const project = new GoProject(path, { CGO_ENABLED: '0' }, variant);
   for (const one of project.packages) check(one);
   return project.build([...edits.flat().map(String), ...Object.values(additions)], (folder) => {
     const [tool, goRoot] = outsideModuleCache(project);

@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { defineScenario, runScenario, type ScenarioInput } from '../../../harness/index.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { nativeExecutable } from '../../../runtime/wasm/wasm-program.js';
 import { folderWith, printed } from '../programs.js';
-import { BUILD_MS, lacksGo, lineThat } from './probes.js';
+import { BUILD_MS, lacksGo, lineThat, notChecked } from './probes.js';
 
 const CALLS = fileURLToPath(new URL('go-linux', import.meta.url));
 const ON_LINUX = readFileSync(`${CALLS}/calls.txt`, 'utf8');
@@ -30,6 +30,7 @@ describe.skipIf(lacksGo)("Linux's system calls in Go", { timeout: BUILD_MS }, ()
   it('gives the results of Linux, for a program that is named by its import path', async () => {
     const run = await nodeOf(CALLS, 'example.com/calls calls')();
     expect(`${printed(run).join('\n')}\n`).toBe(ON_LINUX);
+    expect(notChecked(run)).toContain('misuse of mapped memory');
   });
 
   it.skipIf(!isLinux)('expects the results that this machine gives', () => {
@@ -102,6 +103,16 @@ describe.skipIf(lacksGo)('the files of a Go package', { timeout: BUILD_MS }, () 
     });
     const run = nodeOf(app, 'go run .');
     expect([printed(await run()), printed(await run(1, 4))]).toEqual([['unix'], ['other']]);
+  });
+
+  it('selects the files for Linux outside any module', async () => {
+    vi.stubEnv('GO111MODULE', 'off');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const app = folderWith({
+      'main_linux.go': 'package main\nimport "syscall"\nfunc main() { println(syscall.LOCK_EX) }',
+      'main_other.go': '//go:build !linux\n\npackage main\nfunc main() {}',
+    });
+    expect(printed(await nodeOf(app, 'go run .')())).toEqual(['2']);
   });
 
   it("reports a mistake in the user's file for Linux, instead of falling back", () => {

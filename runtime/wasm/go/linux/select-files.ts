@@ -36,15 +36,19 @@ const PLATFORM = new Map([
 export function selectFiles(one: GoPackage): Map<string, string | null> {
   const { Dir, GoFiles = [], IgnoredGoFiles = [], CgoFiles = [], SFiles = [] } = one;
   const changes = new Map<string, string | null>();
+  // Go's own message then says why the package has no files.
+  if (GoFiles.length === 0) return changes;
   const isUnix = UNIX_PACKAGE.test(one.ImportPath);
   for (const name of [...IgnoredGoFiles, ...CgoFiles, ...(isUnix ? SFiles : [])]) changes.set(join(Dir!, name), null);
   for (const name of GoFiles) {
     const original = readFileSync(join(Dir!, name), 'utf8').replace(BYTE_ORDER_MARK, '');
     const text = forLinux(isUnix ? withoutAssembly(original) : original);
     const neutralName = name.replace(PLATFORM_SUFFIX, '$1_$2');
-    // The directive keeps the original name in stacks and in the compiler's messages.
-    if (neutralName !== name || text !== original)
-      changes.set(join(Dir!, neutralName), `//line ${trimmedFolder(one)}/${name}:1:1\n${text}`);
+    if (neutralName === name && text === original) continue;
+    // The directive keeps the original name in stacks and in the compiler's messages. A build of a list of files uses that
+    // name whatever its suffix, and any other build uses the neutral one.
+    const located = `//line ${trimmedFolder(one)}/${name}:1:1\n${text}`;
+    for (const either of [name, neutralName]) changes.set(join(Dir!, either), located);
   }
   if (isUnix) changes.set(join(Dir!, 'splitbrain.go'), UNIX_ENTRY_POINTS);
   return changes;

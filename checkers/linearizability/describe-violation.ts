@@ -112,7 +112,7 @@ function observedNewer({ model, failing, part, all }: Stuck, wanted: unknown): s
 }
 
 function noValidPosition(stuck: Stuck): string {
-  const [{ failing }, states] = [stuck, stuck.states()];
+  const [{ model, failing }, states] = [stuck, stuck.states()];
   const object = failing.key === undefined ? 'the state' : showValue(failing.key);
   if (states.length === 0) return 'cannot be linearized in any order of the other operations';
   const first = states.slice(0, Math.min(states.length, STATES_SHOWN_MAX) - 1);
@@ -120,9 +120,10 @@ function noValidPosition(stuck: Stuck): string {
     states.length > STATES_SHOWN_MAX ? `one of ${states.length - first.length} other states` : states.at(-1)!;
   const all = first.length === 0 ? last : `${first.join(', ')} or ${last}`;
   const found = `${object} is ${all} at every point where it could take effect`;
-  return failing.outcome === 'failed'
-    ? `failed with ${showValue(failing.error ?? null)}, but ${found}`
-    : `cannot be linearized: ${found}`;
+  if (failing.outcome !== 'failed') return `cannot be linearized: ${found}`;
+  // The description of a refusal already has its verb.
+  const verb = describe(model, failing).endsWith(' refused') ? '' : 'failed ';
+  return `${verb}with ${showValue(failing.error ?? null)}, but ${found}`;
 }
 
 function latest(operations: readonly Operation[]): Operation | undefined {

@@ -17,7 +17,7 @@ import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { asked, completed, operation, reason } from './operation-in-words.js';
 import { faultEventInWords } from './partition-in-words.js';
-import { isSocketPacket, packetInWords, segmentKey } from './programs/packet-in-words.js';
+import { isSocketPacket, packetInWords, segmentKey, sendOf } from './programs/packet-in-words.js';
 import { inWords, isEmpty, isRecord, repeats, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
@@ -273,7 +273,7 @@ export class Narrator {
     const note = this.options.notes?.has(id) === true ? `, ${this.options.notes.get(id)}` : '';
     const packets = this.options.joinedReads?.get(id);
     const joined = packets === undefined ? '' : `, one read returns ${packets} packets`;
-    const content = call ? resultInWords(call, event, this.trace) : sentInWords(this.trace.event(cause));
+    const content = call ? resultInWords(call, event, this.trace) : sentInWords(sendOf(event, this.trace));
     return { from: [peer!], says: content + joined + late + decisive + again + note };
   }
 

@@ -59,6 +59,7 @@ describe('the key steps of a failure of programs', () => {
       }),
     );
     expect(steps.filter((step) => /POST \/charge order 7/.test(step) && !step.includes('lost'))).toHaveLength(2);
+    expect(steps.filter((step) => /order 7.*, retry of 0\.\d+ s/.test(step))).toHaveLength(1);
   });
 
   test.each([

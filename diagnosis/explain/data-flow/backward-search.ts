@@ -1,4 +1,5 @@
 import { append } from '../../../checkers/maps.js';
+import { isTimestamp } from '../words.js';
 import type { Dependencies, Lead, MissedMessage } from './dependencies.js';
 import { behaviourFact, type Fact } from './fact.js';
 import type { RecordedStep } from './recorded-steps.js';
@@ -50,7 +51,8 @@ const UNTRACED_WEIGHT = 0.05;
 const MISSED_FACTOR = 5;
 /** Applied once for each selected finding of the same kind, so that one kind does not fill the list. */
 const ALREADY_SHOWN = 0.6;
-const SCORE_MIN = 0.8;
+/** A finding with a lower score, before any discount, is not worth a line even if the story has room. */
+const SCORE_MIN = 0.35;
 
 interface Candidate {
   readonly finding: Finding;
@@ -74,7 +76,7 @@ export function mostRelevant(
   const selected: Finding[] = [];
   while (selected.length < most) {
     const best = candidates.sort((a, b) => a.score - b.score).pop();
-    if (best === undefined || best.score < SCORE_MIN) break;
+    if (best === undefined) break;
     selected.push(best.finding);
     for (const other of candidates)
       if (other.kinds.some((kind) => best.kinds.includes(kind))) other.score *= ALREADY_SHOWN;
@@ -89,11 +91,14 @@ function candidatesOf(
   required: readonly RecordedStep[],
 ): Candidate[] {
   const byStep = new Map<RecordedStep, Extract<Lead, { fact: Fact }>[]>();
+  const missed = new Map<string, Extract<Lead, { missed: MissedMessage }>[]>();
   const candidates: Candidate[] = [];
   for (const lead of leads) {
     if ('fact' in lead) append(byStep, lead.fact.step, lead);
-    else candidates.push({ finding: lead, kinds: ['missed'], score: lead.weight * MISSED_FACTOR });
+    else append(missed, missedKey(lead.missed), lead);
   }
+  for (const [best] of missed.values())
+    candidates.push({ finding: best!, kinds: ['missed'], score: best!.weight * MISSED_FACTOR });
   for (const step of [...required, ...interest.conspicuous()])
     if (!byStep.has(step)) byStep.set(step, [{ fact: behaviourFact(step), weight: UNTRACED_WEIGHT }]);
   for (const [step, own] of byStep) {
@@ -106,5 +111,11 @@ function candidatesOf(
     ];
     candidates.push({ finding: { step, facts: own.map(({ fact }) => fact) }, kinds, score });
   }
-  return candidates;
+  return candidates.filter(({ score }) => score >= SCORE_MIN);
+}
+
+/** One of the messages on a link that would have changed the same fields is enough. */
+function missedKey({ send, paths }: MissedMessage): string {
+  const fields = paths.filter((path) => !isTimestamp(path)).map((path) => path[1]);
+  return [send.node, send.peer, ...(fields.length > 0 ? new Set(fields) : [send.name])].join();
 }

@@ -1,13 +1,6 @@
-import { append, countEach, getOrInsert, groupBy } from '../../../checkers/maps.js';
+import { append, getOrInsert, groupBy } from '../../../checkers/maps.js';
 import { partitionPoint } from '../../../checkers/partition-point.js';
-import {
-  applyChanges,
-  plainEquals,
-  type Micros,
-  type Plain,
-  type TraceEvent,
-  type TraceLog,
-} from '../../../engine/index.js';
+import { applyChanges, type Micros, type Plain, type TraceEvent, type TraceLog } from '../../../engine/index.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
 import { median } from '../../../harness/statistics.js';
 import { TracedCalls } from '../calls.js';
@@ -42,7 +35,8 @@ export class StepHistory {
   private readonly writers = new Map<string, ReadonlyMap<string, PathWriters>>();
   private readonly consequences = new Map<number, TraceEvent[]>();
   private readonly usualLatency: { readonly request: Micros; readonly message: Micros };
-  private markCounts: ReadonlyMap<string | undefined, number> | undefined;
+  /** For each request that has a session, the step that first took it rather than redirecting it. */
+  private readonly firstAttempts = new Map<string | undefined, RecordedStep>();
   private writable: ReadonlySet<string> | undefined;
 
   constructor(
@@ -56,6 +50,11 @@ export class StepHistory {
     }
     for (const event of trace.events(['send', 'deliver', 'drop', 'mark', 'halt']))
       append(this.consequences, event.cause, event);
+    for (const step of steps) {
+      const key = attemptKey(step);
+      const isRedirected = this.caused(step.event.id, 'send').some(({ name }) => name === 'reply:redirect');
+      if (key !== undefined && !isRedirected && !this.firstAttempts.has(key)) this.firstAttempts.set(key, step);
+    }
     const usual = (isRequest: boolean): Micros => {
       const own = steps.filter(({ title }) => title.startsWith('onRequest.') === isRequest);
       const latencies = own.map(({ event }) => this.latencyOf(event)).filter((latency) => latency > 0);
@@ -100,15 +99,10 @@ export class StepHistory {
     return event.kind === 'deliver' && this.caused(event.cause, 'deliver')[0]!.id !== event.id;
   }
 
-  /** Returns the number of marks in the run that have the name of this one. */
-  timesMarked({ name }: TraceEvent): number {
-    this.markCounts ??= countEach(Array.from(this.trace.events(['mark']), (mark) => mark.name));
-    return this.markCounts.get(name)!;
-  }
-
-  /** True if the step handled a late or duplicated message. */
+  /** True if the step handled a late or duplicated message, or changed its state for a retried request. */
   isDisturbed(step: RecordedStep): boolean {
-    return this.isDuplicate(step) || this.isLate(step.event.name ?? '', this.latencyOf(step.event));
+    const isRedone = this.firstTransmission(step) !== undefined && this.changedBy(step).length > 0;
+    return isRedone || this.isDuplicate(step) || this.isLate(step.event.name ?? '', this.latencyOf(step.event));
   }
 
   /** Summarizes a step by its handler, the fields that it changed or erased, and the types of its messages and marks. */
@@ -122,17 +116,9 @@ export class StepHistory {
 
   /** Returns the step that handled the first copy of a duplicated message, or the first attempt of a retried request. */
   firstTransmission(step: RecordedStep): RecordedStep | undefined {
-    const { event, title, args } = step;
+    const { event } = step;
     if (this.isDuplicate(step)) return this.stepAt(this.caused(event.cause, 'deliver')[0]!.id);
-    const { session } = (args[0] ?? {}) as { readonly session?: Plain };
-    if (!title.startsWith('onRequest.') || (session ?? null) === null) return undefined;
-    const first = this.steps.find(
-      (other) =>
-        other.title === title &&
-        other.event.peer === event.peer &&
-        plainEquals((other.args[0] as { readonly session: Plain }).session, session) &&
-        !this.caused(other.event.id, 'send').some(({ name }) => name === 'reply:redirect'),
-    );
+    const first = this.firstAttempts.get(attemptKey(step));
     return first !== undefined && first.event.id < event.id ? first : undefined;
   }
 
@@ -218,6 +204,12 @@ export class StepHistory {
     );
     return this.writable.has(`${title} ${path[1]}`);
   }
+}
+
+/** Returns a key that is equal for the attempts of one request, or undefined if the step handled no such request. */
+function attemptKey({ title, event, args: [request] }: RecordedStep): string | undefined {
+  const { session = null } = title.startsWith('onRequest.') ? (request as { readonly session?: Plain }) : {};
+  return session === null ? undefined : `${title} ${event.peer} ${JSON.stringify(session)}`;
 }
 
 function keyOf(path: Path): string {

@@ -1,6 +1,6 @@
 import { jsonOr } from '../../../checkers/values.js';
 import { shorten } from '../../../engine/content/format-plain.js';
-import type { Plain, TraceEvent } from '../../../engine/index.js';
+import type { Plain, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { latin1, payloadText } from '../../../engine/programs/payload-text.js';
 import { abridge } from '../story/abridge.js';
 import { isRecord } from '../words.js';
@@ -35,6 +35,16 @@ export function connectionOf({ body }: TraceEvent): Plain {
 export function segmentKey({ node, body }: TraceEvent): string | undefined {
   const { connection, seq } = isTcpPacket(body) ? (body as Fields) : ({} as Fields);
   return typeof connection === 'string' && typeof seq === 'number' ? `${node} ${connection} ${seq}` : undefined;
+}
+
+/**
+ * Returns the `send` event of a delivered message. A reset that keeps the bytes in flight sends them again itself, and
+ * only the program's own event has their decoded messages.
+ */
+export function sendOf({ cause }: TraceEvent, trace: TraceLog): TraceEvent {
+  const sent = trace.event(cause);
+  const key = sent.cause > 0 && trace.event(sent.cause).kind === 'fault' ? segmentKey(sent) : undefined;
+  return key === undefined ? sent : [...trace.events(['send'])].find((one) => segmentKey(one) === key)!;
 }
 
 /**

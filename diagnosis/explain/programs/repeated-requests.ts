@@ -1,5 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
-import { connectionOf, isRoutine, packetInWords } from './packet-in-words.js';
+import { connectionOf, isRoutine, packetInWords, sendOf } from './packet-in-words.js';
 
 /**
  * Finds the requests that a server received twice, on different connections. A client retries because of its own timer,
@@ -20,7 +20,7 @@ export function repeatedRequests(trace: TraceLog, last: number): [number, number
     .flatMap((step): [number, number][] => {
       if (step.kind === 'ok' || (step.kind === 'invoke' && !ofOperation.has(step.node))) ofOperation.set(step.node, []);
       if (step.kind !== 'deliver') return [];
-      const sent = trace.event(step.cause);
+      const sent = sendOf(step, trace);
       // Without content, two messages with one label are not known to be the same request.
       if (!sent.decoded?.some(({ detail }) => detail) || isRoutine(sent)) return [];
       if (clientOf.get(connectionOf(sent)) !== sent.node) return [];
@@ -28,7 +28,7 @@ export function repeatedRequests(trace: TraceLog, last: number): [number, number
       const isElsewhere = (other: TraceEvent): boolean => connectionOf(trace.event(other.cause)) !== connectionOf(sent);
       const attempts = ofOperation.get(sent.node);
       const earlier =
-        latest.get(key) ?? attempts?.find((one) => isElsewhere(one) && isResentAs(trace.event(one.cause), sent));
+        attempts?.find((one) => isElsewhere(one) && isResentAs(sendOf(one, trace), sent)) ?? latest.get(key);
       latest.set(key, step);
       attempts?.push(step);
       return earlier !== undefined && isElsewhere(earlier) ? [[earlier.id, step.id]] : [];

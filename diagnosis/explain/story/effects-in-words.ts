@@ -20,7 +20,7 @@ const VALUE_LENGTH = 36;
 const TIME_FIELD = /(At|Until|[dD]eadline|[eE]xpir(y|es))$/;
 
 /**
- * Describes what a step did, in about `length` characters. Its replies, its rarest mark and the fact that matters most
+ * Describes what a step did, in about `length` characters. Its replies, its last mark and the fact that matters most
  * are always there.
  */
 export function effectsInWords(
@@ -41,11 +41,7 @@ export function effectsInWords(
     send.peer !== step.event.peer || history.calls.of(send.id) !== undefined;
   const news = new Set(messages.filter(isNews).map(({ name }) => name));
   const sends = sendsInWords(messages.filter(({ name }) => news.has(name)));
-  const marks = history
-    .caused(id, 'mark')
-    .sort((a, b) => history.timesMarked(b) - history.timesMarked(a))
-    .slice(-1)
-    .map(markText);
+  const marks = history.caused(id, 'mark').slice(-1).map(markText);
   const endings = [
     ...replies.slice(0, REPLIES_MAX).map(replyInWords),
     ...history.caused(id, 'halt').map(({ why }) => `halts: ${why}`),

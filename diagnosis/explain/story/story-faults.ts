@@ -1,5 +1,6 @@
 import { groupBy } from '../../../checkers/maps.js';
 import { counted } from '../../../checkers/values.js';
+import { kindOf } from '../../../engine/faults/fault.js';
 import { UNNAMED_PARTITION } from '../../../engine/faults/kinds/partition.js';
 import type { FaultNote, Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
@@ -53,11 +54,19 @@ export class StoryFaults {
   ) {
     const events = [...trace.events(['fault'])];
     const ends = new Map(events.filter(({ name }) => name === 'end').map((end) => [faultNoteOf(end).fault, end.time]));
+    const heals = events.flatMap((event) => {
+      const { action } = faultNoteOf(event);
+      return event.name === 'begin' && action?.do === 'heal' ? { id: event.id, time: event.time, action } : [];
+    });
     this.victims = victimsIn(trace, last);
     this.faults = events.flatMap((begin) => {
       const note = faultNoteOf(begin);
       if (begin.name !== 'begin' || begin.id > last || note.action === undefined || !isWanted(note)) return [];
-      const [endsAt, affects] = [ends.get(note.fault), AFFECTS[note.action.do]];
+      // A partition's own line says when it was healed.
+      if (note.action.do === 'heal') return [];
+      const healed = heals.find(({ id, action }) => id > begin.id && kindOf(action).undoes!(action, note.action!));
+      const endsAt = [ends.get(note.fault), healed?.time].filter((time) => time !== undefined).sort((a, b) => a - b)[0];
+      const affects = AFFECTS[note.action.do];
       const isDuring = ({ send, fate }: Victim): boolean =>
         fate.time >= begin.time && (fate.kind === 'drop' ? fate : send).time <= (endsAt ?? Infinity);
       return { begin, note, endsAt, victims: this.victims.filter((one) => isDuring(one) && affects?.(note, one)) };
@@ -111,7 +120,13 @@ function victimsIn(trace: TraceLog, last: number): Victim[] {
   const all = [...trace.events(['drop', 'deliver'])].map((fate) => ({ send: trace.event(fate.cause), fate }));
   const latencies = all.flatMap((one) => (one.fate.kind === 'deliver' && delayOf(one) > 0 ? delayOf(one) : []));
   const lateAfter = latencies.length === 0 ? Infinity : LATE_FACTOR * median(latencies);
-  const victims = all.filter((one) => one.send.id <= last && (one.fate.kind === 'drop' || delayOf(one) > lateAfter));
+  // A reset that keeps the bytes in flight drops the packet, and delivers a copy.
+  const arrivalKey = ({ send, fate }: Victim): string => `${segmentKey(send) ?? send.id} ${fate.time}`;
+  const arrivals = new Set(all.filter(({ fate }) => fate.kind === 'deliver').map(arrivalKey));
+  const isLost = (one: Victim): boolean => one.fate.kind === 'drop' && !arrivals.has(arrivalKey(one));
+  const victims = all.filter(
+    (one) => one.send.id <= last && (one.fate.kind === 'drop' ? isLost(one) : delayOf(one) > lateAfter),
+  );
   return [...groupBy(victims, ({ send }) => segmentKey(send) ?? send.id).values()].map(([first]) => first!);
 }
 

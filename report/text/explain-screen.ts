@@ -114,7 +114,7 @@ function suspectLines(suspects: readonly Suspect[], terminal: Terminal): string[
     ...paragraph(legible(`${file}:${line}  ${says}`), 4, terminal),
     ...(code === undefined
       ? []
-      : [`      ${terminal.paint('dim', '│')} ${shorten(legible(code), widthOf(terminal, 8))}`]),
+      : [`      ${terminal.paint('dim', '│')} ${shorten(legible(code), widthOf(terminal, 9))}`]),
   ]);
 }
 

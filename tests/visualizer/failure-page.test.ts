@@ -79,7 +79,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     ];
     const steps = await open('replay', reproOf('likes', ['web'], script));
     expect(await page.getByRole('list', { name: 'Violations' }).innerText()).toContain('read → 1 cannot be linearized');
-    expect(steps.filter((step) => step.endsWith('writeFile likes.txt "1" completes server.js:8'))).toHaveLength(2);
+    expect(steps.filter((step) => step.endsWith('writeFile likes.txt "1" completes server.js:7'))).toHaveLength(2);
     expect(
       await region('Key steps')
         .locator('ol')
@@ -88,7 +88,9 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
 
     await click(/readFile likes.txt completes/);
     expect(await page.getByTestId('event-number').innerText()).toMatch(/^event 20 of/);
-    expect(await region('Source').locator('header code').innerText()).toBe('likes/server.js:7');
+    expect(await region('Source').locator('header code').innerText()).toBe('likes/server.js:6');
+    expect(await codeLine()).toContain("await readFile('likes.txt', 'utf8')");
+    await page.getByRole('group', { name: 'Suspects' }).getByRole('button', { name: 'server.js:7' }).click();
     expect(await codeLine()).toContain("await writeFile('likes.txt', String(likes + 1))");
 
     await click('requests');

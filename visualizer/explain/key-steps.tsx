@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { useSignal } from '@preact/signals';
+import { useSignal, type Signal } from '@preact/signals';
 import { legible } from '../../checkers/report/legible.js';
-import type { SourcePosition, Suspect } from '../../diagnosis/index.js';
+import type { SourcePosition } from '../../diagnosis/index.js';
 import { formatSeconds } from '../../engine/time.js';
 import { useRun } from '../app/view-context.js';
 import { revealLine } from '../events/story-panel.js';
@@ -16,6 +16,12 @@ interface KeyStepProps {
   readonly onCompare: () => void;
 }
 
+/** The suspect that the user has clicked. It is shown until the cursor leaves `at`. */
+interface ShownSuspect {
+  readonly index: number;
+  readonly at: number;
+}
+
 /** The list of key steps and, below it, the code of the step at the cursor. */
 export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Element {
   const view = useRun();
@@ -25,15 +31,7 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
   const clicked = useSignal<PlacedStep | null>(null);
   const chosen = steps.find((step) => step === clicked.value && step.at === player.cursor.value);
   const past = steps.filter(({ at }) => at <= player.cursor.value);
-  const hasSource = ({ source }: PlacedStep): boolean => source !== undefined;
-  const suspects = model.record.explanation?.suspects ?? [];
-  const suspect = useSignal<{ readonly index: number; readonly at: number } | null>(null);
-  const shownSuspect = suspect.value?.at === player.cursor.value ? suspect.value.index : -1;
-  const showSuspect = (index: number): void => {
-    const at = model.positionOf(suspects[index]!.event ?? 0) ?? player.cursor.value;
-    suspect.value = { index, at };
-    goTo(view, at);
-  };
+  const suspect = useSignal<ShownSuspect | null>(null);
   const showStep = (step: PlacedStep): void => {
     [suspect.value, clicked.value] = [null, step];
     goTo(view, step.at);
@@ -81,35 +79,47 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
           <p class="footnote">For the source lines, export the repro and pass it to “splitbrain open”.</p>
         ) : null}
       </section>
-      {steps.some(hasSource) || suspects.length > 0 ? (
-        <SourcePanel
-          source={shownSuspect < 0 ? coded?.source : { handler: '', ...suspects[shownSuspect]! }}
-          title={shownSuspect < 0 ? `Step ${steps.indexOf(coded!) + 1}` : legible(suspects[shownSuspect]!.says)}
-        >
-          <Suspects suspects={suspects} shown={shownSuspect} onShow={showSuspect} />
-        </SourcePanel>
-      ) : null}
+      <Code steps={steps} coded={coded} clicked={suspect} />
     </>
   );
 }
 
-interface SuspectProps {
-  readonly suspects: readonly Suspect[];
-  /** The index of the suspect whose source is shown, or -1. */
-  readonly shown: number;
-  readonly onShow: (index: number) => void;
+function hasSource({ source }: PlacedStep): boolean {
+  return source !== undefined;
 }
 
-function Suspects({ suspects, shown, onShow }: SuspectProps): JSX.Element | null {
-  return suspects.length === 0 ? null : (
-    <div class="suspects" role="group" aria-label="Suspects">
-      <strong>Suspects</strong>
-      {suspects.map((suspect, i) => (
-        <button key={i} type="button" title={suspect.says} aria-pressed={i === shown} onClick={() => onShow(i)}>
-          <Location position={suspect} />
-        </button>
-      ))}
-    </div>
+interface CodeProps {
+  readonly steps: readonly PlacedStep[];
+  readonly coded: PlacedStep | undefined;
+  readonly clicked: Signal<ShownSuspect | null>;
+}
+
+/** The code of a step or of a suspect, with a button for each suspect. */
+function Code({ steps, coded, clicked }: CodeProps): JSX.Element | null {
+  const view = useRun();
+  const { model, player } = view;
+  const suspects = model.record.explanation?.suspects ?? [];
+  if (!steps.some(hasSource) && suspects.length === 0) return null;
+  const shown = clicked.value?.at === player.cursor.value ? suspects[clicked.value.index] : undefined;
+  const show = (index: number): void => {
+    const at = model.positionOf(suspects[index]!.event ?? 0) ?? player.cursor.value;
+    clicked.value = { index, at };
+    goTo(view, at);
+  };
+  return (
+    <SourcePanel
+      source={shown ? { handler: '', ...shown } : coded?.source}
+      title={shown ? legible(shown.says) : `Step ${steps.indexOf(coded!) + 1}`}
+    >
+      <div class="suspects" role="group" aria-label="Suspects">
+        {suspects.length === 0 ? null : <strong>Suspects</strong>}
+        {suspects.map((suspect, i) => (
+          <button key={i} type="button" title={suspect.says} aria-pressed={suspect === shown} onClick={() => show(i)}>
+            <Location position={suspect} />
+          </button>
+        ))}
+      </div>
+    </SourcePanel>
   );
 }
 

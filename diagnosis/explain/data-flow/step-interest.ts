@@ -30,8 +30,6 @@ const FACTOR = {
 } as const;
 /** The bonus for behaviour that occurs once in the run. It shrinks as the behaviour becomes routine. */
 const RARE_BONUS = 1.5;
-/** A step at the end of the run is this many times as interesting as one at its start. */
-const RECENCY = 2;
 /** A behaviour goes on if it still occurs after this fraction of the run's events. */
 const LATE_FRACTION = 0.7;
 
@@ -71,6 +69,7 @@ export class StepInterest {
     );
   }
 
+  /** Multiplies the factors of a fact's step. Rarity counts twice, and the end of the run twice as much as its start. */
   of({ step, paths = [] }: Fact): number {
     const { history } = this;
     const { event, node } = step;
@@ -92,10 +91,10 @@ export class StepInterest {
       firstStart: event.why === 'first',
       toItself: event.peer === node.id,
     };
-    const rarity = (1 + RARE_BONUS / Math.sqrt(this.byBehaviour.get(history.behaviourOf(step))!.length)) ** 2;
+    const rarity = 1 + RARE_BONUS / Math.sqrt(this.byBehaviour.get(history.behaviourOf(step))!.length);
     return Object.entries(FACTOR).reduce(
       (product, [trait, factor]) => (traits[trait as keyof typeof FACTOR] ? product * factor : product),
-      rarity * RECENCY ** (event.id / this.end),
+      rarity * rarity * (1 + event.id / this.end),
     );
   }
 }

@@ -245,8 +245,10 @@ function isInsideOtherPart({ node, name = '' }: TraceEvent, { scenario, violatio
 }
 
 function interestOf({ event, message, did, source, says }: ChainLink, trace: TraceLog, statements: Statements): number {
-  const { kind, name, node, cause } = trace.event(event);
-  if (kind === 'invoke' && !did.includes('; ')) return INTEREST.other;
+  const { kind, name, node, cause, body } = trace.event(event);
+  // Opening a file is only a step on the way to reading or writing it.
+  const isOpening = name === 'io' && typeof body === 'string' && body.includes(' (open)');
+  if ((kind === 'invoke' || isOpening) && !did.includes('; ')) return INTEREST.other;
   if (kind === 'timer' && !did.includes('; '))
     return name === 'io' || name === 'preempted' ? INTEREST.ownCode : INTEREST.other;
   if (message === undefined || did !== '' || statements.has(event)) return INTEREST.effect;

@@ -12,6 +12,7 @@ import type { System } from '../system.js';
 import { US_PER_MS, US_PER_SECOND, type Micros } from '../time.js';
 import type { Violation } from '../trace/record.js';
 import type { Driver } from './driver.js';
+import { pendingOf } from './inspection.js';
 import type { StoredState } from '../programs/stored-state.js';
 
 /** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
@@ -84,6 +85,18 @@ export class Aftermath {
       silences: ledger.silences((node) => isSparedByFaults(kernel, node)),
       open: clients.openOperations(),
     };
+  }
+
+  /** The number of events since the end of the run. */
+  get laterEvents(): number {
+    return this.system.kernel.events - this.result.events;
+  }
+
+  /** Returns the time until the latest pending event, such as a timer. The events of clients do not count. */
+  longestWait(): Micros {
+    const { now } = this.system.kernel;
+    const latest = pendingOf(this.system).findLast(({ kind }) => kind !== 'client' && kind !== 'fault');
+    return latest === undefined ? 0 : (latest.time ?? Infinity) - now;
   }
 
   /** Heals all faults, and continues until `steer` or a limit ends it. Only `observer` sees the events. */

@@ -82,6 +82,24 @@ export interface RunOptions extends Added {
   readonly warnings?: boolean;
   /** A kind of warning that is a violation in this run, whatever `warnings` and `strict` say. */
   readonly sought?: WarningKind | undefined;
+  /**
+   * Lets a campaign skip or shorten the continuation of a run that has passed.
+   *
+   * @internal
+   */
+  readonly shortcuts?: ContinuationShortcuts;
+}
+
+/**
+ * The knowledge with which a campaign avoids continuations that would show nothing new.
+ *
+ * @internal
+ */
+export interface ContinuationShortcuts {
+  /** True if another run will replace this one, so that its warnings are not needed. */
+  isSuperseded(run: JudgedRun): boolean;
+  /** True if a stall of this request is known to outlast whole continuations in this scenario. */
+  isLasting(request: string): boolean;
 }
 
 /** The outcome of a run. `undecided` means that a budget ran out or that a required check had no input. */
@@ -107,6 +125,12 @@ export interface ScenarioRun {
   readonly warnings: readonly Warning[];
   /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */
   readonly stalls: readonly Stall[];
+  /**
+   * The stalled requests that were still not served when the continuation ended without a violation.
+   *
+   * @internal
+   */
+  readonly unresumed?: readonly string[];
   /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */
   readonly coverage: readonly CheckCoverage[];
   /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */

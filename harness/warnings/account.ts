@@ -6,11 +6,18 @@ import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
 import { patienceOf } from '../check/stalls.js';
 import { beforeFinalReads } from '../run/final-reads.js';
-import { asExpected, type JudgedRun, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
+import {
+  asExpected,
+  type ContinuationShortcuts,
+  type JudgedRun,
+  type RunOptions,
+  type ScenarioRun,
+} from '../run/scenario-run.js';
 import { AwaitedCondition } from './awaited-condition.js';
 import { findWarnings, healedNote, isMerelyLong, stallWarning, type Findings } from './find-warnings.js';
 import { lostCommits } from './lost-commits.js';
 import { NO_PROBES, Outstanding, resumedAt } from './outstanding.js';
+import { SteadyState } from './steady-state.js';
 import { roughly } from './warning-text.js';
 import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
 
@@ -38,10 +45,11 @@ export function account(
   const isWanted = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
   const hasEnded = run.result.ending === 'finished' || run.verdict === 'ok';
   if (!isWanted) return { ...run, warnings: [] };
-  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)))
+  const shortcuts = shortcutsFor(run, options);
+  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)) || shortcuts?.isSuperseded(run) === true)
     return withStallWarnings(run, lostCommits(aftermath.trouble()));
   const locate = options.host?.locate ?? ((frame) => frame);
-  const follow = (one: Aftermath): Findings => followUp(run, one, locate, AwaitedCondition.of(run, events));
+  const follow = (one: Aftermath): Findings => followUp(run, one, locate, AwaitedCondition.of(run, events), shortcuts);
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
   const unlocated = findings.outstanding.waits(findings.trouble).filter(({ stack }) => stack === undefined);
   if (findings.isConclusive && unlocated.length > 0) {
@@ -55,7 +63,18 @@ export function account(
   const warnings = inOrder(findWarnings({ ...findings, run: { ...run, stalls } }));
   const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
   const coverage = [...run.coverage, ...limitsOf(findings)];
-  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings };
+  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings, ...unresumedIn(findings) };
+}
+
+/** A continuation is never shortened if a verdict or a diagnosis depends on it. */
+function shortcutsFor({ verdict, scenario }: JudgedRun, options: RunOptions): ContinuationShortcuts | undefined {
+  const { strict = false } = scenario;
+  return verdict === 'ok' && strict === false ? options.shortcuts : undefined;
+}
+
+function unresumedIn({ outstanding, probes, violation, obstacle }: Findings): Pick<ScenarioRun, 'unresumed'> {
+  const unresumed = outstanding.unservedRequests(probes);
+  return unresumed.length > 0 && (violation ?? obstacle) === undefined ? { unresumed } : {};
 }
 
 /** Completes a run that cannot be continued. */
@@ -76,18 +95,22 @@ function followUp(
   aftermath: Aftermath,
   locate: Findings['locate'],
   awaited: Findings['awaited'],
+  shortcuts: ContinuationShortcuts | undefined,
 ): Findings {
   const atEnd: Continuation = { trouble: aftermath.trouble(), probes: NO_PROBES };
   const outstanding = new Outstanding(run, atEnd.trouble);
   const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
   const hasWorkload = (run.scenario.clients?.operations.length ?? 0) > 0;
+  const { canCopyState, isRealTime } = nodeKindOf(run.scenario.protocol);
+  // Sample runs are made in the middle of a continuation, and programs would share their globals with them.
+  const steady = shortcuts && canCopyState ? new SteadyState(aftermath, outstanding, shortcuts) : undefined;
   const steer: Steering = (trouble, probes) => {
     const next = outstanding.steer(trouble, probes);
+    if (next !== 'end' && steady?.poll(trouble, probes) === true) return 'end';
     if (next !== 'end' || awaited?.isPending(trouble) !== true) return next;
     return hasWorkload ? 'probe' : 'wait';
   };
-  const impossible =
-    nodeKindOf(run.scenario.protocol).isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
+  const impossible = isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
   const isOver = steer(atEnd.trouble, NO_PROBES) === 'end';
   const later = isOver ? atEnd : (impossible ?? aftermath.continue(steer, awaited?.observe));
   const isCutShort =
@@ -100,6 +123,7 @@ function followUp(
     awaited,
     locate,
     isConclusive: !isCutShort || isSettled(atEnd) || isSettled(later),
+    isSteady: steady?.isReached === true,
   };
 }
 

@@ -28,6 +28,8 @@ export interface Findings extends Continuation {
   readonly awaited: AwaitedCondition | undefined;
   /** False if the continuation was cut too short to tell late from never. */
   readonly isConclusive: boolean;
+  /** True if the continuation ended before its limits, because it had reached a `SteadyState`. */
+  readonly isSteady: boolean;
   readonly locate: (frame: StackFrame) => StackFrame;
 }
 
@@ -117,8 +119,9 @@ function waits(findings: Findings): Warning[] {
   );
 }
 
-function stalls({ run, trouble, probes, outstanding }: Findings): Warning[] {
+function stalls({ run, trouble, probes, outstanding, isSteady }: Findings): Warning[] {
   const probed = outstanding.stalledRequests();
+  const shortened = isSteady ? ' (not followed further, because it never ended in sample runs)' : '';
   return run.stalls.map((stall): Warning => {
     const warning = stallWarning(stall);
     if (stall.part !== undefined || !probed.includes(stall.request!)) return warning;
@@ -126,7 +129,7 @@ function stalls({ run, trouble, probes, outstanding }: Findings): Warning[] {
     if (resumed === undefined)
       return {
         ...warning,
-        message: `${stall.message}; still not served ${roughly(trouble.now - outstanding.end)} after the run`,
+        message: `${stall.message}; still not served ${roughly(trouble.now - outstanding.end)} after the run${shortened}`,
       };
     // Probes are a light load, and one of them may succeed although most requests fail.
     if (run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0) return warning;

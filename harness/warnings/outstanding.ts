@@ -65,7 +65,7 @@ export class Outstanding {
     const waits = this.waits(trouble);
     const isUnserved =
       (this.awaitsAnyService && probes.servedAt.size === 0) ||
-      this.stalledRequests().some((request) => !probes.servedAt.has(request)) ||
+      this.unservedRequests(probes).length > 0 ||
       this.silences(trouble).some(({ lastAskedAt }) => lastAskedAt > this.end || probes.completed < MISSING_PROBES_MAX);
     if (this.canProbe && isUnserved) return 'probe';
     if (waits.length === 0 && this.overdue(trouble).length === 0) return 'end';
@@ -106,6 +106,26 @@ export class Outstanding {
     const { isLossy, quietSince } = this.excuses;
     if (isLossy) return [];
     return open.filter(({ startedAt }) => startedAt >= quietSince && startedAt < this.overdueBefore);
+  }
+
+  /**
+   * True if going on could change no warning, unless a stalled request resumes. The extra clients of an opening phase
+   * send no probes, so their silences can neither end nor become warnings.
+   */
+  awaitsOnlyStalls(trouble: Trouble, probes: ProbeResults): boolean {
+    const unserved = this.unservedRequests(probes);
+    const { count = 0 } = this.run.scenario.clients ?? {};
+    const hasLeft = ({ isClient, party }: Silence): boolean => isClient && Number(party.slice(1)) > count;
+    return (
+      this.waits(trouble).length === 0 &&
+      trouble.open.every(({ startedAt }) => startedAt > this.end) &&
+      this.silences(trouble).every((silence) => unserved.includes(silence.request) || hasLeft(silence))
+    );
+  }
+
+  /** Returns the stalled requests of which no probe has been served. */
+  unservedRequests({ servedAt }: ProbeResults): string[] {
+    return this.stalledRequests().filter((request) => !servedAt.has(request));
   }
 
   /** Returns the stalled requests that probes make. */

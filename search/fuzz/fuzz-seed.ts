@@ -7,12 +7,14 @@ import { mayStall } from '../../harness/check/stalls.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
 import { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { Reach } from '../../harness/reach/reach.js';
+import type { JudgedRun } from '../../harness/run/scenario-run.js';
 import { firstRows } from '../../harness/self/difference-text.js';
 import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } from './check-tally.js';
 import type { CodeCoverage } from './code-coverage.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
+import { isLastingStall } from './lasting-stalls.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
@@ -119,7 +121,8 @@ const NO_TWINS = {
   isRequired: false,
 };
 
-type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions;
+type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> &
+  AttemptOptions & { readonly isLasting?: (request: string) => boolean };
 
 /**
  * Runs one seed, with the faults and settings that its search strategy chooses.
@@ -157,7 +160,9 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: Re
         ? [atFullLength(swarm), first]
         : confirmed(swarm, first, again);
   const isCompared = run.verdict === 'violation' || options.both === true;
-  const final = isCompared ? comparedModes(run, runSwarm(scenario, seed, plan, options, 'recorded')) : run;
+  // Only the digest of the repetition is used, so a failure needs no second continuation.
+  const repeated = { ...options, warnings: run.verdict !== 'violation' };
+  const final = isCompared ? comparedModes(run, runSwarm(scenario, seed, plan, repeated, 'recorded')) : run;
   return { ...outcome(final, swarm, options.settings, notes), strategy };
 }
 
@@ -172,8 +177,18 @@ function search(
   const { strategy, turn } = strategyOf(scenario, seed);
   const announce = strategy.plan === undefined ? options.onRun : undefined;
   const attempt: SearchContext['run'] = (plan, more) => {
-    announce?.({ ...plan.added, seed });
-    return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more }, 'direct', online) };
+    const planned = { ...plan.added, seed };
+    const runSample = (sampleSeed: string, sample: Swarm): ScenarioRun => {
+      options.onRun?.({ ...sample.added, seed: sampleSeed });
+      const plain = definedFields({ bug: options.bug, host: probeHost });
+      const run = runOnce(scenario, sampleSeed, sample, plain, 'direct', false);
+      options.onRun?.(planned);
+      return run;
+    };
+    const isLasting = (request: string): boolean =>
+      isLastingStall(request, { scenario, seed, bug: options.bug, runSample });
+    announce?.(planned);
+    return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more, isLasting }, 'direct', online) };
   };
   const context: SearchContext = {
     ...{ scenario, seed, turn, bug: options.bug, host: options.host, reach: options.reach },
@@ -251,6 +266,9 @@ function runOnce(
   online: boolean,
 ): ScenarioRun {
   const { endOnRecoveryFrom } = swarm;
+  const { isLasting } = options;
+  const isSuperseded = (one: JudgedRun): boolean =>
+    hasEndedEarly(one, swarm) && mayStall(one.scenario, beforeFinalReads(one.result), endOnRecoveryFrom!);
   const run = runScenario(scenario, {
     seed,
     executionMode,
@@ -263,14 +281,16 @@ function runOnce(
     online,
     warnings: options.warnings ?? true,
     ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
+    ...(isLasting && { shortcuts: { isSuperseded, isLasting } }),
     ...definedFields(options, ['bug', 'host', 'trace', 'observer']),
   });
   // The early end follows the clients, which may be served although one kind of request or one part has stalled.
-  const hasEndedEarly = endOnRecoveryFrom !== undefined && run.verdict === 'ok' && run.result.ending !== 'finished';
-  return hasEndedEarly &&
-    (run.stalls.length > 0 || mayStall(run.scenario, beforeFinalReads(run.result), endOnRecoveryFrom))
-    ? runOnce(scenario, seed, atFullLength(swarm), options, executionMode, online)
-    : run;
+  const needsFullLength = isSuperseded(run) || (hasEndedEarly(run, swarm) && run.stalls.length > 0);
+  return needsFullLength ? runOnce(scenario, seed, atFullLength(swarm), options, executionMode, online) : run;
+}
+
+function hasEndedEarly({ verdict, result }: JudgedRun, { endOnRecoveryFrom }: Swarm): boolean {
+  return endOnRecoveryFrom !== undefined && verdict === 'ok' && result.ending !== 'finished';
 }
 
 /**

@@ -1,34 +1,6 @@
-import { createRequire } from 'node:module';
 import { contestantMain } from '../measure.js';
 import { absorb, BEAT_US, foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type EventPattern } from '../workloads.js';
-
-/** The part of the simjs API that is used here. The package ships no types. */
-interface SimjsEntity {
-  setTimer(duration: number): { done(callback: (this: SimjsEntity) => void): unknown };
-  send(message: Message, delay: number, to: SimjsEntity): void;
-}
-interface SimjsSim {
-  addEntity<E extends SimjsEntity, A extends unknown[]>(
-    Class: { new (...args: never[]): E; prototype: { start(...args: A): void } },
-    name: string,
-    ...args: A
-  ): E;
-  simulate(endTime: number): boolean;
-}
-interface Simjs {
-  Sim: new () => SimjsSim;
-  Entity: new (sim: SimjsSim, name: string) => SimjsEntity;
-}
-
-/** simjs is a browser bundle that attaches itself to `window` and exports nothing. */
-function loadSimjs(): Simjs {
-  const browser: { Sim?: Simjs } = {};
-  Object.defineProperty(globalThis, 'window', { value: browser, configurable: true });
-  createRequire(import.meta.url)('simjs');
-  Reflect.deleteProperty(globalThis, 'window');
-  if (browser.Sim === undefined) throw new Error('simjs did not define window.Sim');
-  return browser.Sim;
-}
+import { simjs } from './simjs.js';
 
 interface Message {
   readonly type: 'Ping' | 'Beat';
@@ -56,8 +28,6 @@ class Xorshift {
     return LATENCY_US_MIN + Math.floor(((state >>> 0) / 4294967296) * (LATENCY_US_MAX - LATENCY_US_MIN + 1));
   }
 }
-
-const simjs = loadSimjs();
 
 class PeerNode extends simjs.Entity {
   sum = 0;

@@ -19,6 +19,7 @@ import { MessageSender } from './network/message-sender.js';
 import { Invariants } from './nodes/invariants.js';
 import { Lifecycle } from './nodes/lifecycle.js';
 import { setUpNodes } from './nodes/node-setup.js';
+import { interned } from './nodes/node-names.js';
 import { NodeTimers } from './nodes/node-timers.js';
 import { TableWorld, type NodeTable } from './nodes/nodes.js';
 import type { StepHooks } from './nodes/step-hooks.js';
@@ -77,7 +78,7 @@ export class System {
     if (hasTwins) checkMayBeByzantine(config.protocol);
     this.nodes = nodes;
     this.runtimes = runtimes;
-    const clientNames = Array.from({ length: clientCount(config) }, (_, i) => `c${i + 1}`);
+    const clientNames = interned(Array.from({ length: clientCount(config) }, (_, i) => `c${i + 1}`));
     const zones = config.zones ?? {};
     this.kernel = new Kernel(config, this.nodes, clientNames, types, timerNames, this.networkOptions(clientNames));
     const { kernel } = this;

@@ -87,7 +87,7 @@ export function leadsTo<State>(
     const exceeded = meter.take(trace.states.length, trace.states.length * INDEX_BYTES);
     if (exceeded !== undefined) return exceeded;
     // For each position, the first state at or after it in which q holds.
-    const next: number[] = [];
+    const next = new Float64Array(trace.states.length);
     for (let at = trace.states.length - 1; at >= 0; at--)
       next[at] = q(trace.states[at]!.state) ? at : (next[at + 1] ?? Infinity);
     for (const [at, { time, state }] of trace.states.entries()) {

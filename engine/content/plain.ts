@@ -217,7 +217,7 @@ export class ContentWalker {
       }
       if (tape !== null) tape.key(known);
       digest.pair(known.hash, TAG_KEY);
-      const walked = this.walk(item, depth + 1, tape, copying, site + key.length);
+      const walked = this.walk(item, depth + 1, tape, copying, (site + known.hash) | 0);
       if (built !== null) put(built, key, walked);
       else if (walked !== item) put(fields as Record<string, Plain>, key, walked);
     }

@@ -5,8 +5,10 @@ type Fields = Record<PropertyKey, unknown>;
 /** The draft state of a plain object. It also serves as the handler for the object's proxy. */
 export class FieldsDraft extends ContainerDraft<object, PropertyKey> implements ProxyHandler<object> {
   protected copyOf(original: object): object {
-    const isBare = Object.getPrototypeOf(original) === null;
-    return isBare ? Object.assign(Object.create(null) as object, original) : { ...original };
+    if (Object.getPrototypeOf(original) === null) return Object.assign(Object.create(null) as object, original);
+    // Spread syntax gives each copy of a copy a new V8 hidden class, which slows down all code that reads the state. It
+    // is needed only for a field called `__proto__`, which `Object.assign` would make the prototype.
+    return Object.hasOwn(original, '__proto__') ? { ...original } : Object.assign({}, original);
   }
 
   protected read(whole: object, key: PropertyKey): unknown {

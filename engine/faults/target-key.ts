@@ -3,6 +3,8 @@
  * it under its original key, `whom`. Other code uses these functions instead of that key.
  */
 
+import { put } from '../content/content-copier.js';
+import type { Plain } from '../protocol/shape.js';
 import type { NodeSelector } from './node-selector.js';
 
 /** The key under which a parsed fault stores its target. It is also accepted as input. */
@@ -51,6 +53,8 @@ export function withStoredKey<Fault extends object>(fault: Fault): Fault {
  */
 function renameKey<T extends object>(object: T, from: string, to: string): T {
   if ((object as Record<string, unknown>)[from] === undefined) return object;
-  const entries = Object.entries(object).filter(([key, value]) => key !== to || value !== undefined);
-  return Object.fromEntries(entries.map(([key, value]) => [key === from ? to : key, value])) as T;
+  const renamed: Record<string, Plain> = {};
+  for (const [key, value] of Object.entries(object as Record<string, Plain>))
+    if (key !== to || value !== undefined) put(renamed, key === from ? to : key, value);
+  return renamed as T;
 }

@@ -28,11 +28,8 @@ interface Columns {
   /** The index of an interned string. */
   readonly name?: InternedString;
   readonly body?: Plain;
-  /** The offset of the serialized body in the trace's content buffer, if the body is stored there. */
-  readonly taped?: number;
   /** The index of the interned string that gives the event's reason. */
   readonly why?: number;
-  readonly place?: number;
 }
 
 /** The point at which a message was dropped. */
@@ -136,17 +133,15 @@ export class Recorder {
    * @param taped the offset of the serialized message in the trace's content buffer, or `NONE` to store `body` directly
    */
   recordSend({ from, to, type, message }: MessageIds, cause: EventId, body: Plain, taped: number): number {
-    if (taped === NONE && this.trace !== null)
-      return this.add(KIND.send, from, cause, { peer: to, message, name: type, body });
-    return this.addMessage(KIND.send, from, cause, to, message, type, taped);
+    return this.append(KIND.send, from, cause, to, message, type, body, taped);
   }
 
   recordDeliver({ from, to, type, message }: MessageIds, cause: EventId): number {
-    return this.addMessage(KIND.deliver, to, cause, from, message, type, NONE);
+    return this.append(KIND.deliver, to, cause, from, message, type, undefined);
   }
 
   recordDuplicate({ from, to, type, message }: MessageIds, cause: EventId): number {
-    return this.add(KIND.duplicate, from, cause, { peer: to, message, name: type });
+    return this.append(KIND.duplicate, from, cause, to, message, type, undefined);
   }
 
   /** @param body the message content as the receiver will get it */
@@ -160,9 +155,8 @@ export class Recorder {
    * receiver if it was dropped on arrival.
    */
   recordDrop({ from, to, type, message }: MessageIds, cause: EventId, reason: string, place: number): number {
-    const isAtSender = place === LOST_WHEN.sent;
-    const columns = { peer: isAtSender ? to : from, message, name: type, why: this.types.index(reason), place };
-    return this.add(KIND.drop, isAtSender ? from : to, cause, columns);
+    const [node, peer] = place === LOST_WHEN.sent ? [from, to] : [to, from];
+    return this.append(KIND.drop, node, cause, peer, message, type, undefined, NONE, this.types.index(reason), place);
   }
 
   recordConnection(node: Endpoint, peer: Endpoint, cause: EventId, what: 'reset' | 'open'): EventId {
@@ -173,12 +167,12 @@ export class Recorder {
 
   /** @param name the interned name of the timer */
   recordTimer(node: Endpoint, cause: EventId, name: InternedString, key: string | undefined): EventId {
-    return this.add(KIND.timer, node, cause, { name, body: key });
+    return this.append(KIND.timer, node, cause, NONE, NONE, name, key);
   }
 
   /** @param handler the interned name of the handler being notified, or `NONE` for the sync itself */
   recordSync(node: Endpoint, cause: EventId, handler = NONE): EventId {
-    return this.add(KIND.sync, node, cause, { name: handler });
+    return this.append(KIND.sync, node, cause, NONE, NONE, handler, undefined);
   }
 
   /**
@@ -199,8 +193,15 @@ export class Recorder {
    * @param node the node that replied, or `NONE`
    */
   recordOperation(client: number, node: Endpoint, cause: EventId, event: HistoryEvent): EventId {
-    const columns = { peer: node, name: this.types.index(event.f), body: event as unknown as Plain };
-    return this.add(KIND[event.type], client, cause, columns);
+    return this.append(
+      KIND[event.type],
+      client,
+      cause,
+      node,
+      NONE,
+      this.types.index(event.f),
+      event as unknown as Plain,
+    );
   }
 
   /**
@@ -210,7 +211,7 @@ export class Recorder {
    */
   recordMark(node: Endpoint, cause: EventId, name: string, detail: Plain, taped: number, why?: string): EventId {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1);
-    const event = this.add(KIND.mark, node, cause, { name: this.types.index(name), body: detail, taped });
+    const event = this.append(KIND.mark, node, cause, NONE, NONE, this.types.index(name), detail, taped);
     if (why !== undefined) this.trace?.addExplanation(why);
     return event;
   }
@@ -261,7 +262,26 @@ export class Recorder {
   // Shared helpers.
 
   private add(kind: number, node: Endpoint, cause: EventId, columns: Columns): number {
-    const { peer = NONE, message = NONE, name = NONE, body, taped = NONE, why = NONE, place = NONE } = columns;
+    const { peer = NONE, message = NONE, name = NONE, body, why = NONE } = columns;
+    return this.append(kind, node, cause, peer, message, name, body, NONE, why);
+  }
+
+  /**
+   * The frequent events call this directly, because reading `Columns` objects of many shapes is slow.
+   * @param taped the offset of the serialized body in the trace's content buffer, if the body is stored there
+   */
+  private append(
+    kind: number,
+    node: Endpoint,
+    cause: EventId,
+    peer: Endpoint,
+    message: number,
+    name: InternedString,
+    body: Plain,
+    taped = NONE,
+    why = NONE,
+    place = NONE,
+  ): number {
     const id = ++this.events;
     assert(cause < id, 'an event was caused by a later one');
     // Each field has its own multiplier, so small differences in two fields cannot cancel out.
@@ -274,27 +294,6 @@ export class Recorder {
       if (body !== undefined && taped === NONE) this.trace.addBody(body);
     }
     if (this.hasListeners) this.notify(id, kind, node, peer, name, body);
-    return id;
-  }
-
-  /**
-   * A faster version of `add` for the two most common events, sends and deliveries. It avoids allocating a `Columns`
-   * object.
-   */
-  private addMessage(
-    kind: number,
-    node: Endpoint,
-    cause: EventId,
-    peer: Endpoint,
-    message: number,
-    name: InternedString,
-    taped: number,
-  ): number {
-    const id = ++this.events;
-    assert(cause < id, 'an event was caused by a later one');
-    this.digest.pair(((node << 5) | kind) ^ Math.imul(name + 1, 0x9e3779b1), peer ^ Math.imul(message + 1, 0x85ebca6b));
-    if (this.trace !== null) this.trace.add(kind, node, cause, peer, message, name, tapedAt(taped), NONE);
-    if (this.hasListeners) this.notify(id, kind, node, peer, name, undefined);
     return id;
   }
 

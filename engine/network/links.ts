@@ -50,6 +50,8 @@ export interface Route {
    * change more often than rules, and a partition change does not require the rules to be merged again.
    */
   rulesVersion: number;
+  /** The merged rule from which the following fields were read. */
+  rule: LinkRule;
   sampler: Sampler;
   loss: number;
   duplicate: number;
@@ -143,8 +145,8 @@ export class Links {
   private readonly latencies: LatencyStreams;
   /** Caches the result of `commonSampler` by message type, for the current version. */
   private common: { readonly version: number; readonly samplers: (Sampler | null | undefined)[] };
-  private readonly baseRules: ScopedRule[];
-  private readonly addedRules: ScopedRule[] = [];
+  /** The rules of the configuration, followed by those of the active faults. */
+  private readonly rules: ScopedRule[];
 
   constructor(
     private readonly options: NetworkOptions,
@@ -154,7 +156,7 @@ export class Links {
   ) {
     this.side = Math.min(options.endpoints, SIDE_MAX);
     this.near = new Array<Link | undefined>(this.side * this.side).fill(undefined);
-    this.baseRules = [{ rule: options.base }, ...options.rules];
+    this.rules = [...options.rules];
     this.latencies = new LatencyStreams(choices, (from, to, type) => this.scopeOf(from, to, type));
     this.common = { version: 0, samplers: [] };
   }
@@ -240,15 +242,15 @@ export class Links {
   }
 
   addRule(rule: ScopedRule): void {
-    this.addedRules.push(rule);
+    this.rules.push(rule);
     this.rulesVersion = ++this.version;
     this.onChange?.();
   }
 
   removeRule(rule: ScopedRule): void {
     this.rulesVersion = ++this.version;
-    const at = this.addedRules.indexOf(rule);
-    if (at >= 0) this.addedRules.splice(at, 1);
+    const at = this.rules.indexOf(rule);
+    if (at >= 0) this.rules.splice(at, 1);
     this.onChange?.();
   }
 
@@ -310,21 +312,24 @@ export class Links {
 
   private resolve(link: Link, type: InternedString): Route {
     const known = link.routes[type];
-    const route = known?.rulesVersion === this.rulesVersion ? known : this.applyRules(link, type);
+    const isCurrent = known?.rulesVersion === this.rulesVersion;
+    const rule = isCurrent ? known.rule : this.ruleFor(link, ...this.namesOf(type));
+    const route = known?.rule === rule ? known : this.applyRule(link, type, rule);
+    route.rulesVersion = this.rulesVersion;
     const isBlocked = this.partitionOn(link) !== null;
     route.version = this.version;
     route.plain = hasOnlyLatency(route) && !route.sampler.constant && !isBlocked && link.connection === null;
     return route;
   }
 
-  private applyRules(link: Link, type: InternedString): Route {
-    const rule = this.ruleFor(link, ...this.namesOf(type));
+  private applyRule(link: Link, type: InternedString, rule: LinkRule): Route {
     const base = this.types.base(type);
     const sampler = this.sampler(rule.latency ?? DEFAULT_LATENCY);
     const { loss = 0, duplicate = 0, corrupt = 0, bandwidth = 0, hold = false } = rule;
     const route: Route = link.routes[type] ?? {
       version: 0,
       rulesVersion: 0,
+      rule,
       sampler,
       loss: 0,
       duplicate: 0,
@@ -341,7 +346,7 @@ export class Links {
       duplicates: null,
       corruptions: null,
     };
-    route.rulesVersion = this.rulesVersion;
+    route.rule = rule;
     route.sampler = sampler;
     route.loss = loss;
     route.duplicate = duplicate;
@@ -362,9 +367,9 @@ export class Links {
     const { samplers } = this.common;
     const known = samplers[type];
     if (known !== undefined) return known;
-    const rules = [...this.baseRules, ...this.addedRules];
     const isCommon =
-      this.options.usesConnections === null && rules.every(({ from, to }) => from === undefined && to === undefined);
+      this.options.usesConnections === null &&
+      this.rules.every(({ from, to }) => from === undefined && to === undefined);
     const rule = this.ruleFor({ from: 0, to: 0 }, ...this.namesOf(type));
     return (samplers[type] = isCommon && hasOnlyLatency(rule) ? this.sampler(rule.latency ?? DEFAULT_LATENCY) : null);
   }
@@ -373,19 +378,20 @@ export class Links {
     return [this.types.text(type), this.types.text(this.types.base(type))];
   }
 
-  /** Merges the matching rules. For each field, the last rule that sets it wins. */
+  /**
+   * Merges the matching rules. For each field, the last rule that sets it wins. Most links match only the default rule,
+   * which is returned as it is.
+   */
   private ruleFor(link: Pick<Link, 'from' | 'to'>, type: string | undefined, base = type): LinkRule {
-    const merged: LinkRule = {};
+    let merged = this.options.base;
     const from = this.options.originalOf?.(link.from) ?? link.from;
     const to = this.options.originalOf?.(link.to) ?? link.to;
-    for (const rules of [this.baseRules, this.addedRules]) {
-      for (const scoped of rules) {
-        if (scoped.from !== undefined && !scoped.from.has(link.from) && !scoped.from.has(from)) continue;
-        if (scoped.to !== undefined && !scoped.to.has(link.to) && !scoped.to.has(to)) continue;
-        if (scoped.types !== undefined && !includesType(scoped.types, type) && !includesType(scoped.types, base))
-          continue;
-        Object.assign(merged, scoped.rule);
-      }
+    for (const scoped of this.rules) {
+      if (scoped.from !== undefined && !scoped.from.has(link.from) && !scoped.from.has(from)) continue;
+      if (scoped.to !== undefined && !scoped.to.has(link.to) && !scoped.to.has(to)) continue;
+      if (scoped.types !== undefined && !includesType(scoped.types, type) && !includesType(scoped.types, base))
+        continue;
+      merged = Object.assign({}, merged, scoped.rule);
     }
     return merged;
   }

@@ -12,7 +12,7 @@ import { ProtocolCode } from '../protocol/protocol-code.js';
 import { Runtime } from '../protocol/runtime.js';
 import { nodeId } from '../protocol/shape.js';
 import { EqualGroups, PartGroups, type NodeGroups } from './node-groups.js';
-import { nodeNames } from './node-names.js';
+import { interned, nodeNames } from './node-names.js';
 import { NodeTable } from './nodes.js';
 import { startsTwins } from '../byzantine/twin-names.js';
 
@@ -32,7 +32,7 @@ export interface NodeSetup {
  */
 export function setUpNodes(config: SimulationConfig, types: Interner, timerNames: Interner): NodeSetup {
   const { protocol, options } = config;
-  const ids = nodeNames(config.nodes).map(nodeId);
+  const ids = interned(nodeNames(config.nodes)).map(nodeId);
   const nodes = new NodeTable(
     ids,
     new ProtocolCode(config.host),

@@ -9,7 +9,7 @@ export class HonestEvents {
   /** Returns the events that properties see in place of this one. */
   of(event: ObservedEvent): ObservedEvent[] {
     const { id, time, kind, name, node, body } = event;
-    if (node !== null) return this.byzantine.has(identityOf(node)) ? [] : [event];
+    if (node !== null) return this.byzantine.size > 0 && this.byzantine.has(identityOf(node)) ? [] : [event];
     const note = kind === 'fault' && name === 'begin' ? (body as unknown as FaultNote) : undefined;
     const turned = note?.family === 'byzantine' ? note.nodes.filter((one) => !this.byzantine.has(one)) : [];
     for (const one of turned) this.byzantine.add(one);

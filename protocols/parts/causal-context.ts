@@ -14,7 +14,8 @@ export type CausalContext = Readonly<Record<string, readonly number[]>>;
 export const NOTHING_SEEN: CausalContext = {};
 
 export function includes(context: CausalContext, { actor, counter }: Dot): boolean {
-  const intervals = context[actor];
+  // A context in durable state is a proxy, and copying its list is faster than reading its elements one by one.
+  const intervals = context[actor]?.slice();
   if (intervals === undefined) return false;
   for (let i = 0; i < intervals.length; i += 2) {
     if (counter < intervals[i]!) return false;

@@ -33,10 +33,10 @@ export function merkleTree(items: Iterable<readonly [position: number, hash: num
     const parents = new Map<number, number>();
     for (const [index, hash] of level)
       add(parents, Math.floor(index / FAN_OUT), mix32(hash + Math.imul(index, GOLDEN)));
-    levels.unshift(parents);
+    levels.push(parents);
     level = parents;
   }
-  return { levels };
+  return { levels: levels.reverse() };
 }
 
 function add(level: Map<number, number>, index: number, hash: number): void {

@@ -7,7 +7,8 @@ import type { ConfigurationCommand, Entry } from './shape.js';
 
 /** Copies an entry for an invariant to keep, because the log may change in the next step. */
 export function copyOfEntry({ index, term, command, session }: Entry): Entry {
-  return { index, term, command: { ...command }, session: session === null ? null : { ...session } };
+  // With spread syntax, the copies would have hidden classes of their own in V8, and be slower to compare.
+  return { index, term, command: Object.assign({}, command), session: session && Object.assign({}, session) };
 }
 
 export function sameEntry(a: Entry, b: Entry): boolean {

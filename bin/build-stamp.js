@@ -1,11 +1,14 @@
 // Detects whether dist is up to date. Modification times give a cheap answer; if they suggest a change (as in a fresh
 // clone, or after saving an unchanged file), content hashes decide.
 
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { createRequire } from 'node:module';
 
 /** @typedef {'code' | 'page' | 'types'} Target The command and package, the visualizer, or the declarations. */
+
+// Importing a built-in module would also load all its lazy parts, such as `fs.promises`, at every start.
+const require = createRequire(import.meta.url);
+const { existsSync, mkdirSync, readFileSync, readdirSync, statSync, utimesSync, writeFileSync } = require('node:fs');
+const { fileURLToPath } = require('node:url');
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 /** The modules that cannot affect each target. */
@@ -24,6 +27,8 @@ const buildScripts = [
 const sourceFile = /\.(ts|tsx|json|html|css|svg|yaml|yml|md)$/;
 /** Notes on surviving mutants, which do not affect the build. */
 const explanations = 'mutants.yaml';
+/** Some file systems round times down to a second, so a stamp is dated back to stay older than any later change. */
+const TIME_RESOLUTION_MS = 1_000;
 
 /**
  * The top-level folders that hold the product's source: every TypeScript project except tests and tooling.
@@ -50,7 +55,7 @@ export function sourcesOf(target) {
       else if (entry.isFile() && sourceFile.test(entry.name) && entry.name !== explanations) files.push(path);
     }
   };
-  for (const module of sourceModules()) if (!unrelatedTo[target].includes(module)) walk(module);
+  for (const module of modulesOf(target)) walk(module);
   return files.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }
 
@@ -71,9 +76,8 @@ export function takeStamp(target) {
 /** @param {ReturnType<typeof takeStamp>} stamp */
 export function writeStamp(stamp) {
   mkdirSync(`${root}dist`, { recursive: true });
-  const path = stampPath(stamp.target);
-  writeFileSync(path, JSON.stringify(stamp.files, null, 1));
-  utimesSync(path, stamp.takenMs / 1000, stamp.takenMs / 1000);
+  writeFileSync(stampPath(stamp.target), JSON.stringify(stamp.files, null, 1));
+  dateStamp(stamp.target, stamp.takenMs);
 }
 
 /**
@@ -82,6 +86,7 @@ export function writeStamp(stamp) {
  * @returns {string | null}
  */
 export function staleSource(target) {
+  if (isUntouched(target)) return null;
   /** @type {Record<string, string>} */
   let built;
   let builtMs;
@@ -93,29 +98,47 @@ export function staleSource(target) {
   }
   const nowMs = Date.now();
   const sources = sourcesOf(target);
-  let touched = false;
   for (const path of sources) {
     if (path in built && statSync(root + path).mtimeMs < builtMs) continue;
     if (built[path] !== digest(path)) return path;
-    touched = true;
   }
   const present = new Set(sources);
   for (const path of Object.keys(built)) if (!present.has(path)) return `the removal of ${path}`;
-  if (touched) remember(stampPath(target), nowMs);
-  return null;
-}
-
-/** Updates the stamp's time, so that the next start does not hash the same files again. */
-function remember(/** @type {string} */ path, /** @type {number} */ nowMs) {
   try {
-    utimesSync(path, nowMs / 1000, nowMs / 1000);
+    dateStamp(target, nowMs);
   } catch {
     // If dist is read-only, the next start is only slower.
   }
+  return null;
+}
+
+/**
+ * True if no file or folder of a target has changed since its stamp's time. `find` examines 3,000 files five times as
+ * fast as Node does. Without that program, the result is false.
+ */
+function isUntouched(/** @type {Target} */ target) {
+  const paths = [...modulesOf(target), ...buildScripts].filter((path) => existsSync(root + path));
+  const stamp = stampPath(target);
+  const { status, stdout } = require('node:child_process').spawnSync('/usr/bin/find', [...paths, '-cnewer', stamp], {
+    cwd: root,
+  });
+  // The removal of a whole module changes only the root.
+  return status === 0 && stdout.length === 0 && statSync(root).ctimeMs < statSync(stamp).mtimeMs;
+}
+
+function modulesOf(/** @type {Target} */ target) {
+  return sourceModules().filter((module) => !unrelatedTo[target].includes(module));
+}
+
+/** Records the time at which the sources matched the stamp. Later checks skip older files. */
+function dateStamp(/** @type {Target} */ target, /** @type {number} */ matchedMs) {
+  const time = new Date(matchedMs - TIME_RESOLUTION_MS);
+  utimesSync(stampPath(target), time, time);
 }
 
 function digest(/** @type {string} */ path) {
-  return createHash('sha256')
+  return require('node:crypto')
+    .createHash('sha256')
     .update(readFileSync(root + path))
     .digest('hex')
     .slice(0, 16);

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 
@@ -125,6 +126,19 @@ describe('a stale dist', () => {
   it('is refused after a removal', () => {
     rmSync(join(checkout, 'engine/time.ts'));
     expect(outcome(['list'])).toEqual(refusal('engine/time.ts'));
+  });
+  it.each([
+    ['a change', 'engine/time.ts', () => write('engine/time.ts', 'export const now = 1;')],
+    ['a new file', 'engine/new/queue.ts', () => write('engine/new/queue.ts', '')],
+    ['a removal', 'engine/time.ts', () => rmSync(join(checkout, 'engine/time.ts'))],
+    ['the removal of a module', 'visualizer', () => rmSync(join(checkout, 'visualizer'), { recursive: true })],
+  ])('is refused after %s, if all other files are older than the stamp', async (_, path, edit) => {
+    // The kernel's clock for files advances only every few milliseconds.
+    await sleep(25);
+    for (const target of ['code', 'page']) touch(`dist/.stamp-${target}.json`, 0);
+    expect(outcome(['open'])).toEqual([1, '["open"]\n', '']);
+    edit();
+    expect(outcome(['open'])).toEqual(refusal(path));
   });
   it('is refused if it has no stamp', () => {
     rmSync(join(checkout, 'dist/.stamp-code.json'));

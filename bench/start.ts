@@ -1,62 +1,112 @@
-import { spawnSync } from 'node:child_process';
+// Measures the CPU time of whole commands: relative to `node -e 0`, or to another built checkout with `--against`.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { median } from '../harness/statistics.js';
+import { exitWithUsage, print, settingsOrUsage } from './command-line.js';
 import { ROOT } from './contestants.js';
-import { childrenCpuMs } from './cpu-clock.js';
-import { table } from './report.js';
+import { table, verdict } from './report.js';
+import { timedCommand, timedNode } from './timed-command.js';
 
-/** Measures the CPU time of whole commands relative to `node -e 0`, and the warm-up cost of a campaign. */
-
-const ROUNDS = 10;
-const SPLITBRAIN = join(ROOT, 'bin/splitbrain.js');
-/** Each goal is the maximum CPU time as a multiple of `node -e 0`. */
-const COMMANDS = [
-  { words: ['--version'], goal: 1.5 },
-  { words: ['run', 'raft/leader-crash', '--seed', '42'], goal: 5 },
+const USAGE = 'usage: npm run bench -- start [--against DIR [--only run|readme|applications] [--rounds N]]';
+const SHORT_ROUNDS = 10;
+const RUN = ['run', 'raft/leader-crash'];
+/** The planner is pinned, so that both checkouts find the same failure. */
+const README = ['fuzz', 'raft/leader-crash', '--bug', 'counts-votes-not-voters', '--set', 'swarm.planner=4'];
+const APPLICATIONS = [
+  'bench/applications/orm.yaml',
+  'bench/applications/cache.yaml',
+  'examples/programs/orders/scenario.yaml',
+  'bench/applications/computing.yaml',
 ];
-const SEEDS_GOAL = 2;
+/** The first seeds of a campaign load and compile the code, so their time is subtracted. */
+const [WARM_UP_SEEDS, TIMED_SEEDS] = [2, 12];
 
-/** With these variables, Node reads certificates or more code at every start, which would inflate the baseline. */
-const { NODE_EXTRA_CA_CERTS: _, NODE_OPTIONS: __, ...env } = process.env;
+/** Returns CPU seconds. */
+type Measure = () => number;
 
-function cpuMsOf(args: readonly string[]): number {
-  const before = childrenCpuMs();
-  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', env });
-  if (status !== 0) throw new Error(`node ${args.join(' ')} exited with status ${status}: ${stderr}`);
-  return childrenCpuMs() - before;
-}
-
-/** Runs every command once per round and returns the total for each. */
-function measured(commands: readonly (readonly string[])[], rounds: number): number[] {
-  const sums = commands.map(() => 0);
-  for (let round = 0; round < rounds; round++) {
-    commands.forEach((command, i) => (sums[i]! += cpuMsOf(command)));
+/** Runs a command in an empty folder, because a campaign would first repeat the failures of an earlier one. */
+function seconds(checkout: string, words: readonly string[]): number {
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
+  try {
+    return timedCommand(checkout, folder, words[0] === 'fuzz' ? [...words, '--workers', '1'] : words).seconds;
+  } finally {
+    rmSync(folder, { recursive: true });
   }
-  return sums;
 }
 
-const [nothing, ...times] = measured([['-e', '0'], ...COMMANDS.map(({ words }) => [SPLITBRAIN, ...words])], ROUNDS);
-const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
-const campaign = (runs: number): string[] => [
-  SPLITBRAIN,
-  'fuzz',
-  'raft/leader-crash',
-  '--runs',
-  `${runs}`,
-  '--out',
-  folder,
-];
-const [hundred, twoHundred] = measured([campaign(100), campaign(200)], 1);
-rmSync(folder, { recursive: true });
+function campaign(checkout: string, target: string, runs: number): number {
+  return seconds(checkout, [
+    'fuzz',
+    target,
+    '--runs',
+    `${runs}`,
+    '--set',
+    'swarm.planner=4',
+    '--keep-going',
+    '--no-shrink',
+  ]);
+}
 
-const row = (what: string, multiple: number, goal: number): string[] => [
-  what,
-  `${multiple.toFixed(1)} ×`,
-  `${multiple <= goal ? '✓' : '✗'} ≤ ${goal}`,
-];
-const rows = [
-  ...COMMANDS.map(({ words, goal }, i) => row(`splitbrain ${words.join(' ')}`, times[i]! / nothing!, goal)),
-  row('first 100 seeds of fuzz, relative to the next 100', hundred! / (twoHundred! - hundred!), SEEDS_GOAL),
-];
-process.stdout.write(`node -e 0   ${(nothing! / ROUNDS).toFixed(0)} ms\n${table(rows)}\n`);
+function warmSeed(checkout: string, file: string): number {
+  const warmUp = campaign(checkout, file, WARM_UP_SEEDS);
+  return (campaign(checkout, file, WARM_UP_SEEDS + TIMED_SEEDS) - warmUp) / TIMED_SEEDS;
+}
+
+/** Interleaves two measurements, and reports the median of their ratios. */
+function row(work: string, goal: number, rounds: number, baseline: Measure, measure: Measure): string[] {
+  const pairs = Array.from({ length: rounds }, () => [baseline(), measure()] as const);
+  const times = [0, 1].map((side) => `${(1000 * median(pairs.map((pair) => pair[side]!))).toFixed(0)} ms`);
+  const ratio = median(pairs.map(([before, now]) => now / before));
+  return [work, ...times, ratio.toFixed(2), verdict(ratio <= goal, `≤ ${goal}`)];
+}
+
+function besideNode(): string[][] {
+  const nothing: Measure = () => timedNode(ROOT, ['-e', '0']).seconds;
+  const [hundred, twoHundred] = [100, 200].map((runs) => campaign(ROOT, 'raft/leader-crash', runs)) as [number, number];
+  return [
+    row('--version', 1.5, SHORT_ROUNDS, nothing, () => seconds(ROOT, ['--version'])),
+    row(RUN.join(' '), 5, SHORT_ROUNDS, nothing, () => seconds(ROOT, RUN)),
+    row(
+      'first 100 seeds of fuzz, beside the next 100',
+      2,
+      1,
+      () => twoHundred - hundred,
+      () => hundred,
+    ),
+  ];
+}
+
+function besideCheckout(other: string, names: readonly string[] | undefined, rounds: number): string[][] {
+  const compared = (work: string, goal: number, count: number, measure: (checkout: string) => number): string[] =>
+    row(
+      work,
+      goal,
+      count,
+      () => measure(other),
+      () => measure(ROOT),
+    );
+  const parts: Readonly<Record<string, () => string[][]>> = {
+    run: () => [compared(RUN.join(' '), 0.6, SHORT_ROUNDS, (checkout) => seconds(checkout, RUN))],
+    readme: () => [compared("the README's command", 0.75, rounds, (checkout) => seconds(checkout, README))],
+    applications: () =>
+      APPLICATIONS.map((file) =>
+        compared(`a warm seed of ${file}`, 0.75, rounds, (checkout) => warmSeed(checkout, join(ROOT, file))),
+      ),
+  };
+  const chosen = (names ?? Object.keys(parts)).map((name) => parts[name] ?? exitWithUsage(USAGE));
+  // This fills the caches on disk.
+  for (const checkout of [other, ROOT]) campaign(checkout, 'raft/leader-crash', 1);
+  return chosen.flatMap((part) => part());
+}
+
+const { against, only, rounds } = settingsOrUsage(USAGE, () => {
+  const text = { type: 'string' } as const;
+  const { values } = parseArgs({ options: { against: text, only: { ...text, multiple: true }, rounds: text } });
+  const count = Number(values.rounds ?? 3);
+  if (!Number.isInteger(count) || count < 1)
+    throw new Error(`--rounds: expected a positive integer, got ${values.rounds}`);
+  return { ...values, rounds: count };
+});
+print(table(against === undefined ? besideNode() : besideCheckout(resolve(against), only, rounds)));

@@ -8,11 +8,18 @@ export interface TimedCommand {
   readonly stdout: string;
 }
 
-/** Runs the `splitbrain` command of a checkout. Status 1 means that it has found a violation. */
+/** With these variables, Node reads certificates or more code at every start, which would distort short commands. */
+const { NODE_EXTRA_CA_CERTS: _, NODE_OPTIONS: __, ...env } = process.env;
+
+/** Runs the `splitbrain` command of a checkout. */
 export function timedCommand(checkout: string, cwd: string, words: readonly string[]): TimedCommand {
+  return timedNode(cwd, [join(checkout, 'bin/splitbrain.js'), ...words]);
+}
+
+/** Status 1 is accepted, because it means that the command has found a violation. */
+export function timedNode(cwd: string, args: readonly string[]): TimedCommand {
   const before = childrenCpuMs();
-  const args = [join(checkout, 'bin/splitbrain.js'), ...words];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8', env });
   if (status !== 0 && status !== 1) throw new Error(`node ${args.join(' ')} exited with status ${status}: ${stderr}`);
   return { seconds: (childrenCpuMs() - before) / 1000, stdout };
 }

@@ -1,0 +1,9 @@
+name: computing
+summary: A server that computes heavily.
+nodes: [web]
+programs: ./computing.cjs
+client: ./client.js
+clients: { count: 2, start: 500ms, think: 100ms, operations: [{ request: read }, { request: write }] }
+until: 3s
+swarm: { families: [partition, link] }
+check: { consistency: linearizable, model: kv }

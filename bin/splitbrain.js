@@ -2,6 +2,7 @@
 // The launcher. It checks the Node version and the build, then loads the command from dist/cli. It uses only syntax
 // that old Node versions can parse, so that they print a clear message instead of a syntax error.
 
+const SCRIPT_LOADER = '../dist/workers/script-loader.cjs';
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 
 // Make NO_COLOR override FORCE_COLOR. Node would do the opposite, and print a warning in every thread.
@@ -27,7 +28,10 @@ if (major < 20 || (major === 20 && minor < 19) || (major === 21 && minor < 7)) {
 
 /** @param {string[]} argv */
 async function start(argv) {
-  const { existsSync, readFileSync } = await import('node:fs');
+  const nodeModule = await import('node:module');
+  // Importing `node:fs` would also load all its lazy parts.
+  const require = nodeModule.createRequire(import.meta.url);
+  const { existsSync, readFileSync } = require('node:fs');
   const root = new URL('../', import.meta.url);
   if (argv[0] === '--version' || argv[0] === '-V') {
     // Editors and scripts ask for the version often, so answer without loading anything else.
@@ -46,15 +50,31 @@ async function start(argv) {
     }
   }
 
-  // Node 22.1 and later can cache compiled code. Worker threads find the cache through the environment.
-  /** @type {unknown} */
-  const nodeModule = await import('node:module');
+  if (runsOnlyBuiltInCode(argv)) {
+    const loader = require(SCRIPT_LOADER).openLoader(argv[0]);
+    if (loader !== undefined) return void (process.exitCode = await loader.load(main).main(argv));
+  }
+
+  // Node 22.1 and later can cache a module's top-level code. Worker threads find the cache through the environment.
   const { enableCompileCache } = /** @type {{ enableCompileCache?: () => { directory?: string } }} */ (nodeModule);
   const { directory } = enableCompileCache?.() ?? {};
   if (directory !== undefined) process.env['NODE_COMPILE_CACHE'] = directory;
 
   const { main: run } = await import(main.href);
   process.exitCode = await run(argv);
+}
+
+/**
+ * True for a command such as `run raft/leader-crash`, which may use the faster loader. A user's file would import a
+ * second copy of the engine through Node's loader, and `--coverage` and Node's flags expect that loader too.
+ *
+ * @param {string[]} argv
+ */
+function runsOnlyBuiltInCode(argv) {
+  const [command = '', target = ''] = argv;
+  const isCatalogueName = /^[\w-]+(\/[\w-]+)+$/.test(target);
+  const needsNodeLoader = argv.includes('--coverage') || process.execArgv.length > 0;
+  return ['run', 'fuzz'].includes(command) && isCatalogueName && !needsNodeLoader;
 }
 
 /** @param {string} line */

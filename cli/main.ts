@@ -2,6 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
 import { withSourceLocations } from '../runner/input/loading/source-locations.js';
+import { activeLoader } from '../runner/workers/code-cache/active-loader.js';
 import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../runner/workers/passwords.js';
 import { RunawayHandler } from '../runner/workers/pool/executor.js';
 import { isDebugged } from '../runner/workers/pool/is-debugged.js';
@@ -19,6 +20,7 @@ import { addCommands } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { EXIT, type ExitCode } from './exit.js';
+import { OptimizerTuning } from './optimizer-tuning.js';
 import { MORE_OPTIONS } from './options.js';
 import { printInputError } from './print-input-error.js';
 
@@ -43,7 +45,8 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export async function main(argv: readonly string[]): Promise<number> {
   removePasswordFromEnvironment();
   const terminal = masking(terminalOf(process), argv);
-  const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')) });
+  const observer = new OptimizerTuning();
+  const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')), observer });
   const interrupt = new AbortController();
   let interruptedAt = 0;
   let ended = false;
@@ -86,6 +89,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   terminal.settle();
   for (const signal of SIGNALS) process.off(signal, onInterrupt);
   await pool.close();
+  if (status === EXIT.ok || status === EXIT.violation) activeLoader?.save();
   if (pool.terminating > 0) await exitWithThreads(status);
   return status;
 }

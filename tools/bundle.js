@@ -14,6 +14,7 @@ import { startUpChunks } from './start-up-chunks.js';
 import { styleSheets } from './style-sheets.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
+const resolve = { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } };
 
 /** The entry points of the package, the command and the workers: the source file for each path in `dist`. */
 function packageEntries() {
@@ -75,6 +76,18 @@ function writeLibraries() {
   });
 }
 
+/** Writes the loader that replaces Node's loader of ES modules, and removes the code that it has cached. */
+function writeScriptLoader() {
+  rmSync(`${root}dist/.code-cache`, { recursive: true, force: true });
+  return build({
+    cwd: root,
+    input: 'runner/workers/code-cache/script-loader.ts',
+    platform: 'node',
+    resolve,
+    output: { file: 'dist/workers/script-loader.cjs', format: 'cjs', strict: true, comments: { jsdoc: false } },
+  });
+}
+
 function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} */ files) {
   const moduleIds = files.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
   const notices = licenceNotices([...moduleIds, sqliteBinary]);
@@ -104,7 +117,7 @@ const bundler = await rolldown({
   plugins: [styleSheets],
   external:
     /^(@cfworker|@resvg|bullmq|commander|fast-check|fengari|immer|ioredis|jiti|playwright-core|seedrandom|simjs|sucrase|tinybench|vitest|xz-decompress)\b/,
-  resolve: { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } },
+  resolve,
   logLevel: 'warn',
   // Automatic merging would make commands load modules that they do not need.
   experimental: { chunkOptimization: false },
@@ -132,6 +145,7 @@ await bundler.close();
 if (!bench) {
   copyFileSync(sqliteBinary, `${root}dist/chunks/sqlite3.wasm`);
   await writeRequireEntries(output, root);
+  await writeScriptLoader();
   const libraries = await writeLibraries();
   writeLicences([...output, ...libraries.output]);
   writePublishedMaps(output);

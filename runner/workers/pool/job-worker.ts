@@ -1,6 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { hashActivity, loadActivity } from '../../../runtime/system/tool-activity.js';
 import { ReadRecorder } from '../../input/loading/read-recorder.js';
+import { activeLoader } from '../code-cache/active-loader.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
 import { SHARED, type WorkerMessage } from './jobs.js';
@@ -45,7 +46,11 @@ port.on('message', (job: RunningJob) => {
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
   recorder.begin(targets);
   void runJob(job, context).then(
-    (result) => post({ type: 'result', result }),
+    (result) => {
+      // The pool may terminate this thread as soon as it has the result. Choosing a planner compiles too little.
+      if (job.kind !== 'planner') activeLoader?.save();
+      post({ type: 'result', result });
+    },
     (error: unknown) => post({ type: 'error', error: serializeError(error) }),
   );
 });

@@ -19,6 +19,17 @@ const TERMINATE_MS = 500;
 
 type Settle = (value: unknown) => void;
 
+/**
+ * Follows the jobs of a pool's threads.
+ *
+ * @internal
+ */
+export interface JobObserver {
+  started(job: Job): void;
+  /** Called when a thread first runs a handler, which shows that it has loaded the scenario. */
+  announced(job: Job, handler: string): void;
+}
+
 /** The state that a pool shares with its workers. */
 interface PoolState {
   /** The number of threads that are running a job. */
@@ -28,6 +39,7 @@ interface PoolState {
   readonly closed: AbortSignal;
   readonly log: (text: string) => void;
   readonly warn: (text: string) => void;
+  readonly observer: JobObserver | undefined;
 }
 
 /**
@@ -74,8 +86,10 @@ class WatchedWorker {
       }
     }, POLL_MS);
     const onMessage = (message: WorkerMessage): void => {
-      if (message.type === 'announce') this.handlers.set(message.key, message.handler);
-      else if (message.type === 'progress') progress = message;
+      if (message.type === 'announce') {
+        this.handlers.set(message.key, message.handler);
+        pool.observer?.announced(job, message.handler);
+      } else if (message.type === 'progress') progress = message;
       else if (message.type === 'planned') planned = message;
       else if (message.type === 'printed') pool.log(message.text);
       else if (message.type === 'warning') pool.warn(message.text);
@@ -117,6 +131,7 @@ class WatchedWorker {
       settle(value);
     };
     pool.busy++;
+    pool.observer?.started(job);
     worker.on('message', onMessage).on('error', onError).on('exit', onExit).ref();
     pool.closed.addEventListener('abort', onClose);
     signal?.addEventListener('abort', onCancel);
@@ -164,6 +179,8 @@ function outputsOf(job: Job): string[] {
 export interface WorkerPoolOptions {
   /** Receives anything that protocol code prints. Default: discard it. */
   readonly onLog?: (text: string) => void;
+  /** @internal */
+  readonly observer?: JobObserver;
 }
 
 /**
@@ -196,13 +213,13 @@ export class WorkerPool implements Executor {
   private readonly state: PoolState;
   private inThread: Promise<InThreadRunner> | undefined;
 
-  constructor({ onLog = () => {} }: WorkerPoolOptions = {}) {
+  constructor({ onLog = () => {}, observer }: WorkerPoolOptions = {}) {
     const warnings = new Set<string>();
     const warn = (text: string): void => {
       if (!warnings.has(text)) onLog(`splitbrain: warning: ${text}\n`);
       warnings.add(text);
     };
-    this.state = { busy: 0, terminating: 0, closed: this.closing.signal, log: onLog, warn };
+    this.state = { busy: 0, terminating: 0, closed: this.closing.signal, log: onLog, warn, observer };
     setMaxListeners(0, this.closing.signal);
   }
 

@@ -1,7 +1,8 @@
 import { getHeapStatistics } from 'node:v8';
-import { Worker, type ResourceLimits } from 'node:worker_threads';
+import { Worker, type ResourceLimits, type WorkerOptions } from 'node:worker_threads';
 import type { UsageError } from '../../../engine/errors.js';
 import { addressSpaceError, addressSpaceLimit, addressSpaceUsed } from '../../../runtime/system/address-space.js';
+import { activeLoader } from '../code-cache/active-loader.js';
 
 const MIB = 2 ** 20;
 /** Under `ulimit -v`, a thread reserves this much for compiled code, instead of V8's much larger default. */
@@ -20,12 +21,7 @@ const withSmallHeap = new WeakSet<Worker>();
  */
 export function startThread(entry: URL, workerData: object): Worker {
   const resourceLimits = limitsOfNextThread();
-  const options = { workerData, resourceLimits };
-  // Threads inherit Node's flags. With `--input-type` (as in `node --input-type=module -e …`), Node does not accept a
-  // file as the entry point, so import the file from evaluated code instead.
-  const worker = process.execArgv.some((flag) => flag.startsWith('--input-type'))
-    ? new Worker(`import(${JSON.stringify(entry.href)})`, { eval: true, ...options })
-    : new Worker(entry, options);
+  const worker = newWorker(entry, { workerData, resourceLimits });
   if (resourceLimits.maxOldGenerationSizeMb !== undefined) withSmallHeap.add(worker);
   const started = (): void => {
     starting--;
@@ -33,6 +29,15 @@ export function startThread(entry: URL, workerData: object): Worker {
   };
   starting++;
   return worker.on('online', started).on('exit', started);
+}
+
+function newWorker(entry: URL, options: WorkerOptions): Worker {
+  if (activeLoader !== undefined) return activeLoader.startWorker(entry, options);
+  // Threads inherit Node's flags. With `--input-type` (as in `node --input-type=module -e …`), Node does not accept a
+  // file as the entry point, so import the file from evaluated code instead.
+  return process.execArgv.some((flag) => flag.startsWith('--input-type'))
+    ? new Worker(`import(${JSON.stringify(entry.href)})`, { eval: true, ...options })
+    : new Worker(entry, options);
 }
 
 /** Returns the error for a thread that has run out of memory, if `ulimit -v` had reduced its heap. */

@@ -7,6 +7,7 @@ import { loadChangesOf } from '../check/load-changes.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from './allowed-faults.js';
 import type { PlanRandom } from './plan-random.js';
+import { plannerOf } from './planner-version.js';
 import { slowestRoundTrip } from './time-scales.js';
 
 /**
@@ -100,7 +101,9 @@ export function faultPeriodOf(scenario: Scenario): Record<'limit' | 'last', Micr
   const { until, clients, recovery, progress = until / 5 } = scenario;
   const limit = Math.min(progress, until / 3);
   const end = recovery === undefined ? (clients?.stop ?? until) : lastCompleteStart(scenario) - recovery.within;
-  const lastChecked = Math.min(FAULT_PERIOD_MAX * until, end - limit);
+  // Earlier planners left at most a third of the run for the recovery, so a longer `progress` was seldom checked.
+  const recoveryTime = plannerOf(scenario) >= 5 ? progress : limit;
+  const lastChecked = Math.min(FAULT_PERIOD_MAX * until, end - recoveryTime);
   const warm = preparationEnd(clients);
   return { limit, last: Math.floor(Math.max(warm + FAULT_PERIOD_MIN * (until - warm), lastChecked)) };
 }

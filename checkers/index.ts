@@ -49,7 +49,7 @@ export {
 } from './consistency/levels.js';
 export type { Convergence } from './consistency/registers/convergence.js';
 export type { LevelEvidence } from './consistency/evidence.js';
-export type { Unjudged } from './consistency/level-checker.js';
+export type { Unjudged } from './consistency/finding.js';
 export { OnlineReads, READ_LEVELS, type ReadLevel } from './consistency/online-reads.js';
 export type { Staleness, StalenessBound } from './consistency/registers/staleness.js';
 

@@ -19,7 +19,9 @@ import {
   type ConsistencyLevel,
   type CurrentLevel,
 } from './levels.js';
-import { LevelChecker, type LevelOutcome, type Unjudged } from './level-checker.js';
+import type { Unjudged } from './finding.js';
+import { LevelChecker } from './level-checker.js';
+import type { LevelOutcome } from './level-outcome.js';
 import { registerHistory, RegisterHistory } from './registers/register-history.js';
 import { RepeatedValues } from './registers/repeated-values.js';
 import { measureElementStaleness } from './collections/stale-elements.js';

@@ -1,8 +1,7 @@
 import type { ShownOperation } from '../linearizability/verdict.js';
 import type { BudgetMeter } from '../budget.js';
 import type { Operation } from '../history/operation.js';
-import type { Finding, PatternName } from './finding.js';
-import type { Broken, Unjudged } from './level-checker.js';
+import type { Broken, Finding, PatternName, Unjudged } from './finding.js';
 import type { ConsistencyLevel } from './levels.js';
 import type { ClientHistory } from './client-history.js';
 import { CounterHistory } from './counters/counter-history.js';

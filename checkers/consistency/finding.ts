@@ -48,6 +48,18 @@ export interface Finding {
  */
 export type FindingResult = Finding | Exhausted | undefined;
 
+/** A violation that shows one of the bad patterns. */
+export interface Broken {
+  readonly finding: Finding;
+  readonly history: ClientHistory;
+}
+
+/**
+ * The reason why a level is undecided: either the budget ran out, or the history has too little information. `hidden`
+ * means that the verdict depends on which updates each read saw, which cannot be determined from the values returned.
+ */
+export type Unjudged = Exhausted | 'no-late-reads' | 'operations' | 'hidden';
+
 /** A mask that matches every kind of edge used by the consistency checks. */
 export const ANY_EDGE = WW | WR | RW | PROCESS;
 

@@ -1,6 +1,6 @@
 import type { History } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
-import type { BudgetMeter, Budget, Exhausted } from '../budget.js';
+import type { BudgetMeter, Budget } from '../budget.js';
 import { linearizable } from '../linearizability/linearizable.js';
 import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { append } from '../maps.js';
@@ -15,8 +15,8 @@ import type { ConsistencyOptions } from './consistency-options.js';
 import { eventual, strongConvergence } from './registers/convergence.js';
 import { CounterHistory } from './counters/counter-history.js';
 import { checkCounters } from './counters/counter-levels.js';
-import type { LevelEvidence } from './evidence.js';
-import type { Finding, FindingResult } from './finding.js';
+import type { Finding, FindingResult, Unjudged } from './finding.js';
+import type { LevelOutcome } from './level-outcome.js';
 import type { CurrentLevel, WeakLevel } from './levels.js';
 import { RegisterHistory } from './registers/register-history.js';
 import { RepeatedValues } from './registers/repeated-values.js';
@@ -27,33 +27,6 @@ import type { LongestOrder } from './sequential/sequential-search.js';
 import { checkStrictly } from './strict/strict-linearizability.js';
 import { sessionGuarantee } from './registers/session-guarantees.js';
 import { boundedStaleness, regular, safe } from './registers/staleness.js';
-
-/**
- * The reason why a level is undecided: either the budget ran out, or the history has too little information. `hidden`
- * means that the verdict depends on which updates each read saw, which cannot be determined from the values returned.
- */
-export type Unjudged = Exhausted | 'no-late-reads' | 'operations' | 'hidden';
-
-/** The result for one level: satisfied, undecided or violated. */
-export type LevelOutcome = 'ok' | Open | Broken | Unorderable;
-
-export interface Open {
-  readonly unjudged: Unjudged;
-  /** Set if a search for a total order ran out of budget. */
-  readonly longest?: LongestOrder;
-}
-
-/** A violation that shows one of the bad patterns. */
-export interface Broken {
-  readonly finding: Finding;
-  readonly history: ClientHistory;
-}
-
-/** A violation that a search for a total order has found. */
-export interface Unorderable {
-  /** Returns undefined for `linearizable`, whose evidence is in `LevelChecker.linearizability`. */
-  explain(): LevelEvidence | undefined;
-}
 
 /** These levels check each read separately against real time. */
 const PER_READ_LEVELS: ReadonlySet<WeakLevel> = new Set(['regular', 'safe', 'bounded-staleness']);

@@ -1,5 +1,5 @@
 import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency.js';
-import type { Unjudged } from '../consistency/level-checker.js';
+import type { Unjudged } from '../consistency/finding.js';
 import type { LevelEvidence } from '../consistency/evidence.js';
 import { consistencyLevels, currentName, type ConsistencyLevel } from '../consistency/levels.js';
 import { formatMillis } from '../format-time.js';

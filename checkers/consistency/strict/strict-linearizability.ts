@@ -5,7 +5,7 @@ import { partsOf } from '../../linearizability/parts.js';
 import type { Evidence, LinearizabilityResult } from '../../linearizability/verdict.js';
 import { counts, type AnyModel } from '../../models/model.js';
 import type { LevelEvidence } from '../evidence.js';
-import type { LevelOutcome, Open } from '../level-checker.js';
+import type { LevelOutcome, Open } from '../level-outcome.js';
 import { deadlinesOf, meetsDeadlines, searchWithDeadlines } from './deadlines.js';
 import { lateEffectEvidence } from './late-effect.js';
 

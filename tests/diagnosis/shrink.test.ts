@@ -14,7 +14,7 @@ import {
 } from '../../diagnosis/index.js';
 import { fuzzSeed } from '../../search/index.js';
 import { reproText } from '../../diagnosis/repro/repro-text.js';
-import type { Scenario } from '../../harness/index.js';
+import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 
@@ -31,14 +31,18 @@ function hostFor(scenario: Scenario): ShrinkHost {
   };
 }
 
+/** Some failures were chosen for their shapes, which only a frozen planner keeps. */
+const PLANNER_1 = { 'swarm.planner': '1' };
+
 async function shrunk(
   name: string,
   bug: string | undefined,
   seed: string,
   runsMax = 5_000,
+  settings: Settings = {},
 ): Promise<[Scenario, Repro, ShrinkState]> {
-  const scenario = scenarioNamed(name) as Scenario;
-  const { repro } = fuzzSeed(scenario, seed, { settings: {}, ...(bug && { bug }) });
+  const scenario = withSettings(scenarioNamed(name) as Scenario, settings);
+  const { repro } = fuzzSeed(scenario, seed, { settings, ...(bug && { bug }) });
   const small = await shrink(repro!, hostFor(scenario), { runsMax });
   return [scenario, repro!, small!];
 }
@@ -100,12 +104,18 @@ it.each(
   ].slice(0, SOAK),
 )('escapes a local minimum and reaches the reference size in %s', { timeout: 300_000 }, async (name, bug, seed) => {
   const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
-  const [, , { faults, operations }] = await shrunk(name, bug, seed);
+  const [, , { faults, operations }] = await shrunk(name, bug, seed, 5_000, PLANNER_1);
   expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
 });
 
 it('starts by switching to a seed that fails earlier', async () => {
-  const [scenario, found, { repro }] = await shrunk('raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4', 100);
+  const [scenario, found, { repro }] = await shrunk(
+    'raft/stormy-snapshots',
+    'trusts-log-behind-snapshot',
+    '4',
+    100,
+    PLANNER_1,
+  );
   expect(tryRepro(scenario, repro).at).toBeLessThan(tryRepro(scenario, found).at / 4);
 });
 
@@ -188,7 +198,7 @@ it('gives the same result and run count for any number of workers', async () => 
 });
 
 it('uses default choices before the recovery period, and random choices during it', async () => {
-  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750);
+  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750, PLANNER_1);
   expect(repro.others).toBe('dull');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
   const [peace] = readRepro(reproText(repro), 'small.json').interventions!;
@@ -199,6 +209,6 @@ it('uses default choices before the recovery period, and random choices during i
 });
 
 it('falls back to a seeded repro if it is stopped with hundreds of overrides', async () => {
-  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150);
+  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150, PLANNER_1);
   expect(repro.overrides).toBeUndefined();
 });

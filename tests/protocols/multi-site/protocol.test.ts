@@ -229,7 +229,7 @@ describe('the storms fail', () => {
 
   it.each([
     ['removes-by-value', 'No Lost Update', '2'],
-    ['ignores-right-origin', 'Strong Convergence', '5'],
+    ['ignores-right-origin', 'Strong Convergence', '6'],
   ])('with %s', (planted, property, seed) => {
     const sabotage = overridesNode<MultiSite>(() => ({ bug: (name) => name === planted }));
     expect(assertFailsWithoutGuarantee('multi-site/stormy', sabotage, [seed])).toBe(property);

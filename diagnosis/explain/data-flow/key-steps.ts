@@ -15,12 +15,9 @@ import { Dependencies } from './dependencies.js';
 import { behaviourFact, type Fact } from './fact.js';
 import { InvariantReads } from './invariant-reads.js';
 import { probe, type RunFacts } from './probe.js';
-import { recordSteps } from './recorded-steps.js';
+import { EXPLAINED_EVENTS_MAX, recordSteps } from './recorded-steps.js';
 import { StepHistory } from './step-history.js';
 import { symptomsOf } from './symptoms.js';
-
-/** The trace keeps every state of the run in memory, so longer runs are not traced. */
-export const EXPLAINED_EVENTS_MAX = 200_000;
 
 /** The result of tracing a failure backwards through data. */
 export interface DataFlow {

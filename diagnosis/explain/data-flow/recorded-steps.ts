@@ -10,6 +10,9 @@ import { WITH_STATES } from '../narrator.js';
 import { identityOf } from '../../../engine/byzantine/twin-names.js';
 import type { StepNode } from '../../../engine/nodes/step.js';
 
+/** The trace keeps every state of the run in memory, so longer runs are not traced. */
+export const EXPLAINED_EVENTS_MAX = 200_000;
+
 export type NodeState = { readonly durable: Plain; readonly volatile: Plain };
 
 /** One call of a handler, with everything that is needed to execute the call again. */

@@ -2,7 +2,7 @@ import type { HostServices } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { comparisonOf, type PageExplanation } from '../../../report/embed/page-explanation.js';
 import { keyFindingsOf } from '../../../diagnosis/explain/chain.js';
-import { EXPLAINED_EVENTS_MAX } from '../../../diagnosis/explain/data-flow/key-steps.js';
+import { EXPLAINED_EVENTS_MAX } from '../../../diagnosis/explain/data-flow/recorded-steps.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import { makeRepro } from '../../../diagnosis/repro/repro.js';
 import { runRepro } from '../../../diagnosis/repro/run-repro.js';

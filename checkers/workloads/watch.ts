@@ -164,8 +164,9 @@ class WatchRules {
   }
 }
 
-function nameOf({ f, id }: Operation): string {
-  return `operation ${id} (${f})`;
+/** Failures are grouped by their messages, so the request's name would split one cause into several. */
+function nameOf({ id }: Operation): string {
+  return `operation ${id}`;
 }
 
 function describeChange({ revision, key, value }: Change): string {

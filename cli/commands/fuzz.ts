@@ -61,6 +61,11 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .option('--full', FULL_HELP)
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
+    .option(
+      '--set-aside <repro>',
+      'search past failures that have the same cause as this one (repeatable)',
+      (file, before: string[] = []) => [...before, file],
+    )
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--pool <url>', POOL_HELP)
     .option(

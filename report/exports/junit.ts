@@ -65,8 +65,8 @@ function outcomeOf(report: FuzzReport): JunitProblem | null {
   return { element: 'error', type: 'undecided', message: lines[0] ?? 'undecided', lines };
 }
 
-function causeLines({ property, message, runs, seeds }: FuzzReport['causes'][number], report: FuzzReport): string[] {
-  const { seed, stack = [], reproduce, small } = report.failures.find((failure) => failure.seed === seeds[0])!;
+function causeLines({ property, message, runs, repro }: FuzzReport['causes'][number], report: FuzzReport): string[] {
+  const { seed, stack = [], reproduce, small } = report.failures.find((failure) => failure.repro === repro)!;
   return [
     `${property ?? 'violation'} in ${counted(runs, 'run')}, first seed ${seed}: ${message ?? ''}`,
     ...stack.map((frame) => `    ${formatFrame(frame)}`),

@@ -7,6 +7,7 @@ import {
   objects,
   reach,
   requestMatrix,
+  signature,
   stack,
   stalledRuns,
   strings,
@@ -41,6 +42,13 @@ export const fuzzShape = z.object({
     reproduce: z.string().describe('The command that reproduces the failure'),
     digest: z.string().nullable(),
     strategy: z.string().optional().describe('The search strategy that found the failure'),
+    signature: signature
+      .optional()
+      .describe('With --keep-going, the evidence about the cause. Only the first failures have it'),
+    isHidden: z
+      .boolean()
+      .optional()
+      .describe("True if it showed only without the faults behind the seed's first failure. Such failures come last"),
     added: added.optional(),
     small: z
       .object(small)
@@ -55,13 +63,16 @@ export const fuzzShape = z.object({
     repro: z.string().describe('The repro file of the first failure'),
     rows: strings.optional().describe('With model: self, the first rows that differ from the closest serial order'),
   }).describe(
-    'Failures grouped by cause. Two failures have the same cause if their property and message match, ignoring names and numbers',
+    'Failures grouped by cause. Failures are compared by their signatures, or else by their messages, ignoring names and numbers',
   ),
+  setAside: count
+    .optional()
+    .describe('The number of runs in which a failure with a cause from --set-aside was passed over'),
   failingAtMost: z
     .number()
     .nullable()
     .describe(
-      'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 runs, or with model: self',
+      'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 runs, if a failure was set aside, or with model: self',
     ),
   checked: objects({
     check: z.string(),

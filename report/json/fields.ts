@@ -25,6 +25,11 @@ export const digest = z
   .describe('A hash of everything that happened in the run. Identical runs have identical digests');
 export const marks = z.record(z.string(), count).describe('How many times each mark was reached');
 
+export const signature = z.object({
+  faults: strings.describe('The kinds of fault that the failure needs, each with its nodes'),
+  lines: objects({ file: z.string(), line: count }).describe('The suspect lines, with the most suspect first'),
+});
+
 export const stack = objects({
   function: z.string().optional(),
   file: z.string(),

@@ -45,10 +45,11 @@ export function fuzzScreen(
       ? paint('red', '✗')
       : report.verdict === 'undecided' || interrupted
         ? paint('magenta', '?')
-        : stalled.length + warnings.length > 0 || isIdle
+        : stalled.length + warnings.length > 0 || isIdle || report.setAside !== undefined
           ? paint('yellow', '!')
           : paint('green', '✓');
   const parts = [many(failed, 'failure')];
+  if (report.setAside !== undefined) parts.push(`${report.setAside} set aside`);
   if (undecided > 0) parts.push(`${undecided} undecided`);
   if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} stalled`);
   if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
@@ -62,7 +63,7 @@ export function fuzzScreen(
   ];
   const small = failed === shown ? failures[0]?.small : undefined;
   if (small !== undefined) lines[0] += paint('dim', `, ${shrunkText(small)}`);
-  if (failed > shown) lines.push(...causeLines(report, terminal));
+  if (failed > shown || report.causes.length > shown) lines.push(...causeLines(report, terminal));
   const isDetailed = isFull || failures.length === 0;
   if (isDetailed) lines.push(...strategyLines(report, terminal));
   const unwritten = failures.filter((failure) => failure.unwritten !== undefined);
@@ -83,7 +84,8 @@ export function fuzzScreen(
   if (failures.length === 0 || isSweep) lines.push(...checkLines(report, terminal));
   if (isDetailed) lines.push(...reachLines(report, terminal));
   lines.push(...codeCoverageLines(report.coverage, runs, terminal));
-  if (failures.length === 0 && !isUnchecked && !isIdle && !isSweep) lines.push(...failureBoundLines(report, terminal));
+  if (failures.length === 0 && !isUnchecked && !isIdle && !isSweep && report.setAside === undefined)
+    lines.push(...failureBoundLines(report, terminal));
   return lines.join('\n');
 }
 
@@ -127,20 +129,40 @@ function checkLines({ runs, checked, notChecked }: Omit<FuzzReport, 'campaign'>,
   return coverageLines(names, notChecked, terminal);
 }
 
-function causeLines({ causes }: Pick<FuzzReport, 'causes'>, terminal: Terminal): string[] {
-  const lines = causes
-    .slice(0, CAUSES_SHOWN_MAX)
-    .flatMap(({ property, message, runs, repro, rows = [] }, i) => [
-      ...prose(
-        i === 0 ? 'causes' : '',
-        `${many(runs, 'seed')}: ${message?.startsWith(`${property}: `) ? '' : `${property}: `}${shorten(message ?? '', MESSAGE_MAX)}`,
-        terminal,
-      ),
-      ...rows.map((row) => label('', shorten(row, ROW_MAX), terminal)),
-      label('', terminal.paint('dim', repro), terminal),
-    ]);
+function causeLines(
+  { causes, failures, failed }: Pick<FuzzReport, 'causes' | 'failures' | 'failed'>,
+  terminal: Terminal,
+): string[] {
+  const lines = causes.slice(0, CAUSES_SHOWN_MAX).flatMap(({ property, message, runs, repro, rows = [] }, i) => [
+    ...prose(
+      i === 0 ? 'causes' : '',
+      `${many(runs, 'seed')}: ${message?.startsWith(`${property}: `) ? '' : `${property}: `}${shorten(message ?? '', MESSAGE_MAX)}`,
+      terminal,
+    ),
+    ...rows.map((row) => label('', shorten(row, ROW_MAX), terminal)),
+    ...signatureLines(
+      failures.find((failure) => failure.repro === repro)!,
+      terminal,
+    ),
+    label('', terminal.paint('dim', repro), terminal),
+  ]);
   const more = causes.length - CAUSES_SHOWN_MAX;
-  return more <= 0 ? lines : [...lines, label('', `and ${more} more, in the same folder`, terminal)];
+  if (more > 0) lines.push(label('', `and ${more} more, in the same folder`, terminal));
+  const examined = failures.filter(({ signature, isHidden }) => signature !== undefined && !isHidden).length;
+  if (examined === 0) return lines;
+  const limit = examined < failed ? `${failed - examined} of the failures were grouped only by their messages; ` : '';
+  return [...lines, ...dimParagraph(`${limit}to search past a cause, add --set-aside with its repro`, 2, terminal)];
+}
+
+function signatureLines({ signature, isHidden }: FuzzReport['failures'][number], terminal: Terminal): string[] {
+  if (signature === undefined) return [];
+  const { faults, lines } = signature;
+  const parts = [
+    faults.length === 0 ? 'needs no fault' : `needs ${faults.join(' + ')}`,
+    ...lines.slice(0, 1).map(({ file, line }) => `suspect ${file}:${line}`),
+    ...(isHidden ? ['hidden by an earlier failure of its run'] : []),
+  ];
+  return prose('', parts.join('; '), terminal);
 }
 
 function failureBoundLines(

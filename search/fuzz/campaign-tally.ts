@@ -28,6 +28,8 @@ export interface CampaignTally {
    * the same cause.
    */
   readonly alike?: Readonly<Record<string, number>>;
+  /** The number of runs in which a failure was passed over, because its cause is known. Absent if there are none. */
+  readonly setAside?: number;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;
   readonly faults: FaultOutcome;
@@ -77,6 +79,7 @@ export class TallySum {
   /** The number of failed runs, including those that were not kept. */
   failed = 0;
   private events = 0;
+  private setAside = 0;
   private readonly undecided = new Map<string, UndecidedRuns>();
   private readonly stalled = new Map<string, UndecidedRuns>();
   private readonly warnings = new Map<string, WarnedRuns>();
@@ -121,6 +124,7 @@ export class TallySum {
     const { runs, events, undecided, stalled = [], failures, alike = {}, marks, faults, missed, checks = [] } = tally;
     this.runs += runs;
     this.events += events;
+    this.setAside += tally.setAside ?? 0;
     addByReason(this.undecided, undecided);
     addByReason(this.stalled, stalled);
     addWarnedRuns(this.warnings, tally.warnings ?? []);
@@ -147,6 +151,7 @@ export class TallySum {
       undecided: [...this.undecided.values()],
       ...(this.stalled.size > 0 && { stalled: [...this.stalled.values()] }),
       ...(this.warnings.size > 0 && { warnings: [...this.warnings.values()] }),
+      ...(this.setAside > 0 && { setAside: this.setAside }),
       failures: [...this.failures],
       alike: Object.fromEntries(this.alike),
       marks: Object.fromEntries([...this.marks].sort(([a], [b]) => (a < b ? -1 : 1))),

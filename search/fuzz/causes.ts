@@ -1,10 +1,28 @@
-import { groupBy } from '../../checkers/maps.js';
+import { definedFields, groupBy } from '../../checkers/maps.js';
 import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
+import type { ExaminedFailure } from '../../diagnosis/causes/failures-in-run.js';
+import { haveSameCause, type Signature, type SignedFailure } from '../../diagnosis/causes/signature.js';
+import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { campaignCause, type GroupedFailure } from '../../diagnosis/shrink/cause.js';
 import { FINDING_KINDS } from '../../harness/self/finding-kinds.js';
 
-/** Groups failures by cause, in the order in which the causes were first found. */
+/** The results of `failuresInRun`, by seed. */
+export type Examinations = Readonly<Record<string, readonly ExaminedFailure[]>>;
+
+/** A failure of a campaign, with the evidence about its cause if it was examined. */
+export interface CampaignFailure extends SeedOutcome {
+  readonly signature?: Signature;
+  /** True if the failure showed only after the faults behind the seed's first failure were removed. */
+  readonly isHidden?: boolean;
+}
+
+/** Examining a failure takes up to 500 runs, so it is done for the first failures, and the first of each message. */
+const EXAMINED_MAX = 12;
+const EXAMINED_EVENTS_MAX = 30_000;
+const MESSAGES_MAX = 5;
+
+/** Groups failures by their messages, in the order in which these were first found. */
 export function byCause<Failure extends GroupedFailure>(
   failures: readonly Failure[],
 ): (readonly [Failure, ...Failure[]])[] {
@@ -12,12 +30,68 @@ export function byCause<Failure extends GroupedFailure>(
   return [...causes.values()] as [Failure, ...Failure[]][];
 }
 
-/** Like `byCause`, but with the findings of `model: self` in the order of their harm. */
-export function byRankedCause<Failure extends GroupedFailure & Pick<SeedOutcome, 'finding'>>(
+/**
+ * Groups failures by their signatures. A failure without one joins the first failure with the same message. The groups
+ * are in the order in which they were found, except that the findings of `model: self` are in the order of their harm.
+ */
+export function byRankedCause<Failure extends CampaignFailure>(
   failures: readonly Failure[],
 ): (readonly [Failure, ...Failure[]])[] {
+  const groups: [Failure, ...Failure[]][] = [];
+  const byMessage = new Map<string, Failure[]>();
+  for (const failure of failures) {
+    const message = campaignCause(failure);
+    const isSame = (other: Failure): boolean => isSigned(failure) && isSigned(other) && haveSameCause(other, failure);
+    let group = isSigned(failure) ? groups.find((members) => members.some(isSame)) : byMessage.get(message);
+    if (group === undefined) groups.push((group = [failure]) as [Failure]);
+    else group.push(failure);
+    if (!byMessage.has(message)) byMessage.set(message, group);
+  }
   const rankOf = ({ finding }: Failure): number => FINDING_KINDS.findIndex((kind) => kind === finding?.kind);
-  return byCause(failures).sort(([a], [b]) => rankOf(a) - rankOf(b));
+  return groups.sort(([a], [b]) => rankOf(a) - rankOf(b));
+}
+
+function isSigned(failure: CampaignFailure): failure is CampaignFailure & SignedFailure {
+  return failure.signature !== undefined;
+}
+
+/** False for a run that hung or is not deterministic, which cannot be repeated. */
+export function isExaminable({ repro, digest, property }: SeedOutcome): boolean {
+  return repro !== null && digest !== null && property !== DETERMINISM;
+}
+
+/**
+ * Chooses the failures whose causes are examined. A shard chooses at least those that the whole campaign would choose
+ * among its seeds. A finding of `model: self` already names its cause.
+ */
+export function failuresToExamine(failures: readonly SeedOutcome[]): SeedOutcome[] {
+  const candidates = failures.filter((failure) => isExaminable(failure) && failure.finding === undefined);
+  const firsts = byCause(candidates).map(([first]) => first);
+  let events = 0;
+  const earliest = candidates
+    .slice(0, EXAMINED_MAX)
+    .filter((failure) => (events += failure.events) <= EXAMINED_EVENTS_MAX);
+  return [...new Set([...earliest, ...firsts.slice(0, MESSAGES_MAX)])];
+}
+
+/** Adds the signatures to the failures, and appends those hidden failures whose causes no seed has shown by itself. */
+export function withExaminations(failures: readonly SeedOutcome[], examinations: Examinations): CampaignFailure[] {
+  const found = new Map(failuresToExamine(failures).map((failure) => [failure, examinations[failure.seed] ?? []]));
+  const shown = failures.map((failure): CampaignFailure => {
+    const signature = found.get(failure)?.[0]?.signature;
+    return signature === undefined ? failure : { ...failure, signature };
+  });
+  const hidden = [...found].flatMap(([failure, [, ...behind]]) =>
+    behind.map((one): CampaignFailure => ({ ...replacedBy(failure, one), signature: one.signature, isHidden: true })),
+  );
+  return [...shown, ...byRankedCause([...shown, ...hidden]).flatMap((group) => (group[0].isHidden ? group : []))];
+}
+
+/** Returns the outcome of a seed with another failure of its run. */
+export function replacedBy(outcome: SeedOutcome, failure: ExaminedFailure): SeedOutcome {
+  const { cause: _, stack: __, finding: ___, ...run } = outcome;
+  const details = definedFields(failure, ['property', 'message', 'cause', 'stack', 'repro']);
+  return { ...run, ...details, digest: failure.repro.digest! };
 }
 
 /**

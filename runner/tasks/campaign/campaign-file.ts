@@ -4,6 +4,7 @@ import { UsageError } from '../../../engine/errors.js';
 import { PLANNER_SETTING } from '../../../harness/swarm/earlier-rules.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import type { CampaignState, SeedOutcome } from '../../../search/index.js';
+import type { Examinations } from '../../../search/fuzz/causes.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import {
   campaignName,
@@ -30,6 +31,8 @@ export class CampaignFile {
   readonly path: string;
   /** The files that the campaign's runs have read. */
   readonly readLog = new ReadLog();
+  /** The examined failures, beginning with those of the campaign that is being resumed. */
+  examined: Examinations = {};
   private savedAt = performance.now();
 
   constructor(
@@ -57,6 +60,7 @@ export class CampaignFile {
     if (changed.length > 0)
       throw new UsageError('resume', `cannot resume: ${someOf(changed)} changed after the saved runs`, START_AGAIN);
     this.key = this.keyToResume(found.key);
+    this.examined = found.examined ?? {};
     this.readLog.add(found.reads ?? {});
     return found;
   }
@@ -132,7 +136,8 @@ export class CampaignFile {
       changedFiles(existing.reads ?? {}).length === 0;
     const about = { format: CAMPAIGN_FORMAT, version: CAMPAIGN_VERSION, key: this.key } as const;
     const reads = this.key.code === undefined ? {} : { reads: this.readLog.reads };
-    const kept: StoredCampaign = { ...about, ...reads, isOver, seconds, tally };
+    const examined = Object.keys(this.examined).length === 0 ? {} : { examined: this.examined };
+    const kept: StoredCampaign = { ...about, ...reads, ...examined, isOver, seconds, tally };
     if (!isFurther) this.folder.attempt(() => writeDurably(this.path, `${JSON.stringify(kept)}\n`));
     this.savedAt = performance.now();
   }

@@ -7,6 +7,7 @@ import {
 import { VERSION } from '../../../harness/version.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import type { Settings } from '../../../harness/index.js';
+import type { SignedFailure } from '../../../diagnosis/causes/signature.js';
 import { namePart } from './repro-files.js';
 
 /** All the inputs that determine the results of a campaign. A campaign can be resumed only if its key is unchanged. */
@@ -28,6 +29,8 @@ export interface CampaignKey {
   readonly unrecordedRuntime?: number;
   readonly bug?: string;
   readonly settings: Settings;
+  /** The causes that `--set-aside` names. */
+  readonly setAside?: readonly SignedFailure[];
   /** The first seed. */
   readonly seed: string;
   readonly shard?: Shard;
@@ -82,6 +85,7 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
   if (bug !== wanted.bug) return `has ${bugText(bug)}, but ${bugText(wanted.bug)} was expected`;
   const [foundSettings, wantedSettings] = [settingsText(found, wanted), settingsText(wanted, found)];
   if (foundSettings !== wantedSettings) return `has ${foundSettings} instead of ${wantedSettings}`;
+  if (setAsideText(found) !== setAsideText(wanted)) return 'ran with other causes for --set-aside';
   if (seed !== wanted.seed) return `starts at seed ${seed}, not ${wanted.seed}`;
   if (shardDescription(shard) !== shardDescription(wanted.shard))
     return `is ${shardDescription(shard)}, not ${shardDescription(wanted.shard)}`;
@@ -126,6 +130,11 @@ function runtimeIn({ runtimeVersion, settings }: CampaignKey, other: CampaignKey
 /** Builds before the first release called themselves 0.1.0. Their keys record all that differs from 1.0.0. */
 function releaseOf(version: string): string {
   return version === '0.1.0' ? '1.0.0' : version;
+}
+
+function setAsideText({ setAside = [] }: CampaignKey): string {
+  const causes = setAside.map(({ property, cause, signature }) => JSON.stringify([property, cause, signature]));
+  return causes.sort().join();
 }
 
 function bugText(bug: string | undefined): string {

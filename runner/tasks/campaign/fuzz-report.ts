@@ -1,3 +1,5 @@
+import { definedFields } from '../../../checkers/maps.js';
+import { counted } from '../../../checkers/values.js';
 import { campaignGaps } from '../../../search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../search/fuzz/causes.js';
 import { concludedTotals, whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
@@ -31,32 +33,36 @@ export function fuzzReport(
     ...(bug === undefined ? {} : { bug }),
     verdict: failures.length > 0 ? 'violation' : undecided > 0 || isUnchecked ? 'undecided' : 'ok',
     ...{ runs, undecided, undecidedFor: tally.undecided, events, failed },
+    ...definedFields(tally, ['setAside']),
     ...(tally.stalled && { stalled: tally.stalled }),
     ...(tally.warnings && { warnings: tally.warnings.map((some) => ({ ...some, repro: { ...some.repro } })) }),
     ...(tally.matrix && { matrix: tally.matrix as FuzzReport['matrix'] }),
     failures: failures.map((failure) => {
-      const { seed, strategy, property, message, stack, file, unwritten, digest, repro } = failure;
+      const { seed, strategy, property, message, stack, file, unwritten, digest, repro, isHidden } = failure;
       const added = addedReport(repro ?? {});
       const shrunk = small.get(failure);
       return {
         ...{ seed, property, message, ...(stack !== undefined && { stack }), repro: file },
         ...(unwritten === undefined ? {} : { unwritten }),
         reproduce:
-          unwritten === undefined ? fileLines(file).reproduce : commandLine('fuzz', scenario, seed, settings, bug),
+          unwritten === undefined || isHidden
+            ? fileLines(file).reproduce
+            : commandLine('fuzz', scenario, seed, settings, bug),
         digest,
         ...(strategy !== undefined && { strategy }),
+        ...definedFields(failure, ['signature', 'isHidden']),
         ...(added === undefined ? {} : { added }),
         ...(shrunk === undefined ? {} : { small: shrunk }),
       };
     }),
     causes: byRankedCause(failures).map((alike) => {
-      const [{ property, message, file, finding }] = alike;
-      const seeds = alike.map(({ seed }) => seed);
-      const counted = seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);
+      const [{ property, message, file, finding, isHidden }] = alike;
+      const seeds = [...new Set(alike.map(({ seed }) => seed))];
+      const unstored = isHidden ? 0 : seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);
       return {
         property,
         message,
-        runs: seeds.length + counted,
+        runs: seeds.length + unstored,
         seeds,
         repro: file,
         ...(finding && { rows: finding.rows }),
@@ -65,13 +71,21 @@ export function fuzzReport(
     // Rule of three: with no failure in n runs, the failure rate for this fault distribution is below 3/n at 95%
     // confidence. The seeds of a matrix are a sweep, and no random sample.
     failingAtMost:
-      failures.length > 0 || isUnchecked || tally.matrix || decided < RULE_OF_THREE_RUNS_MIN ? null : 3 / decided,
+      failures.length > 0 || isUnchecked || tally.matrix || tally.setAside || decided < RULE_OF_THREE_RUNS_MIN
+        ? null
+        : 3 / decided,
     checked: checks
       .filter((one) => one.runs > 0 && !isRequestCoverage(one))
       .map(({ check, runs }) => ({ check, runs })),
     // Gaps matter only if the campaign found no failure.
-    notChecked: failures.length > 0 ? idle : [...idle, ...campaignGaps(tally, idle)],
+    notChecked: [...idle, ...setAsideGap(tally), ...(failures.length > 0 ? [] : campaignGaps(tally, idle))],
     ...(tally.reach && { reach: tally.reach }),
     ...{ marks, missed: tally.missed, faults, seconds },
   };
+}
+
+function setAsideGap({ setAside }: CampaignState['tally']): FuzzReport['notChecked'] {
+  if (setAside === undefined) return [];
+  const reason = `${counted(setAside, 'run')} failed with a cause that is set aside, and continued only without its faults`;
+  return [{ check: 'known causes', reason }];
 }

@@ -4,7 +4,7 @@ import type { FuzzReport } from '../../../report/json/campaign-reports.js';
 import { foundText, fuzzProgress } from '../../../report/text/fuzz-screen.js';
 import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../../harness/swarm/earlier-rules.js';
 import { runCampaign, type CampaignState } from '../../../search/fuzz/campaign.js';
-import { byCause, withCurrentMessages } from '../../../search/fuzz/causes.js';
+import { byCause, withCurrentMessages, withExaminations } from '../../../search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../defaults.js';
 import { checkFolder } from '../../input/files/files.js';
@@ -15,6 +15,7 @@ import { CampaignFile } from './campaign-file.js';
 import { CampaignFolder } from './campaign-folder.js';
 import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
 import { coverageOfCampaign } from './campaign-coverage.js';
+import { examineFailures, knownCauses } from './examine-failures.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
@@ -43,13 +44,15 @@ export interface FuzzOptions extends TaskOptions {
   readonly resume?: boolean;
   /** Continue after a failure, instead of stopping at the first. */
   readonly keepGoing?: boolean;
+  /** Repro files of known failures. A failure with the same cause is counted in `setAside`, and the search goes on. */
+  readonly setAside?: readonly string[];
   /** Whether to shrink failures. One failure is shrunk per distinct cause, for up to five causes. Default: true. */
   readonly shrink?: boolean;
   /** Write repros as commented YAML instead of JSON. */
   readonly yaml?: boolean;
   /** Measure which of the user's functions and branches run, and write `lcov.info` to `out`. */
   readonly coverage?: boolean;
-  /** Called for the first failure of each cause, in seed order, while the search goes on and before any shrinking. */
+  /** Called for the first failure with each message, in seed order, while the search goes on and before any shrinking. */
   readonly onFailure?: (failure: FuzzFailure) => void;
 }
 
@@ -78,6 +81,7 @@ const RULES = {
   out: rules.string,
   resume: rules.boolean,
   keepGoing: rules.boolean,
+  setAside: rules.paths,
   shrink: rules.boolean,
   yaml: rules.boolean,
   coverage: rules.boolean,
@@ -130,8 +134,15 @@ export function fuzzKnownFirst(
     const report = failureReporter(repros, options, task);
     const state = failing?.state ?? (await search(options, file, { repros, report }, onCluster(task)));
     report(state);
-    if (failing === null) file.save(state, !task.signal.aborted);
-    const failures = state.failures.map((failure) => repros.save(failure));
+    const save = (): void => {
+      if (failing === null) file.save(state, !task.signal.aborted);
+    };
+    save();
+    if (options.keepGoing === true && state.failed > 0 && !task.signal.aborted) {
+      file.examined = await examineFailures(state.failures, file.examined, task);
+      save();
+    }
+    const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
     const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const { writeErrors } = folder;
@@ -163,9 +174,10 @@ function failureReporter(repros: ReproFiles, options: FuzzOptions, task: Task): 
 
 async function keyOf(
   scenario: string,
-  { seed = '1', bug, set = {}, shard }: FuzzOptions,
-  { executor }: Task,
+  { seed = '1', bug, set = {}, shard, setAside }: FuzzOptions,
+  task: Task,
 ): Promise<CampaignKey> {
+  const { executor } = task;
   checkArgument('scenario', scenario, rules.string);
   if (scenario === '-')
     throw new UsageError(
@@ -181,7 +193,7 @@ async function keyOf(
   const key = campaignKey(scenario, await withPlantedBug(scenario, given), await programFiles(scenario, executor));
   // A worker loads the scenario, because its code may hang, and this thread could not reload it after a change.
   const versions = await executor.submit({ kind: 'planner', target: scenario, settings: key.settings });
-  return { ...key, ...versions };
+  return { ...key, ...versions, ...(setAside && { setAside: await knownCauses(setAside, task) }) };
 }
 
 /**

@@ -3,6 +3,7 @@ import type { MergeReport } from '../../../report/json/campaign-reports.js';
 import { PLANNER_VERSION } from '../../../harness/swarm/planner-version.js';
 import { mergedTally } from '../../../search/fuzz/campaign-tally.js';
 import { campaignState } from '../../../search/fuzz/campaign.js';
+import { withExaminations } from '../../../search/fuzz/causes.js';
 import { checkArgument, checkOptions, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER } from '../defaults.js';
 import { checkFolder } from '../../input/files/files.js';
@@ -56,13 +57,14 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const state = campaignState(tally, Math.max(...shards.map(({ seconds }) => seconds)));
   const folder = new CampaignFolder(out, onLog);
   const repros = new ReproFiles(folder, campaignName(key));
+  const examined = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.examined ?? {})));
   const present = new Set(shards.map((shard) => shard.place.shard));
   return {
     ...fuzzReport(
       // The report's commands must repeat the same faults, although the default planner may have changed.
       key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
       state,
-      tally.failures.map((failure) => repros.save(failure)),
+      withExaminations(tally.failures, examined).map((failure) => repros.save(failure)),
     ),
     ...coverageOfCampaign(tally, folder),
     interrupted: shards.some(({ isOver }) => !isOver),

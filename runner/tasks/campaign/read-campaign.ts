@@ -1,6 +1,14 @@
 import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
-import { reach, requestMatrix, stack, stalledRuns, storedRepro, warnedRuns } from '../../../report/json/fields.js';
+import {
+  reach,
+  requestMatrix,
+  signature,
+  stack,
+  stalledRuns,
+  storedRepro,
+  warnedRuns,
+} from '../../../report/json/fields.js';
 import { parseWith } from '../../../harness/schema/problems.js';
 import { readText } from '../../input/files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
@@ -58,6 +66,10 @@ export const failureShape = z.object({
   repro: storedRepro,
 });
 
+const signedFailure = failureShape
+  .pick({ property: true, message: true, cause: true, stack: true })
+  .extend({ signature });
+
 const campaign = z.object({
   format: z.literal(CAMPAIGN_FORMAT),
   version: z.literal([1, CAMPAIGN_VERSION]),
@@ -70,10 +82,12 @@ const campaign = z.object({
     unrecordedRuntime: z.int().min(1).optional(),
     bug: z.string().optional(),
     settings: z.record(z.string(), z.string()),
+    setAside: z.array(signedFailure).optional(),
     seed: z.string(),
     shard: z.object({ shard: count, of: z.int().min(1) }).optional(),
   }),
   reads: z.record(z.string(), z.string()).optional(),
+  examined: z.record(z.string(), z.array(signedFailure.extend({ repro: storedRepro }))).optional(),
   isOver: z.boolean(),
   seconds: z.number().min(0),
   tally: z.object({
@@ -84,6 +98,7 @@ const campaign = z.object({
     warnings: warnedRuns,
     matrix: requestMatrix,
     failures: z.array(failureShape),
+    setAside: count.optional(),
     alike: z.record(z.string(), count).optional(),
     marks,
     faults,

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Repro } from '../../../diagnosis/index.js';
-import type { SeedOutcome } from '../../../search/index.js';
+import type { CampaignFailure } from '../../../search/fuzz/causes.js';
 import { reproText } from '../../../diagnosis/repro/repro-text.js';
 import { reproYaml } from '../../../diagnosis/repro/repro-yaml.js';
 import { isScript, isYaml, readText, textIfReadable, writeAtomically, writeNew } from '../../input/files/files.js';
@@ -12,15 +12,17 @@ import { UsageError } from '../../../engine/errors.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { PACKAGE_URL } from '../../input/package-root.js';
 
-export interface SavedFailure extends SeedOutcome {
+export interface SavedFailure extends CampaignFailure {
   readonly file: string;
   /** The reason why the file could not be written. */
   readonly unwritten?: string;
 }
 
+type Written = Pick<SavedFailure, 'file' | 'unwritten'>;
+
 /** Writes each failure's repro as soon as it is found, so that it survives even if the campaign is killed. */
 export class ReproFiles {
-  private readonly saved = new Map<SeedOutcome, SavedFailure>();
+  private readonly saved = new Map<Repro, Written>();
 
   /** @param name the prefix of all file names */
   constructor(
@@ -30,16 +32,16 @@ export class ReproFiles {
   ) {}
 
   /** Returns the failure with its file name. If an earlier write failed, it is retried. */
-  save(failure: SeedOutcome): SavedFailure {
-    const known = this.saved.get(failure);
-    if (known !== undefined && known.unwritten === undefined) return known;
+  save(failure: CampaignFailure): SavedFailure {
+    const repro = failure.repro!;
+    const known = this.saved.get(repro);
     const file = join(this.folder.path, `${this.name}-${namePart(failure.seed)}${this.extension}`);
-    const saved = { ...failure, ...this.write(file, failure.repro!) };
-    this.saved.set(failure, saved);
-    return saved;
+    const written = known !== undefined && known.unwritten === undefined ? known : this.write(file, repro);
+    this.saved.set(repro, written);
+    return { ...failure, ...written };
   }
 
-  write(file: string, repro: Repro): Pick<SavedFailure, 'file' | 'unwritten'> {
+  write(file: string, repro: Repro): Written {
     let written = file;
     const unwritten = this.folder.attempt(() => (written = writeUnderFreeName(file, repro)));
     return unwritten === undefined ? { file: written } : { file, unwritten };

@@ -12,6 +12,7 @@ import {
 } from '../../workers/pool/executor.js';
 import type { Task } from '../task.js';
 import type { CampaignKey } from './campaign-key.js';
+import { pastKnownCauses } from './examine-failures.js';
 
 /**
  * The campaign stops once this many seeds have crashed their worker, because the problem is then unlikely to be
@@ -69,7 +70,7 @@ export class SeedRunner {
     try {
       const outcomes = await this.submit(some, isAlone);
       if (isAlone && outcomes.length > 0) this.cleared(first);
-      return outcomes;
+      return await this.pastKnownCauses(outcomes);
     } catch (error) {
       if (!isWorkerLost(error)) throw error;
 
@@ -82,6 +83,12 @@ export class SeedRunner {
       else this.recordCrash(seed, error);
       return this.run(seeds);
     }
+  }
+
+  private async pastKnownCauses(outcomes: readonly SeedOutcome[]): Promise<readonly SeedOutcome[]> {
+    const { setAside } = this.key;
+    if (setAside === undefined) return outcomes;
+    return Promise.all(outcomes.map((outcome) => pastKnownCauses(outcome, setAside, this.task)));
   }
 
   private async submit(seeds: readonly string[], isolated: boolean): Promise<readonly SeedOutcome[]> {

@@ -124,7 +124,7 @@ async function shrinkError(file: string, repro: Repro, { executor }: Task): Prom
   );
 }
 
-export function noFailure(file: string, to: 'shrink' | 'explain'): UsageError {
+export function noFailure(file: string, to: 'shrink' | 'explain' | 'set aside'): UsageError {
   return new UsageError(
     'no-failure',
     `${file} does not fail, so there is nothing to ${to}`,

@@ -1,4 +1,5 @@
 import type { CampaignState } from '../../../search/index.js';
+import type { Examinations } from '../../../search/fuzz/causes.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import type { CampaignKey } from './campaign-key.js';
 
@@ -16,6 +17,8 @@ export interface StoredCampaign extends Pick<CampaignState, 'tally' | 'seconds'>
   readonly key: CampaignKey;
   /** The files that the runs have read. Absent for a built-in scenario, and in files from earlier builds. */
   readonly reads?: FileReads;
+  /** With `--keep-going`, the failures that were examined after the search. */
+  readonly examined?: Examinations;
   /** False if the campaign is still running or was interrupted. */
   readonly isOver: boolean;
 }

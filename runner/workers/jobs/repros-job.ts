@@ -1,6 +1,7 @@
 import type { HostServices } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { eventInWords, tryRepro, writtenOut, type ShrinkOutcome, type Repro } from '../../../diagnosis/index.js';
+import { failuresInRun } from '../../../diagnosis/causes/failures-in-run.js';
 import { traceFailure } from '../../../diagnosis/explain/chain.js';
 import { confirmedDigest } from '../../../diagnosis/shrink/confirmed-digest.js';
 import type { Scenario } from '../../../harness/index.js';
@@ -9,7 +10,7 @@ import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import type { Job, JobResults } from '../pool/jobs.js';
 import { locatedSuspects, withSourceFiles } from './step-sources.js';
 
-type ReproJob = Extract<Job, { kind: 'repros' | 'write-out' | 'chain' | 'event' | 'confirm' }>;
+type ReproJob = Extract<Job, { kind: 'repros' | 'write-out' | 'chain' | 'causes' | 'event' | 'confirm' }>;
 
 /** Executes the jobs with which the shrinker and `explain` run repros. */
 export async function executeReproJob(
@@ -40,6 +41,10 @@ export async function executeReproJob(
         keySteps: withSourceFiles(keySteps),
         suspects: locatedSuspects(suspects),
       };
+    }
+    case 'causes': {
+      const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);
+      return failuresInRun(repro, { scenario, host, simulate: inMacrotask, locate: locatedSuspects }, job);
     }
     case 'event':
       return simulate(repro, (scenario) => eventInWords(scenario, repro, job.event, { host }));

@@ -101,6 +101,7 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'repros':
     case 'write-out':
     case 'chain':
+    case 'causes':
     case 'event':
     case 'confirm':
       return (await import('../jobs/repros-job.js')).executeReproJob(job, load, host);

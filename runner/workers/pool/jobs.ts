@@ -1,3 +1,5 @@
+import type { ExaminedFailure } from '../../../diagnosis/causes/failures-in-run.js';
+import type { SignedFailure } from '../../../diagnosis/causes/signature.js';
 import type { LoadTrial } from '../../../harness/experiment/load-trial.js';
 import type { PlannerVersion } from '../../../harness/swarm/planner-version.js';
 import type { StalenessBound } from '../../../checkers/index.js';
@@ -119,6 +121,13 @@ export type Job =
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
   | { readonly kind: 'write-out'; readonly repro: Repro }
   | { readonly kind: 'chain'; readonly repro: Repro; readonly isBrief?: boolean }
+  /** See `failuresInRun`. */
+  | {
+      readonly kind: 'causes';
+      readonly repro: Repro;
+      readonly failuresMax: number;
+      readonly known?: readonly SignedFailure[];
+    }
   /** Describes one event in a repro's run. */
   | { readonly kind: 'event'; readonly repro: Repro; readonly event: number }
   /** Runs a repro in both execution modes. */
@@ -288,6 +297,7 @@ export interface JobResults {
   repros: readonly ShrinkOutcome[];
   'write-out': WrittenOut;
   chain: CausalChain;
+  causes: ExaminedFailure[];
   event: PlacedEvent | null;
   /** The digest of the run, or null if the execution modes disagree. */
   confirm: string | null;

@@ -41,6 +41,7 @@ const JOBS: {
   repros: [({ repro }) => ({ repros: [repro] }), 'no-exceptions'],
   'write-out': [({ repro }) => ({ repro }), 'plan'],
   chain: [({ repro }) => ({ repro }), 'boom'],
+  causes: [({ repro }) => ({ repro, failuresMax: 1 }), 'boom'],
   event: [({ repro }) => ({ repro, event: 2 }), 'setTimeout'],
   confirm: [({ repro }) => ({ repro }), '"'],
   verify: [({ target }) => ({ target, ...ONE }), 'boom'],

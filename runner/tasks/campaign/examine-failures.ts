@@ -1,0 +1,62 @@
+import { haveSameCause, type SignedFailure } from '../../../diagnosis/causes/signature.js';
+import { DETERMINISM } from '../../../diagnosis/repro/determinism.js';
+import { UsageError } from '../../../engine/errors.js';
+import type { CampaignTally } from '../../../search/fuzz/campaign-tally.js';
+import { failuresToExamine, isExaminable, replacedBy, type Examinations } from '../../../search/fuzz/causes.js';
+import type { SeedOutcome } from '../../../search/index.js';
+import { mapInParallel, type Task } from '../task.js';
+import { readReproFile } from './repro-files.js';
+import { ignoreRunaway, noFailure } from './shrink.js';
+
+/** The number of failures that are sought in one run, and that are passed over in one run if their causes are known. */
+const FAILURES_MAX = 2;
+const SET_ASIDE_MAX = 8;
+
+/** @param earlier the results of the campaign that is being resumed */
+export async function examineFailures(
+  failures: readonly SeedOutcome[],
+  earlier: Examinations,
+  task: Task,
+): Promise<Examinations> {
+  const chosen = failuresToExamine(failures);
+  let done = 0;
+  const entries = await mapInParallel(chosen, task, async ({ seed, repro }) => {
+    const text = `finding the causes   ${done} of ${chosen.length} failures`;
+    task.progress({ stage: 'explain', done, total: chosen.length, text });
+    const job = { kind: 'causes', repro: repro!, failuresMax: FAILURES_MAX } as const;
+    const found = Object.hasOwn(earlier, seed) ? earlier[seed]! : await task.executor.submit(job).catch(ignoreRunaway);
+    done++;
+    return [seed, found ?? []] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** @throws UsageError if a file is not a repro of the scenario that fails */
+export async function knownCauses(files: readonly string[], { executor }: Task): Promise<SignedFailure[]> {
+  const causes: SignedFailure[] = [];
+  for (const file of files) {
+    const repro = await readReproFile(file);
+    if (repro.property === DETERMINISM)
+      throw new UsageError('option', `cannot set ${file} aside: without determinism, no other result can be trusted`);
+    const [failure] = await executor.submit({ kind: 'causes', repro, failuresMax: 1 });
+    if (failure === undefined) throw noFailure(file, 'set aside');
+    const { repro: _, stack: __, ...cause } = failure;
+    causes.push(cause);
+  }
+  return causes;
+}
+
+/** Replaces a failure that has a known cause with the failure that it hides, or else with a run that was set aside. */
+export async function pastKnownCauses(
+  outcome: SeedOutcome,
+  known: readonly SignedFailure[],
+  { executor }: Task,
+): Promise<SeedOutcome & Pick<CampaignTally, 'setAside'>> {
+  if (!isExaminable(outcome) || known.every(({ property }) => property !== outcome.property)) return outcome;
+  const job = { kind: 'causes', repro: outcome.repro!, failuresMax: SET_ASIDE_MAX, known } as const;
+  const found = (await executor.submit(job).catch(ignoreRunaway)) ?? [];
+  const other = found.find((failure) => !known.some((cause) => haveSameCause(cause, failure)));
+  if (other === found[0]) return outcome;
+  if (other !== undefined) return { ...replacedBy(outcome, other), setAside: 1 };
+  return { ...outcome, verdict: 'ok', property: null, message: null, repro: null, setAside: 1 };
+}

@@ -1,0 +1,110 @@
+import { describe, expect, it } from 'vitest';
+import { chainOf, makeRepro, type Suspect } from '../../diagnosis/index.js';
+import { defineProtocol, invariant, type Node } from '../../engine/index.js';
+import { defineScenario, runScenario, type Scenario } from '../../harness/index.js';
+import { locatedSuspects } from '../../runner/workers/jobs/step-sources.js';
+import { inMacrotask } from '../../runtime/index.js';
+import { scenarioOf } from '../runtime/programs.js';
+
+interface Copy {
+  durable: { version: number };
+  volatile: { updates: number };
+  messages: { Update: { version: number } };
+  timers: { write: void };
+}
+
+async function suspectsOf(scenario: Scenario, options: { readonly bug?: string } = {}): Promise<Suspect[]> {
+  const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1', ...options }), {}));
+  return locatedSuspects((await inMacrotask(() => chainOf(scenario, repro))).suspects!);
+}
+
+/** n1 sends versions 1, 2 and 3 to n2, and version 1 arrives last. */
+function copying(onUpdate: (node: Node<Copy>, version: number) => void): Scenario {
+  const protocol = defineProtocol<Copy>({
+    name: 'copy',
+    durable: () => ({ version: 0 }),
+    volatile: () => ({ updates: 0 }),
+    bugs: { 'accepts-older': { summary: 'Accepts an older version.', property: 'Latest', scenario: 'copy' } },
+    onStart: (node) => void (node.id === 'n1' && node.setTimer('write', 10_000)),
+    onTimer: {
+      write(node) {
+        node.broadcast({ type: 'Update', version: ++node.durable.version });
+        if (node.durable.version < 3) node.setTimer('write', 20_000);
+      },
+    },
+    onMessage: { Update: (node, { version }) => onUpdate(node, version) },
+    invariants: [
+      invariant<Copy, null>({
+        name: 'Latest',
+        says: 'In the end, every node has version 3.',
+        memory: () => null,
+        afterStep: () => null,
+        atEnd: (_, { nodes }) => (nodes[1]!.durable.version === 3 ? null : `n2 has ${nodes[1]!.durable.version}`),
+      }),
+    ],
+  });
+  const faults = [{ do: 'link', rule: { latency: '200ms' }, at: '5ms', for: '10ms' }] as const;
+  return defineScenario({ protocol, name: 'copy', summary: 'Copies a version.', nodes: 2, until: '1s', faults });
+}
+
+describe('the suspects of handlers', () => {
+  const storing = (acceptsOlder: (node: Node<Copy>) => boolean): Scenario =>
+    copying((node, version) => {
+      if (acceptsOlder(node) || version > node.durable.version) node.durable.version = version;
+    });
+
+  it('are the same whether a mistake is a planted bug or written into the code', async () => {
+    const planted = await suspectsOf(
+      storing((node) => node.bug('accepts-older')),
+      { bug: 'accepts-older' },
+    );
+    expect(planted).toEqual(await suspectsOf(storing(() => true)));
+    expect(planted[0]).toMatchObject({
+      says: 'reduces or clears version when n2 gets a late Update',
+      code: expect.stringContaining('node.durable.version = version') as string,
+    });
+  });
+
+  it('include the condition that stopped a step', async () => {
+    const suspects = await suspectsOf(
+      copying((node, version) => {
+        if (version !== node.durable.version + 1) return;
+        node.durable.version = version;
+      }),
+    );
+    expect(suspects.map(({ code }) => code)).toContain('if (version !== node.durable.version + 1) return;');
+  });
+});
+
+describe('the suspects of programs', () => {
+  it('name the line in a package that threw an error of a socket', async () => {
+    const files = {
+      'server.js': `require('net').createServer((s) => s.on('data', () => s.resetAndDestroy())).listen(1);`,
+      'node_modules/link/index.js': `module.exports = (host) => require('net').connect(1, host).on('error', (error) => {
+        throw error;
+      });`,
+      'app.js': `setTimeout(() => require('link')('n1').end('hello'), 10);`,
+    };
+    const define = { programs: { n1: 'server.js', n2: 'app.js' } };
+    const [first] = await suspectsOf(scenarioOf(files, { nodes: 2, define }));
+    expect(first).toMatchObject({
+      file: expect.stringContaining('node_modules/link/index.js') as string,
+      code: 'throw error;',
+    });
+  });
+
+  it('name the line whose file operation, made by a package, a crash undid', async () => {
+    const files = {
+      'node_modules/store/index.js': `const fs = require('fs');
+        module.exports = (text) => fs.mkdir('data', () => fs.writeFile('data/state', text, () => {}));`,
+      'app.js': `if (Date.now() % 86_400_000 > 100) throw new Error('the state is lost');
+        setTimeout(() => {
+          require('store')('saved');
+        }, 10);`,
+    };
+    const faults = [{ do: 'crash', target: 'n1', at: '100ms', for: '100ms' }] as const;
+    const define = { programs: { n1: 'app.js' } };
+    const suspects = await suspectsOf(scenarioOf(files, { nodes: 1, define, faults }));
+    expect(suspects[1]).toMatchObject({ says: 'changes a file before n1 crashes', code: "require('store')('saved');" });
+  });
+});

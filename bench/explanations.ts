@@ -63,7 +63,7 @@ async function score(repro: Repro, bug: string): Promise<Omit<Row, 'name' | 'gro
   return { step, hasStep: keySteps.some((link) => eventsOf(link).includes(step)), rank };
 }
 
-function eventsOf({ event, events = [] }: ChainLink & { readonly events?: readonly number[] }): number[] {
+function eventsOf({ event, events = [] }: ChainLink): number[] {
   return [event, ...events];
 }
 

@@ -68,11 +68,11 @@ describe('the suspects of handlers', () => {
   it('include the condition that stopped a step', async () => {
     const suspects = await suspectsOf(
       copying((node, version) => {
-        if (version !== node.durable.version + 1) return;
+        if (node.durable.version > 0) return;
         node.durable.version = version;
       }),
     );
-    expect(suspects.map(({ code }) => code)).toContain('if (version !== node.durable.version + 1) return;');
+    expect(suspects.map(({ code }) => code)).toContain('if (node.durable.version > 0) return;');
   });
 });
 

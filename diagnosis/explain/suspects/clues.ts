@@ -1,4 +1,5 @@
 import { isObject } from '../../../engine/drafts/container-draft.js';
+import { exp, ln } from '../../../engine/random/math.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import { produces } from '../data-flow/call-site.js';
 import type { Fact } from '../data-flow/fact.js';
@@ -39,16 +40,17 @@ export interface LineEvidence extends ExecutionEvidence {
 }
 
 /**
- * Each clue multiplies the odds of a step or a line by e^(weight × value). The weights were fitted to the bugs that
- * `npm run bench -- explanations` does not hold out, and rounded.
+ * Each clue multiplies the odds of a step or a line by e^(weight × value). Most weights were fitted to the bugs that
+ * `npm run bench -- explanations` does not hold out. A few are higher or lower, to prefer lines that say something.
  */
 type Clues<Evidence> = Readonly<Record<string, readonly [weight: number, value: (of: Evidence) => number | boolean]>>;
 
 export const STEP_CLUES: Clues<StepEvidence> = {
-  relevance: [1.2, ({ results }) => Math.log(results[0]!.weight)],
+  relevance: [1.2, ({ results }) => ln(results[0]!.weight)],
   restart: [1.5, isRestart],
   restartChangesDisk: [1.9, (of) => isRestart(of) && of.history.changedBy(of.step).some(isDurable)],
   lateOrDuplicate: [1.6, isLateOrDuplicate],
+  answersDuplicate: [0.7, answersDuplicate],
   rarity: [1.5, ({ alike }) => 1 / Math.sqrt(alike)],
   recency: [1, ({ step, history }) => step.event.id / history.steps.at(-1)!.event.id],
   losesTracedData: [0.7, (of) => of.results.some(({ fact }) => fact.paths?.some((path) => reduces(of, path)))],
@@ -56,13 +58,13 @@ export const STEP_CLUES: Clues<StepEvidence> = {
 };
 
 export const EXECUTION_CLUES: Clues<ExecutionEvidence> = {
-  length: [0.4, ({ execution }) => Math.log(execution.lines.length)],
+  length: [0.4, ({ execution }) => ln(execution.lines.length)],
   onlyWhenFailing: [1.4, (of) => of.execution.lines.some((line) => isOnlyWhenFailing({ ...of, line }))],
 };
 
 export const LINE_CLUES: Clues<LineEvidence> = {
-  frequency: [-0.9, ({ line, failing }) => Math.log(failing.stepsAt(line.key))],
-  sharedByHandlers: [-0.9, ({ line, failing }) => Math.log(failing.handlersAt(line.key))],
+  frequency: [-0.9, ({ line, failing }) => ln(failing.stepsAt(line.key))],
+  sharedByHandlers: [-0.9, ({ line, failing }) => ln(failing.handlersAt(line.key))],
   onlyWhenFailing: [0.7, isOnlyWhenFailing],
   afterResult: [-1.2, isAfterResult],
   leadsToResult: [0.3, ({ line, results }) => relevanceAmong(results, line.all, produces)],
@@ -78,7 +80,7 @@ export const LINE_CLUES: Clues<LineEvidence> = {
 };
 
 export function oddsOf<Evidence>(clues: Clues<Evidence>, evidence: Evidence): number {
-  return Math.exp(Object.values(clues).reduce((sum, [weight, value]) => sum + weight * Number(value(evidence)), 0));
+  return exp(Object.values(clues).reduce((sum, [weight, value]) => sum + weight * Number(value(evidence)), 0));
 }
 
 export function isRestart({ step: { event } }: StepEvidence): boolean {
@@ -86,7 +88,13 @@ export function isRestart({ step: { event } }: StepEvidence): boolean {
 }
 
 function isLateOrDuplicate({ step, history }: StepEvidence): boolean {
-  return history.isDuplicate(step) || history.isLate(step.event.name ?? '', history.latencyOf(step.event));
+  return history.isDisturbed(step) || answersDuplicate({ step, history });
+}
+
+/** True if the step changes state because of the second answer to a duplicated message. */
+export function answersDuplicate({ step, history }: Pick<StepEvidence, 'step' | 'history'>): boolean {
+  const sender = step.event.kind === 'deliver' ? history.causeOf(step.event) : undefined;
+  return sender !== undefined && history.isDuplicate(sender) && history.changedBy(step).length > 0;
 }
 
 export function isOnlyWhenFailing({ line, passing }: LineEvidence): boolean {

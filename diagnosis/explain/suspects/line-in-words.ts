@@ -1,6 +1,14 @@
 import type { Access, Effect } from '../data-flow/probe.js';
 import { produces } from '../data-flow/call-site.js';
-import { isAction, isOnlyWhenFailing, isRestart, lostPath, stopsStep, type LineEvidence } from './clues.js';
+import {
+  answersDuplicate,
+  isAction,
+  isOnlyWhenFailing,
+  isRestart,
+  lostPath,
+  stopsStep,
+  type LineEvidence,
+} from './clues.js';
 
 const FIELDS_MAX = 2;
 
@@ -45,5 +53,6 @@ function occasionOf(evidence: LineEvidence): string {
   if (kind !== 'deliver') return `runs ${step.title}`;
   const subject = step.title.startsWith('onResult') ? 'result' : name.replace('request:', '');
   if (history.isDuplicate(step)) return `gets a duplicate ${subject}`;
+  if (answersDuplicate(evidence) || history.firstTransmission(step) !== undefined) return `gets ${subject} again`;
   return history.isLate(name, history.latencyOf(step.event)) ? `gets a late ${subject}` : `gets ${subject}`;
 }

@@ -25,10 +25,12 @@ export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
 
 /** Like `withSourceFiles`, for suspects. */
 export function locatedSuspects(suspects: readonly Suspect[]): Suspect[] {
-  return suspects.map(({ file, line, column = 1, ...evidence }) => ({
+  const located = suspects.map(({ file, line, column = 1, ...evidence }) => ({
     ...withCode(locateFrame({ file, line, column })),
     ...evidence,
   }));
+  // The frames of a violation are already located, so only now can one of them turn out to equal another suspect.
+  return located.filter((one) => one === located.find(({ file, line }) => file === one.file && line === one.line));
 }
 
 function withCode({ file, line }: SourcePosition): SourcePosition {

@@ -150,5 +150,5 @@ function faultKindsIn(trace: TraceLog): string[] {
 }
 
 function sortedSet(texts: readonly string[]): string[] {
-  return [...new Set(texts)].sort();
+  return [...new Set(texts)].sort((a, b) => (a < b ? -1 : 1));
 }

@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { Workplace } from './workplace.js';
@@ -76,4 +77,20 @@ it('does not call a campaign clean if all its failures were set aside', async ()
   );
   expect(stdout).toMatch(/^! two\.mjs .* 0 failures, 2 set aside\n/);
   expect(stdout).toContain('known causes');
+});
+
+it('names the line in a package that threw an error of a socket', async () => {
+  mkdirSync(place.path('node_modules/link'), { recursive: true });
+  place.write(
+    'node_modules/link/index.js',
+    `module.exports = (host) => require('net').connect(1, host).on('error', (error) => {\n  throw error;\n});`,
+  );
+  place.write('n1.cjs', `require('net').createServer((s) => s.on('data', () => s.resetAndDestroy())).listen(1);`);
+  place.write('n2.cjs', `setTimeout(() => require('link')('n1').end('hello'), 10);`);
+  place.write(
+    'link.yaml',
+    '{ name: link, summary: A reset., nodes: 2, until: 1s, programs: { n1: n1.cjs, n2: n2.cjs } }',
+  );
+  const { stdout } = await place.run(['fuzz', 'link.yaml', '--runs', '1']);
+  expect(stdout).toMatch(/node_modules\/link\/index\.js:2 +throws at n2\n.*throw error;/);
 });

@@ -77,22 +77,6 @@ describe('the suspects of handlers', () => {
 });
 
 describe('the suspects of programs', () => {
-  it('name the line in a package that threw an error of a socket', async () => {
-    const files = {
-      'server.js': `require('net').createServer((s) => s.on('data', () => s.resetAndDestroy())).listen(1);`,
-      'node_modules/link/index.js': `module.exports = (host) => require('net').connect(1, host).on('error', (error) => {
-        throw error;
-      });`,
-      'app.js': `setTimeout(() => require('link')('n1').end('hello'), 10);`,
-    };
-    const define = { programs: { n1: 'server.js', n2: 'app.js' } };
-    const [first] = await suspectsOf(scenarioOf(files, { nodes: 2, define }));
-    expect(first).toMatchObject({
-      file: expect.stringContaining('node_modules/link/index.js') as string,
-      code: 'throw error;',
-    });
-  });
-
   it('name the line whose file operation, made by a package, a crash undid', async () => {
     const files = {
       'node_modules/store/index.js': `const fs = require('fs');

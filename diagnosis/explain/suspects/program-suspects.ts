@@ -66,8 +66,12 @@ function ofException(failing: FailingRepro): Suspect[] {
   ];
 }
 
-/** Repeats the run to find the `throw` of an error that has no program code in its stack. */
+/**
+ * Repeats the run to find the `throw` of an error that has no program code in its stack. That needs V8's debugger, which
+ * aborts a process of vitest on Node 24, so it is done only in our own workers. Only they have `progress`.
+ */
 function throwSite(event: number, { scenario, repro, options }: FailingRepro): readonly StackFrame[] {
+  if (options.host?.progress === undefined) return [];
   let site: readonly StackFrame[] = [];
   const report = (frames: readonly StackFrame[]): void => void (site = frames.length > 0 ? frames : site);
   const host = { ...options.host, throwReporter: (id: number) => (id === event ? report : undefined) };

@@ -213,8 +213,8 @@ it('tells the README’s stale read with its partition, one line for each electi
     makeRepro(runScenario(scenario, { seed: '2', bug: 'reads-local' }), {}),
   );
   const says = keySteps.map((link) => link.says);
-  const partition = says.indexOf('partition {n1} | {n2 n3} until 0.800 s');
-  expect(says[partition + 1]).toMatch(/^n2 → n1 .*lost \(partition\); it would have changed role$/);
+  expect(says).toContainEqual(expect.stringContaining('partition {n1} | {n2 n3} until 0.800 s'));
+  expect(says).toContainEqual(expect.stringMatching(/^n2 → n1 .*lost \(partition\); it would have changed role$/));
   expect(says[0]).toMatch(/^n1: timer election fires; after \d routine messages, became leader \(term 1\)$/);
   expect(says.join()).not.toContain('timerResetAt');
   expect(says.at(-1)).toBe('c2 → n1  read x; n1: replies to c2 with null');

@@ -11,6 +11,7 @@ const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 /** Files that hold the command line of another program, such as `redis-server` or `cargo`. */
 const OTHER_PROGRAM =
   /^runtime\/(javascript\/commands\/[\w-]+|services\/[\w-]+\/real[-/][\w-]+|wasm\/rust\/(asyncify|cargo-project))\.ts$/;
+const V8_FLAGS = 'cli/optimizer-tuning.ts';
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */
 const FLAG = /(?<![\w[-]|\w\()--[a-z][a-z\d-]+(?![\w-]|\.\w)/g;
@@ -43,7 +44,7 @@ it('finds a flag that does not exist, or belongs to another command', () => {
 
 it('every flag that a message names exists', () => {
   const unknown = [...readTree()]
-    .filter(([path]) => SOURCE.test(path) && !OTHER_PROGRAM.test(path))
+    .filter(([path]) => SOURCE.test(path) && !OTHER_PROGRAM.test(path) && path !== V8_FLAGS)
     .flatMap(([path, text]) =>
       text.split('\n').flatMap((line, at) => {
         if (!line.includes('--') || COMMENT.test(line)) return [];

@@ -170,6 +170,9 @@ function checkFault(fault: FaultInput, i: number): void {
     const needed = 'one of mark, sent, delivered or systemCall';
     throw new UsageError('fault-plan', `${what} has an empty trigger: "when" needs ${needed}`);
   }
+  if ((when?.file ?? when?.afterMark) !== undefined && when?.systemCall === undefined) {
+    throw new UsageError('fault-plan', `${what}: "file" and "afterMark" apply only to a systemCall`);
+  }
   if (when?.systemCall !== undefined && when.peer !== undefined) {
     throw new UsageError('fault-plan', `${what}: "peer" applies only to messages, and not to a systemCall`);
   }

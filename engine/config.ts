@@ -284,7 +284,7 @@ export interface HostServices {
    *
    * @internal
    */
-  onSystemCall?(node: string, call: SystemCall, time: Micros): void;
+  onSystemCall?(node: string, call: SystemCall, time: Micros, file: string | undefined): void;
   /** Called when a program, in the step of `event`, gets the data of several packets from one read of a socket. */
   onJoinedRead?(event: number, packets: number): void;
   /**

@@ -183,8 +183,8 @@ class PostStepHooks implements StepHooks {
     this.faults.flush();
   }
 
-  interrupts(node: Endpoint, call: SystemCall, event: EventId): boolean {
-    return this.faults.interrupts(node, call, event);
+  interrupts(node: Endpoint, call: SystemCall, event: EventId, file?: string): boolean {
+    return this.faults.interrupts(node, call, event, file);
   }
 
   needSync(node: Endpoint): void {

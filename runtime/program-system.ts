@@ -25,6 +25,7 @@ import { requestTermination, SIGTERM_STATUS, termination } from './javascript/gl
 import { processObject } from './javascript/globals/process-globals.js';
 import { SimulatedWorld } from './javascript/globals/simulated-world.js';
 import { Host, type Device, type DeviceClass } from './system/host.js';
+import { LeaderInference } from './system/leader-inference.js';
 import { TcpStack } from './system/net/tcp-stack.js';
 import { UdpStack } from './system/net/udp-stack.js';
 import type { ReadyEvent } from './javascript/process/backlog.js';
@@ -47,6 +48,8 @@ type AnyNode = Node<ProgramsShape>;
 /** A program that has failed in its first step this many times, and has never done anything else, is broken. */
 const FAILED_STARTS_MAX = 3;
 
+const INFERRED = 'the leader was inferred from the traffic, and may be wrong or late (declare logs.roles)';
+
 let entered: ProgramSystem | null = null;
 
 /** The hosts and processes of one run. In a composed system, each part that runs programs has its own table. */
@@ -59,6 +62,8 @@ export class ProgramSystem implements OperatingSystem {
   private readonly tables: ProgramTable[] = [];
   /** The number of processes of each host that have failed in their first step. */
   private readonly failedStarts = new Map<Host, number>();
+  /** The inference that each node shares with its peers, by the index of its machine. */
+  private readonly inferences: (LeaderInference | undefined)[] = [];
   /** The processes whose latest step has taken time. */
   private readonly stalled = new WeakSet<SimulatedProcess>();
   /** The devices that exchange packets, by the `via` field of their packets. */
@@ -122,6 +127,7 @@ export class ProgramSystem implements OperatingSystem {
     const process = this.spawn(machine, program);
     this.tables[machine.index] = table;
     table.configure(process.host);
+    if (process.host.starts === 1) this.shareInference(machine, table);
     Object.assign(this.devices, ...table.all.map(({ devices }) => devices));
     process.local(portsOf).requests = table.requests;
     this.nodeStep(node, () => void load(process, program));
@@ -134,7 +140,12 @@ export class ProgramSystem implements OperatingSystem {
   }
 
   deliver(node: AnyNode, packet: Packet, from: string): void {
-    this.nodeStep(node, (process) => this.handOver(process, packet, this.cluster.machine(from)!));
+    const sender = this.cluster.machine(from)!;
+    const inference = this.inferences[sender.index];
+    const isBetweenPeers =
+      inference !== undefined && inference === this.inferences[this.cluster.machine(node.id)!.index];
+    if (isBetweenPeers && 'data' in packet) inference.count(from, node.id, this.cluster.now());
+    this.nodeStep(node, (process) => this.handOver(process, packet, sender));
   }
 
   wake(node: AnyNode, key: string): void {
@@ -223,6 +234,7 @@ export class ProgramSystem implements OperatingSystem {
     if (process?.end?.kind === 'killed') node.print(`${process.end.note}\n`);
     process?.dispose();
     this.processes[node.index] = undefined;
+    this.inferences[node.index]?.crashed(node.name);
     host.isPowered = scope === 'process';
     for (const device of host.devices) device.crashed?.(scope);
   }
@@ -237,6 +249,16 @@ export class ProgramSystem implements OperatingSystem {
 
   damage(node: Machine, how: DiskDamage, file: string | undefined): string | null {
     return this.hostOf(node).device(FileSystem).damage(how, file);
+  }
+
+  /** Nodes that run the same program may have a leader. It takes three of them to tell it from a follower. */
+  private shareInference(machine: Machine, table: ProgramTable): void {
+    const program = table.programOf(machine.name);
+    const hasRoles = program.isService === true || table.logRules.some(({ role }) => role !== undefined);
+    if (hasRoles || !this.cluster.rules.inferredLeader || this.inferences[machine.index] !== undefined) return;
+    const peers = machine.members().filter((name) => table.programOf(name).name === program.name);
+    const inference = peers.length >= 3 ? new LeaderInference() : undefined;
+    for (const name of peers) this.inferences[this.cluster.machine(name)!.index] = inference;
   }
 
   private spawn(machine: Machine, program: StartableProgram): SimulatedProcess {
@@ -268,7 +290,7 @@ export class ProgramSystem implements OperatingSystem {
     table.flush();
     // The new state, or the end of the process, shows in the step that follows the stall.
     if (process.host.machine.isStalled() && process.end?.kind !== 'refusal') return void this.stalled.add(process);
-    expose(node, process);
+    expose(node, process, this.inferences[index]);
     const end = process.end as ProcessEnd | null;
     if (end === null || end.kind === 'killed') return;
     const { isRequested } = process.local(termination);
@@ -358,10 +380,15 @@ function familyOf(root: SimulatedProcess): SimulatedProcess[] {
 }
 
 /** Shows the merged states that the node's processes expose. They take precedence over the role in its output. */
-function expose(node: AnyNode, root: SimulatedProcess): void {
+function expose(node: AnyNode, root: SimulatedProcess, inference: LeaderInference | undefined): void {
   const merged = { ...root.host.logReader?.role };
   const exposing = familyOf(root).filter((one) => one.local(exposers).length > 0);
-  if (exposing.length === 0 && root.host.logReader !== undefined) update(node.volatile, merged);
+  if (exposing.length === 0) {
+    // An inferred role would make the exposed states of equal replicas differ, so only programs without any get one.
+    const isLeader = inference?.leader === node.id;
+    if (isLeader) root.host.machine.reportNotChecked('roles', INFERRED);
+    if (inference ?? root.host.logReader) update(node.volatile, isLeader ? { role: 'leader' } : merged);
+  }
   for (const process of exposing) {
     if (process !== root && root.end !== null) return;
     process.step(() => {

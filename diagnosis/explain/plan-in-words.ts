@@ -64,13 +64,14 @@ export function operationInWords({ client, request, args, target, at }: Scripted
 }
 
 /** Describes a trigger: `the 2nd truncated-log of n1`, `the first delivery of Prepare at n2`. */
-function triggerInWords({ mark, sent, delivered, systemCall, node, nth = 1, from = 0 }: Trigger): string {
+function triggerInWords(when: Trigger): string {
+  const { mark, sent, delivered, systemCall, file, afterMark, node, nth = 1, from = 0 } = when;
   const call = systemCall && (systemCall === ANY_SYSTEM_CALL ? 'system call' : `${systemCall} call`);
   const own = call ?? (mark === ANY_MARK ? 'mark' : mark);
   const event = own ?? (sent === undefined ? `delivery of ${delivered}` : `send of ${sent}`);
   const where = node === undefined ? '' : ` ${own === undefined ? 'at' : 'of'} ${selectorInWords(node)}`;
   const since = from === 0 ? '' : ` since ${formatDuration(from)}`;
-  return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
+  return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${[file && ` on ${file}`, afterMark && ` after ${afterMark}`].join('')}${since}`;
 }
 
 /**

@@ -180,8 +180,9 @@ export class FaultDriver {
   }
 
   /** Reports a system call that a node is about to make. Returns true if a fault kills the node instead. */
-  interrupts(node: Endpoint, call: SystemCall, event: EventId): boolean {
-    return (this.isInterrupting = this.triggers.noticeCall(node, call, event, (fault) => this.killedBy(fault, node)));
+  interrupts(node: Endpoint, call: SystemCall, event: EventId, file?: string): boolean {
+    const killed = (fault: Fault): string[] => this.killedBy(fault, node);
+    return (this.isInterrupting = this.triggers.noticeCall(node, call, file, event, killed));
   }
 
   /** Returns the nodes that a fault would kill at once, if an event at `subject` triggered it now. */

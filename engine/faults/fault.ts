@@ -48,6 +48,10 @@ export interface Trigger {
    * or restarts that node at once, the call and the rest of its step do not happen.
    */
   readonly systemCall?: SystemCall | '*';
+  /** With `systemCall`: counts only calls that change a file with this name, in which `*` stands for any characters. */
+  readonly file?: string;
+  /** With `systemCall`: counts only the calls of nodes that have recorded this mark since `from`. */
+  readonly afterMark?: string;
   /** Counts only events at these nodes. */
   readonly node?: NodeSelector;
   /** Counts only messages sent to or received from these nodes. */

@@ -5,6 +5,7 @@ import { ANY_MESSAGE } from '../programs/operating-system.js';
 import { ANY_SYSTEM_CALL, type SystemCall } from '../programs/system-calls.js';
 import { KIND, NONE } from '../trace/log.js';
 import type { Fault, Trigger } from './fault.js';
+import { matchesFile } from './file-pattern.js';
 import { resolveTarget, type TargetContext } from './resolve-target.js';
 import { targeted } from './target-key.js';
 
@@ -53,6 +54,8 @@ export class Triggers {
   private readonly awaitingCalls: Armed[] = [];
   /** The system calls of the latest instant that had any, counted by node and kind. */
   private readonly latestCalls = { time: -1, counts: new Map<string, number>() };
+  /** The time of each node's latest mark of each name, while a fault waits for a system call. */
+  private readonly markedAt = new Map<string, number>();
   private isDisarmed = false;
 
   constructor(
@@ -87,17 +90,23 @@ export class Triggers {
 
   /**
    * Handles a system call that a node is about to make.
+   * @param file the name of the file that the call changes, if it changes one
    * @param killed returns the nodes that a fault would kill at once
    * @returns true if a fault kills the node instead. That fault is the first in `fired`.
    */
-  noticeCall(node: Endpoint, call: SystemCall, event: EventId, killed: (fault: Fault) => readonly string[]): boolean {
+  noticeCall(
+    node: Endpoint,
+    call: SystemCall,
+    file: string | undefined,
+    event: EventId,
+    killed: (fault: Fault) => readonly string[],
+  ): boolean {
     if (this.awaitingCalls.length === 0) return false;
     const name = this.kernel.endpointName(node);
     const nth = this.countCall(`${name} ${call}`);
     for (const armed of this.awaitingCalls) {
       const { fault, number } = armed;
-      const { systemCall } = fault.when!;
-      if ((systemCall !== call && systemCall !== ANY_SYSTEM_CALL) || !this.fires(armed, node, NONE)) continue;
+      if (!this.awaitsCall(armed, node, call, file) || !this.fires(armed, node, NONE)) continue;
       const target = killed(fault);
       // A random selector must not be resolved again: it might now select the node, whose step has not been interrupted.
       const resolved = target.length === 0 ? fault : (targeted({ ...fault, target }) as Fault);
@@ -110,6 +119,13 @@ export class Triggers {
       this.fired.push(fired);
     }
     return false;
+  }
+
+  private awaitsCall({ fault, from }: Armed, node: Endpoint, call: SystemCall, name: string | undefined): boolean {
+    const { systemCall, file, afterMark } = fault.when!;
+    if (systemCall !== call && systemCall !== ANY_SYSTEM_CALL) return false;
+    if (file !== undefined && (name === undefined || !matchesFile(file, name))) return false;
+    return afterMark === undefined || (this.markedAt.get(`${node} ${afterMark}`) ?? -1) >= from;
   }
 
   private countCall(key: string): number {
@@ -127,6 +143,8 @@ export class Triggers {
     else if (kind === KIND.deliver) waiting = this.byName.delivered[name] ??= this.waitingFor('delivered', name);
     else if (kind === KIND.mark) waiting = this.byName.mark[name] ??= this.waitingFor('mark', name);
     else return;
+    if (kind === KIND.mark && this.awaitingCalls.length > 0)
+      this.markedAt.set(`${node} ${this.kernel.types.text(name)}`, this.kernel.now);
     for (const armed of waiting) {
       if (!this.fires(armed, node, peer)) continue;
       const [from, to] = kind === KIND.send ? [node, peer] : [peer, node];

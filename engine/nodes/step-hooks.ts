@@ -7,7 +7,7 @@ export interface StepHooks {
   /** Called after each step, to check invariants, delay a slow node and inject triggered faults. */
   afterStep(node: Endpoint, event: EventId): void;
   /** Called before a system call of a program. Returns true if a fault kills the node there. */
-  interrupts(node: Endpoint, call: SystemCall, event: EventId): boolean;
+  interrupts(node: Endpoint, call: SystemCall, event: EventId, file?: string): boolean;
   /** Called when a step changed durable state that must be synced. */
   needSync(node: Endpoint): void;
   /** Called for `node.sync`. The token is passed back when the sync completes. */

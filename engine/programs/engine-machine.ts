@@ -178,10 +178,10 @@ export class EngineMachine implements Machine {
     });
   }
 
-  isKilledBefore(call: SystemCall): boolean {
+  isKilledBefore(call: SystemCall, file?: string): boolean {
     if (this.isClient) return false;
-    this.kernel.config.host?.onSystemCall?.(this.name, call, this.kernel.now);
-    return this.context.parts.hooks.interrupts(this.index, call, this.context.cause);
+    this.kernel.config.host?.onSystemCall?.(this.name, call, this.kernel.now, file);
+    return this.context.parts.hooks.interrupts(this.index, call, this.context.cause, file);
   }
 
   syncTime(): Micros | null {

@@ -34,7 +34,7 @@ export type Packet = { readonly type: string } & Readonly<Record<string, Plain>>
 export type Decoded = {
   /** A more specific label than the packet's `type`. Traces show it, and faults can select the packet by either. */
   readonly label?: string;
-  readonly messages: readonly Readonly<DecodedMessage>[];
+  readonly messages?: readonly Readonly<DecodedMessage>[];
 };
 
 /** Tells the packets of programs from the requests and replies that the engine creates, which have no `type` field. */
@@ -120,8 +120,9 @@ export interface Machine {
   /**
    * Announces a system call, during a step. If it returns true, neither the call nor the rest of the step may have an
    * effect, and the node crashes when the step returns.
+   * @param file the name of the file or directory that the call changes, without its path
    */
-  isKilledBefore(call: SystemCall): boolean;
+  isKilledBefore(call: SystemCall, file?: string): boolean;
   /** Draws the duration of a disk sync, or returns null if neither the scenario nor a fault sets one. */
   syncTime(): Micros | null;
   /** True if the scenario or a fault sets the duration of syncs. Unlike `syncTime`, it draws nothing. */

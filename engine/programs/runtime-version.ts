@@ -42,6 +42,10 @@ const INTRODUCED_IN = {
   standbyRestarts: 5,
   /** If no request has a key, `$seen` is the client's last result. Otherwise, it is always null then. */
   keylessSeen: 5,
+  /** The messages of an unknown text protocol are labelled with their first word. */
+  firstWordLabels: 5,
+  /** Programs that declare no roles have a leader that is inferred from their traffic. */
+  inferredLeader: 5,
   /** The shell and psql give the results of the real ones, or refuse. */
   exactShell: 5,
   /** The HTTP stand-in records all values of a repeated key in a query or a form. Otherwise, it keeps the last. */

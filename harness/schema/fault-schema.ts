@@ -32,6 +32,8 @@ const trigger = z.strictObject({
     .enum([...SYSTEM_CALLS, ANY_SYSTEM_CALL])
     .optional()
     .describe('Triggers when a program is about to make such a call, which a crash then prevents; * matches any call'),
+  file: name.optional().describe('With systemCall: only calls that change a file with this name, such as *.snap'),
+  afterMark: name.optional().describe('With systemCall: only the calls of nodes that have recorded this mark'),
   node: selector.optional(),
   peer: selector.optional(),
   nth: count.optional().describe('Triggers on the nth matching event, counting from 1. Default: 1'),

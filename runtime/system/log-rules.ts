@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/errors.js';
+import type { Machine } from '../../engine/programs/operating-system.js';
 import type { Plain } from '../../engine/protocol/shape.js';
-import type { Host } from './host.js';
 
 /** Regular expressions that turn the lines which nodes print into roles and marks. */
 export interface LogPatterns {
@@ -18,6 +18,13 @@ export interface LogRule {
   readonly pattern: RegExp;
   readonly mark: string;
   readonly role?: string;
+}
+
+/** The parts of a `Host` that its reader needs. */
+interface LoggingHost {
+  readonly machine: Machine;
+  readonly logReader: LogReader | undefined;
+  resolve(name: string): LoggingHost | undefined;
 }
 
 /** Only the beginning of a longer line is searched. */
@@ -58,7 +65,7 @@ export class LogReader {
   private readonly unfinished = new WeakMap<object, string>();
 
   constructor(
-    private readonly host: Host,
+    private readonly host: LoggingHost,
     private readonly rules: readonly LogRule[],
   ) {}
 

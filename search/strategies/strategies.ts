@@ -4,6 +4,7 @@ export { barrier } from './barrier/barrier.js';
 export { chaos } from './chaos/chaos.js';
 export { dense } from './dense/dense.js';
 export { endAtCrash } from './end-at-crash/end-at-crash.js';
+export { interrupt } from './interrupt/interrupt.js';
 export { outlast } from './outlast/outlast.js';
 export { overtake } from './overtake/overtake.js';
 export { phases } from './phases/phases.js';

@@ -80,7 +80,7 @@ export class Descriptors {
 
   /** Announces a call on an inode; see `SimulatedProcess.beginCall`. */
   beginCall(call: SystemCall, inode: Inode): boolean {
-    return this.process.beginCall(call, inode.entry?.name ?? 'of an unnamed file');
+    return this.process.beginCall(call, inode.entry?.name ?? 'of an unnamed file', inode.entry?.name ?? '');
   }
 
   close(fd: number): void {

@@ -147,7 +147,7 @@ export class PathCalls {
     for (const [{ parent }] of updates) parent.requireAccess(constants.W_OK);
     for (const [{ path }] of updates) trackAccess(process, path, 'write');
     const names = updates.map(([{ name }]) => name).reverse();
-    if (process.beginCall(call, names.join(' → ')))
+    if (process.beginCall(call, names.join(' → '), names.at(-1)))
       this.tree.change(description, updates, process.host.cluster.now(), process.wallMs());
   }
 }

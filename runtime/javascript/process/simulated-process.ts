@@ -148,11 +148,12 @@ export class SimulatedProcess extends Process {
    * JavaScript cannot be stopped, so `finally` blocks and queued promise callbacks still run after the process has ended.
    *
    * @param subject the file or the peer, for explanations
+   * @param file the name of the file that the call changes, for triggers
    * @returns false if the process has ended, so that the call must have no effect
    */
-  beginCall(call: SystemCall, subject: string): boolean {
+  beginCall(call: SystemCall, subject: string, file?: string): boolean {
     if (this.end !== null) return false;
-    if (running.process !== this || !this.host.machine.isKilledBefore(call)) {
+    if (running.process !== this || !this.host.machine.isKilledBefore(call, file)) {
       this.lastCall = [call, subject];
       return true;
     }

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Decoded } from '../../../engine/programs/operating-system.js';
 import type { Payload } from '../net/payload.js';
+import { FirstWords } from './first-words.js';
 import { GO_RPC } from './go-rpc-labels.js';
 import { HTTP } from './http-labels.js';
 import { HTTP2 } from './http2-labels.js';
@@ -27,6 +28,7 @@ type Scanners = Readonly<Record<Direction, StreamScanner>>;
 export class ConnectionLabeller {
   private typing: Scanners | undefined;
   private decoding: { readonly format: WireFormat; readonly scanners: Scanners } | undefined;
+  private readonly words: Readonly<Record<Direction, FirstWords>> | undefined;
   private readonly types = new Set<string>();
   private readonly labels = new Set<string>();
   private isFormatDecided = false;
@@ -36,12 +38,15 @@ export class ConnectionLabeller {
    * @param formats the first of these that matches the first request applies, or else a built-in one
    * @param isTraced true if messages are to be described
    * @param own the format that the scenario has given for the server's port
+   * @param usesFirstWords true if the first word of a write labels it when no format applies
    */
   constructor(
     private readonly formats: readonly WireFormat[],
     private readonly isTraced = false,
     own?: WireFormat,
+    usesFirstWords = false,
   ) {
+    if (usesFirstWords) this.words = { request: new FirstWords(), response: new FirstWords() };
     if (own !== undefined) this.adopt(own);
   }
 
@@ -62,16 +67,23 @@ export class ConnectionLabeller {
     const [typing, decoding] = [this.typing?.[direction], this.decoding?.scanners[direction]];
     if (decoding !== typing && decoding?.reader) decoding.scan(chunk);
     const type = typing?.reader ? typing.scan(chunk) : labelDatagram(chunk);
+    if (this.isUnknown) this.words?.[direction].add(chunk, type !== DATA);
     return type === null ? null : limited(this.types, type);
   }
 
   /** Receives the data of each new packet, in order. Returns the field to add to the packet, if there is one. */
   decode(direction: Direction, data: Payload): { readonly decoded: Decoded } | undefined {
+    const word = this.isUnknown ? this.words?.[direction].take(Buffer.byteLength(data)) : undefined;
+    if (word !== undefined) return { decoded: { label: limited(this.labels, word) } };
     const messages = this.decoding?.scanners[direction].unsent!.take(Buffer.byteLength(data)) ?? [];
     if (messages.length === 0) return undefined;
     const { label } = messages.find(({ isContinued }) => isContinued !== true) ?? messages[0]!;
     const isRefined = this.decoding!.format.typesPackets !== true;
     return { decoded: { ...(isRefined && { label: limited(this.labels, label) }), messages } };
+  }
+
+  private get isUnknown(): boolean {
+    return (this.typing ?? this.decoding) === undefined;
   }
 
   private adopt(format: WireFormat): void {

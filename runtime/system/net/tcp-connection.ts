@@ -144,7 +144,12 @@ export class TcpConnection implements Sender, Probed {
     client.peer = this;
     const { wireFormats, cluster, decoders } = this.stack.host;
     const own = decoders.get(this.local.port) ?? this.remoteHost.decoders.get(this.local.port);
-    this.labeller = client.labeller = new ConnectionLabeller(wireFormats, cluster.isTraced, own);
+    this.labeller = client.labeller = new ConnectionLabeller(
+      wireFormats,
+      cluster.isTraced,
+      own,
+      cluster.rules.firstWordLabels,
+    );
     this.direction = 'response';
     this.state = 'open';
     this.prober.hear();

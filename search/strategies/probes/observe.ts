@@ -1,4 +1,5 @@
 import { getOrInsert } from '../../../checkers/maps.js';
+import { patternOfFile } from '../../../engine/faults/file-pattern.js';
 import type { Fault, HostServices, Micros, TraceEvent } from '../../../engine/index.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import type { Scenario } from '../../../harness/index.js';
@@ -15,6 +16,8 @@ import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 export interface Observation {
   readonly tiers: readonly Tier[];
   readonly points: readonly Point[];
+  /** The calls that change files, with one point for each kind of call and of file. */
+  readonly diskPoints: readonly Point[];
   /** The distinct delays of the timers that nodes and clients have set, in ascending order. */
   readonly timers: readonly Micros[];
   /** The time at which the workload begins, and a time by which the system has started. */
@@ -62,7 +65,15 @@ function runProbes(context: SearchContext): Observation {
   });
   const [settled, roundTrip] = [begin + Math.floor(healthy / 2), slowestRoundTrip(scenario)];
   const timers = distinctDelays([...delays].filter((delay) => delay > roundTrip));
-  return { tiers, points: pointsOf(probes, settled), timers, begin, settled, roundTrip };
+  const pointsWith = (hasFile: boolean): Point[] =>
+    pointsOf(
+      probes.map(({ outages, sightings }) => ({
+        outages,
+        sightings: sightings.filter(({ event }) => 'file' in event === hasFile),
+      })),
+      settled,
+    );
+  return { tiers, points: pointsWith(false), diskPoints: pointsWith(true), timers, begin, settled, roundTrip };
 }
 
 function runProbe(
@@ -76,9 +87,10 @@ function runProbe(
   const sightings: Sighting[] = [];
   const hooks: HostServices = {
     onTimerSet: (_node, _name, delay) => void delays.add(delay),
-    onSystemCall(node, systemCall, time) {
-      if (!IGNORED.has(systemCall))
-        sightings.push({ event: { systemCall }, node: tierOf.get(node), peer: undefined, isOnConnection: false, time });
+    onSystemCall(node, systemCall, time, file) {
+      const where = { node: tierOf.get(node), peer: undefined, isOnConnection: false, time };
+      if (!IGNORED.has(systemCall)) sightings.push({ event: { systemCall }, ...where });
+      if (file !== undefined) sightings.push({ event: { systemCall, file: patternOfFile(file) }, ...where });
     },
   };
   const plan = planOf(scenario, { faults: outages, until });

@@ -4,7 +4,7 @@ import type { Tier } from './tiers.js';
 
 /** One kind of event at which a fault can be aimed, such as "a web server sends BEGIN to the database". */
 export interface Point {
-  readonly event: Pick<Trigger, 'sent' | 'mark' | 'systemCall'>;
+  readonly event: Pick<Trigger, 'sent' | 'mark' | 'systemCall' | 'file'>;
   /** The tiers of the node and of a message's receiver. Clients have none. */
   readonly node: Tier | undefined;
   readonly peer: Tier | undefined;
@@ -38,7 +38,7 @@ export function pointsOf(probes: readonly Probe[], settled: Micros): Point[] {
   for (const [probe, { sightings, outages }] of probes.entries())
     for (const { time, event, node, peer, isOnConnection } of sightings) {
       const outage = outages.findLast(({ at }) => at! <= time);
-      const key = `${node?.nodes[0]} ${peer?.nodes[0]} ${event.sent} ${event.mark} ${event.systemCall}`;
+      const key = `${node?.nodes[0]} ${peer?.nodes[0]} ${event.sent} ${event.mark} ${event.systemCall} ${event.file}`;
       if (outage !== undefined && points.get(key)?.isSteady === true) continue;
       const point = getOrInsert(points, outage === undefined ? key : `${key} again`, () => ({
         ...{ event, node, peer, isOnConnection, outage, probe },

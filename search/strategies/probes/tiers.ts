@@ -1,6 +1,6 @@
 import { groupBy } from '../../../checkers/maps.js';
 import { targeted } from '../../../engine/faults/target-key.js';
-import type { Action, FaultFamily } from '../../../engine/index.js';
+import type { Action, FaultFamily, NodeSelector } from '../../../engine/index.js';
 import { protocolOfNode, protocolsOf } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { familyOf } from '../../../engine/faults/fault.js';
@@ -43,7 +43,7 @@ export function outagesOf(scenario: Scenario, node: string): Action[] {
 }
 
 /** Returns a crash with the preferred scope, unless the scenario's programs have a `crashScope`. */
-export function crashOf({ protocol }: Scenario, target: string, scope: 'process' | 'machine'): Action {
+export function crashOf({ protocol }: Scenario, target: NodeSelector, scope: 'process' | 'machine'): Action {
   const isFree =
     nodeKindOf(protocol).boot !== undefined &&
     protocolsOf(protocol).every((one) => nodeKindOf(one).crashScope === undefined);

@@ -1,0 +1,39 @@
+import type { Buffer } from 'node:buffer';
+
+/** A command of a text protocol, such as `PUB`, `get`, `+OK` or `RS-`. A word in mixed case is more likely content. */
+const COMMAND = /^[+-]?(?:[A-Z][A-Z_]{1,15}|[a-z][a-z_]{1,15})[+-]?(?=[ :\r\n]|$)/;
+const SEARCHED_BYTES = 20;
+const NEWLINE = 0x0a;
+
+/** Returns the word with which a message of an unknown text protocol begins, if it looks like a command. */
+export function firstWord(message: Buffer): string | undefined {
+  return COMMAND.exec(message.toString('latin1', 0, SEARCHED_BYTES))?.[0];
+}
+
+/** Follows one direction of a connection, so that every packet of a write has the first word of that write. */
+export class FirstWords {
+  private readonly writes: { readonly word: string | undefined; unsentBytes: number }[] = [];
+  private word: string | undefined;
+  private hasLines = false;
+  private isWithinLine = false;
+
+  /** @param isTyped true if the write has a better label already */
+  add(bytes: Buffer, isTyped: boolean): void {
+    // A program that flushes a full buffer may do so in the middle of a word.
+    if (!this.isWithinLine) this.word = firstWord(bytes);
+    this.writes.push({ word: isTyped ? undefined : this.word, unsentBytes: bytes.length });
+    const endsLine = bytes.at(-1) === NEWLINE;
+    this.hasLines ||= endsLine;
+    this.isWithinLine = this.hasLines && !endsLine;
+  }
+
+  /** Returns the word of the write in which the next `length` bytes begin. */
+  take(length: number): string | undefined {
+    const { writes } = this;
+    const word = writes[0]?.word;
+    let left = length;
+    while (writes.length > 0 && writes[0]!.unsentBytes <= left) left -= writes.shift()!.unsentBytes;
+    if (writes.length > 0) writes[0]!.unsentBytes -= left;
+    return word;
+  }
+}

@@ -1,0 +1,41 @@
+import { US_PER_SECOND, type Micros } from '../../engine/time.js';
+
+/** The counts are compared and halved this often. */
+const PERIOD: Micros = US_PER_SECOND / 2;
+/** A leader has at least this score, and this many times the score of any other node. */
+const [SCORE_MIN, LEAD_MIN] = [2, 2];
+
+/**
+ * Guesses the leader of some nodes from their traffic. A leader keeps sending to all followers, whereas a follower sends
+ * mostly to the leader. A node's score is therefore the number of its recent packets to its second busiest receiver.
+ */
+export class LeaderInference {
+  /** The latest node that stood out. It stays the leader until another one does, or until it crashes. */
+  leader: string | undefined;
+  /** The decayed numbers of delivered packets, by sender and receiver. */
+  private readonly counts = new Map<string, Map<string, number>>();
+  private nextComparison: Micros = PERIOD;
+
+  count(from: string, to: string, now: Micros): void {
+    if (now >= this.nextComparison) this.compare(now);
+    const sent = this.counts.get(from) ?? new Map<string, number>();
+    this.counts.set(from, sent.set(to, (sent.get(to) ?? 0) + 1));
+  }
+
+  crashed(node: string): void {
+    this.counts.delete(node);
+    if (this.leader === node) this.leader = undefined;
+  }
+
+  private compare(now: Micros): void {
+    this.nextComparison = now + PERIOD;
+    const scores = Array.from(this.counts, ([node, sent]) => ({
+      node,
+      score: [...sent.values()].sort((a, b) => b - a)[1] ?? 0,
+    }));
+    const [best, second] = scores.sort((a, b) => b.score - a.score);
+    if (best !== undefined && best.score >= Math.max(SCORE_MIN, LEAD_MIN * (second?.score ?? 0)))
+      this.leader = best.node;
+    for (const sent of this.counts.values()) for (const [to, count] of sent) sent.set(to, count / 2);
+  }
+}

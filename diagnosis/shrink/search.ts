@@ -51,6 +51,9 @@ const BY_INDEX_MAX = 20;
 /** A frugal search makes this many runs on one worker, because a second would have to compile the programs again. */
 const SERIAL_RUNS = 100;
 
+/** A run of programs with this many events takes about a second. The budget is then less than two minutes of such runs. */
+const SLOW = { events: 5_000, runsMax: 300 };
+
 const IN_PLAN: ReadonlySet<string> = new Set([
   'nodes',
   'options',
@@ -157,9 +160,14 @@ export class ShrinkSearch {
     return this.original.isCostly === true && this.start.best.plan === undefined;
   }
 
+  /** True if the search has time for only a few dozen runs, as with a cluster of real servers. */
+  get isSlow(): boolean {
+    return this.isFrugal && this.start.outcome.events > SLOW.events;
+  }
+
   /** True if the best repro is worth the passes that take hundreds of runs. */
   get isThorough(): boolean {
-    return !this.isFrugal || this.size > SEVERAL;
+    return !this.isFrugal || (this.size > SEVERAL && !this.isSlow);
   }
 
   get isOver(): boolean {
@@ -181,7 +189,7 @@ export class ShrinkSearch {
 
   /** The remaining budget, in runs. */
   get runsLeft(): number {
-    return this.options.runsMax - this.spent;
+    return Math.min(this.options.runsMax, this.isSlow ? SLOW.runsMax : Infinity) - this.spent;
   }
 
   /** Returns a checkpoint for `restore`, in case the next passes do not help. */
@@ -196,10 +204,11 @@ export class ShrinkSearch {
 
   /**
    * If the current repro overrides too many random choices, falls back to the shortest repro that was accepted earlier.
-   * A search that is interrupted may otherwise end with thousands of overrides.
+   * A search that is interrupted may otherwise end with thousands of overrides. A slow search keeps them, because it
+   * seldom gets to remove them, and would fall back to the original failure.
    */
   async preferReadable(): Promise<void> {
-    if (overrideCount(this.best) <= OVERRIDES_MAX || this.shortest === null) return;
+    if (overrideCount(this.best) <= OVERRIDES_MAX || this.shortest === null || this.isSlow) return;
     this.restore(this.shortest);
     // The search may have pinned the choices from the start. The original seed is then worth a run beyond the budget.
     const seeded = this.withPlan(this.original.plan, this.start.best);
@@ -238,7 +247,7 @@ export class ShrinkSearch {
    * @returns the index of the accepted candidate, or -1
    */
   async take(candidates: Iterable<Candidate>, runsMax = Infinity): Promise<number> {
-    const end = Math.min(this.options.runsMax, this.spent + runsMax);
+    const end = this.spent + Math.min(this.runsLeft, runsMax);
     if (this.spent >= end) return -1;
     const fails = ({ cause }: ShrinkOutcome): boolean => cause === this.start.outcome.cause;
     const begunMax = this.isFrugal && this.runs < SERIAL_RUNS ? 1 : undefined;

@@ -12,6 +12,8 @@ import { DEFAULT } from '../../../engine/random/choice-override.js';
 const PATIENCE = 8;
 /** The number of seeds for each small cut of a long run. Together they cost about as much as that run. */
 const SEEDS = 8;
+/** Real servers spend most of a short run in starting, so their cuts are not that cheap. */
+const SEEDS_IF_SLOW = 1;
 export const LONG_RUN_EVENTS = 3_000;
 
 /**
@@ -41,7 +43,8 @@ async function takeCausalPast(search: ShrinkSearch): Promise<boolean> {
   const [smallest] = cuts;
   if (smallest === undefined) return false;
   // The removed entries may only have decided which node leads, and another seed can do that as well.
-  const length = search.outcome.events > LONG_RUN_EVENTS ? SEEDS : 0;
+  const seeds = search.isSlow ? SEEDS_IF_SLOW : SEEDS;
+  const length = search.outcome.events > LONG_RUN_EVENTS ? seeds : 0;
   const candidates = cuts.flatMap((cut, i) => [
     pinned(search, cut, choices),
     ...Array.from({ length: i < 2 ? length : 0 }, (_, roll) => search.withSeed(roll, withoutIdleStart(cut))),

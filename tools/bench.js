@@ -22,6 +22,7 @@ const BENCHMARKS = {
   explanations: { measures: 'how often the report of a failure shows the faulty step and line' },
   matrix: { measures: 'the false ✓ for broken systems, in each way of testing them' },
   campaigns: { measures: 'the cost of an event in a fuzzing campaign' },
+  floor: { measures: "a call of Raft's handlers, beside a minimal engine and simjs" },
   turnaround: { measures: 'the time from fuzzing to an explanation, beside another checkout' },
   pool: { measures: 'a pool on Redis, beside local threads' },
   programs: { measures: 'simulated Node programs', nodeFlags: ['--expose-gc'] },

@@ -32,7 +32,6 @@ import type { Micros, Value } from '../../engine/index.js';
 import { InternalError, UsageError } from '../../engine/errors.js';
 import { nearest } from '../nearest.js';
 import { checkTransactionsWithout, checkWithout, withAssumptions, type CheckedWith } from './history-prefixes.js';
-import { notCheckedIn } from './coverage.js';
 import { historyLimits } from './history-limits.js';
 
 /** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
@@ -102,7 +101,7 @@ export function checkHistory(read: ReadHistory, shown: string, asked: Asked): Ch
   return withNotes(judged, [
     ...notes,
     ofModel,
-    ...notCheckedIn(limits).map(({ check, reason }) => `not checked: ${check} (${reason})`),
+    ...limits.filter(({ reason }) => reason !== null).map(({ check, reason }) => `not checked: ${check} (${reason})`),
   ]);
 }
 

@@ -84,7 +84,7 @@ export function failoverCoverage(scenario: Scenario, hasPromoted: boolean): Chec
 }
 
 /** Returns the checks that were not performed, in the form that reports use. */
-export function notCheckedIn(coverage: readonly Pick<CheckCoverage, 'check' | 'reason'>[]): NotChecked[] {
+export function notCheckedIn(coverage: readonly CheckCoverage[]): NotChecked[] {
   return coverage.flatMap(({ check, reason }) => (reason === null ? [] : [{ check, reason }]));
 }
 

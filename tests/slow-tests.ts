@@ -63,6 +63,7 @@ const LONG_RUNNING = [
   'tests/cli/campaigns.test.ts',
   'tests/cli/cap.test.ts',
   'tests/cli/capacity.test.ts',
+  'tests/cli/causes.test.ts',
   'tests/cli/check-command.test.ts',
   'tests/cli/check-store.test.ts',
   'tests/cli/coverage.test.ts',

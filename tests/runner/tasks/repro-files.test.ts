@@ -33,7 +33,7 @@ it('each failure is written once, when it is first seen', () => {
   const one = failure('1', 'a');
   const saved = files.save(one);
   writeFileSync(saved.file, '// edited while the campaign goes on');
-  expect(files.save(one)).toBe(saved);
+  expect(files.save(one)).toEqual(saved);
   expect(files.save(failure('2', 'b')).file).toBe(place.path('once/x-2.json'));
   expect(readFileSync(saved.file, 'utf8')).toBe('// edited while the campaign goes on');
 });

@@ -60,6 +60,8 @@ const INTRODUCED_IN = {
   sampledPreemption: 5,
   /** A goroutine that returns to a point in the same state is parked until something happens. */
   parkedSpinners: 5,
+  /** A write with `O_SYNC`, and `msync`, make only their own pages durable. Otherwise, they sync the whole file. */
+  rangeSyncs: 5,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

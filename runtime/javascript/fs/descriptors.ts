@@ -5,7 +5,7 @@ import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { CharacterDevice, Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { PathCalls } from './path-calls.js';
-import { RegularFile } from '../../system/fs/regular-file.js';
+import { PAGE_BYTES, RegularFile, type ByteRange } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
 import { stdioOf } from '../children/stdio.js';
@@ -13,8 +13,6 @@ import { stdioOf } from '../children/stdio.js';
 const MEGABYTE = 1024 * 1024;
 /** Files are held in memory, so each host's files are limited to this total. */
 const DISK_BYTES_MAX = 256 * MEGABYTE;
-/** Linux copies a write into the page cache one page at a time, and checks for SIGKILL between pages. */
-const PAGE_BYTES = 4096;
 const DESCRIPTORS_MAX = 65_536;
 const { O_RDONLY, O_WRONLY, O_RDWR, R_OK, W_OK } = constants;
 const ACCESS_MODE = O_WRONLY | O_RDWR;
@@ -108,6 +106,14 @@ export class Descriptors {
     return ((this.table[fd]?.flags ?? 0) & (constants.O_SYNC | constants.O_DSYNC)) !== 0;
   }
 
+  /** Returns the range of the write that has just been made. `O_SYNC` covers only that range. */
+  lastWrite(fd: number, length: number): ByteRange | undefined {
+    const { inode } = this.get(fd);
+    return inode instanceof RegularFile
+      ? { start: inode.lastWriteStart, end: inode.lastWriteStart + length }
+      : undefined;
+  }
+
   /**
    * Returns a view of at most `length` bytes, which is valid until the next write.
    * @param position null to use and advance the descriptor's position
@@ -167,7 +173,7 @@ export class Descriptors {
   }
 
   /** Begins a sync, and returns the function that ends it. Changes between the two are not covered. */
-  beginSync(fd: number): () => void {
+  beginSync(fd: number, range?: ByteRange): () => void {
     const { inode } = this.get(fd);
     if (!(inode instanceof RegularFile || inode instanceof Directory)) return () => {};
     const log = inode instanceof RegularFile ? inode.unsynced : this.paths.tree.journal;
@@ -178,7 +184,9 @@ export class Descriptors {
       const lying = cluster.disk?.lyingSync ?? 0;
       const isLie = lying > 0 && machine.draw('fs.lying-sync') >= 1 - lying;
       if (!this.beginCall('fsync', inode) || isLie) return;
-      log.commit(mark);
+      if (range !== undefined && inode instanceof RegularFile && cluster.rules.rangeSyncs)
+        inode.commitRange(mark, range);
+      else log.commit(mark);
       this.paths.tree.ext4Mark = Math.max(this.paths.tree.ext4Mark, linkMark);
     };
   }
@@ -195,7 +203,10 @@ export class Descriptors {
       throw new Errno('ENOSPC');
   }
 
-  /** Draws the number of bytes that a write has stored when its process is killed. The default choice is 0. */
+  /**
+   * Draws the number of bytes that a write has stored when its process is killed. Linux copies one page at a time, and
+   * checks for SIGKILL between pages. The default choice is 0.
+   */
   private lengthBeforeKill(start: number, length: number): number {
     const { machine } = this.process.host;
     const firstPage = PAGE_BYTES - (start % PAGE_BYTES);

@@ -18,6 +18,7 @@ import {
   toViews,
   type Options,
 } from './arguments.js';
+import type { ByteRange } from '../../system/fs/regular-file.js';
 import type { Descriptors } from './descriptors.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno, systemCall } from '../../system/fs/system-error.js';
@@ -94,10 +95,14 @@ function* writev(files: Descriptors, descriptor: unknown, buffers: unknown, posi
 }
 
 function* fsync(files: Descriptors, descriptor: unknown): Task {
-  const fd = toDescriptor(descriptor);
+  yield* syncRange(files, toDescriptor(descriptor));
+}
+
+/** Without a range, syncs the whole file. */
+function* syncRange(files: Descriptors, fd: number, range?: ByteRange): Task {
   let endSync: () => void;
   try {
-    endSync = systemCall('fsync', () => files.beginSync(fd));
+    endSync = systemCall('fsync', () => files.beginSync(fd, range));
   } catch (error) {
     // Only invalid arguments are reported before the first wait.
     yield waitFor(files, fd);
@@ -236,7 +241,7 @@ function* writeBytes(files: Descriptors, fd: number, bytes: Uint8Array, position
   }
   yield waitFor(files, fd, 'write');
   systemCall('write', () => files.write(fd, bytes, position));
-  if (files.syncsWrites(fd)) yield* fsync(files, fd);
+  if (files.syncsWrites(fd)) yield* syncRange(files, fd, files.lastWrite(fd, bytes.length));
 }
 
 function readInto(files: Descriptors, fd: number, views: readonly Uint8Array[], position: number | null): number {

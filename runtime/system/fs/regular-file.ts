@@ -6,6 +6,8 @@ import { UnsyncedLog } from './unsynced-log.js';
 
 /** The unit that a disk writes atomically. */
 export const SECTOR_BYTES = 512;
+/** The unit in which Linux caches a file and writes it back. */
+export const PAGE_BYTES = 4096;
 /** Linux writes dirty pages back after this time (`vm.dirty_expire_centisecs`). */
 const WRITEBACK_DELAY: Micros = 30_000 * US_PER_MS;
 const DIRECT_READ_BYTES_MIN = 1 << 20;
@@ -18,11 +20,15 @@ export interface DiskUsage {
   isBaseChanged: boolean;
 }
 
-/** The undo record of a write or a truncation. */
-export interface FileChange {
-  readonly kind: 'write' | 'truncate';
+export interface ByteRange {
   readonly start: number;
+  /** Exclusive. */
   readonly end: number;
+}
+
+/** The undo record of a write or a truncation. */
+export interface FileChange extends ByteRange {
+  readonly kind: 'write' | 'truncate';
   readonly oldSize: number;
   /** The bytes from `start` that the change has replaced or removed. An append has none. */
   readonly oldBytes: Uint8Array;
@@ -51,6 +57,8 @@ export class RegularFile extends Inode {
   readonly observers = new Set<(start: number, end: number) => void>();
   /** The content, followed by spare capacity. */
   private buffer: Buffer = EMPTY;
+  /** The mark of `unsynced` after the latest truncation. */
+  private truncationMark = 0;
 
   /** Returns a view of the stored bytes, which is valid until the size changes. */
   content(): Buffer {
@@ -90,8 +98,20 @@ export class RegularFile extends Inode {
     const end = Math.max(size, this.size);
     if (size < this.size) this.allocatedBytes = Math.min(this.allocatedBytes, size);
     this.record('truncate', size, end, now);
+    this.truncationMark = this.unsynced.mark;
     this.resize(size);
     for (const observe of this.observers) observe(size, end);
+  }
+
+  /** Makes the changes before a mark durable in the pages of a range, and the size that is needed to read them. */
+  commitRange(mark: number, { start, end }: ByteRange): void {
+    // Undoing an earlier truncation would undo these pages too.
+    this.unsynced.commit(Math.min(mark, this.truncationMark));
+    const pages = {
+      start: start - (start % PAGE_BYTES),
+      end: Math.min(Math.ceil(end / PAGE_BYTES) * PAGE_BYTES, this.size),
+    };
+    if (pages.start < pages.end) this.unsynced.commitPartly(mark, (write) => partsOutside(write, pages));
   }
 
   undo({ start, oldSize, oldBytes }: FileChange): void {
@@ -160,4 +180,29 @@ export class RegularFile extends Inode {
     if (badSector === null || start === end) return false;
     return start < (badSector + 1) * SECTOR_BYTES && end > badSector * SECTOR_BYTES;
   }
+}
+
+/**
+ * Returns the parts of a write that remain unsynced. The file keeps its size up to the end of the synced range, so an
+ * append before that range now counts as overwriting zeros.
+ */
+function partsOutside(write: FileChange, synced: ByteRange): FileChange[] {
+  const oldSize = Math.max(write.oldSize, synced.end);
+  const parts = [
+    { start: write.start, end: Math.min(write.end, synced.start) },
+    { start: Math.max(write.start, synced.end), end: write.end },
+  ];
+  return parts
+    .filter(({ start, end }) => start < end)
+    .map(({ start, end }) => {
+      const length = Math.max(0, Math.min(end, oldSize) - start);
+      const known = write.oldBytes.subarray(start - write.start, end - write.start);
+      return {
+        ...write,
+        start,
+        end,
+        oldSize,
+        oldBytes: known.length < length ? Buffer.concat([known], length) : known,
+      };
+    });
 }

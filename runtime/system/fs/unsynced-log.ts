@@ -4,11 +4,19 @@ import type { Micros } from '../../../engine/time.js';
 const HELD_BYTES_MAX = 32 * 1024 * 1024;
 const EXPIRY_BATCH = 64;
 
+interface Entry<Change> {
+  readonly change: Change;
+  /** The log's mark just before the change. The parts of one change share it. */
+  readonly mark: number;
+  readonly at: Micros;
+  readonly heldBytes: number;
+}
+
 /** The changes that have not reached the disk yet, oldest first. Each one holds what is needed to undo it. */
 export class UnsyncedLog<Change> {
   /** The number of changes that were ever added. A sync notes this mark when it begins, and commits it when it ends. */
   mark = 0;
-  private readonly pending: { readonly change: Change; readonly at: Micros; readonly heldBytes: number }[] = [];
+  private pending: Entry<Change>[] = [];
   private heldBytes = 0;
   private expireAtLength = EXPIRY_BATCH;
 
@@ -23,15 +31,23 @@ export class UnsyncedLog<Change> {
     if (this.heldBytes > HELD_BYTES_MAX) this.commit(this.mark);
     // Expiring in batches of growing size keeps the cost of each change constant.
     if (this.pending.length >= this.expireAtLength) this.expire(now);
-    this.pending.push({ change, at: now, heldBytes });
+    this.pending.push({ change, mark: this.mark, at: now, heldBytes });
     this.heldBytes += heldBytes;
     this.mark++;
   }
 
   /** Makes the changes before a mark durable. */
   commit(mark: number): void {
-    const count = this.pending.length - (this.mark - mark);
-    for (const { heldBytes } of this.pending.splice(0, count)) this.heldBytes -= heldBytes;
+    this.takeBefore(mark);
+  }
+
+  /** Makes the changes before a mark durable, except for the parts that `remainderOf` returns. */
+  commitPartly(mark: number, remainderOf: (change: Change) => Change[]): void {
+    const remaining = this.takeBefore(mark).flatMap((entry) =>
+      remainderOf(entry.change).map((change, i) => ({ ...entry, change, heldBytes: i === 0 ? entry.heldBytes : 0 })),
+    );
+    for (const { heldBytes } of remaining) this.heldBytes += heldBytes;
+    this.pending = remaining.concat(this.pending);
   }
 
   /** Empties the log, and returns the changes that a power failure at this moment may lose. */
@@ -42,10 +58,16 @@ export class UnsyncedLog<Change> {
     return changes;
   }
 
+  private takeBefore(mark: number): Entry<Change>[] {
+    const count = this.pending.findLastIndex((entry) => entry.mark < mark) + 1;
+    const taken = this.pending.splice(0, count);
+    for (const { heldBytes } of taken) this.heldBytes -= heldBytes;
+    return taken;
+  }
+
   private expire(now: Micros): void {
-    const { pending } = this;
-    const expired = pending.findLastIndex(({ at }) => now - at >= this.writebackDelay) + 1;
-    this.commit(this.mark - pending.length + expired);
-    this.expireAtLength = 2 * pending.length + EXPIRY_BATCH;
+    const expired = this.pending.findLast(({ at }) => now - at >= this.writebackDelay);
+    if (expired !== undefined) this.commit(expired.mark + 1);
+    this.expireAtLength = 2 * this.pending.length + EXPIRY_BATCH;
   }
 }

@@ -1,11 +1,11 @@
 import { constants } from 'node:fs';
 import { fileSystemStatus } from '../../javascript/fs/attribute-operations.js';
 import type { Descriptors } from '../../javascript/fs/descriptors.js';
-import { RegularFile } from '../../system/fs/regular-file.js';
+import { PAGE_BYTES, RegularFile } from '../../system/fs/regular-file.js';
 import type { GuestHost } from '../guest.js';
 import type { ErrorName } from '../wasi/errno.js';
 import { FileLocks, type FileLock } from './file-locks.js';
-import { MAPPING_ADVICE, MappedFiles, PAGE_BYTES, type Mapping } from './mapped-files.js';
+import { MAPPING_ADVICE, MappedFiles, type Mapping } from './mapped-files.js';
 
 // The numbers of linux/amd64, whatever the machine that runs the simulation.
 const LOCK = { shared: 1, exclusive: 2, unlock: 8 };
@@ -199,7 +199,12 @@ export class LinuxCalls {
     if (mapping === undefined) return 'ENOMEM';
     if (address % PAGE_BYTES !== 0) return 'EINVAL';
     this.mappings.store(mapping, address, address + Number(length));
-    this.host.memory.setU32(result, mapping.view?.fd ?? -1);
+    const { view } = mapping;
+    if (view !== undefined) {
+      const start = view.offset + address - mapping.address;
+      view.named = { start, end: start + Number(length) };
+    }
+    this.host.memory.setU32(result, view?.fd ?? -1);
   }
 
   private madvise(address: number, advice: number): Result {

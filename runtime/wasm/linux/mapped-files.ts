@@ -1,9 +1,8 @@
 import type { Descriptors } from '../../javascript/fs/descriptors.js';
-import type { RegularFile } from '../../system/fs/regular-file.js';
+import { PAGE_BYTES, type ByteRange, type RegularFile } from '../../system/fs/regular-file.js';
 import type { GuestHost } from '../guest.js';
 import { MEMORY_MB_MAX } from '../wasi/linear-memory.js';
 
-export const PAGE_BYTES = 4096;
 const ZERO_PAGE = Buffer.alloc(PAGE_BYTES);
 export const MAPPING_ADVICE = `mappings are held in the node's ${MEMORY_MB_MAX} MB of memory: configure smaller files`;
 
@@ -22,6 +21,8 @@ interface FileView {
   /** The mapping's own descriptor, because the program may close the one that it has mapped. */
   readonly fd: number;
   readonly isWritable: boolean;
+  /** The range of the file that the latest `msync` has named. */
+  named?: ByteRange;
 }
 
 /**
@@ -87,6 +88,11 @@ export class MappedFiles {
     const { inode } = this.files().get(fd);
     const own = [...this.mappings.keys()].filter(({ view }) => view?.file === inode);
     if (own.every(({ view }) => view!.fd !== fd)) for (const mapping of own) this.store(mapping);
+  }
+
+  /** If the descriptor is a mapping's own, returns the range that `msync` is about to sync through it. */
+  rangeToSync(fd: number): ByteRange | undefined {
+    return [...this.mappings.keys()].find(({ view }) => view?.fd === fd)?.view!.named;
   }
 
   /** Writes the changed pages between two addresses to the file. */

@@ -58,7 +58,8 @@ export class FileCalls {
     if (path === undefined) return null;
     this.linux.mappings.storeFile(fd);
     const call = `fsync ${posix.basename(posix.normalize(path)) || '/'}`;
-    return { call, complete: this.files.beginSync(fd), duration: durationOf(this.host.process, 'fsync') };
+    const complete = this.files.beginSync(fd, this.linux.mappings.rangeToSync(fd));
+    return { call, complete, duration: durationOf(this.host.process, 'fsync') };
   }
 
   private descriptorCalls(): Calls {
@@ -156,7 +157,7 @@ export class FileCalls {
     const bytes = host.memory.gather(vectors, count);
     this.linux.mappings.storeFile(fd);
     files.write(fd, bytes, position);
-    if (files.syncsWrites(fd)) files.beginSync(fd)();
+    if (files.syncsWrites(fd)) files.beginSync(fd, files.lastWrite(fd, bytes.length))();
     return host.memory.setU32(result, bytes.length);
   }
 

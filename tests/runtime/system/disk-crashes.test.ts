@@ -71,6 +71,27 @@ const writeThenRename = ({ fsync = true, directorySync = true } = {}): string =>
     }
   })();`;
 
+// Each letter stands for a page, and 0 for a page of zeros. Only S is written with O_DSYNC.
+test.each([
+  ['an overwrite', "fs.writeFileSync('f', pages('ooo'), { flush: true })", ['nSn', 'nSo', 'oSo']],
+  ['an append', "fs.writeFileSync('f', '', { flush: true })", ['0S', 'nS', 'nSn']],
+])('a write with O_DSYNC does not sync the other pages of %s', async (_name, create, outcomes) => {
+  const program = `const fs = require('fs');
+    const pages = (letters) => [...letters].map((letter) => letter.repeat(4096)).join('');
+    if (fs.existsSync('f')) {
+      const letters = [...fs.readFileSync('f', 'latin1')].filter((_, i) => i % 4096 === 0);
+      console.log(letters.join('').replaceAll('\\0', '0'));
+    } else {
+      ${create};
+      fs.fsyncSync(fs.openSync('.'));
+      fs.writeSync(fs.openSync('f', 'r+'), pages('nnn'), 0);
+      fs.writeSync(fs.openSync('f', fs.constants.O_RDWR | fs.constants.O_DSYNC), pages('S'), 4096);
+    }
+    setInterval(() => {}, 1000);`;
+  const runs = await runSeeds(program, 15, { until: '1s', faults: crashes([500]), disk: { torn: 0 } });
+  expect([...new Set(runs.map((run) => printed(run).at(-1)!))].sort()).toEqual(outcomes);
+});
+
 describe('a write-ahead log', () => {
   test('survives power failures if it is correct', async () => {
     expect(await problems(writeAheadLog(), {}, 40)).toEqual([]);

@@ -2,7 +2,7 @@
 // WASI or to `LinuxCalls`.
 
 import { COMPUTER } from '../../../javascript/globals/process-globals.js';
-import { PAGE_BYTES } from '../../linux/mapped-files.js';
+import { PAGE_BYTES } from '../../../system/fs/regular-file.js';
 import { FIRST_POLLABLE } from '../../sockets/socket-calls.js';
 import { MEMORY_MB_MAX } from '../../wasi/linear-memory.js';
 
@@ -340,6 +340,9 @@ func memoryCall(trap uintptr, a arguments) (int, error) {
 			return int(address), errno
 		}
 	case SYS_MSYNC:
+		if a[2]&MS_SYNC != 0 && a[2]&MS_ASYNC != 0 {
+			return 0, EINVAL
+		}
 		fd := int32(-1)
 		if errno := linux_msync(uint32(a[0]), int64(a[1]), unsafe.Pointer(&fd)); fd < 0 || a[2]&MS_SYNC == 0 {
 			return 0, errno

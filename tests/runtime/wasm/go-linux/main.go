@@ -34,9 +34,9 @@ func durability() {
 	view[0] = 'f'
 	must(0, syscall.Fdatasync(fd))
 	view[page], view[2*page] = 'm', 'u'
-	msync(view[page : 2*page])
 	must(syscall.Pwrite(fd, []byte("r"), 3*page))
 	must(0, syscall.SyncFileRange(fd, 0, 0, 7))
+	msync(view[page : 2*page])
 	time.Sleep(time.Hour)
 }
 

@@ -2,7 +2,7 @@ import type { History, Value } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { append, getOrInsert, groupBy } from '../maps.js';
 import { partitionPoint } from '../partition-point.js';
-import { canonical, isList, isRecord, showValue } from '../values.js';
+import { canonical, isList, isRecord, sameValue, showValue } from '../values.js';
 import { badOperation } from './workload.js';
 
 /** A read or a write of one key. A write of null deletes the key. */
@@ -35,6 +35,9 @@ export interface Delivery {
   readonly events: readonly Change[];
 }
 
+/** A range of revisions, including both ends. */
+type Span = readonly [first: number, last: number];
+
 const ACCESS_SHAPE = '{revision, steps}, with steps such as ["r", key, value] and ["w", key, value]';
 const DELIVERY_SHAPE = '{from, events: [{revision, key, value}, …]}, optionally with the revision `through`';
 
@@ -50,6 +53,9 @@ export class WatchHistory {
   private readonly changesByKey: ReadonlyMap<string, readonly Change[]>;
   /** The revisions whose changes are all known, in ascending order. */
   private readonly completeRevisions: readonly number[];
+  private readonly deliveries: readonly Delivery[];
+  /** For each key, the revisions that are complete or that a watch of the key has covered. */
+  private readonly coveredSpans = new Map<string, readonly Span[]>();
   private readonly unknownWriters = new Map<string, Operation[]>();
 
   /** @throws HistoryError if a result does not have the shape that the workload requires. */
@@ -65,7 +71,8 @@ export class WatchHistory {
 
     for (const result of this.results) if ('steps' in result) this.addUpdate(result);
     const complete = new Set(this.authors.keys());
-    for (const event of this.results.flatMap((result) => ('events' in result ? result.events : []))) {
+    this.deliveries = this.results.filter((result) => 'events' in result);
+    for (const event of this.deliveries.flatMap(({ events }) => events)) {
       if (!this.authors.has(event.revision)) getOrInsert(this.changeAt, identityOf(event), () => event);
       if (event.witness.key === undefined) complete.add(event.revision);
     }
@@ -90,6 +97,21 @@ export class WatchHistory {
     return countUpTo(through) - countUpTo(after) === through - after;
   }
 
+  /** True if every revision in the range (`after`, `through`] is complete, or was covered by a watch of the key. */
+  isCovered(key: Value, after: number, through: number): boolean {
+    const spans = getOrInsert(this.coveredSpans, canonical(key), () =>
+      merged([
+        ...this.completeRevisions.map((revision): Span => [revision, revision]),
+        ...this.deliveries
+          .filter(({ operation }) => operation.key === undefined || sameValue(operation.key, key))
+          .filter(({ from, revision }) => from <= revision)
+          .map(({ from, revision }): Span => [from, revision]),
+      ]),
+    );
+    const span = spans[partitionPoint(spans, ([, last]) => last < through)];
+    return span !== undefined && span[0] <= after + 1;
+  }
+
   /** Counts the operations with an unknown outcome that may have written this value before `observer` returned. */
   countUnknownWriters(key: Value, value: Value, observer: Operation): number {
     const writers = this.unknownWriters.get(canonical([key, value])) ?? [];
@@ -109,6 +131,17 @@ export class WatchHistory {
 /** Returns a string that is equal for two changes of the same key at the same revision. */
 export function identityOf({ revision, key }: Change): string {
   return canonical([revision, key]);
+}
+
+/** Sorts spans, and joins those that overlap or touch. */
+function merged(spans: readonly Span[]): Span[] {
+  const result: Span[] = [];
+  for (const [first, last] of spans.toSorted(([a], [b]) => a - b)) {
+    const previous = result.at(-1);
+    if (previous === undefined || first > previous[1] + 1) result.push([first, last]);
+    else result[result.length - 1] = [previous[0], Math.max(previous[1], last)];
+  }
+  return result;
 }
 
 function accessOf(operation: Operation): Access {

@@ -46,6 +46,8 @@ class WatchRules {
   private readonly records: (Access | Delivery)[] = [];
   /** For each key and value, the number of revisions that are attributed to operations with an unknown outcome. */
   private readonly attributed = new Map<string, number>();
+  /** For each key, the last read whose value only an operation with an unknown outcome explains. */
+  private readonly revealed = new Map<string, Change>();
 
   constructor(
     private readonly log: WatchHistory,
@@ -141,22 +143,38 @@ class WatchRules {
         written.set(canonical(key), { revision, key, value, witness: operation });
         continue;
       }
-      const own = written.get(canonical(key));
-      const latest = own ?? this.latestChange(key, snapshot);
-      if (sameValue(value, latest?.value ?? null)) continue;
-      const mayHaveChangedSince = own === undefined && !this.log.isComplete(latest?.revision ?? 0, snapshot);
-      if (mayHaveChangedSince && this.log.countUnknownWriters(key, value, operation) > 0) continue;
-      const truth = (): string =>
-        latest ? `${nameOf(latest.witness)} reported ${describeChange(latest)}` : 'that key had not been written';
-      const says = (): string =>
-        `${nameOf(operation)} read ${showValue(key)} = ${showValue(value)} at revision ${snapshot}, but ${truth()}`;
-      this.report('wrong-read', [latest?.witness ?? operation, operation], says);
+      this.checkRead({ revision: snapshot, key, value, witness: operation }, written.get(canonical(key)));
     }
   }
 
+  /** @param own the earlier write of that key in the same operation */
+  private checkRead(read: Change, own: Change | undefined): void {
+    const { revision, key, value, witness: operation } = read;
+    const latest = own ?? this.latestChange(key, revision);
+    if (sameValue(value, latest?.value ?? null)) return;
+    const since = latest?.revision ?? 0;
+    const mayHaveChanged = own === undefined && !this.log.isComplete(since, revision);
+    const evidence = [latest?.witness ?? operation, operation];
+    const seen = (): string =>
+      `${nameOf(operation)} read ${showValue(key)} = ${showValue(value)} at revision ${revision}`;
+    if (!mayHaveChanged || this.log.countUnknownWriters(key, value, operation) === 0) {
+      const truth = (): string =>
+        latest ? `${nameOf(latest.witness)} reported ${describeChange(latest)}` : 'that key had not been written';
+      this.report('wrong-read', evidence, () => `${seen()}, but ${truth()}`);
+    } else if (this.log.isCovered(key, since, revision)) {
+      const says = (): string =>
+        `${seen()}, but the watches that covered revisions ${since + 1} to ${revision} left out that change`;
+      this.report('watch-skip', evidence, says);
+    } else this.revealed.set(canonical(key), read);
+  }
+
+  /** Returns the latest change of a key up to a revision, or a later read that has revealed another change. */
   private latestChange(key: Value, revision: number): Change | undefined {
     const changes = this.log.changesOf(key);
-    return changes[partitionPoint(changes, (change) => change.revision <= revision) - 1];
+    const logged = changes[partitionPoint(changes, (change) => change.revision <= revision) - 1];
+    const read = this.revealed.get(canonical(key));
+    const isReadLater = read !== undefined && read.revision <= revision && read.revision > (logged?.revision ?? 0);
+    return isReadLater ? read : logged;
   }
 
   private report(anomaly: string, evidence: readonly Operation[], says: () => string): void {

@@ -114,6 +114,18 @@ test.each<[string, string, Call[], number[]]>([
     [timedOut('x', 10), read(3, 'x', 10)],
     [4, 8],
   ],
+  [
+    'wrong-read',
+    'operation 10 read y = 20 at revision 4, but operation 8 reported y = 30 at revision 4',
+    [timedOut('y', 30), read(4, 'y', 30), read(4, 'y', 20)],
+    [8, 10],
+  ],
+  [
+    'watch-skip',
+    'operation 8 read y = 30 at revision 4, but the watches that covered revisions 3 to 4 left out that change',
+    [timedOut('y', 30), read(4, 'y', 30), put(5, 'x', 40), watch(3, third, event(5, 'x', 40))],
+    [2, 8],
+  ],
 ])('%s: %s', (anomaly, sentence, calls, evidence) => {
   const result = judge(...updates, ...calls);
   expectFound(result, anomaly, sentence);

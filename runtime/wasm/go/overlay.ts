@@ -48,7 +48,8 @@ func splitbrainPoint(isIO uint32) {
 		return
 	}
 	if answer := splitbrainPreempt(uint32(uintptr(unsafe.Pointer(gp))), isIO); answer == 1 {
-		gopark(nil, nil, waitReasonSleep, traceBlockSleep, 1)
+		// With waitReasonSleep, testing/synctest would consider the goroutine blocked, and report a deadlock.
+		gopark(nil, nil, waitReasonPreempted, traceBlockSleep, 1)
 	} else if answer > 1 {
 		known.pc, known.offset = pc, answer-8
 		caller := *(*uintptr)(unsafe.Add(top, known.offset))

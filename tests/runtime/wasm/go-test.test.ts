@@ -56,6 +56,10 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     expect(violations[0]!.stack![0]).toMatchObject(lineThat(comment, TESTS));
   });
 
+  it('preempts goroutines in a bubble of testing/synctest', async () => {
+    expect(await run('-run Bubble', { choices: {} })).toMatchObject({ verdict: 'ok' });
+  });
+
   it('reports an example with the wrong output', async () => {
     expect((await run('-run Example')).violations[0]!.message).toContain('Example_wrong failed: got: 0; want: 1');
   });

@@ -35,7 +35,8 @@ export class LeaderUniqueness extends OnlineProperty<LeadershipEvent, 'one leade
       return undefined;
     }
     if (before.node === node) return undefined;
-    return broken('one leader a term', `${before.node} and ${node} are both leaders of term ${term}`, [before.at, at]);
+    const which = Number.isNaN(term) ? 'a term that is missing or not a number' : `term ${term}`;
+    return broken('one leader a term', `${before.node} and ${node} are both leaders of ${which}`, [before.at, at]);
   }
 }
 

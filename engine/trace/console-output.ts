@@ -1,7 +1,7 @@
 import type { TraceEvent } from './record.js';
 
 /** Matches "Select Graphic Rendition" (ECMA-48, section 8.3.117), which sets colours and styles. */
-const COLOUR_CODE = new RegExp(String.raw`${'\u001b'}\[[\d;:]*m`, 'g');
+export const COLOUR_CODE = new RegExp(String.raw`${'\u001b'}\[[\d;:]*m`, 'g');
 
 /**
  * Returns the lines that a program printed during the step that an event began, without colour codes. They are

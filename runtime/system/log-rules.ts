@@ -1,6 +1,7 @@
 import { UsageError } from '../../engine/errors.js';
 import type { Machine } from '../../engine/programs/operating-system.js';
 import type { Plain } from '../../engine/protocol/shape.js';
+import { COLOUR_CODE } from '../../engine/trace/console-output.js';
 
 /** Regular expressions that turn the lines which nodes print into roles and marks. */
 export interface LogPatterns {
@@ -76,7 +77,9 @@ export class LogReader {
     for (const line of lines) this.readLine(line.slice(0, LINE_CHARS_MAX));
   }
 
-  readLine(line: string): void {
+  readLine(printed: string): void {
+    // Users copy their patterns from reports, which show no colour codes.
+    const line = printed.replace(COLOUR_CODE, '');
     for (const { pattern, mark, role } of this.rules) {
       const match = pattern.exec(line);
       if (match === null) continue;

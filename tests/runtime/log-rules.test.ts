@@ -35,6 +35,12 @@ describe('the logs of a scenario', () => {
     ]);
   });
 
+  test('are matched without colour codes', async () => {
+    const program = String.raw`console.log('became \x1b[32mleader\x1b[0m at term 3')`;
+    const ran = await runPrograms(program, { nodes: 1, define: { logs: { roles: { leader } } } });
+    expect(marksOf(ran)).toEqual([['n1', 'became-leader', { term: 3 }]]);
+  });
+
   test('give the same run without a trace', async () => {
     const logs = { marks: { other: 'other' } };
     const untraced = await runPrograms(ELECTIONS, { nodes: 2, until: '3s', define: { logs } }, { trace: undefined });

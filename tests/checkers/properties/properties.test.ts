@@ -110,6 +110,9 @@ describe('coordination', () => {
       events: [1, 2],
       says: 'b and c are both leaders of term 2',
     });
+    expect(leaderUniqueness([lead('a', NaN), lead('b', NaN)])).toMatchObject({
+      says: 'a and b are both leaders of a term that is missing or not a number',
+    });
   });
   test('short elections', () => {
     /**

@@ -21,20 +21,9 @@ interface Learned {
 
 interface AgreementMemory {
   learned: Map<number, Learned>;
-  upTo: Map<string, LearnerProgress>;
+  /** For each node, the last executed slot and the number of chosen entries at the last check. */
+  upTo: Map<string, { readonly executed: number; readonly chosen: number }>;
 }
-
-/** A node's state at the last check. */
-interface LearnerProgress {
-  readonly executed: number;
-  /** The number of chosen entries. */
-  readonly chosen: number;
-  readonly snapshotSlot: number;
-  /** True if a chosen slot could not be executed yet. */
-  readonly hasGap: boolean;
-}
-
-const NOTHING_LEARNED: LearnerProgress = { executed: 0, chosen: 0, snapshotSlot: 0, hasGap: false };
 
 export const agreement: Invariant<MultiPaxos> = invariant({
   name: 'Agreement',
@@ -42,18 +31,14 @@ export const agreement: Invariant<MultiPaxos> = invariant({
   source: 'Paxos Made Simple, sections 2.1 and 3',
   memory: (): AgreementMemory => ({ learned: new Map(), upTo: new Map() }),
   vacuous: ({ learned }) => (learned.size > 0 ? null : 'no command was chosen'),
-  afterStep({ learned, upTo }, node) {
-    const { id, durable } = node;
-    const { executed, chosen } = node.volatile;
-    const before = upTo.get(id) ?? NOTHING_LEARNED;
+  afterStep({ learned, upTo }, { id, volatile: { executed, chosen } }) {
+    const before = upTo.get(id) ?? { executed: 0, chosen: 0 };
     if (before.executed === executed && before.chosen === chosen.size) return null;
-    const slots = unsettledSlots(before, node);
-    const hasGap = slots.some((slot) => slot > executed);
-    upTo.set(id, { executed, chosen: chosen.size, snapshotSlot: durable.snapshot?.slot ?? 0, hasGap });
-    for (const slot of slots) {
-      const entry = chosen.get(slot);
-      // A slot that came in a snapshot has no entry, and the Same State invariant checks it.
-      if (entry === undefined) continue;
+    upTo.set(id, { executed, chosen: chosen.size });
+    // This includes the slots that were learned out of order, and cannot be executed yet. A slot that came in a snapshot
+    // has no entry, and the Same State invariant checks it.
+    for (const [slot, entry] of chosen) {
+      if (slot <= Math.min(before.executed, executed)) continue;
       const known = getOrInsert(learned, slot, () => ({ entry: copyOfEntry(entry), at: id }), REMEMBERED_SLOTS_MAX);
       if (!sameEntry(known.entry, entry)) {
         const [first, second] = showDistinctly(known.entry, entry);
@@ -63,20 +48,6 @@ export const agreement: Invariant<MultiPaxos> = invariant({
     return null;
   },
 });
-
-/**
- * Returns the chosen slots that had not been executed at the last check, including those that were learned out of order.
- * A node retains hundreds of executed slots, so they are searched only if the new slots are not simply the next ones.
- */
-function unsettledSlots(before: LearnerProgress, { durable, volatile: { executed, chosen } }: View): number[] {
-  const newlyExecuted = executed - before.executed;
-  const mayHaveDiscarded = newlyExecuted < 0 || (durable.snapshot?.slot ?? 0) !== before.snapshotSlot;
-  const isInOrder = !before.hasGap && !mayHaveDiscarded && chosen.size === before.chosen + newlyExecuted;
-  const slots: number[] = [];
-  if (isInOrder) for (let slot = before.executed + 1; slot <= executed; slot++) slots.push(slot);
-  else for (const slot of chosen.keys()) if (slot > Math.min(before.executed, executed)) slots.push(slot);
-  return slots;
-}
 
 function sameEntry(a: Entry, b: Entry): boolean {
   if (a.command.op === 'reconfigure') return a.ref === b.ref && showEntry(a) === showEntry(b);

@@ -1,5 +1,6 @@
 import type { RunModel } from '../../report/model/run-model.js';
-import { actionOf, placeOf } from './evaluate-step.js';
+import { actionOf } from './evaluate-step.js';
+import { placeOf } from './find-in-run.js';
 import { PANELS, type LessonStep } from './lesson.js';
 
 /**

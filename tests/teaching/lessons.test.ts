@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { actionOf, isDone, placeOf } from '../../teaching/reader/evaluate-step.js';
+import { actionOf, isDone } from '../../teaching/reader/evaluate-step.js';
+import { placeOf } from '../../teaching/reader/find-in-run.js';
 import { PANELS, type LessonStep } from '../../teaching/reader/lesson.js';
 import { readLesson } from '../../teaching/reader/read-lesson.js';
 import { plainText } from '../../teaching/reader/rich-text.js';

@@ -100,7 +100,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     expect(await page.getByRole('region', { name: 'Parent branch' }).isVisible()).toBe(true);
     await page.getByRole('button', { name: 'original run' }).click();
     await settle(page);
-    expect(await page.getByTestId('verdict').innerText()).toContain('violation');
+    expect(await page.getByTestId('verdict').innerText()).toContain('not linearizable');
   });
 
   it('shows an error for invalid request arguments', async () => {

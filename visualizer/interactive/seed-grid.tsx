@@ -1,62 +1,21 @@
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
-import { useSignal } from '@preact/signals';
-import { VERDICT_SIGNS } from '../../report/model/shown-verdict.js';
-import type { SeedVerdict } from '../live/live-engine.js';
-import { writeAddress } from '../source/address.js';
-import { useMenu } from '../header/use-menu.js';
+import { lazy } from '../app/lazy.js';
 import { useRun } from '../app/view-context.js';
-import { updateSignal } from '../app/update-signal.js';
+import { useMenu } from '../header/use-menu.js';
 
-const SEEDS = 60;
+const SeedList = lazy(async () => (await import('./seed-list.js')).SeedList);
 
-/** A menu with the verdicts of the same scenario for other seeds. Clicking a seed opens its run. */
+/** A menu with the verdicts of the same scenario for other seeds. */
 export function SeedGrid(): JSX.Element | null {
-  const { live, model } = useRun();
+  const { live } = useRun();
   const { isOpen, root } = useMenu();
-  const verdicts = useSignal<readonly SeedVerdict[]>([]);
-  useEffect(() => {
-    if (!isOpen.value || live === null) return;
-    let isCancelled = false;
-    void (async () => {
-      for (let seed = 1; seed <= SEEDS && !isCancelled; seed += 1) {
-        const verdict = await live.checkSeed(String(seed));
-        if (!isCancelled) updateSignal(verdicts, (all) => all.push(verdict));
-      }
-    })().catch((error: unknown) => (live.problem.value = (error as Error).message));
-    return () => {
-      isCancelled = true;
-      verdicts.value = [];
-    };
-  }, [isOpen.value, live]);
   if (live === null) return null;
   return (
     <div class="seeds" ref={root}>
       <button type="button" aria-expanded={isOpen.value} onClick={() => (isOpen.value = !isOpen.value)}>
         other seeds
       </button>
-      {isOpen.value ? (
-        <ol aria-label="Seeds and their verdicts">
-          {verdicts.value.map(({ seed, shown: verdict, expected, says }) => (
-            <li key={seed}>
-              <a
-                class={expected && verdict !== 'warning' ? 'ok' : verdict}
-                href={addressOf(model.record.repro!, seed)}
-                aria-current={seed === model.record.header.seed ? 'true' : undefined}
-                aria-label={`seed ${seed}: ${verdict}${says === null ? '' : `, ${says}`}`}
-                title={says ?? verdict}
-              >
-                {VERDICT_SIGNS[verdict]} {seed}
-              </a>
-            </li>
-          ))}
-        </ol>
-      ) : null}
+      {isOpen.value ? <SeedList /> : null}
     </div>
   );
-}
-
-function addressOf(repro: string, seed: string): string {
-  const text = JSON.stringify({ ...(JSON.parse(repro) as object), seed });
-  return writeAddress({ repro: text, view: {} });
 }

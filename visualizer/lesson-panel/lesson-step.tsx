@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { missingIn } from '../../teaching/reader/missing.js';
-import { actionOf, isDone, outcomeOf, placeOf, type StudentAttempt } from '../../teaching/reader/evaluate-step.js';
+import { actionOf, isDone, outcomeOf, type StudentAttempt } from '../../teaching/reader/evaluate-step.js';
+import { placeOf } from '../../teaching/reader/find-in-run.js';
 import type { Question, LessonStep, Task } from '../../teaching/reader/lesson.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { Alert } from '../app/controls.js';

@@ -1,4 +1,4 @@
-import { placeOf } from '../../teaching/reader/evaluate-step.js';
+import { placeOf } from '../../teaching/reader/find-in-run.js';
 import type { LessonStep } from '../../teaching/reader/lesson.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';

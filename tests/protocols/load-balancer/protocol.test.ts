@@ -97,7 +97,7 @@ it('the storm fails if the proxy reports a timeout as a failure', () => {
         ),
     },
   });
-  expect(assertFailsWithoutGuarantee('load-balancer/stormy', inPart('edge', sabotage))).toBe('linearizable');
+  expect(assertFailsWithoutGuarantee('load-balancer/stormy', inPart('edge', sabotage), ['14'])).toBe('linearizable');
 });
 
 describe('experiments', () => {

@@ -235,7 +235,7 @@ describe('orchestrator/stormy fails', () => {
   });
 
   it('if one worker never starts its pods', () => {
-    const property = assertFailsWithoutGuarantee('orchestrator/stormy', inPart('cluster', slowWorker), ['8']);
+    const property = assertFailsWithoutGuarantee('orchestrator/stormy', inPart('cluster', slowWorker), ['2']);
     expect(property).toBe('all replicas are ready');
   });
 });

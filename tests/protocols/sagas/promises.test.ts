@@ -55,7 +55,7 @@ describe.each(['sagas/stormy', 'sagas/stormy-choreographed'])('%s', (storm) => {
 
   it('fails with dual writes', () => {
     const dualWrite = withOptions(storm, { publishing: 'dual-write' });
-    expect(assertFailsWithoutGuarantee(dualWrite, (protocol) => protocol)).toBe('No Saga Is Stuck');
+    expect(assertFailsWithoutGuarantee(dualWrite, (protocol) => protocol, ['4'])).toBe('No Saga Is Stuck');
   });
 
   it('exercises every invariant that its options enable', () => {

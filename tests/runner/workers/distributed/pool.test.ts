@@ -81,7 +81,9 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
     expect(remote).toBe(expected);
     expect(remote).toContain('"verdict":"violation"');
     expect(log).toContainEqual(expect.stringMatching(/^seed \d+ violates .*: out.abd-bug/));
-    expect(log.at(-1)).toMatch(/^\d workers? {3}abd\/\S+ {3}6 of 6 runs .* runs\/s {3}0 s left$/);
+    expect(log.findLast((line) => !line.startsWith('finding the causes'))).toMatch(
+      /^\d workers? {3}abd\/\S+ {3}6 of 6 runs .* runs\/s {3}0 s left$/,
+    );
   });
 
   it('gives plans that depend on the code the same results as one thread, shards and a resumed campaign', async () => {

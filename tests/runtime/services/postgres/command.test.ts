@@ -22,11 +22,12 @@ test.skipIf(lacksPostgres)('a new project finds its lost update, and shows the s
   expect(text).toContain('db has a row that violates it: (balance 10, deposited 20)');
   for (const session of [1, 2])
     expect(text).toContain(
-      `SELECT balance FROM accounts WHERE id = $1 [1] (session ${session}); db: returns (0) bank/server.js:18`,
+      `SELECT balance FROM accounts WHERE id = $1 [1] (session ${session}); db: returns (0) server.js:18`,
     );
   expect(text).toMatch(
-    /UPDATE accounts [^;]*\(session \d\); db: lock wait \(blockedBy \[\d\]\); races with the UPDATE of c\d bank\/server.js:19/,
+    /UPDATE accounts [^;]*\(session \d\); db: lock wait \(blockedBy \[\d\]\); races with the UPDATE of c\d server.js:19/,
   );
+  expect(text).toContain('suspects bank/server.js:18 reads accounts without seeing the concurrent UPDATE');
 });
 
 describe.skipIf(lacksExamples).each([

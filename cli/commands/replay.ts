@@ -182,7 +182,7 @@ async function replayRunaway(
 async function reproIn(file: string): Promise<Repro | undefined> {
   if (file === '-') return undefined;
   const { looksLikeRepro } = await import('../../runner/workers/jobs/replay-job.js');
-  const { readRepro } = await import('../../diagnosis/index.js');
+  const { readRepro } = await import('../../diagnosis/repro/repro.js');
   const text = new TextPieces(file);
   const [beginning = ''] = text;
   return looksLikeRepro(beginning) ? readRepro([...text].join(''), file) : undefined;

@@ -66,7 +66,7 @@ export function writeUnderFreeName(file: string, repro: Repro): string {
 /** @throws UsageError if the file is not a valid repro */
 export async function readReproFile(file: string): Promise<Repro> {
   // The schema is slow to load, and a campaign without failures never needs it.
-  const { readRepro } = await import('../../../diagnosis/index.js');
+  const { readRepro } = await import('../../../diagnosis/repro/repro.js');
   const text = readText(file);
   if (/^.{0,40}"splitbrain-trace"/.test(text))
     throw new UsageError(

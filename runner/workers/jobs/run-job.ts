@@ -112,7 +112,7 @@ export async function executeRun(
     return { ...report, repro: reproOfWarning(run, warning, settings) };
   }
   if (job.withRepro !== true || run.expected || run.verdict !== 'violation') return report;
-  const { makeRepro } = await import('../../../diagnosis/index.js');
+  const { makeRepro } = await import('../../../diagnosis/repro/repro.js');
   return { ...report, repro: makeRepro(run, settings) };
 }
 

@@ -106,7 +106,7 @@ describe('asynchronous functions', () => {
   it('report a failure with its output', async () => {
     const scenario = await load();
     await expect(expectNoFailure(scenario)).rejects.toThrow(/boom[^]*prints "bye true"[^]*shrunk/);
-    await expect(expectHoldsAsync(scenario, { seed: '1' })).rejects.toThrow(/boom[^]*n1 │ bye true/);
+    await expect(expectHoldsAsync(scenario, { seed: '1' })).rejects.toThrow(/boom[^]*prints "bye true"/);
     expect((await chainOf(scenario, REPRO as Repro)).message).toContain('boom');
   });
 

@@ -36,6 +36,8 @@ export interface Examiner {
 type Removable = Fault | Intervention;
 
 const SHRINK_RUNS_MAX = 200;
+/** The faults that are left after this many events count as needed. A cluster of real servers takes about a minute. */
+const REMOVAL_EVENTS_MAX = 200_000;
 /** Beside other faults, these mostly arrange the timing, and so do not belong to the cause. */
 const TIMING_FAULTS: readonly string[] = ['link', 'pause', 'slow'];
 
@@ -96,10 +98,14 @@ async function neededFaults(repro: Repro, run: ScenarioRun, examiner: Examiner):
   const all: Removable[] = [...planned, ...(repro.interventions ?? []).filter(isFault)];
   // A storm has hundreds of faults, so they are tried by kind. Shrinking then finds out which of them matter.
   const units = isCostly(scenario) ? all.map((one) => [one]) : [...groupBy(all, (one) => one.do).values()];
+  let events = 0;
   const needed = await ddmin(units, async (candidates) => {
     for (const [i, kept] of candidates.entries()) {
+      if (events > REMOVAL_EVENTS_MAX) break;
       const candidate = keeping(repro, (one) => kept.some((unit) => unit.includes(one)));
-      if ((await simulate(() => tryRepro(scenario, candidate, { host }))).cause === cause) return i;
+      const outcome = await simulate(() => tryRepro(scenario, candidate, { host }));
+      events += outcome.events;
+      if (outcome.cause === cause) return i;
     }
     return -1;
   });

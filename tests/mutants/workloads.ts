@@ -45,7 +45,7 @@ export const mutants: readonly Mutant[] = [
   mutant('watch-unknown-update-once', 'watch', 'this.attributed.set(write, count);', ''),
   mutant('watch-update-is-new', 'watch', ' + (isUpdate ? 1 : 0)', ''),
   mutant('watch-one-author', 'watch', 'isUpdate && author !== operation', 'false'),
-  mutant('watch-unseen-change-needs-gap', 'watch', 'mayHaveChangedSince && ', ''),
+  mutant('watch-unseen-change-needs-gap', 'watch', '!mayHaveChanged || ', ''),
   mutant('budget-ends', 'workload', 'return this.exhausted === undefined;', 'return true;'),
   mutant('entries-are-pairs', 'workload', 'Array.isArray(pairs) && pairs.every(', 'Array.isArray(pairs) || [].every('),
 ];

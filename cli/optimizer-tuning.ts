@@ -3,7 +3,7 @@ import { isProgramStep } from '../engine/programs/step-name.js';
 import type { Job } from '../runner/workers/pool/jobs.js';
 import type { JobObserver } from '../runner/workers/pool/pool.js';
 
-/** What the command is doing, as far as it matters to V8's optimizing compiler. */
+/** The phase of a command, which selects the flags of V8's optimizing compiler. */
 type Phase = 'starting' | 'searching' | 'shrinking';
 
 /**

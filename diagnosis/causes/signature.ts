@@ -2,7 +2,7 @@ import type { SourcePosition } from '../explain/data-flow/source-position.js';
 import { isSamePlace } from '../explain/suspects/suspect.js';
 import { campaignCause, type GroupedFailure } from '../shrink/cause.js';
 
-/** The evidence by which the causes of two failures are told apart. */
+/** The evidence that distinguishes the causes of two failures. */
 export interface Signature {
   /** The kinds of fault that the failure needs, each with its nodes but not their numbers: `reset redis, web#`. */
   readonly faults: readonly string[];

@@ -4,7 +4,7 @@ import { handlerFrames } from '../data-flow/call-site.js';
 import { probe, type Access, type RunFacts } from '../data-flow/probe.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 
-/** What one line did in one step. */
+/** The effects of one source line in one step. */
 export interface ExecutedLine {
   /** Identifies the line among all files. */
   readonly key: string;

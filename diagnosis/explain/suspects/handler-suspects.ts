@@ -20,7 +20,7 @@ import { lineInWords } from './line-in-words.js';
 import { kindOfStep, Spectrum } from './spectrum.js';
 import { isSamePlace, SUSPECTS_MAX, type FailingRepro, type Suspect } from './suspect.js';
 
-/** What the backward search has found out about a failure of handlers. */
+/** The results of the backward search for a failure of handlers. */
 export interface TracedFailure {
   readonly symptoms: Symptoms;
   readonly leads: readonly Lead[];

@@ -12,7 +12,7 @@ import type { Statements } from '../programs/statements.js';
 import { stuckStep } from '../programs/stuck-step.js';
 import { SUSPECTS_MAX, type FailingRepro, type Suspect } from './suspect.js';
 
-/** What the story of a failure of programs has found out. */
+/** The evidence from the story of a failure of programs. */
 export interface TracedPrograms {
   /** The steps of the story, with the most relevant first. */
   readonly ranked: readonly ChainLink[];

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { editOf, prologues, type OverlayEdit } from '../overlay-edit.js';
 import { applyEdit } from '../overlay.js';
 
-/** What the package testing reports about a test. A `group` has passed, but its subtests have done the work. */
+/** A test's status, as the package testing reports it. A `group` has passed, but its subtests have done the work. */
 export type TestEvent =
   | 'start'
   | 'pause'

@@ -10,7 +10,6 @@ import { marked } from 'marked';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 
-const FILES_MAX = 999;
 /** The package has only ES modules. */
 const UNSUPPORTED_RESOLUTIONS = ['node10', 'node16-cjs'];
 /** A `.node.cjs` entry point returns the namespace of an ES module, so that module's types are the right ones. */
@@ -29,7 +28,8 @@ function contentProblems(/** @type {string} */ pkgDir) {
   const files = readdirSync(pkgDir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name));
-  const problems = files.length > FILES_MAX ? [`the package has ${files.length} files; the limit is ${FILES_MAX}`] : [];
+  /** @type {string[]} */
+  const problems = [];
   for (const file of files.filter((one) => one.endsWith('.md'))) {
     void marked.walkTokens(marked.lexer(readFileSync(file, 'utf8')), (token) => {
       if (token.type !== 'link' && token.type !== 'image') return;

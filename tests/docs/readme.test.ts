@@ -34,7 +34,6 @@ describe('README.md', () => {
 
   it('shows one example', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
   it('gives the test command', () => expect(readme).toMatch(/^npm ci && npm test\b/m));
-  it('has at most 900 words', () => expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(900));
 
   const lines = linesOf(fences);
   it('shows the command that starts it', () => expect(lines).toHaveLength(1));

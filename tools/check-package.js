@@ -1,4 +1,4 @@
-// Checks the tarball that npm would publish: its size, the links in its Markdown, its manifest with publint, and its
+// Checks the tarball that npm would publish: the links in its Markdown, its manifest with publint, and its
 // types with "Are the types wrong?".
 
 import { execSync } from 'node:child_process';

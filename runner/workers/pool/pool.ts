@@ -63,10 +63,23 @@ class WatchedWorker {
 
   async run<J extends Job>(job: J, options: SubmitOptions): Promise<ResultOf<J>> {
     this.pool.closed.throwIfAborted();
-    const worker = (this.worker ??= startThread(new URL(this.file, import.meta.url), { progress: this.shared }));
+    const worker = (this.worker ??= this.start());
     for (const field of [SHARED.handler, SHARED.seed, SHARED.stop, SHARED.hashing])
       Atomics.store(this.shared, field, 0);
     return new Promise((resolve, reject) => this.follow(worker, job, options, resolve as Settle, reject));
+  }
+
+  /**
+   * A thread can also die without a job, as when a garbage collection after its last result finds the heap full. No
+   * work is lost then, but an `error` event without a listener would end the whole process.
+   */
+  private start(): Worker {
+    const worker = startThread(new URL(this.file, import.meta.url), { progress: this.shared });
+    const forget = (): void => {
+      if (this.worker === worker) this.worker = null;
+    };
+    this.handlers.clear();
+    return worker.on('error', forget).on('exit', forget);
   }
 
   /** Sends a job to the thread, and listens until the job ends or has to be abandoned. */
@@ -140,7 +153,6 @@ class WatchedWorker {
   }
 
   async end(): Promise<void> {
-    this.handlers.clear();
     const worker = this.worker;
     this.worker = null;
     if (worker !== null) {

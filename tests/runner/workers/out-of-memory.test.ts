@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { toyScenario, Workplace } from '../../cli/workplace.js';
 import { expectRunaway, fuzz } from '../rare-failures.js';
@@ -20,6 +21,27 @@ describe.skipIf(parseInt(process.versions.node) >= 24)('out of memory', () => {
     const { status, stdout } = place.spawn(['run', 'toy.ts'], { env: { NODE_OPTIONS: '--max-old-space-size=150' } });
     const text = stdout.replace(/\s+/g, ' ');
     expect([status, text]).toEqual([1, expect.stringMatching(/onMessage\.Ping at n\d .*it allocates without limit/)]);
+  });
+
+  it('a pool replaces a thread that runs out of memory between two jobs', () => {
+    const outside = `new BroadcastChannel('allocate').onmessage = () => { ${ALLOCATE} };`;
+    place.write('toy.ts', toyScenario({ outside }));
+    const program = `
+      import { fuzz, WorkerPool } from '${new URL('../../../dist/api/node.js', import.meta.url).href}';
+      const executor = new WorkerPool();
+      const exited = new Promise((resolve) => process.on('worker', (thread) => thread.on('exit', resolve)));
+      await fuzz('toy.ts', { runs: 1, workers: 1, executor });
+      new BroadcastChannel('allocate').postMessage('now');
+      await exited;
+      console.log((await fuzz('toy.ts', { runs: 2, workers: 1, executor })).runs, 'runs');
+      process.exit();`;
+    const { stdout, stderr } = spawnSync(process.execPath, [place.write('main.mjs', program)], {
+      cwd: place.folder,
+      env: LITTLE_MEMORY,
+      encoding: 'utf8',
+      timeout: 50_000,
+    });
+    expect([stdout, stderr]).toEqual(['2 runs\n', '']);
   });
 
   it('a protocol that leaks memory across runs gets a warning, but no seed fails', () => {

@@ -17,7 +17,7 @@ import {
   seedOption,
   workersOption,
 } from '../options.js';
-import type { PlannerVersion } from '../../harness/swarm/planner-version.js';
+import { PLANNER_VERSIONS, type PlannerVersion } from '../../harness/swarm/planner-version.js';
 
 interface ZooFlags extends ZooPlan, Omit<GenericZooPlan, 'baseline'> {
   readonly workers: number;
@@ -68,7 +68,9 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
     .option('--no-shrink', 'do not shrink failures')
     .option('--baseline', 'with --generic: also measure planner 1, and compare')
     .addOption(
-      new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(['1', '2', '3', '4']),
+      new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(
+        PLANNER_VERSIONS.slice(0, -1).map(String),
+      ),
     )
     .addOption(
       new Option('--behind <part>', 'with --generic: put this part in front, and compare with the bare protocol')

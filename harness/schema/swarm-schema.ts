@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { FAULT_FAMILIES, type FaultFamily } from '../../engine/faults/fault-model.js';
 import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
+import { PLANNER_VERSION, PLANNER_VERSIONS, rulesOfPlanner } from '../swarm/planner-version.js';
 import { count, name, nodeCount, plain } from './schema-parts.js';
 
 const DEFAULT_FAMILIES: readonly FaultFamily[] = ['crash', 'pause', 'partition', 'link', 'clock'];
@@ -9,9 +10,9 @@ const DEFAULT_FAMILIES: readonly FaultFamily[] = ['crash', 'pause', 'partition',
 export const swarm = z
   .strictObject({
     planner: z
-      .literal([1, 2, 3, 4, 5])
+      .literal(PLANNER_VERSIONS)
       .optional()
-      .describe('The version of the planner that turns a seed into faults. Default: 5'),
+      .describe(`The version of the planner that turns a seed into faults. Default: ${PLANNER_VERSION}`),
     strategies: z
       .union([name, z.array(name).min(1)])
       .optional()
@@ -80,7 +81,8 @@ export const swarm = z
       const { family } = kindOf({ do: kind });
       if (profile.families?.includes(family) === false) need('kinds', `${kind} requires ${family} in swarm.families`);
     }
-    if (profile.kinds !== undefined && profile.planner === 1) need('kinds', 'this setting requires planner 2 or later');
+    if (profile.kinds !== undefined && !rulesOfPlanner(profile.planner).denseFaults)
+      need('kinds', 'this setting requires planner 2 or later');
     const asksForTwins = (profile.byzantine ?? Number(families.includes('byzantine'))) > 0;
     if (asksForTwins && profile.strategies !== undefined && ![profile.strategies].flat().includes('twins'))
       need('byzantine', 'Byzantine faults require twins in swarm.strategies');

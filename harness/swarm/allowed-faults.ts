@@ -4,7 +4,7 @@ import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
 import { isComposed, protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/swarm-schema.js';
-import { plannerOf } from './planner-version.js';
+import { plannerRulesOf } from './planner-version.js';
 import { namedBy } from './time-scales.js';
 
 /** The faults that fuzzing may add to a scenario. */
@@ -45,7 +45,7 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
 export function allowedInPart(scenario: Scenario, protocol: AnyProtocol): AllowedFaults {
   const asked = allowedFaults({ ...scenario, protocol });
   const model = protocol.faultModel;
-  if (plannerOf(scenario) < 3 || model === undefined || protocol === scenario.protocol) return asked;
+  if (!plannerRulesOf(scenario).partFaultModels || model === undefined || protocol === scenario.protocol) return asked;
   return {
     ...asked,
     families: asked.families.filter((family) => model.families?.includes(family) ?? true),
@@ -58,7 +58,7 @@ export function allowedInPart(scenario: Scenario, protocol: AnyProtocol): Allowe
 /** Returns the faults that may affect all nodes. Disk and clock settings reach every part, so each must allow them. */
 export function allowedEverywhere(scenario: Scenario): AllowedFaults {
   const whole = allowedFaults(scenario);
-  if (plannerOf(scenario) < 3 || !isComposed(scenario.protocol)) return whole;
+  if (!plannerRulesOf(scenario).partFaultModels || !isComposed(scenario.protocol)) return whole;
   const parts = protocolsOf(scenario.protocol).map((protocol) => allowedInPart(scenario, protocol));
   return {
     ...whole,
@@ -74,7 +74,7 @@ export function allowedEverywhere(scenario: Scenario): AllowedFaults {
  */
 export function needsMajority(scenario: Scenario, faults: readonly Fault[]): boolean {
   const { protocol, survivable, groupSize } = scenario;
-  if (plannerOf(scenario) < 3 || (survivable ?? groupSize) !== undefined) return false;
+  if (!plannerRulesOf(scenario).survivableModels || (survivable ?? groupSize) !== undefined) return false;
   const isLimited = (node: string): boolean => protocolOfNode(protocol, node).faultModel?.survivable === true;
   if (!nodesOf(scenario).some(isLimited)) return false;
   const unlimited = new Set(nodesOf(scenario).filter((node) => !isLimited(node)));

@@ -27,7 +27,7 @@ import {
   type PlanFrame,
 } from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
-import { plannerOf } from './planner-version.js';
+import { plannerRulesOf } from './planner-version.js';
 import { SeededDraws } from './seeded-draws.js';
 import { drawEnvironment, withEnvironment } from './swarm-environment.js';
 import type { SwarmPlan } from './swarm-plan.js';
@@ -71,8 +71,8 @@ interface PlanOutline {
 export function densePlan(written: Scenario, seed: string): SwarmPlan {
   const { clients } = written;
   const [random, draws] = [new PlanRandom(seed), new SeededDraws(seed)];
-  const isVersion3 = plannerOf(written) >= 3;
-  const focus = isVersion3 ? drawFocus(draws, written) : null;
+  const rules = plannerRulesOf(written);
+  const focus = rules.focusOnPart ? drawFocus(draws, written) : null;
   const scenario = withEnvironment(written, focus?.added ?? {});
   const allowed = allowedEverywhere(scenario);
   const outline = drawOutline(random, draws, scenario, allowed);
@@ -87,7 +87,7 @@ export function densePlan(written: Scenario, seed: string): SwarmPlan {
     allowed,
     nodes: nodeNames(environment.nodes ?? scenario.nodes),
     ...trafficOf(scenario),
-    workTime: isVersion3 ? shortestWorkTime(scenario) : window.roundTrip,
+    workTime: rules.partTimeScales ? shortestWorkTime(scenario) : window.roundTrip,
     isAsynchronous: drawIsAsynchronous(draws, scenario, outline, focus),
     focus: focus?.part,
   };
@@ -118,7 +118,8 @@ export function densePlan(written: Scenario, seed: string): SwarmPlan {
 
 function drawOutline(random: PlanRandom, draws: SeededDraws, scenario: Scenario, allowed: AllowedFaults): PlanOutline {
   const hasParts = isComposed(scenario.protocol);
-  const hasProcesses = plannerOf(scenario) >= 3 && !hasParts && nodeKindOf(scenario.protocol).hasProcesses === true;
+  const hasProcesses =
+    plannerRulesOf(scenario).processOutages && !hasParts && nodeKindOf(scenario.protocol).hasProcesses === true;
   const hasOutages = hasProcesses && mayHaveOutages(allowed) && draws.chance('outages', OUTAGES);
   const drawn = (hasOutages ? drawOutageWindow : drawWindow)(random, scenario);
   const loneAt = loneOutageTime(draws, scenario, allowed);
@@ -135,7 +136,7 @@ function hasManyRounds({ kind }: FaultWindow): boolean {
 
 function drawIsAsynchronous(draws: SeededDraws, scenario: Scenario, outline: PlanOutline, focus: Focus | null) {
   const hasOneCluster = !outline.hasParts || focus !== null;
-  if (plannerOf(scenario) < 3 || !hasManyRounds(outline.window) || !hasOneCluster) return false;
+  if (!plannerRulesOf(scenario).asynchronousSeeds || !hasManyRounds(outline.window) || !hasOneCluster) return false;
   const hasLeader = (focus ?? scenario).protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true;
   return draws.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']);
 }
@@ -149,7 +150,7 @@ function drawFaults(draws: SeededDraws, frame: PlanFrame, outline: PlanOutline) 
   const candidates = loneFailover(draws, frame) ?? (hasProcesses ? withFewerRestarts(draws, episodes) : episodes);
   const outage = isPermanent ? (hasParts ? outageOfBackend : permanentOutage)(frame) : [];
   const sampled = random.sample(isLone ? [] : candidates, (scenario.swarm?.faultsMax ?? Infinity) - outage.length);
-  const mayInterrupt = plannerOf(scenario) >= 3 && !hasOutages;
+  const mayInterrupt = plannerRulesOf(scenario).interruptingCrashes && !hasOutages;
   return { temporary: mayInterrupt ? withInterruptingCrashes(draws, frame, sampled) : sampled, outage };
 }
 
@@ -190,7 +191,7 @@ function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults
   if (groupSize !== undefined || (hasOwnTimeline(scenario) && swarm?.permanent !== true)) return false;
   const minority = minorityOf(nodesOf(scenario));
   if (minority === 0) return false;
-  if (progress === undefined || clients === undefined) return plannerOf(scenario) >= 5;
+  if (progress === undefined || clients === undefined) return plannerRulesOf(scenario).outagesWithoutClients;
   return choosesFreely(clients) || (typeof clients.target === 'string' && clients.count > minority);
 }
 
@@ -202,7 +203,7 @@ function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults
 function loneOutageTime(draws: SeededDraws, scenario: Scenario, allowed: AllowedFaults): Micros | undefined {
   const { clients, progress, until } = scenario;
   const checksRecovery = progress !== undefined || hasFinalChecks(scenario);
-  if (plannerOf(scenario) < 5 || !checksRecovery || !mayLoseNodes(scenario, allowed)) return undefined;
+  if (!plannerRulesOf(scenario).loneOutages || !checksRecovery || !mayLoseNodes(scenario, allowed)) return undefined;
   if (!draws.chance('lone outage', LONE_OUTAGE[clients === undefined ? 'withoutClients' : 'withClients']))
     return undefined;
   // A correct system has settled within the time that it has to recover.
@@ -217,7 +218,7 @@ function hasFinalChecks({ protocol, properties = [] }: Scenario): boolean {
 function expectsLostNodes(scenario: Scenario): boolean {
   const { swarm, protocol } = scenario;
   const isAsked = (swarm?.permanent ?? protocol.faultModel?.permanent) === true;
-  return plannerOf(scenario) >= 5 && isAsked && hasFinalChecks(scenario);
+  return plannerRulesOf(scenario).finalChecksInOutages && isAsked && hasFinalChecks(scenario);
 }
 
 function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {

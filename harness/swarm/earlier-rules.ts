@@ -7,6 +7,7 @@ export const RUNTIME_SETTING = 'runtimeVersion';
 export const RUNTIME_WITH_SERVICE_TARGETS = 2;
 /** The versions of the last release whose campaigns record a runtime version only if it selects the clients' targets. */
 export const RULES_OF_1_0 = { planner: 4, runtimeVersion: 4 } as const;
+const RULES_OF_1_1 = { planner: 5, runtimeVersion: 5 } as const;
 
 /** The versions of the rules that turn a scenario's seeds into runs. */
 export interface SeedRules {
@@ -32,6 +33,7 @@ export function earlierRules({ planner, runtimeVersion, unrecordedRuntime }: See
   });
   const planners = Array.from({ length: RULES_OF_1_0.planner }, (_, i) => RULES_OF_1_0.planner - i);
   const combinations = [
+    combination(RULES_OF_1_1.planner, RULES_OF_1_1.runtimeVersion),
     combination(RULES_OF_1_0.planner, RULES_OF_1_0.runtimeVersion),
     ...planners.map((earlier) => combination(earlier, unrecordedRuntime)),
   ];

@@ -7,7 +7,7 @@ import { loadChangesOf } from '../check/load/load-changes.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from './allowed-faults.js';
 import type { PlanRandom } from './plan-random.js';
-import { plannerOf } from './planner-version.js';
+import { plannerRulesOf } from './planner-version.js';
 import { slowestRoundTrip } from './time-scales.js';
 
 /**
@@ -102,7 +102,7 @@ export function faultPeriodOf(scenario: Scenario): Record<'limit' | 'last', Micr
   const limit = Math.min(progress, until / 3);
   const end = recovery === undefined ? (clients?.stop ?? until) : lastCompleteStart(scenario) - recovery.within;
   // Earlier planners left at most a third of the run for the recovery, so a longer `progress` was seldom checked.
-  const recoveryTime = plannerOf(scenario) >= 5 ? progress : limit;
+  const recoveryTime = plannerRulesOf(scenario).fullRecoveryTime ? progress : limit;
   const lastChecked = Math.min(FAULT_PERIOD_MAX * until, end - recoveryTime);
   const warm = preparationEnd(clients);
   return { limit, last: Math.floor(Math.max(warm + FAULT_PERIOD_MIN * (until - warm), lastChecked)) };

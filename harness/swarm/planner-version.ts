@@ -1,12 +1,79 @@
+import { getOrInsert } from '../../collections/maps.js';
 import type { Scenario } from '../schema/scenario.js';
 
-/** The version of the planner that scenarios use by default. A seed has a different fault plan in each version. */
-export const PLANNER_VERSION = 5;
-
 /** A version of the planner. */
-export type PlannerVersion = 1 | 2 | 3 | 4 | 5;
+export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6;
+
+export const PLANNER_VERSIONS: readonly PlannerVersion[] = [1, 2, 3, 4, 5, 6];
+
+/** The version of the planner that scenarios use by default. A seed may have a different fault plan in each version. */
+export const PLANNER_VERSION = 6;
+
+/** The version in which each rule first applies. All other code asks for a rule, and never compares versions. */
+const INTRODUCED_IN = {
+  /** Many faults share a short window. Otherwise, a few independent faults are spread over the whole run. */
+  denseFaults: 2,
+  /** Some seeds of `dense` use `asynchronousFaults`. */
+  asynchronousSeeds: 3,
+  /** A seed may confine its faults to one part of a system. */
+  focusOnPart: 3,
+  /** Each part of a system has its own time scales. Otherwise, it has those of the whole system. */
+  partTimeScales: 3,
+  /** `swarm` cannot add a fault that a part's fault model rules out. */
+  partFaultModels: 3,
+  /** A plan obeys `survivable` in a fault model. */
+  survivableModels: 3,
+  /** Calls between parts ignore redirects in some seeds. */
+  spreadCalls: 3,
+  /** Programs get long outages, and a limited number of restarts. */
+  processOutages: 3,
+  /** Some crashes happen at a system call. */
+  interruptingCrashes: 3,
+  /** Several strategies share the seeds. */
+  portfolio: 4,
+  /** The portfolio includes `overtake`. */
+  overtakeSeeds: 5,
+  /** The portfolio includes `interrupt`. */
+  interruptSeeds: 5,
+  /** The strategies have separate weights for programs whose nodes are all alike. */
+  peerWeights: 5,
+  /** Faults leave all of `progress` for the recovery. Otherwise, they leave at most a third of the run. */
+  fullRecoveryTime: 5,
+  /** A minority may stay down even in a scenario without clients or without `progress`. */
+  outagesWithoutClients: 5,
+  /** In some seeds, a permanent outage is the only fault. */
+  loneOutages: 5,
+  /** With `permanent: true`, the final checks run while nodes are down. */
+  finalChecksInOutages: 5,
+  /** `model: self` also crashes a server after its reply, loses each statement, and interrupts reading requests. */
+  moreFaultPoints: 5,
+  /** `model: self` sends further requests after a recovery. */
+  requestsAfterRecovery: 5,
+  /** `model: self` sends bursts of requests. */
+  bursts: 5,
+  /** `model: self` may delay a statement. Otherwise, it delays only the statement's reply. */
+  delayedStatements: 5,
+  /** After an experiment of `model: self`, the reading requests come before the writing ones. */
+  readsFirst: 5,
+} satisfies Record<string, PlannerVersion>;
+
+/** The rules by which seeds become plans. All of them are true for the default planner. */
+export type PlannerRules = { readonly [Rule in keyof typeof INTRODUCED_IN]: boolean };
+
+const RULES = new Map<PlannerVersion, PlannerRules>();
 
 /** Returns the version of the planner that turns a scenario's seeds into fault plans. */
 export function plannerOf({ swarm }: Pick<Scenario, 'swarm'>): PlannerVersion {
   return swarm?.planner ?? PLANNER_VERSION;
+}
+
+export function plannerRulesOf(scenario: Pick<Scenario, 'swarm'>): PlannerRules {
+  return rulesOfPlanner(plannerOf(scenario));
+}
+
+export function rulesOfPlanner(version: PlannerVersion = PLANNER_VERSION): PlannerRules {
+  return getOrInsert(RULES, version, () => {
+    const rules = Object.entries(INTRODUCED_IN).map(([rule, first]) => [rule, version >= first]);
+    return Object.fromEntries(rules) as PlannerRules;
+  });
 }

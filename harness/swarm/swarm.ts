@@ -1,6 +1,6 @@
 import type { Scenario } from '../schema/scenario.js';
 import { densePlan } from './dense-plan.js';
-import { plannerOf } from './planner-version.js';
+import { plannerRulesOf } from './planner-version.js';
 import type { SwarmPlan } from './swarm-plan.js';
 import { uniformPlan } from './uniform-plan.js';
 
@@ -13,5 +13,5 @@ import { uniformPlan } from './uniform-plan.js';
  */
 export function drawSwarm(scenario: Scenario, seed: string): SwarmPlan {
   if (scenario.swarm === undefined) return { allowed: [], families: [], drawn: [], added: {} };
-  return plannerOf(scenario) === 1 ? uniformPlan(scenario, seed) : densePlan(scenario, seed);
+  return plannerRulesOf(scenario).denseFaults ? densePlan(scenario, seed) : uniformPlan(scenario, seed);
 }

@@ -11,7 +11,7 @@ import { boundaryFaults, type Boundary } from './boundary-faults.js';
 import { confinedTo } from './confine-fault.js';
 import { clusterFaults, recurringFaults, serialFaults } from './fault-episodes.js';
 import { trafficOf, type PlanFrame } from './plan-frame.js';
-import { plannerOf } from './planner-version.js';
+import { plannerRulesOf } from './planner-version.js';
 import { roundTripsAmong, workTimeAmong } from './time-scales.js';
 
 type SystemPart = Part<AnyProtocol>;
@@ -93,7 +93,7 @@ function partFaults(frame: PlanFrame, part: SystemPart, isSerial: boolean): Faul
 
 /** Returns the time scales of one copy of a part. Planner 2 uses those of the whole system. */
 function timeScalesOf({ scenario, random, ...system }: PlanFrame, { nodes }: Backend): Partial<PlanFrame> {
-  if (plannerOf(scenario) < 3) return {};
+  if (!plannerRulesOf(scenario).partTimeScales) return {};
   const roundTrip = Math.max(...roundTripsAmong(scenario, nodes));
   // The progress limit allows for the slowest link, so the timeouts of a faster part may be far below it.
   const longest = random.logUniform(Math.max(roundTrip / system.roundTrip, 0.1) * system.longest, system.longest);

@@ -30,8 +30,9 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
     gap,
   } = round;
   const writing = round.requests.filter(({ writes }) => writes.length > 0);
-  const reading =
-    round.planner < 5 ? [] : round.requests.filter((one) => !writing.includes(one) && isSuccess(one.reply));
+  const reading = round.rules.moreFaultPoints
+    ? round.requests.filter((one) => !writing.includes(one) && isSuccess(one.reply))
+    : [];
   return [...writing, ...reading].flatMap((request) => {
     const steps = request.steps('c1', 1).map((step) => ({ ...step, target: server }));
     const { script, settle } = aroundFault(round, steps, timing);
@@ -70,7 +71,7 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
       subjects('link', 'lost reply', losses),
       subjects('failover', 'failover', failovers),
     ];
-    if (round.planner < 5) return [...crashed, ...unanswered, ...failedOver];
+    if (!round.rules.moreFaultPoints) return [...crashed, ...unanswered, ...failedOver];
     const afterReply = targeted({ do: 'crash', target: server, scope: 'process', at: gap, for: GAP });
     const unsent = request.effects.map((effect): Fault => ({ do: 'reset', when: whenSent(server, effect, gap) }));
     return inTurns([
@@ -99,7 +100,7 @@ function aroundFault(
 ): { readonly script: ScriptedOperation[]; readonly settle: Micros } {
   const step = steps.at(-1)!;
   const attempts = [0, retryAt(step.request) ?? []].flat().map((at) => ({ ...step, at }));
-  if (round.planner < 5) return { script: attempts, settle: recovery };
+  if (!round.rules.requestsAfterRecovery) return { script: attempts, settle: recovery };
   const reads = laterRequests(round, []).filter((read) => read.request !== step.request);
   // A client may remember the interrupted request, which a serial order can lack. But only it has the kept results.
   const client = steps.length === 1 ? 'c2' : step.client;

@@ -8,7 +8,7 @@ import { firstRequestTime, requestKinds, settleTime, type Step } from '../../har
 import { GAP } from '../../harness/self/serial-runs.js';
 import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
 import { PlanRandom } from '../../harness/swarm/plan-random.js';
-import { plannerOf } from '../../harness/swarm/planner-version.js';
+import { plannerOf, rulesOfPlanner } from '../../harness/swarm/planner-version.js';
 import { burstSubjects } from './bursts.js';
 import { profileRequests } from './profile.js';
 import { faultSubjects } from './fault-subjects.js';
@@ -63,7 +63,7 @@ function planRound(
   const gap = GAP * (1 + Math.round((3 * Math.max(...profile.requests.map(({ duration }) => duration))) / GAP));
   // Only runtime version 5 can judge the experiments of planner 5, and a scenario without `swarm` names no planner.
   const planner = rulesOf(config.runtimeVersion).laterWorkIsJudged ? plannerOf(scenario) : 4;
-  const round = { ...profile, number, planner, random, prefix, gap };
+  const round = { ...profile, number, rules: rulesOfPlanner(planner), random, prefix, gap };
   const families = scenario.swarm === undefined ? [] : allowedFaults(scenario).families;
   const retryAt = (request: string): Micros | undefined =>
     scenario.selfCheck!.idempotent?.includes(request) ? recoveryTime(scenario) : undefined;
@@ -73,7 +73,7 @@ function planRound(
     recovery: settleTime(scenario.selfCheck!, true) + recoveryTime(scenario),
   });
   // A fault of the scenario would excuse the errors in a burst, and earlier runtime versions cannot judge one.
-  const hasBursts = round.planner >= 5 && !scenario.faults?.length;
+  const hasBursts = round.rules.bursts && !scenario.faults?.length;
   const concurrent = [...pairSubjects(round), ...(hasBursts ? burstSubjects(round) : [])];
   // A later round has only as many seeds as the first.
   return { ...round, subjects: [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))] };

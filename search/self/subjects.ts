@@ -6,7 +6,7 @@ import { HOLD_MAX } from '../../harness/self/holds.js';
 import { oneByOne, type SelfExperiment, type Step } from '../../harness/self/experiment.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import type { PlanRandom } from '../../harness/swarm/plan-random.js';
-import type { PlannerVersion } from '../../harness/swarm/planner-version.js';
+import type { PlannerRules } from '../../harness/swarm/planner-version.js';
 import { touches, type Effect, type Profile, type RequestProfile } from './profile.js';
 import type { MatrixCell } from './request-matrix.js';
 
@@ -32,7 +32,7 @@ export interface Subject {
 /** One sweep over all pairs and fault points, from one state. */
 export interface Round extends Profile {
   readonly number: number;
-  readonly planner: PlannerVersion;
+  readonly rules: PlannerRules;
   readonly random: PlanRandom;
   readonly prefix: readonly Step[];
   /** A pause within which any request finishes. */
@@ -147,7 +147,7 @@ function concurrently(
  * its memory between two. If each experiment needs a fresh start, a pair gets only one of them.
  */
 function holdersOf(round: Round, isScreened: boolean): (typeof delayedReply)[] {
-  if (round.planner < 5) return [delayedReply];
+  if (!round.rules.delayedStatements) return [delayedReply];
   const both = [delayedReply, delayedStatement];
   return isScreened && isScreenedRound(round) ? both : [round.random.pick(both)];
 }
@@ -156,13 +156,13 @@ function holdersOf(round: Round, isScreened: boolean): (typeof delayedReply)[] {
  * Returns requests that store nothing, and that may show state in memory, such as a stale cache. Some of them change the
  * memory, and a repeated `PATCH` would repair a lost update. So from planner 5 on, requests such as `GET` come first.
  */
-export function laterRequests({ requests, random, servers, planner }: Round, tried: readonly RequestProfile[]): Step[] {
+export function laterRequests({ requests, random, servers, rules }: Round, tried: readonly RequestProfile[]): Step[] {
   const reads = requests.filter(
     (one) => one.writes.length === 0 && isSuccess(one.reply) && one.steps('', 0).length === 1,
   );
   const chosen = new Set([...reads.filter((one) => tried.includes(one)), ...random.shuffled(reads)]);
   const candidates = [...chosen].filter(({ reply }) => reply.result !== undefined);
-  const safe = planner < 5 ? [] : candidates.filter(({ shouldWrite }) => !shouldWrite);
+  const safe = rules.readsFirst ? candidates.filter(({ shouldWrite }) => !shouldWrite) : [];
   const ordered = [...new Set([...safe.slice(0, LATER_REQUESTS_MAX), ...candidates.slice(0, LATER_REQUESTS_MAX)])];
   return ordered.map((one) => ({ ...one.steps('c1', 1)[0]!, target: random.pick(servers) }));
 }

@@ -2,7 +2,7 @@ import { UsageError } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
 import { hasExperiments } from '../../harness/self/experiment.js';
 import { PlanRandom } from '../../harness/swarm/plan-random.js';
-import { plannerOf } from '../../harness/swarm/planner-version.js';
+import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 import * as strategies from './strategies.js';
 import type { SearchContext, Strategy } from './strategy.js';
 import { getOrInsert } from '../../collections/maps.js';
@@ -60,8 +60,8 @@ function slotsOf(scenario: Scenario): readonly Strategy[] {
   if (hasExperiments(scenario)) return [selfModel];
   if (scenario.swarm === undefined) return [asWritten];
   if (named.length > 0) return named;
-  const planner = plannerOf(scenario);
-  if (planner < 4) return [planner === 1 ? uniform : dense, ...(twins.weight(scenario) > 0 ? [twins] : [])];
+  const rules = plannerRulesOf(scenario);
+  if (!rules.portfolio) return [rules.denseFaults ? dense : uniform, ...(twins.weight(scenario) > 0 ? [twins] : [])];
   return STRATEGIES.flatMap((strategy) => Array.from({ length: strategy.weight!(scenario) }, () => strategy));
 }
 

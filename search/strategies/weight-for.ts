@@ -1,7 +1,7 @@
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../harness/index.js';
 import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
-import { plannerOf } from '../../harness/swarm/planner-version.js';
+import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 import { tiersOf } from './probes/tiers.js';
 
 /** A strategy's weights for each kind of system. */
@@ -21,5 +21,5 @@ export function weightFor(scenario: Scenario, { handlers, programs, peers }: Wei
   if (nodeKindOf(scenario.protocol).hasProcesses !== true) return handlers;
   const tiers = tiersOf(scenario);
   const arePeers = tiers.length === 1 && tiers[0]!.nodes.length >= FEW_NODES;
-  return arePeers && plannerOf(scenario) >= 5 ? peers : programs;
+  return arePeers && plannerRulesOf(scenario).peerWeights ? peers : programs;
 }

@@ -1,3 +1,4 @@
+import { PLANNER_VERSION } from '../../../harness/swarm/planner-version.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { Settings } from '../../../harness/index.js';
 import type { ExploreReport, SearchReport } from '../../../report/json/explore-report.js';
@@ -37,7 +38,7 @@ export async function sampleRuns(
 ): Promise<Samples | null> {
   const { target, settings, bug } = source;
   const hasSwarm = (await task.executor.submit({ kind: 'planner', target, settings })).planner !== undefined;
-  const added = hasSwarm ? { 'swarm.planner': '5' } : phasesWithin(search);
+  const added = hasSwarm ? { 'swarm.planner': String(PLANNER_VERSION) } : phasesWithin(search);
   if (added === null) return null;
   const key = campaignKey(target, { seed: '1', set: { ...added, ...settings }, ...(bug !== undefined && { bug }) });
   const counts = ({ property, stack }: SeedOutcome): boolean =>

@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
+import { PLANNER_VERSIONS } from '../../../harness/swarm/planner-version.js';
 import { FRONT_PARTS } from '../../../scenarios/shared/front-parts.js';
 import { count } from '../../../report/json/fields.js';
 import { eventPattern } from '../../../harness/schema/property-schema.js';
@@ -53,7 +54,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     protocol: name,
     bug: name,
     seed: name,
-    planners: z.array(z.literal([1, 2, 3, 4, 5])),
+    planners: z.array(z.literal(PLANNER_VERSIONS)),
     behind: z.enum(FRONT_PARTS).optional(),
     limits: z.strictObject({ seconds: limit, failures: limit }),
   }),

@@ -5,7 +5,7 @@ import type { CrashScope } from '../../../engine/programs/operating-system.js';
 import { ANY_SYSTEM_CALL } from '../../../engine/programs/system-calls.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
-import { plannerOf } from '../../../harness/swarm/planner-version.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { observe, type Observation } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import { runAimed } from '../probes/run-aimed.js';
@@ -34,7 +34,8 @@ type Crash = CrashPoint & { readonly scope: CrashScope };
  */
 export const interrupt: Strategy = {
   name: 'interrupt',
-  weight: (scenario) => (plannerOf(scenario) >= 5 ? weightFor(scenario, { handlers: 0, programs: 1, peers: 6 }) : 0),
+  weight: (scenario) =>
+    plannerRulesOf(scenario).interruptSeeds ? weightFor(scenario, { handlers: 0, programs: 1, peers: 6 }) : 0,
   search(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);

@@ -3,7 +3,7 @@ import { nodesOf } from '../../../harness/schema/scenario.js';
 import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
-import { plannerOf } from '../../../harness/swarm/planner-version.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { runAimed } from '../probes/run-aimed.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
@@ -15,7 +15,9 @@ import { takeoverTime } from './takeover-time.js';
 export const overtake: Strategy = {
   name: 'overtake',
   weight: (scenario) =>
-    plannerOf(scenario) >= 5 && applies(scenario) ? weightFor(scenario, { handlers: 4, programs: 1, peers: 8 }) : 0,
+    plannerRulesOf(scenario).overtakeSeeds && applies(scenario)
+      ? weightFor(scenario, { handlers: 4, programs: 1, peers: 8 })
+      : 0,
   search(context) {
     const { scenario, seed, turn } = context;
     if (!applies(scenario)) return null;

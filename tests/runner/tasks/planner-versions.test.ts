@@ -39,7 +39,7 @@ function seedOfPlanner1(scenario: Scenario, bug?: string): string {
   const verdict = (one: Scenario, seed: string) => fuzzSeed(one, seed, { settings: {}, ...(bug && { bug }) }).verdict;
   const old = withSettings(scenario, PLANNER_1);
   const seeds = Array.from({ length: 500 }, (_, i) => String(i + 1));
-  const later = ['2', '3', '4'].map((planner) => withSettings(scenario, { 'swarm.planner': planner }));
+  const later = ['2', '3', '4', '5'].map((planner) => withSettings(scenario, { 'swarm.planner': planner }));
   return seeds.find((seed) => verdict(old, seed) === 'violation' && later.every((one) => verdict(one, seed) === 'ok'))!;
 }
 
@@ -65,7 +65,7 @@ describe('a campaign from before planner 2', () => {
     const merged = async (set: Record<string, string>) =>
       mergeCampaigns([(await campaign(SWARM, 'b', { ...shard(2), set })).campaign, first], { out: place.path('b') });
     await expect(merged({})).rejects.toMatchObject({
-      message: expect.stringContaining('it ran with planner 5, not planner 1') as string,
+      message: expect.stringContaining('it ran with planner 6, not planner 1') as string,
       hint: 'run shard 2/2 again with --set swarm.planner=1',
     });
     expect(await merged(PLANNER_1)).toMatchObject({ missing: [], verdict: 'ok' });

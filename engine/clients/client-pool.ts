@@ -68,5 +68,5 @@ export class ClientPool {
 }
 
 function newClient(name: string, process: number): Client {
-  return { name, queue: [], process, sequence: 0, leader: NONE, open: new Map(), thinking: false };
+  return { name, queue: [], process, sequence: 0, leader: NONE, refusals: 0, open: new Map(), thinking: false };
 }

@@ -5,6 +5,7 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { CallOutcome } from '../programs/operating-system.js';
+import { rulesOf } from '../programs/runtime-version.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 import type { Plain } from '../protocol/shape.js';
@@ -14,7 +15,7 @@ import { NONE } from '../trace/log.js';
 import type { ClientHistory } from './client-history.js';
 import type { ClientOperations } from './client-operations.js';
 import type { ClientPool } from './client-pool.js';
-import type { OpenOperation } from './open-operation.js';
+import type { Client, OpenOperation } from './open-operation.js';
 import { formatRef, parseRef, REDIRECT_PAUSE } from './request-ref.js';
 import { BY_POLICY, type Route } from './script-route.js';
 import type { PlannedRequest } from './workload.js';
@@ -22,6 +23,8 @@ import type { SetupPhase } from './setup-phase.js';
 import { signAs } from '../byzantine/signatures.js';
 
 const ATTEMPT_TIMEOUT: Micros = 200_000;
+/** A single refusal may be the leader's proper answer, such as "insufficient funds". */
+const REFUSALS_MAX = 2;
 
 /** Sends the requests of each operation and handles the replies: it follows redirects, retries and sets timeouts. */
 export class ClientRequests {
@@ -112,11 +115,13 @@ export class ClientRequests {
       this.seen.ledger.answered(open, attempt === open.attempt || from === NONE ? open.asked : from);
     if (type === 'reply:ok') {
       client.leader = from;
+      client.refusals = 0;
       this.operations.succeed(open, (body as { readonly result: Plain }).result, from, event);
     } else if ((attempt === open.attempt || open.votes !== null) && open.waiting) {
       open.waiting = false;
       if (type === 'reply:fail') {
         const reason = (body as { readonly reason: string }).reason;
+        this.noteRefusal(client, from);
         // An earlier attempt with an unknown outcome may still take effect.
         if (open.unknownAttempts > 0) this.operations.giveUp(open, reason, event);
         else this.operations.close(open, 'fail', null, from, event, reason);
@@ -131,6 +136,14 @@ export class ClientRequests {
         this.pauseThenAsk(open, event, false);
       }
     }
+  }
+
+  /** Programs often answer "not leader" with a plain error, where handlers redirect. */
+  private noteRefusal(client: Client, from: Endpoint): void {
+    const { os, config } = this.kernel;
+    const isFromProgram = from !== NONE && os?.runsOn(from) === true;
+    if (!isFromProgram || !rulesOf(config.runtimeVersion).clientsLeaveRefusers) return;
+    if (++client.refusals >= REFUSALS_MAX) client.leader = NONE;
   }
 
   /** Records the outcome of a client program's function, once the step in which the function finished has ended. */

@@ -57,6 +57,8 @@ export interface Client {
   process: number;
   sequence: number;
   leader: number;
+  /** The number of requests that programs have refused since the client's last success. */
+  refusals: number;
   open: Map<number, OpenOperation>;
   /** True if the next closed-loop operation is already scheduled. */
   thinking: boolean;

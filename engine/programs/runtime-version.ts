@@ -1,8 +1,8 @@
 /** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
-export type RuntimeVersion = 1 | 2 | 3 | 4 | 5;
+export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6;
 
 /** The version that new runs use. */
-export const RUNTIME_VERSION: RuntimeVersion = 5;
+export const RUNTIME_VERSION: RuntimeVersion = 6;
 
 /** The version in which each rule first applies. All other code asks for a rule, and never compares versions. */
 const INTRODUCED_IN = {
@@ -68,6 +68,8 @@ const INTRODUCED_IN = {
   workspaces: 5,
   /** In a process that runs TypeScript, the imports of JavaScript files find TypeScript files too. */
   typeScriptFallback: 5,
+  /** A client forgets its presumed leader if that program refuses several requests in a row. */
+  clientsLeaveRefusers: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -81,6 +81,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
         (node) => !table.all.some(({ hostName }) => hostName?.name === node),
       ),
       isService: (node) => table.programOf(node).isService === true,
+      codeOf: (node) => table.codeOf(node),
       replicas(nodes) {
         if (table.all.every(({ standbyOf }) => standbyOf === undefined)) return [];
         const upstreams = nodes.map((node) => table.programOf(node).standbyOf);

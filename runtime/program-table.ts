@@ -149,6 +149,17 @@ export class ProgramTable {
     );
   }
 
+  /**
+   * Identifies the code of a node. Arguments do not count, because replicas often differ in one such as `--id 2`. The
+   * options of a service are its code, so each entry for a service is different.
+   */
+  codeOf(node: string): string {
+    const program = this.programOf(node);
+    if (program.isService === true) return `service ${this.all.indexOf(program)}`;
+    const main = program.command?.dryRunWith({}).calls.at(-1);
+    return main?.code ?? main?.file ?? program.file ?? program.name;
+  }
+
   /** Applies the settings that concern a whole host. For a node, call it at each start. */
   configure(host: Host): void {
     host.replacements = this.replacements;

@@ -68,11 +68,13 @@ export interface NodeKind {
   readonly addressedNodes?: readonly string[];
   /** True for a node such as a database, which clients call only if their target names it, or if there are no others. */
   readonly isService?: (node: string) => boolean;
+  /** Returns a key that is equal for nodes that run the same code. Default: all nodes do. */
+  readonly codeOf?: (node: string) => string;
   /** Returns those of the nodes that are database servers with replication, to which `failover` applies. */
   readonly replicas?: (nodes: readonly string[]) => readonly string[];
   /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
   readonly hasSerialClients?: boolean;
-  /** True if a run ends with final reads unless its scenario turns them off. */
+  /** Whether a run ends with final reads if its scenario does not say. Default: if its check needs convergence. */
   readonly hasFinalReads?: boolean;
   /** True if the nodes are real processes, so that a seed does not determine the run. */
   readonly isRealTime?: boolean;

@@ -72,6 +72,12 @@ export interface Invariant<P, Memory = unknown> {
    */
   readonly seesByzantine?: boolean;
   /**
+   * True if the runtime does the checking, as for a SQL query, so that altering a node's state would prove nothing.
+   *
+   * @internal
+   */
+  readonly isCheckedByRuntime?: boolean;
+  /**
    * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
    */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;

@@ -134,6 +134,7 @@ export function engineInvariants(
       says: `This query returns no rows: ${invariant.query.trim().replace(/\s+/g, ' ')}`,
       // Otherwise a misspelt table would pass.
       isRequired: true,
+      isCheckedByRuntime: true,
       memory: () => new Set(),
       note,
       afterStep: violation,

@@ -127,6 +127,7 @@ export function uniqueInvariant({ name, fields }: UniqueRule): Invariant<object,
     says: `No two messages to the stand-in have the same ${fields.join(' and ')}.`,
     // Otherwise a misspelt field would pass.
     isRequired: true,
+    isCheckedByRuntime: true,
     memory: () => ({ compared: 0 }),
     afterStep(memory, node) {
       const { unique } = node.volatile as { readonly unique?: UniqueState };

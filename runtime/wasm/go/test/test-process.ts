@@ -161,6 +161,7 @@ export const TESTS_INVARIANT: Invariant<object, TestProcess[]> = {
   name: TESTS_PASS,
   says: 'Every test of the Go package ends, and none fails.',
   isRequired: true,
+  isCheckedByRuntime: true,
   needsFullRun: true,
   // Short tests end in the first step.
   whileDown: true,

@@ -35,6 +35,7 @@ const PHASE_BY_JOB: Readonly<Partial<Record<Job['kind'], Phase>>> = {
   run: 'starting',
   replay: 'starting',
   seeds: 'searching',
+  variation: 'shrinking',
   repros: 'shrinking',
   'write-out': 'shrinking',
   chain: 'shrinking',

@@ -11,6 +11,10 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) && !text.startsWith('-') ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
+export function settingWords(settings: Settings): string[] {
+  return Object.entries(settings).flatMap(([key, value]) => ['--set', shellWord(`${key}=${value}`)]);
+}
+
 /**
  * Builds the command line that repeats a run. The `open` command shows the run in the visualizer. The `fuzz` command
  * also applies the random faults and settings that swarm testing generates from the seed.
@@ -25,8 +29,7 @@ export function commandLine(
 ): string {
   // A seed that starts with a dash would be parsed as an option.
   const seedWords = seed.startsWith('-') ? `--seed=${shellWord(seed)}` : `--seed ${shellWord(seed)}`;
-  const words = [`npx splitbrain ${verb}`, shellWord(target), seedWords];
-  for (const [key, value] of Object.entries(settings)) words.push('--set', shellWord(`${key}=${value}`));
+  const words = [`npx splitbrain ${verb}`, shellWord(target), seedWords, ...settingWords(settings)];
   const named = bugFlagValue(target, bug);
   if (named !== undefined) words.push('--bug', shellWord(named));
   if (online === true) words.push('--online');

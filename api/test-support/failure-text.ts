@@ -11,6 +11,7 @@ import type { Scenario } from '../../harness/index.js';
 import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { recordNarration } from '../../report/model/captions/record-narration.js';
+import { originOf } from '../../diagnosis/repro/origin.js';
 import { runRepro, type Repro } from '../../diagnosis/index.js';
 
 /** The hints printed below a failure. */
@@ -51,7 +52,7 @@ export function failureText(
       columns: widthOf(terminal, 4),
       ...(page === undefined ? {} : { htmlFile: page, partsOf }),
     };
-    const report = reportOf(run, {}, level, outputs, { reproduce, look });
+    const report = { ...reportOf(run, {}, level, outputs, { reproduce, look }), origin: originOf(repro) };
     const screen = story.keySteps.length > 0 ? failureReport(report, story, terminal) : runScreen(report, terminal);
     return [screen, ...more(terminal)];
   });

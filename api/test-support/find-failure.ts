@@ -65,7 +65,8 @@ function isExpected({ expects }: Scenario, property: string | null): boolean {
   return typeof expects === 'object' && expects.violation === property;
 }
 
-async function shrunk(scenario: Scenario, repro: Repro): Promise<ShrinkState | null> {
+/** Shrinks a failure in this thread. Returns null if the result would not replay identically. */
+export async function shrunk(scenario: Scenario, repro: Repro): Promise<ShrinkState | null> {
   const small = await shrink(repro, hostOf(scenario, cpuMs() + SHRINK_MS), { runsMax: SHRINK_RUNS });
   if (small === null) return null;
   return (await simulate(scenario, () => confirmedDigest(scenario, small.repro))) === null ? null : small;

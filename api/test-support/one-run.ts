@@ -10,6 +10,9 @@ import { warningKindOf } from '../../harness/warnings/warning.js';
 /** One run of a scenario, in the format of a repro: a seed and, optionally, an explicit plan and overridden choices. */
 export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'settings' | 'digest'>;
 
+/** A run that violated `property`, with the `--set` values that its scenario had. */
+export type SavedRun = OneRun & Pick<ReproInput, 'settings'> & { readonly property: string };
+
 /** @throws UsageError if the run does not match the repro schema */
 export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
   const parsed = parseWith(reproSchema, {

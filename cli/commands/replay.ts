@@ -1,18 +1,18 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { legible } from '../../checkers/report/legible.js';
 import type { Repro } from '../../diagnosis/index.js';
-import { UsageError } from '../../engine/errors.js';
+import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Settings } from '../../harness/index.js';
 import { checkOutputs } from '../../runner/input/files/files.js';
 import { standardInput, TextPieces } from '../../runner/input/files/text-pieces.js';
 import { RunawayHandler } from '../../runner/workers/pool/executor.js';
 import type { ReplayReport } from '../../report/json/reports.js';
-import { fileLines } from '../../report/reproduce.js';
-import { grouped, paragraph, widthOf } from '../../report/text/layout.js';
+import { fileLines, settingWords } from '../../report/reproduce.js';
+import { fixSearchLines, verdictLines, type ReplayVerdict } from '../../report/text/fix-search-lines.js';
+import { grouped, widthOf } from '../../report/text/layout.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
-import type { Terminal } from '../../report/text/terminal.js';
-import type { CommandContext } from '../context.js';
+import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
 import { COMMON_OPTIONS, countOption, LOGS_HELP, MORE_OPTIONS, settingOption } from '../options.js';
@@ -37,10 +37,11 @@ interface ReplayFlags {
 export function addReplay(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('replay')
-    .summary('replay a trace or a repro')
+    .summary('replay a trace or a repro, and confirm a fix')
     .description(
       'Replays a trace with its recorded choices, and either confirms the digest or reports the first event that differs. ' +
-        'Replays a repro from its seed and overrides, and reports whether it still fails.',
+        'Replays a repro from its seed and overrides, and reports whether it still fails. ' +
+        'If it passes, searches for the same failure in variations of it, and in the campaign that found it.',
     )
     .argument('[file]', 'a trace, a repro, or - for standard input (default: the latest failure)')
     .optionsGroup(COMMON_OPTIONS)
@@ -52,7 +53,11 @@ export function addReplay(program: Command, context: CommandContext, done: (code
         "run a repro's programs as real processes on loopback, and count how often its check fails",
       ).conflicts(['logs', 'history', 'html', 'breakAt']),
     )
-    .option('-n, --runs <n>', `number of runs for --real (default: ${REAL_RUNS})`, countOption)
+    .option(
+      '-n, --runs <n>',
+      `number of runs in the search; 1 replays only the saved run (default: depends on the repro, or ${REAL_RUNS} for --real)`,
+      countOption,
+    )
     .option('--trace <file>', 'write a trace for `replay` and `open`')
     .optionsGroup(MORE_OPTIONS)
     .option('--history <file>', "write the history of the clients' operations")
@@ -68,14 +73,13 @@ export function addReplay(program: Command, context: CommandContext, done: (code
       `
 Examples:
   splitbrain replay
+  splitbrain replay --runs 5000
   splitbrain replay --break-at violation
   splitbrain replay --real --runs 20
   splitbrain run raft/leader-crash --trace run.jsonl && splitbrain replay run.jsonl
   splitbrain replay .splitbrain/raft-leader-crash-counts-votes-not-voters-7.json`,
     )
     .action(async (file: string | undefined, flags: ReplayFlags) => {
-      if (flags.runs !== undefined && flags.real !== true)
-        throw new UsageError('usage', '--runs needs --real, because a simulated replay is the same every time');
       const input = file ?? latestFailure('replay', context.terminal);
       checkOutputs([flags.trace, flags.history, flags.html], [input]);
       if (flags.real !== true) return done(await replay(input, flags, context));
@@ -97,6 +101,7 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     file,
     ...(file === '-' && { source: await standardInput() }),
     settings: flags.set,
+    maySearch: flags.runs !== 1 && flags.breakAt === undefined,
     colour: terminal.colour && flags.json !== true,
     columns: widthOf(terminal, 4),
     ...(flags.breakAt === undefined ? {} : { breakAt: flags.breakAt }),
@@ -104,9 +109,9 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     traceFile: flags.trace,
     historyFile: flags.history,
   } as const;
-  let report;
+  let replayed;
   try {
-    report = await pool.submit(job, {
+    replayed = await pool.submit(job, {
       onProgress: (_, steps) => terminal.progress(`replaying ${file}   ${grouped(steps)} steps`),
     });
   } catch (error) {
@@ -114,14 +119,53 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     return await replayRunaway(file, flags, error, context);
   }
   terminal.settle();
-  if (flags.json === true) {
-    terminal.out(JSON.stringify({ ...report, run: publicReport(report.run) }, null, 2));
-  } else {
-    terminal.out(runScreen(report.run, terminal, flags.logs));
-    terminal.out(outcomeLines(report, terminal));
-  }
+  const { searchFrom, ...exact } = replayed;
+  if (flags.json !== true) terminal.out(runScreen(exact.run, terminal, flags.logs));
+  const { report, lines } =
+    searchFrom === undefined
+      ? withoutSearch(exact, flags, context)
+      : await withSearch(exact, searchFrom, flags, context);
+  terminal.out(
+    flags.json === true ? JSON.stringify({ ...report, run: publicReport(report.run) }, null, 2) : lines.join('\n'),
+  );
   const status = exitOf(report);
   return status === EXIT.ok && report.run.notWritten !== undefined ? EXIT.usage : status;
+}
+
+/** The final report, and the last lines of its text. */
+interface ReplayEnding {
+  readonly report: ReplayReport;
+  readonly lines: readonly string[];
+}
+
+function withoutSearch(report: ReplayReport, { runs = 1 }: ReplayFlags, { terminal }: CommandContext): ReplayEnding {
+  if (runs > 1 && (report.of === 'trace' || report.failure === 'gone'))
+    terminal.err(
+      'splitbrain: warning: --runs has no effect on a trace, on the repro of a passing run, or with --break-at',
+    );
+  return { report, lines: verdictLines(verdictOf(report), terminal) };
+}
+
+const FAILURE_AFTER_SEARCH = { found: 'there', unchecked: null, 'too-short': 'gone', gone: 'gone' } as const;
+
+async function withSearch(
+  exact: ReplayReport,
+  repro: Repro,
+  flags: ReplayFlags,
+  context: CommandContext,
+): Promise<ReplayEnding> {
+  const { terminal } = context;
+  const { searchAgain } = await import('../../runner/tasks/campaign/search-again.js');
+  const search = await searchAgain(repro, flags.runs, {
+    ...taskOptions(context),
+    onProgress: ({ text }) => terminal.progress(text, true),
+  });
+  terminal.settle();
+  const command = [fileLines(exact.file).reproduce, ...settingWords(flags.set ?? {})].join(' ');
+  return {
+    report: { ...exact, failure: FAILURE_AFTER_SEARCH[search.result], search },
+    lines: fixSearchLines(search, repro.property ?? '', command, terminal),
+  };
 }
 
 /**
@@ -134,25 +178,21 @@ function exitOf({ of, same, failure }: ReplayReport): ExitCode {
   return failure === 'gone' ? EXIT.ok : EXIT.violation;
 }
 
-/** The symbol, colour and message for each outcome. The first difference, if any, is appended to the message. */
+/** The symbol and the message for each outcome. The first difference, if any, is appended to the message. */
 const OUTCOMES = {
-  same: ['✓', 'green', 'identical to the recorded run'],
-  different: ['✗', 'red', 'the run differs from the trace'],
-  there: ['✗', 'red', 'the failure still occurs'],
-  another: ['✗', 'red', 'a different failure occurs'],
-  gone: ['✓', 'green', 'the failure is gone'],
-  saved: ['✓', 'green', 'identical to the saved run: the digests match'],
-  undecided: ['?', 'magenta', 'undecided: this run does not show whether the failure is gone'],
+  same: ['✓', 'identical to the recorded run'],
+  different: ['✗', 'the run differs from the trace'],
+  there: ['✗', 'the failure still occurs'],
+  another: ['✗', 'a different failure occurs'],
+  gone: ['✓', 'the failure is gone from this one run'],
+  saved: ['✓', 'identical to the saved run: the digests match'],
+  undecided: ['?', 'undecided: this run does not show whether the failure is gone'],
 } as const;
 
-/** Formats the last lines of the output, which state the outcome of the replay. */
-function outcomeLines(report: ReplayReport, terminal: Terminal): string {
+function verdictOf(report: ReplayReport): ReplayVerdict {
   const { difference } = report;
-  const outcome = outcomeOf(report);
-  const [sign, colour, says] = OUTCOMES[outcome];
-  const sentence = difference === null ? says : `${says}: ${legible(difference)}`;
-  const [first, ...rest] = paragraph(sentence, 4, terminal);
-  return [`  ${terminal.paint(colour, sign)} ${first!.trimStart()}`, ...rest].join('\n');
+  const [sign, says] = OUTCOMES[outcomeOf(report)];
+  return [sign, difference === null ? says : `${says}: ${legible(difference)}`];
 }
 
 function outcomeOf({ of, same, difference, failure, digest, recorded }: ReplayReport): keyof typeof OUTCOMES {
@@ -168,7 +208,9 @@ async function replayRunaway(
   error: RunawayHandler,
   { terminal }: CommandContext,
 ): Promise<ExitCode> {
-  const { seed = '?', property: shown } = (await reproIn(file)) ?? {};
+  const repro = await reproIn(file);
+  const seed = repro === undefined ? '?' : originOf(repro).seed;
+  const shown = repro?.property;
   const run = runawayReport(error, { scenario: file, seed, settings: {} }, fileLines(file).reproduce);
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
   const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };

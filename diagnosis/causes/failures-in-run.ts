@@ -32,10 +32,19 @@ export interface Examiner {
   locate(suspects: readonly Suspect[]): readonly Suspect[];
 }
 
+interface ExaminationLimits {
+  readonly failuresMax: number;
+  /** If given, the search continues only past failures with these causes. */
+  readonly known?: readonly SignedFailure[] | undefined;
+  /** Finds nothing in a long run of handlers, whose cause shows only after seconds of shrinking. */
+  readonly skipsLongRuns?: boolean;
+}
+
 /** The part of a repro that can be removed. */
 type Removable = Fault | Intervention;
 
 const SHRINK_RUNS_MAX = 200;
+const SHORT_RUN_EVENTS_MAX = 300;
 /** The faults that are left after this many events count as needed. A cluster of real servers takes about a minute. */
 const REMOVAL_EVENTS_MAX = 200_000;
 /** Beside other faults, these mostly arrange the timing, and so do not belong to the cause. */
@@ -45,15 +54,18 @@ const TIMING_FAULTS: readonly string[] = ['link', 'pause', 'slow'];
  * Examines a failure, and those that it hides. A run stops at its first violation, so the faults that this violation
  * needs are removed, and the rest is run again.
  *
- * @param known if given, the search continues only past failures with these causes
  * @returns the failures in the order in which they were found. It is empty if the repro does not fail.
  */
 export async function failuresInRun(
   given: Repro,
   examiner: Examiner,
-  { failuresMax, known }: { readonly failuresMax: number; readonly known?: readonly SignedFailure[] | undefined },
+  { failuresMax, known, skipsLongRuns = false }: ExaminationLimits,
 ): Promise<ExaminedFailure[]> {
   const { scenario, host, simulate } = examiner;
+  if (skipsLongRuns && !isCostly(scenario)) {
+    const { events } = await simulate(() => tryRepro(scenario, given, { host }));
+    if (events > SHORT_RUN_EVENTS_MAX) return [];
+  }
   const found: ExaminedFailure[] = [];
   let repro = await simulate(() => withRemovableFaults(given, examiner));
   while (found.length < failuresMax) {

@@ -5,6 +5,7 @@ import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
 import type { ChoiceOverride, DEFAULT } from '../../engine/random/choice-override.js';
+import type { ReproOrigin } from './origin.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the
@@ -42,6 +43,8 @@ export interface Repro extends Added {
   readonly property?: string;
   /** The digest of the run from which the repro was made. */
   readonly digest?: string;
+  /** The search that found the failure. `replay` repeats it to confirm a fix. */
+  readonly origin?: ReproOrigin;
 }
 
 /** The details of a failed run that a repro records. */

@@ -4,6 +4,7 @@ import { addedBy } from '../../harness/run/added.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { comparedModes, DETERMINISM } from './determinism.js';
 import type { Repro } from './repro.js';
+import { withLivenessWaived } from './waived-liveness.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 
 /** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
@@ -28,7 +29,10 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
   };
 }
 
-/** Runs a repro and checks the result. A repro of a `determinism` violation is run in both execution modes. */
+/**
+ * Runs a repro and checks the result. A shrunk repro of one property need not satisfy the liveness properties for which
+ * its plan is too small. A repro of a `determinism` violation is run in both execution modes.
+ */
 export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
   const own = optionsOf(repro);
   // A caller that wants no evidence only asks whether the repro still fails.
@@ -39,9 +43,10 @@ export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunO
     choices: { ...own.choices, ...options.choices },
   };
   const planned = scenarioOf(scenario, repro);
-  if (repro.property !== DETERMINISM) return runScenario(planned, all);
+  if (repro.property !== DETERMINISM) return withLivenessWaived(runScenario(planned, all), repro);
   const { executionMode = options.speed ?? 'direct', trace = 'events' } = options;
   const run = runScenario(planned, { ...all, executionMode, trace });
   const other = executionMode === 'direct' ? 'recorded' : 'direct';
-  return comparedModes(run, runScenario(planned, { ...all, executionMode: other, trace: 'events' }));
+  const compared = comparedModes(run, runScenario(planned, { ...all, executionMode: other, trace: 'events' }));
+  return withLivenessWaived(compared, repro);
 }

@@ -3,6 +3,7 @@ import { clients, scripted } from './clients-schema.js';
 import { fault, intervention } from './fault-schema.js';
 import type { WithTarget } from '../../engine/faults/target-key.js';
 import { nodeCount, plain, runtimeVersion } from './schema-parts.js';
+import { reproOriginSchema } from './repro-origin-schema.js';
 import { network } from './network-schema.js';
 import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
 import { internalSeed } from '../../engine/random/recovery-seed.js';
@@ -81,6 +82,7 @@ export const reproSchema = z.strictObject({
   online: z.boolean().optional().describe('Stop the run as soon as its history shows a violation'),
   property: name.optional().describe('The property that the run is expected to violate'),
   digest: z.string().optional().describe('The digest of the run from which the repro was made'),
+  origin: reproOriginSchema.optional(),
 });
 
 /** A repro in the form that users write, in which times may have units. */

@@ -19,6 +19,12 @@ export interface SeedRules {
   readonly unrecordedRuntime?: number;
 }
 
+/** Removes the settings that select the rules of an earlier release, so that a search gets later corrections. */
+export function withCurrentRules(settings: Settings = {}): Settings {
+  const { [PLANNER_SETTING]: _, [RUNTIME_SETTING]: __, ...others } = settings;
+  return others;
+}
+
 /**
  * Returns the settings for each earlier combination of rules, latest first.
  *

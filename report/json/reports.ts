@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { reproOriginSchema } from '../../harness/schema/repro-origin-schema.js';
 import { chartShape } from './chart-shape.js';
 import {
   count,
@@ -14,6 +15,7 @@ import {
   violation,
   warnings,
 } from './fields.js';
+import { fixSearchShape } from './fix-search-report.js';
 import { publishedShape } from './published-report.js';
 import { serviceShape } from './service-report.js';
 
@@ -123,6 +125,7 @@ export const runShape = z.object({
   summary: z.string(),
   protocol: z.string(),
   seed: z.string(),
+  origin: reproOriginSchema.optional(),
   bug: z.string().optional(),
   nodes: count,
   clients: count,
@@ -331,11 +334,12 @@ export const replayShape = z.object({
     .enum(['there', 'another', 'gone'])
     .nullable()
     .describe(
-      'For a repro: whether it fails in the same way (there), in a different way (another) or not at all (gone). Null for a trace or an undecided run',
+      'For a repro: whether it or a run of the search fails in the same way (there), it fails in a different way (another), or neither (gone). Null for a trace or an undecided result',
     ),
   digest: z.string().nullable(),
   recorded: z.string().nullable().describe('The digest stored in the file'),
   run: z.union([runShape, runawayShape]),
+  search: fixSearchShape.optional().describe("The search that follows if the run of a failure's repro passes"),
 });
 
 const verifyReportShape = z.object({

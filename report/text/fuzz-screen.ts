@@ -171,9 +171,14 @@ function causeLines(
   const more = causes.length - CAUSES_SHOWN_MAX;
   if (more > 0) lines.push(label('', `and ${more} more, in the same folder`, terminal));
   const examined = failures.filter(({ signature, isHidden }) => signature !== undefined && !isHidden).length;
-  if (examined === 0) return lines;
-  const limit = examined < failed ? `${failed - examined} of the failures were grouped only by their messages; ` : '';
-  return [...lines, ...dimParagraph(`${limit}to search past a cause, add --set-aside with its repro`, 2, terminal)];
+  const notes = [
+    ...(causes.length > 1 ? ['several of these groups may be one bug: fix one, and replay the others'] : []),
+    ...(examined < failed && failed > 1
+      ? [`${failed - examined} of the failures were grouped only by their messages`]
+      : []),
+    ...(examined > 0 ? ['to search past a cause, add --set-aside with its repro'] : []),
+  ];
+  return notes.length === 0 ? lines : [...lines, ...dimParagraph(notes.join('; '), 2, terminal)];
 }
 
 function signatureLines({ signature, isHidden }: FuzzReport['failures'][number], terminal: Terminal): string[] {

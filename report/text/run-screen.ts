@@ -26,6 +26,7 @@ import { legibleReport } from './legible-report.js';
 import { partLines } from './part-lines.js';
 import { serviceLines } from './service-lines.js';
 import { storyLines } from './story-lines.js';
+import { originText } from '../../diagnosis/repro/origin.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 
 const PHASES_MAX = 12;
@@ -54,7 +55,7 @@ export function runScreen(
 function headline(report: RunReport, terminal: Terminal): string {
   const { paint } = terminal;
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
-  const about = `${paint('bold', report.scenario)}   seed ${report.seed}${bug}`;
+  const about = `${paint('bold', report.scenario)}   ${originText(report.origin ?? report)}${bug}`;
   if (report.verdict === 'violation') {
     const broken = [...new Set(report.violations.map(violationName))].join(', ');
     const mark = report.expected ? paint('magenta', '✓') : paint('red', '✗');

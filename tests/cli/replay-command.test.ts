@@ -19,7 +19,7 @@ const stale = { bug: 'reads-local', property: 'linearizable' };
 // This scenario expects a violation: its disks never sync, so a crash makes a majority lose data.
 const careless = { scenario: 'raft/unsynced-disk-careless' };
 
-describe('a repro', () => {
+describe('the saved run of a repro', () => {
   it.each([
     ['still fails', stale, 1, 'there', '✗ the failure still occurs'],
     [
@@ -27,7 +27,7 @@ describe('a repro', () => {
       { property: 'linearizable' },
       0,
       'gone',
-      '✓ the failure is gone: the repro expects a violation',
+      '✓ the failure is gone from this one run: the repro expects a violation',
     ],
     ['fails differently', { ...stale, property: 'Log Matching' }, 1, 'another', '✗ a different failure occurs: '],
     ['names no property and fails', { bug: 'reads-local' }, 1, 'there', '✗ the failure still occurs'],
@@ -50,9 +50,12 @@ describe('a repro', () => {
     ['hits the violation that its scenario expects', careless, 0, 'gone', '✓ the failure is gone'],
   ])('that %s is reported in the output and the exit status', async (_, fields, status, failure, says) => {
     const file = repro(fields);
-    const replayed = await place.run(['replay', file]);
+    const replayed = await place.run(['replay', file, '--runs', '1']);
     expect([replayed.status, replayed.stdout]).toEqual([status, expect.stringContaining(`\n  ${says}`)]);
-    expect(JSON.parse((await place.run(['replay', file, '--json'])).stdout)).toMatchObject({ of: 'repro', failure });
+    expect(JSON.parse((await place.run(['replay', file, '--runs', '1', '--json'])).stdout)).toMatchObject({
+      of: 'repro',
+      failure,
+    });
   });
 });
 

@@ -1,3 +1,4 @@
+import { originOf, originText } from '../../../diagnosis/repro/origin.js';
 import type { JSX } from 'preact';
 import { formatDuration } from '../../../engine/time.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../../diagnosis/explain/explanation.js';
@@ -18,7 +19,7 @@ export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (fi
   const { file, property, message, keySteps = [], needed, sufficient, turning, turned, chain, mistake } = explanation;
   const { suspects = [] } = explanation;
   const title = `✗ ${property ?? 'a failure'}: ${repro.scenario}`;
-  const about = [`seed ${repro.seed}`, repro.bug === undefined ? '' : `planted bug ${repro.bug}`, file];
+  const about = [originText(originOf(repro)), repro.bug === undefined ? '' : `planted bug ${repro.bug}`, file];
   const [which, ...sets] = sufficient === undefined ? [] : sufficientText(sufficient);
   const body = (
     <main>

@@ -12,10 +12,14 @@ import { ignoreRunaway, noFailure } from './shrink.js';
 const FAILURES_MAX = 2;
 const SET_ASIDE_MAX = 8;
 
-/** @param earlier the results of the campaign that is being resumed */
+/**
+ * @param earlier the results of the campaign that is being resumed
+ * @param skipsLongRuns true if the user does not want to wait for shrinking
+ */
 export async function examineFailures(
   failures: readonly SeedOutcome[],
   earlier: Examinations,
+  skipsLongRuns: boolean,
   task: Task,
 ): Promise<Examinations> {
   const chosen = failuresToExamine(failures);
@@ -23,8 +27,9 @@ export async function examineFailures(
   const entries = await mapInParallel(chosen, task, async ({ seed, repro }) => {
     const text = `finding the causes   ${done} of ${chosen.length} failures`;
     task.progress({ stage: 'explain', done, total: chosen.length, text });
-    const job = { kind: 'causes', repro: repro!, failuresMax: FAILURES_MAX } as const;
-    const found = Object.hasOwn(earlier, seed) ? earlier[seed]! : await task.executor.submit(job).catch(ignoreRunaway);
+    const job = { kind: 'causes', repro: repro!, failuresMax: FAILURES_MAX, skipsLongRuns } as const;
+    const saved = Object.hasOwn(earlier, seed) ? earlier[seed] : undefined;
+    const found = saved?.length ? saved : await task.executor.submit(job).catch(ignoreRunaway);
     done++;
     return [seed, found ?? []] as const;
   });

@@ -19,7 +19,7 @@ import { examineFailures, knownCauses } from './examine-failures.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
-import { seedSeries } from './seeds.js';
+import { seedSeries, type SeedSeries } from './seeds.js';
 import { shrinkFailures } from './shrink-failures.js';
 import type { Repro } from '../../../diagnosis/repro/repro.js';
 import { withTimeLimit } from '../deadline.js';
@@ -125,7 +125,12 @@ export function fuzzKnownFirst(
     checkFolder(out);
     const folder = new CampaignFolder(out, task.log);
     const file = new CampaignFile(folder, key);
-    const repros = new ReproFiles(folder, campaignName(key), options.yaml === true ? '.yaml' : '.json');
+    const repros = new ReproFiles(
+      folder,
+      campaignName(key),
+      options.yaml === true ? '.yaml' : '.json',
+      seriesOf(key, options),
+    );
 
     const failing =
       known === null
@@ -139,7 +144,7 @@ export function fuzzKnownFirst(
     };
     save();
     if (options.keepGoing === true && state.failed > 0 && !task.signal.aborted) {
-      file.examined = await examineFailures(state.failures, file.examined, task);
+      file.examined = await examineFailures(state.failures, file.examined, options.shrink === false, task);
       save();
     }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
@@ -154,6 +159,11 @@ export function fuzzKnownFirst(
       writeErrors,
     };
   });
+}
+
+/** A shard or a resumed campaign is part of a longer series, even if it has one run. */
+function seriesOf({ seed, shard }: CampaignKey, { runs, resume }: FuzzOptions): SeedSeries {
+  return seedSeries(seed, shard === undefined && resume !== true ? runs : undefined);
 }
 
 /** Returns a function that reports the causes that a campaign has found since its last call. */
@@ -209,7 +219,7 @@ async function stillFailing(
 ): Promise<{ readonly key: CampaignKey; readonly state: CampaignState } | null> {
   for (const settings of [{}, ...earlierRules(current)]) {
     const key = { ...current, settings: { ...current.settings, ...settings } };
-    const state = await runListed([...new Set(known)], new SeedRunner(key, task, undefined, stored), options, task);
+    const state = await runListed([...new Set(known)], new SeedRunner(key, task, { stored }), options, task);
     if (state.failed > 0) return { key, state };
   }
   return null;
@@ -256,7 +266,7 @@ async function search(
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
   return withTimeLimit(task.signal, timeMs - 1_000 * (from?.seconds ?? 0), (signal, stop) => {
     const coverageId = options.coverage === true ? randomUUID() : undefined;
-    const seeds = new SeedRunner(key, { ...task, signal }, file.readLog, [], coverageId);
+    const seeds = new SeedRunner(key, { ...task, signal }, { readLog: file.readLog, coverageId });
 
     return runCampaign(
       {
@@ -271,7 +281,7 @@ async function search(
         run: (batch) => seeds.run(batch),
       },
       {
-        ...seedSeries(key.seed),
+        ...seriesOf(key, options),
         ...(key.shard ?? { shard: 0, of: 1 }),
         runs,
         timeMs,

@@ -49,14 +49,14 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   shards.sort((a, b) => a.place.shard - b.place.shard);
   checkSameCampaign(shards);
   const [{ key, place }] = shards as [ShardFile];
-  const { prefix } = seedSeries(key.seed);
+  const series = seedSeries(key.seed);
   const tally = mergedTally(
     shards.map((shard) => shard.tally),
-    (seed) => Number(seed.slice(prefix.length)),
+    (seed) => Number(seed.slice(series.prefix.length)),
   );
   const state = campaignState(tally, Math.max(...shards.map(({ seconds }) => seconds)));
   const folder = new CampaignFolder(out, onLog);
-  const repros = new ReproFiles(folder, campaignName(key));
+  const repros = new ReproFiles(folder, campaignName(key), '.json', series);
   const examined = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.examined ?? {})));
   const present = new Set(shards.map((shard) => shard.place.shard));
   return {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { definedFields } from '../../../collections/maps.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import type { CampaignFailure } from '../../../search/fuzz/causes.js';
 import { reproText } from '../../../diagnosis/repro/repro-text.js';
@@ -8,6 +9,7 @@ import { reproYaml } from '../../../diagnosis/repro/repro-yaml.js';
 import { isScript, isYaml, readText, textIfReadable, writeAtomically, writeNew } from '../../input/files/files.js';
 import { urlMask } from '../../workers/passwords.js';
 import type { CampaignFolder } from './campaign-folder.js';
+import { positionIn, seedSeries, type SeedSeries } from './seeds.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { PACKAGE_URL } from '../../input/package-root.js';
@@ -24,21 +26,30 @@ type Written = Pick<SavedFailure, 'file' | 'unwritten'>;
 export class ReproFiles {
   private readonly saved = new Map<Repro, Written>();
 
-  /** @param name the prefix of all file names */
+  /**
+   * @param name the prefix of all file names
+   * @param series the campaign's seeds
+   */
   constructor(
     private readonly folder: CampaignFolder,
     private readonly name: string,
     private readonly extension: '.json' | '.yaml' = '.json',
+    private readonly series: SeedSeries = seedSeries('1'),
   ) {}
 
-  /** Returns the failure with its file name. If an earlier write failed, it is retried. */
+  /** Returns the failure with its file name, and with its origin in the repro. If an earlier write failed, it is retried. */
   save(failure: CampaignFailure): SavedFailure {
-    const repro = failure.repro!;
-    const known = this.saved.get(repro);
-    const file = join(this.folder.path, `${this.name}-${namePart(failure.seed)}${this.extension}`);
-    const written = known !== undefined && known.unwritten === undefined ? known : this.write(file, repro);
-    this.saved.set(repro, written);
-    return { ...failure, ...written };
+    const { seed, strategy } = failure;
+    const found = failure.repro!;
+    const repro = { ...found, origin: { seed, ...definedFields({ strategy, runs: positionIn(this.series, seed) }) } };
+    const known = this.saved.get(found);
+    const written = known !== undefined && known.unwritten === undefined ? known : this.write(this.pathOf(seed), repro);
+    this.saved.set(found, written);
+    return { ...failure, repro, ...written };
+  }
+
+  pathOf(seed: string): string {
+    return join(this.folder.path, `${this.name}-${namePart(seed)}${this.extension}`);
   }
 
   write(file: string, repro: Repro): Written {

@@ -1,6 +1,7 @@
+import { definedFields } from '../../../collections/maps.js';
 import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
 import type { Repro } from '../../../diagnosis/index.js';
-import type { SeedOutcome } from '../../../search/index.js';
+import type { FuzzOptions, SeedOutcome } from '../../../search/index.js';
 import type { FileReads, ReadLog } from '../../input/loading/file-reads.js';
 import { withSourceLocations } from '../../input/loading/source-locations.js';
 import {
@@ -24,6 +25,14 @@ const UNRUNNABLE_MAX = 5;
 const REMOTE_BATCH_MS = 1_000;
 const REMOTE_BATCH_SEEDS_MAX = 2_000;
 
+interface SeedRunnerOptions extends Pick<FuzzOptions, 'both'> {
+  readonly warnings?: boolean;
+  readonly readLog?: ReadLog;
+  /** Repros of earlier failures of the seeds. */
+  readonly stored?: readonly Repro[];
+  readonly coverageId?: string | undefined;
+}
+
 /**
  * Runs a campaign's seeds on an executor. If a seed crashes its worker, the crash is recorded as that seed's outcome,
  * and the campaign continues.
@@ -44,9 +53,7 @@ export class SeedRunner {
   constructor(
     private readonly key: CampaignKey,
     private readonly task: Task,
-    private readonly readLog?: ReadLog,
-    private readonly stored: readonly Repro[] = [],
-    private readonly coverageId?: string,
+    private readonly options: SeedRunnerOptions = {},
   ) {}
 
   /** The number of seeds that a remote worker runs in `REMOTE_BATCH_MS`; undefined if that is not known. */
@@ -95,9 +102,8 @@ export class SeedRunner {
     const { scenario: target, settings, bug } = this.key;
     const { executor, signal } = this.task;
     const optional = {
-      ...(this.stored.length > 0 && { stored: this.stored }),
+      ...definedFields(this.options, ['stored', 'coverageId', 'both', 'warnings']),
       ...(bug !== undefined && { bug }),
-      ...(this.coverageId !== undefined && { coverageId: this.coverageId }),
       ...(isolated && { announcesSteps: true }),
       ...(executor.cluster && { limitMs: 2 * REMOTE_BATCH_MS }),
     };
@@ -108,7 +114,7 @@ export class SeedRunner {
         { kind: 'seeds', target, seeds, swarm: true, settings, ...optional },
         { signal, isolated, onElapsed: (ms) => (elapsedMs = ms), onReads: (more) => Object.assign(reads, more) },
       )
-      .finally(() => this.readLog?.add(reads, this.task.log));
+      .finally(() => this.options.readLog?.add(reads, this.task.log));
     if (elapsedMs > 0)
       this.recent = { seeds: this.recent.seeds / 2 + outcomes.length, ms: this.recent.ms / 2 + elapsedMs };
     return outcomes;

@@ -11,6 +11,9 @@ import {
 } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { readRepro, type Repro } from '../../../diagnosis/index.js';
+import { originOf } from '../../../diagnosis/repro/origin.js';
+import { withoutOutdatedFaults } from '../../../diagnosis/repro/outdated-faults.js';
+import { withCurrentRules } from '../../../harness/swarm/earlier-rules.js';
 import { choicesByKey } from '../../../diagnosis/repro/repro-of-trace.js';
 import { optionsOf, runRepro, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
 import {
@@ -26,7 +29,7 @@ import {
 } from '../../../harness/index.js';
 import { addedBy } from '../../../harness/run/added.js';
 import { planSchema } from '../../../harness/schema/schema.js';
-import type { Job } from '../pool/jobs.js';
+import type { Job, JobResults } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
 import type { ReplayReport } from '../../../report/json/reports.js';
@@ -47,7 +50,11 @@ type ReplayJob = Extract<Job, { kind: 'replay' }>;
  * Replays a trace or a repro. The random choices recorded in a trace must match the run exactly and in order, whereas
  * the choices in a repro are looked up by key.
  */
-export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
+export async function executeReplay(
+  job: ReplayJob,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<JobResults['replay']> {
   const name = nameOf(job.file);
   const text = job.source ?? new TextPieces(job.file);
   const [beginning = ''] = text;
@@ -179,26 +186,43 @@ function hasLegacyDigest(
   return new Simulation({ ...simulationConfig(scenario, options), legacyMessages }).run().digest === footer.digest;
 }
 
-/** Reads a repro, adds `settings` to its own, and loads its scenario both without and with the repro's plan. */
+interface LoadedRepro {
+  readonly repro: Repro;
+  /** The scenario without the repro's plan. */
+  readonly known: Scenario;
+  readonly scenario: Scenario;
+  readonly notes: readonly string[];
+}
+
+/**
+ * Reads a repro, adds `settings` to its own, and loads its scenario.
+ *
+ * @param maySearch if true, the repro of a failure loses its faults on unknown messages instead of being refused
+ */
 export async function loadRepro(
   file: string,
   text: string,
   settings: Settings | undefined,
   load: LoadScenario,
-): Promise<{ readonly repro: Repro; readonly known: Scenario; readonly scenario: Scenario }> {
+  maySearch = false,
+): Promise<LoadedRepro> {
   const name = nameOf(file);
   const stored = readRepro(text, name);
-  const repro = settings === undefined ? stored : { ...stored, settings: { ...stored.settings, ...settings } };
-  const known = await scenarioNamedIn(name, repro, load);
+  const given = settings === undefined ? stored : { ...stored, settings: { ...stored.settings, ...settings } };
+  const known = await scenarioNamedIn(name, given, load);
+  const isLenient = maySearch && given.property !== undefined;
+  const { repro, notes } = isLenient
+    ? withFileErrors(name, text, () => withoutOutdatedFaults(known, given))
+    : { repro: given, notes: [] };
   const scenario = withFileErrors(name, text, () => scenarioOf(known, repro));
-  if (settings === undefined || repro.plan === undefined) return { repro, known, scenario };
+  if (settings === undefined || repro.plan === undefined) return { repro, known, scenario, notes };
   // A plan replaces fields such as `options`, so the settings of those fields must change the plan.
   const changed = withSettings(scenario, settings).input as Readonly<Record<string, unknown>>;
   const fields = Object.keys(planSchema.shape).filter(
     (field) => field !== 'parts' && Object.keys(settings).some((key) => `${key}.`.startsWith(`${field}.`)),
   );
   const plan = { ...repro.plan, ...Object.fromEntries(fields.map((field) => [field, changed[field]])) };
-  return { repro: { ...repro, plan }, known, scenario: scenarioOf(known, { plan }) };
+  return { repro: { ...repro, plan }, known, scenario: scenarioOf(known, { plan }), notes };
 }
 
 async function replayRepro(
@@ -206,9 +230,10 @@ async function replayRepro(
   text: string,
   load: LoadScenario,
   host: HostServices,
-): Promise<ReplayReport> {
+): Promise<JobResults['replay']> {
   const name = nameOf(job.file);
-  const { repro, known, scenario } = await loadRepro(job.file, text, job.settings, load);
+  const loaded = await loadRepro(job.file, text, job.settings, load, job.maySearch);
+  const { repro, known, scenario } = loaded;
   const common = { ...optionsOf(repro), host };
   const page = await forPage(scenario, job.htmlFile, host);
   const outputs = await inMacrotask(() => withFileErrors(name, text, () => drawableOutputs(job, scenario, common)));
@@ -223,6 +248,11 @@ async function replayRepro(
       : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
+  const written = { ...outputs, ...page, choices: repro, notes: [...loaded.notes, ...notes] };
+  const report = await inMacrotask(() =>
+    reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file)),
+  );
+  const needsSearch = job.maySearch === true && failure === 'gone' && repro.property !== undefined;
   return {
     file: job.file,
     of: 'repro',
@@ -233,15 +263,10 @@ async function replayRepro(
     failure,
     digest: run.result.digest,
     recorded: repro.digest ?? null,
-    run: await inMacrotask(() =>
-      reportOf(
-        run,
-        repro.settings ?? {},
-        options.trace,
-        { ...outputs, ...page, choices: repro, notes },
-        fileLines(job.file),
-      ),
-    ),
+    run: { ...report, origin: originOf(repro) },
+    ...(needsSearch && {
+      searchFrom: { ...repro, settings: { ...withCurrentRules(repro.settings), ...job.settings } },
+    }),
   };
 }
 

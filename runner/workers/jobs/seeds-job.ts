@@ -1,3 +1,4 @@
+import { definedFields } from '../../../collections/maps.js';
 import type { HostServices } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../../search/index.js';
@@ -53,6 +54,7 @@ export async function executeSeeds(
             stored,
             onRun,
             announcesSteps: job.announcesSteps,
+            ...definedFields(job, ['both', 'warnings']),
             ...bug,
           })
         : plainSeed(one, seed, job, host);

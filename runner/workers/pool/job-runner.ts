@@ -105,6 +105,9 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'event':
     case 'confirm':
       return (await import('../jobs/repros-job.js')).executeReproJob(job, load, host);
+    case 'fix-plan':
+    case 'variation':
+      return (await import('../jobs/fix-job.js')).executeFixJob(job, load, host);
     case 'counterexample':
       return (await import('../jobs/counterexample-job.js')).executeCounterexample(job, load);
     case 'cap': {
@@ -137,11 +140,16 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return underWatch(() => examineSubmission(job.file));
     }
     case 'mutants':
-    case 'trials': {
-      const { executeTrials, listOf, mutableOf } = await import('../../tasks/mutate/mutant-job.js');
-      const mutable = await underWatch(() => mutableOf(job.targets));
-      if (job.kind === 'trials') return executeTrials(job, mutable, host, progress);
-      return listOf(mutable);
-    }
+    case 'trials':
+      return executeMutation(job, { host, underWatch, progress });
   }
+}
+
+async function executeMutation(
+  job: Extract<Job, { kind: 'mutants' | 'trials' }>,
+  { host, underWatch, progress }: Pick<JobContext, 'host' | 'underWatch' | 'progress'>,
+): Promise<unknown> {
+  const { executeTrials, listOf, mutableOf } = await import('../../tasks/mutate/mutant-job.js');
+  const mutable = await underWatch(() => mutableOf(job.targets));
+  return job.kind === 'trials' ? executeTrials(job, mutable, host, progress) : listOf(mutable);
 }

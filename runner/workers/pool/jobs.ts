@@ -18,6 +18,8 @@ import type { Settings } from '../../../harness/index.js';
 import type { CapReport } from '../../../scenarios/index.js';
 import type { ControlResult, Limits, TimeToFailure } from '../../../search/benchmark/time-to-failure.js';
 import type { Confirmation, FoundPath } from '../../../search/explore/confirm/confirm.js';
+import type { FixPlan } from '../../../search/fixes/fix-plan.js';
+import type { VariationOutcome } from '../../../search/fixes/try-variation.js';
 import type { ZooFinding } from '../../../search/fuzz/zoo.js';
 import type { CausalChain, ShrinkOutcome, PlacedEvent, Repro, WrittenOut } from '../../../diagnosis/index.js';
 import type { SeedOutcome } from '../../../search/index.js';
@@ -85,6 +87,8 @@ export type Job =
       readonly settings?: Settings | undefined;
       /** Pause in the debugger before the step that contains this event. */
       readonly breakAt?: number | 'violation';
+      /** True if a search follows when the repro of a failure passes. */
+      readonly maySearch?: boolean;
     })
   | {
       readonly kind: 'seeds';
@@ -102,6 +106,10 @@ export type Job =
       readonly stored?: readonly Repro[];
       /** See `FuzzOptions.announcesSteps`. */
       readonly announcesSteps?: boolean;
+      /** See `FuzzOptions.both`. */
+      readonly both?: boolean;
+      /** See `FuzzOptions.warnings`. */
+      readonly warnings?: boolean;
     }
   /** Finds out which versions of the swarm planner and of the runtime a scenario uses. */
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
@@ -127,11 +135,15 @@ export type Job =
       readonly repro: Repro;
       readonly failuresMax: number;
       readonly known?: readonly SignedFailure[];
+      readonly skipsLongRuns?: boolean;
     }
   /** Describes one event in a repro's run. */
   | { readonly kind: 'event'; readonly repro: Repro; readonly event: number }
   /** Runs a repro in both execution modes. */
   | { readonly kind: 'confirm'; readonly repro: Repro }
+  /** See `FixHost`. */
+  | { readonly kind: 'fix-plan'; readonly repro: Repro }
+  | { readonly kind: 'variation'; readonly repro: Repro }
   /** Repeats a counterexample from exploration on the engine. */
   | {
       readonly kind: 'counterexample';
@@ -288,7 +300,10 @@ export interface CheckFlags {
 
 export interface JobResults {
   run: (RunReport & { readonly repro?: Repro }) | ExperimentRunReport;
-  replay: ReplayReport;
+  /** `searchFrom` is the repro with which a search should start. */
+  replay: ReplayReport & { readonly searchFrom?: Repro };
+  'fix-plan': FixPlan;
+  variation: VariationOutcome | null;
   seeds: readonly SeedOutcome[];
   planner: SeedRules;
   'load-trial': LoadTrial;

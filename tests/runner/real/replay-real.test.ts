@@ -210,7 +210,6 @@ describe('replay --real', () => {
     const repro = { format: 'splitbrain-repro', version: 1, scenario: 'raft/leader-crash', seed: '1' };
     place.write('raft.json', JSON.stringify(repro));
     expect(await place.refusal(['replay', 'raft.json', '--real'])).toContain('has no program files');
-    expect(await place.refusal(['replay', 'raft.json', '--runs', '2'])).toContain('--runs needs --real');
     expect(await place.refusal(['replay', place.write('a.txt', 'text'), '--real'])).toContain('needs a repro');
   });
 });

@@ -67,5 +67,9 @@ it('a full disk is reported once, and the repro is written on a later attempt', 
   const one = failure('1', 'a');
   expect(files.save(one).unwritten).toBe('part of its path is not a folder');
   rmSync(place.path('later'));
-  expect(files.save(one)).toEqual({ ...one, file: place.path('later/x-1.json') });
+  expect(files.save(one)).toEqual({
+    ...one,
+    repro: { ...one.repro, origin: { seed: one.seed, runs: 1 } },
+    file: place.path('later/x-1.json'),
+  });
 });

@@ -44,6 +44,8 @@ const JOBS: {
   causes: [({ repro }) => ({ repro, failuresMax: 1 }), 'boom'],
   event: [({ repro }) => ({ repro, event: 2 }), 'setTimeout'],
   confirm: [({ repro }) => ({ repro }), '"'],
+  'fix-plan': [({ repro }) => ({ repro }), 'programs'],
+  variation: [({ repro }) => ({ repro }), 'boom'],
   verify: [({ target }) => ({ target, ...ONE }), 'boom'],
   'trial-start': [({ target }) => ({ target, source: YAML, excused: [] }), 'boom'],
   script: [({ folder }) => ({ file: `${folder}/script.txt` }), 'boom'],

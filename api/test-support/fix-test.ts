@@ -1,0 +1,50 @@
+import { originOf, originText } from '../../diagnosis/repro/origin.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { withSettings, type Scenario } from '../../harness/index.js';
+import { searchVerdict } from '../../report/text/fix-search-lines.js';
+import { testConsole } from '../../runtime/realms/realm-bridge.js';
+import { confirmFix } from '../../search/fixes/confirm-fix.js';
+import { withCurrentRules } from '../../harness/swarm/earlier-rules.js';
+import { localFixHost } from '../../search/fixes/local-fix-host.js';
+import { failureText, type Advice } from './failure-text.js';
+import { shrunk } from './find-failure.js';
+import { ScenarioFailure } from './scenario-failure.js';
+import { simulate } from './simulate.js';
+
+/** Options for `expectFixed`. */
+export interface FixOptions {
+  /** The number of runs, including the saved one. Default: 200, or 50 for a scenario of programs. */
+  readonly runs?: number;
+  /** An HTML file to write, which shows the failure in the visualizer. */
+  readonly page?: string;
+}
+
+/**
+ * Searches for the failure of a repro whose own run has passed.
+ *
+ * @param written the scenario without the repro's settings
+ * @throws ScenarioFailure if the failure is found, or if the runs could not have shown it
+ */
+export async function testFix(written: Scenario, saved: Repro, runs: number, advice: Advice): Promise<void> {
+  const repro = { ...saved, settings: withCurrentRules(saved.settings) };
+  const scenario = withSettings(written, repro.settings);
+  const host = await localFixHost(scenario, repro, (run) => simulate(scenario, run));
+  const search = await confirmFix(repro, host, runs);
+  const [sign, sentence] = searchVerdict({ ...search, origin: originOf(repro) }, repro.property ?? '');
+  const verdict = `${sign} ${scenario.name}: ${sentence}`;
+  const [first] = search.failures;
+  if (search.result === 'found' && first !== undefined) {
+    const small = (await shrunk(scenario, first.repro)) ?? first;
+    throw new ScenarioFailure(
+      `${verdict}\n${await simulate(scenario, () => failureText(scenario, small.repro, advice))}`,
+    );
+  }
+  const text = [
+    verdict,
+    ...search.failures.map((failure) => `${originText(originOf(failure.repro))}: ${failure.message}`),
+    ...search.notChecked.map(({ check, reason }) => `not checked: ${check}: ${reason}`),
+    ...(search.result === 'too-short' ? [`to search longer, pass { runs: ${search.longerRuns} }`] : []),
+  ].join('\n  ');
+  if (search.result === 'unchecked') throw new ScenarioFailure(text);
+  if (text !== verdict) testConsole().warn(text);
+}

@@ -1,0 +1,28 @@
+import { z } from 'zod';
+import { reproOriginSchema } from '../../harness/schema/repro-origin-schema.js';
+import { count, objects } from './fields.js';
+
+export const fixSearchShape = z.object({
+  result: z
+    .enum(['found', 'unchecked', 'too-short', 'gone'])
+    .describe(
+      "Whether another run violates the repro's property (found), the runs could not have failed (unchecked), too few seeds passed (too-short), or none of these (gone)",
+    ),
+  variations: count.describe('The variations of the repro that ran'),
+  seeds: count.describe('The seeds of the campaign that ran'),
+  seedsPassed: count,
+  seedsNeeded: count.describe('The number of seeds that must pass for the result gone'),
+  events: count,
+  longerRuns: count.describe('A value of --runs for a longer search'),
+  origin: reproOriginSchema,
+  failures: objects({
+    property: z.string(),
+    message: z.string(),
+    origin: reproOriginSchema,
+    repro: z.string().describe('The path of the new repro'),
+    unwritten: z.string().optional().describe('The reason why the repro could not be written'),
+  }).describe("The first failure of each property, starting with the repro's own if it was found"),
+  notChecked: objects({ check: z.string(), reason: z.string() }).describe('Gaps that could hide the failure'),
+});
+
+export type FixSearchReport = z.infer<typeof fixSearchShape>;

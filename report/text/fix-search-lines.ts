@@ -1,0 +1,84 @@
+import { legible } from '../../checkers/report/legible.js';
+import { originText } from '../../diagnosis/repro/origin.js';
+import type { FixSearchReport } from '../json/fix-search-report.js';
+import { fileLines, shellWord } from '../reproduce.js';
+import { grouped, label, many, paragraph, prose } from './layout.js';
+import { legibleReport } from './legible-report.js';
+import type { Terminal } from './terminal.js';
+
+type Counts = Omit<FixSearchReport, 'failures'> & { readonly failures: readonly { readonly property: string }[] };
+
+const COLOURS = { '✓': 'green', '✗': 'red', '!': 'yellow', '?': 'magenta' } as const;
+
+/** The conclusion of a replay. */
+export type ReplayVerdict = readonly [sign: keyof typeof COLOURS, sentence: string];
+
+export function verdictLines([sign, sentence]: ReplayVerdict, terminal: Terminal): string[] {
+  const [first = '', ...rest] = paragraph(sentence, 4, terminal);
+  return [`  ${terminal.paint(COLOURS[sign], sign)} ${first.trimStart()}`, ...rest];
+}
+
+export function triedText({ variations, seeds }: Pick<FixSearchReport, 'variations' | 'seeds'>): string {
+  if (variations === 0) return many(seeds, 'seed');
+  return seeds === 0 ? many(variations, 'variation') : `${many(variations, 'variation')} and ${many(seeds, 'seed')}`;
+}
+
+/** @param property the property of the repro */
+export function searchVerdict(search: Counts, property: string): ReplayVerdict {
+  const { result, seedsPassed, seedsNeeded, failures } = search;
+  if (result === 'found')
+    return [
+      '✗',
+      `the saved run passes, but another run violates ${property}: the bug remains, or there is a second one`,
+    ];
+  if (result === 'unchecked')
+    return ['?', 'undecided: the saved run passes, but the runs of the search could not have shown the failure'];
+  const notFound = `no violation of ${property} in the saved run or in ${triedText(search)}`;
+  if (failures.length > 0)
+    return ['!', `${notFound}, but other runs violate ${failures.map((failure) => failure.property).join(', ')}`];
+  if (result === 'gone') return ['✓', `the failure is gone: ${notFound}`];
+  const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
+  return ['!', `${notFound}, but that is too little to confirm a fix: ${passed}`];
+}
+
+/**
+ * Formats the result of the search that follows a repro's passing run.
+ *
+ * @param command the command that replays the repro
+ */
+export function fixSearchLines(
+  given: FixSearchReport,
+  property: string,
+  command: string,
+  terminal: Terminal,
+): string[] {
+  const search = legibleReport(given);
+  const { result, failures, notChecked, longerRuns } = search;
+  return [
+    ...verdictLines(searchVerdict(search, legible(property)), terminal),
+    ...failures.flatMap((failure) => failureLines(failure, terminal)),
+    ...notChecked.flatMap(({ check, reason }, i) =>
+      prose(i === 0 ? 'not checked' : '', `${check}: ${reason}`, terminal),
+    ),
+    ...(result === 'found' ? prose('tried', triedText(search), terminal) : []),
+    ...prose('first found', effortText(search), terminal),
+    ...(result === 'too-short' ? [label('search more', `${command} --runs ${longerRuns}`, terminal)] : []),
+  ];
+}
+
+function effortText({ origin: { seed, runs, strategy } }: Counts): string {
+  if (runs === undefined) return `with seed ${seed}; the repro does not record after how many seeds`;
+  return `after ${many(runs, 'seed')}${strategy === undefined ? '' : `, by the strategy ${strategy}`}`;
+}
+
+function failureLines(failure: FixSearchReport['failures'][number], terminal: Terminal): string[] {
+  const { origin, property, message, repro, unwritten } = failure;
+  const named = message.includes(property) ? message : `${property}: ${message}`;
+  const description = prose('fails', `${originText(origin)}: ${named}`, terminal);
+  if (unwritten !== undefined) return [...description, ...prose('not written', `${repro}: ${unwritten}`, terminal)];
+  return [
+    ...description,
+    label('reproduce', fileLines(repro).reproduce, terminal),
+    label('shrink', `npx splitbrain shrink ${shellWord(repro)}`, terminal),
+  ];
+}

@@ -1,0 +1,64 @@
+import { definedFields } from '../../../collections/maps.js';
+import { originOf } from '../../../diagnosis/repro/origin.js';
+import type { Repro } from '../../../diagnosis/repro/repro.js';
+import { UsageError } from '../../../engine/errors.js';
+import type { FixSearchReport } from '../../../report/json/fix-search-report.js';
+import { triedText } from '../../../report/text/fix-search-lines.js';
+import { confirmFix, type FixHost } from '../../../search/fixes/confirm-fix.js';
+import type { VariationOutcome } from '../../../search/fixes/try-variation.js';
+import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
+import { CAMPAIGN_FOLDER } from '../defaults.js';
+import { runTask, type Task, type TaskOptions } from '../task.js';
+import { CampaignFolder } from './campaign-folder.js';
+import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
+import { ReproFiles } from './repro-files.js';
+import { SeedRunner } from './seed-runner.js';
+
+/** Runs `confirmFix` on a worker, and writes a new repro for each failure that it meets. */
+export function searchAgain(repro: Repro, runsMax: number | undefined, options: TaskOptions): Promise<FixSearchReport> {
+  return runTask(options, {}, async (task) => {
+    const { file: target = repro.scenario, settings = {} } = repro;
+    const key = campaignKey(target, { seed: '1', set: settings, ...definedFields(repro, ['bug']) });
+    const { failures, ...counts } = await confirmFix(repro, await hostOnWorker(repro, key, task), runsMax);
+    const files = new ReproFiles(new CampaignFolder(CAMPAIGN_FOLDER, () => {}), campaignName(key));
+    return {
+      ...counts,
+      origin: originOf(repro),
+      failures: failures.map(({ property, message, repro: found }) => {
+        const { file, ...problem } = files.write(files.pathOf(found.seed), found);
+        return { property, message, origin: originOf(found), repro: file, ...problem };
+      }),
+    };
+  });
+}
+
+/** The search uses one worker, because it is usually over before a second would have optimized the code. */
+async function hostOnWorker(repro: Repro, key: CampaignKey, task: Task): Promise<FixHost> {
+  const { executor } = task;
+  const plan = await executor.submit({ kind: 'fix-plan', repro });
+  const seeds = new SeedRunner(key, task, plan.seedOptions);
+  return {
+    plan,
+    tryVariation: (variation) =>
+      executor
+        .submit({ kind: 'variation', repro: variation })
+        .catch((error: unknown) => runawayVariation(variation, error)),
+    async fuzzSeed(seed) {
+      const [outcome] = await seeds.run([seed]);
+      if (outcome === undefined) throw new UsageError('interrupted', 'the search was interrupted');
+      return outcome;
+    },
+    progress(tried) {
+      const text = `the saved run passes; searching for its failure   ${triedText(tried)}`;
+      task.progress({ stage: 'fuzz', done: tried.variations + tried.seeds, total: null, text });
+    },
+  };
+}
+
+function runawayVariation(variation: Repro, error: unknown): VariationOutcome | null {
+  if (error instanceof OutOfMemory) return null;
+  if (!(error instanceof RunawayHandler)) throw error;
+  const { property, message, outOfMemory } = error;
+  // Earlier runs may have leaked that memory. `SeedRunner` finds out whether they did.
+  return outOfMemory ? null : { events: 0, failure: { property, message, repro: { ...variation, property } } };
+}

@@ -1,0 +1,175 @@
+import { definedFields } from '../../collections/maps.js';
+import { originOf, type ReproOrigin } from '../../diagnosis/repro/origin.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { UsageError, type NotChecked } from '../../engine/index.js';
+import { notCheckedIn } from '../../harness/check/coverage.js';
+import { isAboutService } from '../../harness/check/progress.js';
+import { isRequestCoverage } from '../../harness/check/request-coverage.js';
+import { addedTotals, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';
+import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
+import { FixBudget } from './fix-budget.js';
+import type { FixPlan } from './fix-plan.js';
+import type { MetFailure, VariationOutcome } from './try-variation.js';
+import { variationOf } from './variation.js';
+
+/** Makes the runs of a search, on a worker or in the calling thread. */
+export interface FixHost {
+  readonly plan: FixPlan;
+  /** See `tryVariation`. */
+  tryVariation(variation: Repro): Promise<VariationOutcome | null>;
+  /** See `fuzzSeed`. */
+  fuzzSeed(seed: string): Promise<SeedOutcome>;
+  progress?(tried: Tried): void;
+}
+
+export interface Tried {
+  readonly variations: number;
+  readonly seeds: number;
+  /** The seeds that neither failed nor were undecided. Any other seed may have ended before the failure could show. */
+  readonly seedsPassed: number;
+  readonly events: number;
+}
+
+export interface FixResult extends Tried {
+  /**
+   * - `found`: another run violates the repro's property.
+   * - `unchecked`: the runs could not have failed, for example because every request was refused.
+   * - `too-short`: fewer than `seedsNeeded` seeds passed.
+   */
+  readonly result: 'found' | 'unchecked' | 'too-short' | 'gone';
+  readonly seedsNeeded: number;
+  /** A budget for a longer search. */
+  readonly longerRuns: number;
+  /** The first failure of each property, starting with the repro's own if it was found. */
+  readonly failures: readonly MetFailure[];
+  readonly notChecked: readonly NotChecked[];
+}
+
+/** Each run in which a handler hangs lasts until a watchdog ends it. */
+const HUNG = 'handlers-return';
+
+/**
+ * Searches for the failure of a repro whose own run passes. One run says little about a fix, because any edit moves the
+ * schedule. The search tries variations of the repro, and then seeds of the campaign that found it.
+ *
+ * @param runsMax the number of runs, including the repro's own. By default, `FixBudget` decides.
+ */
+export async function confirmFix(repro: Repro, host: FixHost, runsMax?: number): Promise<FixResult> {
+  const search = new FixSearch(repro, host, runsMax);
+  await search.tryVariations();
+  await search.trySeeds();
+  return search.result();
+}
+
+class FixSearch {
+  private readonly plan: FixPlan;
+  private readonly origin: ReproOrigin;
+  private readonly budget: FixBudget;
+  private readonly tried = { variations: 0, seeds: 0, seedsPassed: 0, events: 0 };
+  private readonly failures = new Map<string | undefined, MetFailure>();
+  private checks: readonly CheckTotal[] = [];
+  /** The first reason why a seed had no verdict. */
+  private obstacle: NotChecked | undefined;
+
+  constructor(
+    private readonly repro: Repro,
+    private readonly host: FixHost,
+    runsMax: number | undefined,
+  ) {
+    this.plan = host.plan;
+    this.origin = originOf(repro);
+    this.budget = new FixBudget(host.plan.kind, this.origin, runsMax);
+  }
+
+  async tryVariations(): Promise<void> {
+    for (let number = 1; !this.isOver && this.budget.allowsVariation; number++) {
+      const outcome = await this.host.tryVariation(variationOf(this.repro, this.plan.freedom, number));
+      this.budget.spend('variations', outcome?.events ?? 0);
+      if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
+    }
+  }
+
+  async trySeeds(): Promise<void> {
+    for (const seed of alternatingSeeds(this.plan.seeds)) {
+      if (this.isOver || !this.budget.allowsSeed) return;
+      try {
+        this.takeSeed(await this.host.fuzzSeed(seed));
+      } catch (error) {
+        // Some scenarios can be replayed but not fuzzed, such as a script of a protocol with a reliable network.
+        if (!(error instanceof UsageError)) throw error;
+        this.obstacle = { check: `seed ${seed} and later seeds`, reason: error.message };
+        return;
+      }
+    }
+  }
+
+  result(): FixResult {
+    const { seedsNeeded, longerRuns } = this.budget;
+    const own = this.failures.get(this.repro.property);
+    const others = [...this.failures.values()].filter((failure) => failure !== own);
+    const counts = { ...this.tried, seedsNeeded, longerRuns };
+    if (own !== undefined) return { ...counts, result: 'found', failures: [own, ...others], notChecked: [] };
+    const idle = concludedTotals(this.checks).filter((total) => total.runs === 0 && this.mayHideFailure(total));
+    const notChecked = [...notCheckedIn(idle), ...(this.obstacle ? [this.obstacle] : [])];
+    return { ...counts, result: this.conclusion(idle), failures: others, notChecked };
+  }
+
+  private conclusion(idle: readonly CheckTotal[]): FixResult['result'] {
+    const required = idle.filter(({ isRequired }) => isRequired);
+    if (required.some(isRequestCoverage)) return 'unchecked';
+    // A few seeds may leave a check without input by bad luck.
+    if (this.tried.seedsPassed < this.budget.seedsNeeded) return 'too-short';
+    return required.length > 0 ? 'unchecked' : 'gone';
+  }
+
+  private mayHideFailure(total: CheckTotal): boolean {
+    if (total.check === this.repro.property || isRequestCoverage(total)) return true;
+    // The property of a violation can differ from the name of its check, as `lost` does from `set`.
+    return total.isRequired && !isAboutService(total.check);
+  }
+
+  private get isOver(): boolean {
+    return this.failures.has(this.repro.property) || this.failures.has(HUNG);
+  }
+
+  private takeSeed(outcome: SeedOutcome): void {
+    const { seed, verdict, property, message, events, checks = [] } = outcome;
+    this.budget.spend('seeds', events);
+    this.checks = addedTotals(this.checks, checks);
+    if (verdict === 'ok' || property === this.plan.expected) this.tried.seedsPassed++;
+    if (verdict === 'undecided') this.obstacle ??= { check: `seed ${seed}`, reason: message ?? verdict };
+    this.count('seeds', events, this.failureIn(outcome));
+  }
+
+  /** A warning counts only if it is the repro's failure. */
+  private failureIn(outcome: SeedOutcome): MetFailure | undefined {
+    const warning = outcome.warnings?.find(({ repro }) => repro.property === this.repro.property);
+    const { repro, message } = warning ?? outcome;
+    if (repro?.property === undefined) return undefined;
+    // The next fix must not get a smaller search merely because this search knew where to look.
+    const runs = Math.max(this.origin.runs ?? 0, this.tried.seeds + 1);
+    const origin = { seed: outcome.seed, ...definedFields(outcome, ['strategy']), runs };
+    return { property: repro.property, message: message ?? '', repro: { ...repro, origin } };
+  }
+
+  private count(stage: 'variations' | 'seeds', events: number, failure: MetFailure | undefined): void {
+    this.tried[stage]++;
+    this.tried.events += events;
+    this.host.progress?.(this.tried);
+    if (failure === undefined || this.failures.has(failure.property)) return;
+    const isExpected = failure.property === this.plan.expected && failure.property !== this.repro.property;
+    if (!isExpected) this.failures.set(failure.property, failure);
+  }
+}
+
+/** Takes turns between the promising seeds and those of an ordinary campaign, and yields each seed once. */
+function* alternatingSeeds(promising: readonly string[]): Generator<string, never> {
+  const seen = new Set<string>();
+  for (let i = 0; ; i++) {
+    for (const seed of [promising[i], String(i + 1)]) {
+      if (seed === undefined || seen.has(seed)) continue;
+      seen.add(seed);
+      yield seed;
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import type { ReproOrigin } from '../../diagnosis/repro/origin.js';
+import { seedIndex } from '../fuzz/seed-index.js';
+
+/** The things that a scenario's seeds run. `experiments` are those of `model: self`. */
+export type RunKind = 'handlers' | 'programs' | 'experiments';
+
+interface Costs {
+  /** The work of starting a run. */
+  readonly run: number;
+  readonly event: number;
+  readonly variationsMax: number;
+}
+
+/**
+ * The unit of work is one event of handlers, which takes roughly 10 µs in a campaign. A seed of experiments makes many
+ * runs that report no events. It also tries every interleaving of its requests, so variations would add nothing.
+ */
+const COSTS: Readonly<Record<RunKind, Costs>> = {
+  handlers: { run: 200, event: 1, variationsMax: 200 },
+  programs: { run: 1_500, event: 10, variationsMax: 50 },
+  experiments: { run: 20_000, event: 10, variationsMax: 0 },
+};
+
+const VARIATIONS_WORK_MAX = 80_000;
+/** A failure that was found early may have been lucky, so seeds get this much work however soon it was found. */
+const SEEDS_WORK_MIN = 300_000;
+const SEEDS_WORK_MAX = 6_000_000;
+
+/** The default search aims at this multiple of the seeds that first found the failure. */
+const EFFORT_AIMED = 6;
+/** A failure is not called gone after less than this multiple, or after fewer than `SEEDS_MIN` seeds. */
+const EFFORT_NEEDED = 3;
+const SEEDS_MIN = 20;
+/** A larger seed is probably a date or the number of a build, and not a position in a campaign. */
+const COUNTED_SEED_MAX = 10_000;
+
+/** Decides how long the search for a repro's failure continues. It counts work, so every machine stops at the same run. */
+export class FixBudget {
+  /** The number of seeds that must pass before the failure counts as gone. */
+  readonly seedsNeeded: number;
+  private readonly seedsAimed: number;
+  private readonly costs: Costs;
+  private readonly spent = { variations: { runs: 0, work: 0 }, seeds: { runs: 0, work: 0 } };
+
+  /** @param runsMax replaces the default budget. It includes the repro's own run. */
+  constructor(
+    kind: RunKind,
+    origin: ReproOrigin,
+    private readonly runsMax: number | undefined,
+  ) {
+    const position = seedIndex(origin.seed) + 1;
+    const effort = origin.runs ?? (position <= COUNTED_SEED_MAX ? position : 1);
+    this.costs = COSTS[kind];
+    this.seedsNeeded = Math.max(SEEDS_MIN, EFFORT_NEEDED * effort);
+    this.seedsAimed = Math.max(SEEDS_MIN, EFFORT_AIMED * effort);
+  }
+
+  get allowsVariation(): boolean {
+    const { runs, work } = this.spent.variations;
+    const halfOfRuns = Math.floor(((this.runsMax ?? Infinity) - 1) / 2);
+    return runs < Math.min(this.costs.variationsMax, halfOfRuns) && work < VARIATIONS_WORK_MAX;
+  }
+
+  get allowsSeed(): boolean {
+    if (this.runsMax !== undefined) return this.runs < this.runsMax;
+    const { runs, work } = this.spent.seeds;
+    return work < (runs < this.seedsAimed ? SEEDS_WORK_MAX : SEEDS_WORK_MIN);
+  }
+
+  /** A number of runs for a longer search. */
+  get longerRuns(): number {
+    return Math.max(2 * this.runs, 1 + this.costs.variationsMax + this.seedsAimed);
+  }
+
+  spend(stage: 'variations' | 'seeds', events: number): void {
+    this.spent[stage].runs++;
+    this.spent[stage].work += this.costs.run + this.costs.event * events;
+  }
+
+  private get runs(): number {
+    return 1 + this.spent.variations.runs + this.spent.seeds.runs;
+  }
+}

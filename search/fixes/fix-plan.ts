@@ -1,0 +1,62 @@
+import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
+import { originOf } from '../../diagnosis/repro/origin.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import type { HostServices } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { Scenario } from '../../harness/index.js';
+import { hasExperiments } from '../../harness/self/experiment.js';
+import { warningKindOf } from '../../harness/warnings/warning.js';
+import type { FuzzOptions } from '../fuzz/fuzz-seed.js';
+import { seedIndex } from '../fuzz/seed-index.js';
+import { seedsOfSameRequests } from '../self/same-requests.js';
+import { strategyOf } from '../strategies/portfolio.js';
+import type { RunKind } from './fix-budget.js';
+import { freedomOf, type Freedom } from './variation.js';
+
+/** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
+export interface FixPlan {
+  readonly kind: RunKind;
+  readonly freedom: Freedom;
+  /** The seeds that are most likely to find the failure again, starting with the seed that found it. */
+  readonly seeds: readonly string[];
+  /** The costly checks that a seed needs in order to show the failure. */
+  readonly seedOptions: Pick<FuzzOptions, 'both'> & { readonly warnings: boolean };
+  /** The property that the scenario expects to be violated. */
+  readonly expected: string | undefined;
+}
+
+/** The number of seeds around the origin among which those of its strategy are sought. */
+const SEEDS_SCANNED = 3_000;
+
+export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices): FixPlan {
+  const { expects, strict = false } = scenario;
+  const kind = runKindOf(scenario);
+  const related =
+    kind === 'experiments' ? seedsOfSameRequests(scenario, repro, host) : seedsOfStrategy(scenario, repro);
+  return {
+    kind,
+    freedom: freedomOf(scenario, repro),
+    seeds: [originOf(repro).seed, ...related],
+    seedOptions: {
+      both: repro.property === DETERMINISM,
+      warnings: strict !== false || warningKindOf(repro.property) !== undefined,
+    },
+    expected: typeof expects === 'object' ? expects.violation : undefined,
+  };
+}
+
+function runKindOf(scenario: Scenario): RunKind {
+  if (hasExperiments(scenario)) return 'experiments';
+  return nodeKindOf(scenario.protocol).isCostly === true ? 'programs' : 'handlers';
+}
+
+/** The nearest seeds come first, because a sweep gives neighbouring points to them. */
+function seedsOfStrategy(scenario: Scenario, repro: Repro): string[] {
+  const { seed, strategy = strategyOf(scenario, seed).strategy.name } = originOf(repro);
+  const found = seedIndex(seed) + 1;
+  const first = Math.max(1, found - SEEDS_SCANNED / 2);
+  return Array.from({ length: SEEDS_SCANNED }, (_, i) => first + i)
+    .sort((a, b) => Math.abs(a - found) - Math.abs(b - found))
+    .map(String)
+    .filter((other) => strategyOf(scenario, other).strategy.name === strategy);
+}

@@ -1,0 +1,37 @@
+import type { Repro } from '../../diagnosis/repro/repro.js';
+import { runRepro } from '../../diagnosis/repro/run-repro.js';
+import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
+import { checkOptions } from '../../diagnosis/shrink/outcome.js';
+import { UsageError, type HostServices } from '../../engine/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
+import { diagnosed } from '../../harness/warnings/warning-text.js';
+
+/** A failing run that the search for a repro's failure has met. */
+export interface MetFailure {
+  readonly property: string;
+  readonly message: string;
+  readonly repro: Repro;
+}
+
+export interface VariationOutcome {
+  readonly events: number;
+  readonly failure?: MetFailure;
+}
+
+/** Runs a variation under the scenario's present rules. Returns null if the scenario does not accept its plan. */
+export function tryVariation(scenario: Scenario, variation: Repro, host: HostServices): VariationOutcome | null {
+  const repro = { ...variation, ...runtimeVersionOf(scenario) };
+  try {
+    const run = runRepro(scenario, repro, { host, ...checkOptions(scenario) });
+    const { events, digest } = run.result;
+    const violations = run.violations.filter((violation) => !mayBeDueToShrinking(violation, run, repro));
+    const violation = violations.find(({ property }) => property === repro.property) ?? violations[0];
+    if (violation === undefined) return { events };
+    const { property } = violation;
+    return { events, failure: { property, message: diagnosed(violation), repro: { ...repro, property, digest } } };
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,151 @@
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Workplace } from './workplace.js';
+
+/** A register that saves a write 20 ms after acknowledging it. The options stand for edits to its code. */
+const SOURCE = `import { defineProtocol, ms } from 'splitbrain';
+import { defineScenario } from 'splitbrain/scenarios';
+
+const protocol = defineProtocol({
+  name: 'register',
+  options: { saveAfterMs: 20, refuses: false, throwsAfter: 1e9 },
+  durable: () => ({ value: null }),
+  volatile: () => ({ writes: 0 }),
+  onMessage: { Renamed() {} },
+  onTimer: { save: (node, value) => void (node.durable.value = value) },
+  onRequest: {
+    read: (node, { ref }) => (node.options.refuses ? node.fail(ref, 'closed') : node.reply(ref, node.durable.value)),
+    write(node, { ref, args }) {
+      const { saveAfterMs, refuses, throwsAfter } = node.options;
+      if (refuses) return node.fail(ref, 'closed');
+      if (++node.volatile.writes > throwsAfter) throw new Error('full');
+      if (saveAfterMs === 0) node.durable.value = args.value;
+      else node.setTimer('save', ms(saveAfterMs), args.value);
+      node.reply(ref, null);
+    },
+  },
+});
+
+export const scenario = defineScenario({ protocol, name: 'register', summary: 'A register.', nodes: 1, until: '500ms',
+  clients: { count: 2, operations: [{ request: 'write', args: { value: '$unique' } }, { request: 'read', args: {} }] },
+  check: { consistency: 'linearizable', model: 'register' }, swarm: { families: ['pause'] } });
+`;
+
+const WRITE = { at: 0, client: 'c1', request: 'write', args: { value: 1 } };
+const READ = { at: '18ms', client: 'c2', request: 'read', args: {} };
+const FIX = '--set options.saveAfterMs=0';
+
+let place: Workplace;
+beforeAll(() => void (place = new Workplace()).write('register.mjs', SOURCE));
+afterAll(() => place.remove());
+
+function writeRepro(fields = {}, plan = {}, file = 'repro.json'): void {
+  const about = { format: 'splitbrain-repro', version: 1, scenario: 'register', file: 'register.mjs', seed: '2/1' };
+  const run = { plan: { nodes: 1, until: '500ms', script: [WRITE, READ], ...plan }, others: 'default' };
+  place.write(file, JSON.stringify({ ...about, ...run, property: 'linearizable', ...fields }));
+}
+
+async function textOf(line: string) {
+  const { status, stdout } = await place.run(line.split(' '));
+  return { status, text: stdout.replace(/\s+/g, ' ') };
+}
+
+async function reportOf(line: string) {
+  const { status, stdout } = await place.run(`${line} --json`.split(' '));
+  return { status, ...JSON.parse(stdout) };
+}
+
+describe('after an edit that fixes nothing', () => {
+  const NARROWER = '--set options.saveAfterMs=12';
+
+  it('a variation fails although the saved run passes, and its repro fails too', async () => {
+    writeRepro();
+    expect(await reportOf('replay repro.json')).toMatchObject({ status: 1, same: true });
+    expect(await reportOf(`replay repro.json ${NARROWER} --runs 1`)).toMatchObject({ status: 0, failure: 'gone' });
+    const report = await reportOf(`replay repro.json ${NARROWER}`);
+    expect(report).toMatchObject({ status: 1, failure: 'there', run: { verdict: 'ok' }, search: { seeds: 0 } });
+    const again = await reportOf(`replay ${report.search.failures[0].repro}`);
+    expect(again).toMatchObject({ status: 1, same: true, digest: again.recorded });
+  });
+
+  it('the campaign finds what no variation can, under the current rules, and keeps the file of the user', async () => {
+    const file = '.splitbrain/register-mjs-1.json';
+    writeRepro({ settings: { 'swarm.planner': '1' } }, { script: [WRITE] }, file);
+    const before = readFileSync(place.path(file), 'utf8');
+    const { status, text } = await textOf(`replay ${file} --runs 10`);
+    expect([status, readFileSync(place.path(file), 'utf8')]).toEqual([1, before]);
+    expect(text).toContain('✗ the saved run passes, but another run violates linearizable');
+    expect(text).toContain(
+      'seed 1: not linearizable reproduce npx splitbrain replay .splitbrain/register-mjs-1-2.json',
+    );
+  });
+
+  it('a fault on a renamed message is left out, unless there is no search', async () => {
+    writeRepro({}, { faults: [{ do: 'pause', target: 'n1', for: '1ms', when: { sent: 'Old' } }] });
+    const { status, text } = await textOf(`replay repro.json ${NARROWER}`);
+    expect([status, text]).toEqual([1, expect.stringMatching(/left out.* "Old".* another run violates/)]);
+    expect(await place.refusal(['replay', 'repro.json', '--runs', '1'])).toContain('unknown message type "Old"');
+  });
+
+  it('a trigger on a renamed mark starts a search', async () => {
+    writeRepro({}, { faults: [{ do: 'pause', target: 'n1', for: '1ms', when: { mark: 'old' } }] });
+    expect(await reportOf(`replay repro.json ${NARROWER}`)).toMatchObject({ search: { result: 'found' } });
+  });
+
+  it('refusing every request is undecided', async () => {
+    writeRepro();
+    const { status, text } = await textOf('replay repro.json --set options.refuses=true --runs 10');
+    expect([status, text]).toEqual([3, expect.stringMatching(/\? undecided: .*never succeeded \(closed\)/)]);
+  });
+});
+
+describe('after a fix', () => {
+  it('the result says what was tried, beside what the finding took', async () => {
+    writeRepro({ origin: { seed: '2', strategy: 'dense', runs: 2 } });
+    const { status, text } = await textOf(`replay repro.json ${FIX} --runs 41`);
+    expect(status).toBe(0);
+    expect(text).toMatch(/✓ the failure is gone: .* 20 variations and 20 seeds first found after 2 seeds/);
+  });
+
+  it('a search that is short for its bug does not say "gone", and the command that it names does', async () => {
+    writeRepro({ origin: { seed: '9', runs: 9 } });
+    const { status, text } = await textOf(`replay repro.json ${FIX} --runs 41`);
+    expect([status, text.includes('gone')]).toEqual([0, false]);
+    expect(text).toContain('too little to confirm a fix: 20 seeds passed, and 27 are needed');
+    const longer = /search more npx splitbrain (.*\d)/.exec(text)![1]!;
+    expect(await reportOf(longer)).toMatchObject({ search: { result: 'gone' } });
+  });
+
+  it('a violation of another property gives a warning and its repro', async () => {
+    writeRepro();
+    const { status, text } = await textOf(`replay repro.json ${FIX} --set options.throwsAfter=2 --runs 10`);
+    expect([status, text]).toEqual([0, expect.stringMatching(/! no violation .* other runs violate no-exceptions/)]);
+    expect(await reportOf(/reproduce npx splitbrain (\S+ \S+)/.exec(text)![1]!)).toMatchObject({ status: 1 });
+  });
+
+  it('the search shows its progress', async () => {
+    writeRepro();
+    const { stderr } = await place.run(`replay repro.json ${FIX} --runs 5`.split(' '), { columns: 120 });
+    expect(stderr).toContain('searching for its failure   2 variations and 1 seed');
+  });
+
+  it('the repro of a passing run starts no search', async () => {
+    writeRepro({ property: undefined });
+    expect(await reportOf(`replay repro.json ${FIX}`)).not.toHaveProperty('search');
+  });
+});
+
+describe('the seed in a report', () => {
+  it('is that of the campaign, and not one that the shrinker derived', async () => {
+    writeRepro();
+    expect((await textOf('replay repro.json')).text).toMatch(/^✗ register seed 2 violation/);
+  });
+
+  it('repeats its failure also if it has a suffix, and stays in the shrunk repro', async () => {
+    const [found] = (await reportOf('fuzz register.mjs --seed nightly')).failures;
+    const [again] = (await reportOf(`fuzz register.mjs --seed ${found.seed} --runs 1 --no-shrink`)).failures;
+    expect(again).toMatchObject({ seed: 'nightly-1', digest: found.digest });
+    const { origin } = JSON.parse(readFileSync(place.path(found.small.repro), 'utf8'));
+    expect(origin).toEqual({ seed: 'nightly-1', strategy: 'dense', runs: 1 });
+  });
+});

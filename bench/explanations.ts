@@ -9,8 +9,8 @@ import { loadScenario } from '../runner/input/loading/load.js';
 import { loadOnce } from '../runner/input/loading/loaded-scenarios.js';
 import { sourceLinesOf } from '../runner/input/loading/user-sources.js';
 import { locatedSuspects } from '../runner/workers/jobs/step-sources.js';
-import { exitWithUsage, print, progress, settingsOrUsage } from './terminal/command-line.js';
-import { groupOf, GROUPS, plantedBugsIn, type PlantedBug } from './explanations/planted-bugs.js';
+import { exitWithUsage, positiveOption, print, progress, settingsOrUsage } from './terminal/command-line.js';
+import { groupOf, groupsNamed, plantedBugsIn, type PlantedBug } from './explanations/planted-bugs.js';
 import { shrunkRepro } from './explanations/shrunk-repro.js';
 
 const USAGE = `usage: npm run bench -- explanations [catalogue | PROTOCOL | FOLDER …]
@@ -38,10 +38,8 @@ const options = settingsOrUsage(USAGE, () => {
       json: { type: 'boolean' },
     },
   });
-  const seconds = Number(values.seconds);
-  if (!(seconds > 0)) throw new Error(`--seconds: expected a positive number, got ${values.seconds}`);
-  const groups = GROUPS.filter((group) => (values.only ?? group) === group);
-  if (groups.length === 0) throw new Error(`--only: expected ${GROUPS.join(' or ')}, got ${values.only}`);
+  const seconds = positiveOption('seconds', values.seconds);
+  const groups = groupsNamed(values.only);
   return { ...values, seconds, groups, targets: positionals.length > 0 ? positionals : ['catalogue'] };
 });
 

@@ -17,10 +17,17 @@ export interface PlantedBug {
   readonly scenarios: readonly Scenario[];
 }
 
-export const GROUPS = ['tuning', 'held-out'] as const;
+const GROUPS = ['tuning', 'held-out'] as const;
+
+/** Returns the groups that the option `--only` selects. */
+export function groupsNamed(only: string | undefined): (typeof GROUPS)[number][] {
+  const groups = GROUPS.filter((group) => (only ?? group) === group);
+  if (groups.length === 0) throw new Error(`--only: expected ${GROUPS.join(' or ')}, got ${only}`);
+  return groups;
+}
 
 /** A third of the bugs is held out by its name, so that adding a bug moves no other. */
-export function groupOf({ protocol, bug }: PlantedBug): (typeof GROUPS)[number] {
+export function groupOf({ protocol, bug }: Pick<PlantedBug, 'protocol' | 'bug'>): (typeof GROUPS)[number] {
   return createHash('sha256').update(`${protocol}:${bug}`).digest()[0]! % 3 === 0 ? 'held-out' : 'tuning';
 }
 

@@ -1,19 +1,28 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { definedFields } from '../../collections/maps.js';
 import { readRepro, shrink, tryRepro, writtenOut, type Repro } from '../../diagnosis/index.js';
 import { reproText } from '../../diagnosis/repro/repro-text.js';
 import type { Scenario } from '../../harness/index.js';
 import { SHRINK_RUNS } from '../../runner/tasks/defaults.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
-import type { PlantedBug } from './planted-bugs.js';
+import { processCpuNs } from '../timing/cpu-clock.js';
+
+export interface BrokenSystem {
+  /** The scenarios in which to search for a failure. */
+  readonly scenarios: readonly Scenario[];
+  /** The planted bug to enable. Without it, the scenarios themselves are broken. */
+  readonly bug?: string | undefined;
+}
 
 /**
  * Returns the minimized repro of a bug, or null if no failure was found. The result is kept in a file, which is empty
  * in the second case.
  *
- * @param seconds the time limit of the search, and of shrinking
+ * @param seconds the limit on the CPU time of the search, and of shrinking
  */
-export async function shrunkRepro(planted: PlantedBug, file: string, seconds: number): Promise<Repro | null> {
+export async function shrunkRepro(planted: BrokenSystem, file: string, seconds: number): Promise<Repro | null> {
   if (!existsSync(file)) {
     const repro = await findAndShrink(planted, seconds);
     mkdirSync(dirname(file), { recursive: true });
@@ -23,14 +32,17 @@ export async function shrunkRepro(planted: PlantedBug, file: string, seconds: nu
   return text === '' ? null : readRepro(text, file);
 }
 
-async function findAndShrink({ bug, scenarios }: PlantedBug, seconds: number): Promise<Repro | null> {
+async function findAndShrink({ bug, scenarios }: BrokenSystem, seconds: number): Promise<Repro | null> {
   const isLate = deadline(seconds);
   for (let seed = 1; !isLate(); seed++) {
     for (const scenario of scenarios) {
-      const { repro } = fuzzSeed(scenario, String(seed), { settings: {}, bug });
+      const options = { settings: {}, ...definedFields({ bug }) };
+      const { repro, strategy } = await inMacrotask(() => fuzzSeed(scenario, String(seed), options));
       if (repro === null) continue;
       const { bug: _, ...withoutBug } = repro;
-      if (tryRepro(scenario, withoutBug).cause === null) return minimized(scenario, repro, seconds);
+      if (bug !== undefined && tryRepro(scenario, withoutBug).cause !== null) continue;
+      const origin = { seed: String(seed), runs: seed, ...definedFields({ strategy }) };
+      return minimized(scenario, { ...repro, origin }, seconds);
     }
   }
   return null;
@@ -40,8 +52,8 @@ async function minimized(scenario: Scenario, found: Repro, seconds: number): Pro
   const small = await shrink(
     found,
     {
-      run: (repros) => Promise.resolve(repros.map((repro) => tryRepro(scenario, repro))),
-      writeOut: (repro) => Promise.resolve(writtenOut(scenario, repro)),
+      run: (repros) => inMacrotask(() => repros.map((repro) => tryRepro(scenario, repro))),
+      writeOut: (repro) => inMacrotask(() => writtenOut(scenario, repro)),
       stopped: deadline(seconds),
     },
     { runsMax: SHRINK_RUNS },
@@ -50,6 +62,6 @@ async function minimized(scenario: Scenario, found: Repro, seconds: number): Pro
 }
 
 function deadline(seconds: number): () => boolean {
-  const end = performance.now() + 1_000 * seconds;
-  return () => performance.now() > end;
+  const end = processCpuNs() + 1e9 * seconds;
+  return () => processCpuNs() > end;
 }

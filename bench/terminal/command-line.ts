@@ -36,3 +36,8 @@ export function inFreshProcess(url: string, args: readonly string[], nodeFlags: 
   if (status !== 0) throw new Error(`measuring ${args.join(' ')} ended with status ${status}`);
   return JSON.parse(stdout);
 }
+
+export function positiveOption(name: string, text: string): number {
+  if (!(Number(text) > 0)) throw new Error(`--${name}: expected a positive number, got ${text}`);
+  return Number(text);
+}

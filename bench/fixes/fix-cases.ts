@@ -1,0 +1,76 @@
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Scenario } from '../../harness/index.js';
+import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
+import { loadOnce } from '../../runner/input/loading/loaded-scenarios.js';
+import { PACKAGE_URL } from '../../runner/input/package-root.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { plantedBugsIn } from '../explanations/planted-bugs.js';
+import { HANDLER_EDITS, withHandlerEdit } from './handler-edits.js';
+
+/** One state of a system's code. */
+export interface Revision {
+  readonly scenario: Scenario;
+  /** The planted bug to enable. */
+  readonly bug?: string;
+}
+
+/** A bug, its fix, and edits that do not fix it. */
+export interface FixCase {
+  readonly protocol: string;
+  readonly bug: string;
+  readonly broken: Revision;
+  readonly fixed: Revision;
+  readonly edits: Readonly<Record<string, Revision>>;
+}
+
+const SYSTEMS = fileURLToPath(new URL('bench/fixes/systems', PACKAGE_URL));
+export const PROGRAMS: readonly string[] = ['node', 'postgres', 'go'];
+const PROGRAM_BUGS = ['loses-updates', 'acknowledges-early', 'caches-old-total'];
+const PROGRAM_EDITS = ['sleep', 'random sleep', 'random call', 'one more statement', 'retry', 'narrower window'];
+
+/**
+ * @param target one of `PROGRAMS`, a protocol, or `catalogue`. A protocol runs its generic scenario. `catalogue` has
+ *   each bug's own scenario, and no edits.
+ */
+export async function fixCasesOf(target: string): Promise<FixCase[]> {
+  if (PROGRAMS.includes(target)) return programCases(target);
+  return (await plantedBugsIn(target)).flatMap(({ protocol, bug, scenarios }) => {
+    const isCatalogue = target === 'catalogue';
+    return (isCatalogue ? scenarios : [scenarioNamed(`${protocol}/generic`) as Scenario]).map((scenario) => ({
+      protocol,
+      bug,
+      broken: { scenario, bug },
+      fixed: { scenario },
+      edits: isCatalogue ? {} : handlerEdits(scenario, bug),
+    }));
+  });
+}
+
+function handlerEdits(scenario: Scenario, bug: string): FixCase['edits'] {
+  // A second copy of a message would be a new bug in a protocol that tolerates no duplicates.
+  const edits = Object.entries(HANDLER_EDITS).filter(
+    ([name]) => name !== 'retry' || allowedFaults(scenario).duplicates,
+  );
+  return Object.fromEntries(
+    edits.map(([name, edit]) => [
+      name,
+      { scenario: { ...scenario, protocol: withHandlerEdit(scenario.protocol, edit) }, bug },
+    ]),
+  );
+}
+
+async function programCases(protocol: string): Promise<FixCase[]> {
+  const revision = async (bug: string, edit: string): Promise<Revision> => ({
+    scenario: await loadOnce(join(SYSTEMS, `${protocol}.yaml`), { 'env.BUG': bug, 'env.EDIT': edit }, loadScenario),
+  });
+  const fixed = await revision('none', 'none');
+  const cases: FixCase[] = [];
+  for (const bug of PROGRAM_BUGS) {
+    const edits: Record<string, Revision> = {};
+    for (const edit of PROGRAM_EDITS) edits[edit] = await revision(bug, edit);
+    cases.push({ protocol, bug, broken: await revision(bug, 'none'), fixed, edits });
+  }
+  return cases;
+}

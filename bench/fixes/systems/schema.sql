@@ -1,0 +1,1 @@
+CREATE TABLE counter AS SELECT 0 AS total;

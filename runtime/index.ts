@@ -1,8 +1,15 @@
 export type { Decoder, DecoderBytes, DecoderContext, DecoderResult } from './decoder.js';
 export { definePrograms } from './define-programs.js';
-export type { CallError, ProgramCallOptions, ProgramHooks } from './javascript/program-hooks.js';
+export type {
+  CallError,
+  PeerRequestOptions,
+  ProgramCallOptions,
+  ProgramHooks,
+  ProgramStorage,
+  Redirect,
+} from './javascript/program-hooks.js';
 export { inMacrotask } from './javascript/process/macrotask.js';
 export type { BuiltInProgram, ClientContext, Program } from './program.js';
-export type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+export type { ConsensusCheck, ProgramsDefinition, ProgramsShape } from './programs-definition.js';
 export type { LogPatterns } from './system/log-rules.js';
 export * from './services/index.js';

@@ -1,5 +1,4 @@
 import type { AsyncHook } from 'node:async_hooks';
-import { plainEquals } from '../engine/content/plain.js';
 import { assert, asProtocolFault, ProtocolFault, UsageError } from '../engine/errors.js';
 import type { AnyRequest, CallResult, Node } from '../engine/index.js';
 import { TERMINATED } from '../engine/nodes/signals.js';
@@ -32,7 +31,9 @@ import type { ReadyEvent } from './javascript/process/backlog.js';
 import { AwaitTracker } from './javascript/process/await-tracker.js';
 import { callClient, watchCall } from './javascript/process/client-calls.js';
 import { createCodeTracker } from './javascript/process/code-tracker.js';
-import { exposedState, exposers } from './javascript/process/hooks.js';
+import { expose } from './javascript/process/exposed-state.js';
+import { messengerOf } from './javascript/library/messenger.js';
+import { replicatedLogOf, type ReplicatedLog } from './javascript/library/replicated-log.js';
 import { endIfIdle } from './javascript/process/natural-end.js';
 import { portsOf } from './javascript/process/ports.js';
 import { SimulatedProcess, type ProcessEnd } from './javascript/process/simulated-process.js';
@@ -47,8 +48,6 @@ type AnyNode = Node<ProgramsShape>;
 
 /** A program that has failed in its first step this many times, and has never done anything else, is broken. */
 const FAILED_STARTS_MAX = 3;
-
-const INFERRED = 'the leader was inferred from the traffic, and may be wrong or late (declare logs.roles)';
 
 let entered: ProgramSystem | null = null;
 
@@ -102,7 +101,7 @@ export class ProgramSystem implements OperatingSystem {
   trouble(): ProgramTrouble {
     return {
       waits: this.processes.flatMap((process) =>
-        process?.end === null ? familyOf(process).flatMap((one) => one.waits()) : [],
+        process?.end === null ? [process, ...process.descendants].flatMap((one) => one.waits()) : [],
       ),
       assertions: this.hosts.flatMap(({ trouble }) => trouble.assertions),
       childCrashes: this.hosts.flatMap(({ trouble }, index) =>
@@ -117,6 +116,10 @@ export class ProgramSystem implements OperatingSystem {
     this.stopAwaitTracking?.();
     for (const process of this.processes.splice(0)) process?.dispose();
     for (const host of this.hosts.splice(0)) for (const device of host?.devices ?? []) device.release?.();
+  }
+
+  replicatedLog(node: string): ReplicatedLog {
+    return replicatedLogOf(this.hostOf(this.cluster.machine(node)!));
   }
 
   // The steps of nodes.
@@ -144,7 +147,8 @@ export class ProgramSystem implements OperatingSystem {
     const inference = this.inferences[sender.index];
     const isBetweenPeers =
       inference !== undefined && inference === this.inferences[this.cluster.machine(node.id)!.index];
-    if (isBetweenPeers && 'data' in packet) inference.count(from, node.id, this.cluster.now());
+    if (isBetweenPeers && ('data' in packet || isHookMessage(packet)))
+      inference.count(from, node.id, this.cluster.now());
     this.nodeStep(node, (process) => this.handOver(process, packet, sender));
   }
 
@@ -225,6 +229,7 @@ export class ProgramSystem implements OperatingSystem {
   dropped(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void {
     // A program may have exited by itself, and a crash has its own period.
     if (!isReceiverDown) this.hostOf(from).trouble.noteFaultEffect();
+    if (isHookMessage(packet)) return;
     this.deviceFor(packet, this.hostOf(from)).dropped?.(packet, this.hostOf(to), isReceiverDown);
   }
 
@@ -290,7 +295,7 @@ export class ProgramSystem implements OperatingSystem {
     table.flush();
     // The new state, or the end of the process, shows in the step that follows the stall.
     if (process.host.machine.isStalled() && process.end?.kind !== 'refusal') return void this.stalled.add(process);
-    expose(node, process, this.inferences[index]);
+    expose(node.volatile, process, this.inferences[index]);
     const end = process.end as ProcessEnd | null;
     if (end === null || end.kind === 'killed') return;
     const { isRequested } = process.local(termination);
@@ -314,6 +319,10 @@ export class ProgramSystem implements OperatingSystem {
 
   /** The callback of a step in which a packet reaches a process. */
   private handOver(process: SimulatedProcess, packet: Packet, from: Machine): void {
+    if (isHookMessage(packet)) {
+      process.beginCallback('poll');
+      return process.local(messengerOf).receive(packet, from);
+    }
     const device = this.deviceFor(packet, process.host);
     const deliver = process.backlog.claimDelivery();
     const listener = device.listenerOf?.(packet);
@@ -332,6 +341,7 @@ export class ProgramSystem implements OperatingSystem {
       return { id, phase, source: phase === 'timers' ? String(delay) : 'thread pool' };
     }
     const { packet, from } = event;
+    if (isHookMessage(packet)) return { id, phase: 'poll', source: `messages of ${from.name}` };
     const device = this.deviceFor(packet, process.host);
     const arrival = device.arrive?.(packet, this.hostOf(from));
     const source = device.socketOf?.(packet) ?? (packet['via'] as string);
@@ -345,6 +355,11 @@ export class ProgramSystem implements OperatingSystem {
 
   private readonly hostOf = (machine: Machine): Host =>
     (this.hosts[machine.index] ??= new Host(machine, this.cluster, WIRE_FORMATS, this.hostOf));
+}
+
+/** True for a message from `splitbrain.send` or `request`, which passes through no device. */
+function isHookMessage(packet: Packet): boolean {
+  return packet['via'] === undefined;
 }
 
 /** The exports of the programs that a client has loaded. It needs one for each part that it calls. */
@@ -373,33 +388,4 @@ function failure(process: SimulatedProcess, end: Exclude<ProcessEnd, { kind: 'ki
     return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}${cause}`);
   }
   return asAddressSpaceError(end.error, program) ?? (asProtocolFault(end.error, program) as Error);
-}
-
-function familyOf(root: SimulatedProcess): SimulatedProcess[] {
-  return [root, ...root.descendants];
-}
-
-/** Shows the merged states that the node's processes expose. They take precedence over the role in its output. */
-function expose(node: AnyNode, root: SimulatedProcess, inference: LeaderInference | undefined): void {
-  const merged = { ...root.host.logReader?.role };
-  const exposing = familyOf(root).filter((one) => one.local(exposers).length > 0);
-  if (exposing.length === 0) {
-    // An inferred role would make the exposed states of equal replicas differ, so only programs without any get one.
-    const isLeader = inference?.leader === node.id;
-    if (isLeader) root.host.machine.reportNotChecked('roles', INFERRED);
-    if (inference ?? root.host.logReader) update(node.volatile, isLeader ? { role: 'leader' } : merged);
-  }
-  for (const process of exposing) {
-    if (process !== root && root.end !== null) return;
-    process.step(() => {
-      Object.assign(merged, exposedState(process));
-      if (process === exposing.at(-1)) update(node.volatile, merged);
-    });
-  }
-}
-
-/** Changes only the fields that differ, so that a trace shows only those. */
-function update(state: Record<string, unknown>, exposed: Record<string, unknown>): void {
-  for (const field of Object.keys(state)) if (!(field in exposed)) delete state[field];
-  for (const [field, value] of Object.entries(exposed)) if (!plainEquals(state[field], value)) state[field] = value;
 }

@@ -11,6 +11,11 @@ export interface ProgramsShape<State extends object = Record<string, Plain>> {
   options: Record<string, string | number | boolean>;
 }
 
+export const CONSENSUS_CHECKS = ['election', 'agreement', 'order', 'durability'] as const;
+
+/** A ready-made check: one leader per term, one command per index, increasing indexes, or no lost acknowledged write. */
+export type ConsensusCheck = 'election' | 'agreement' | 'order' | 'durability';
+
 /** The argument of `definePrograms`. */
 export interface ProgramsDefinition<State extends object = Record<string, Plain>> {
   /** The name that reports use for the system. Default `programs`. */
@@ -38,6 +43,13 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
    * clients if there is no `client` file.
    */
   readonly requests?: readonly string[];
+  /**
+   * Declares that the nodes run a protocol library, which gets its members and its transport from `ProgramHooks`. They
+   * are then fuzzed like handlers, and may run with fewer members.
+   */
+  readonly library?: boolean;
+  /** The ready-made checks of exposed roles and of the commands passed to `splitbrain.applied`. True selects all. */
+  readonly consensus?: boolean | readonly ConsensusCheck[];
   /**
    * Environment variables. They are also the protocol's options, so a scenario can change them with `options` and
    * `nodeOptions`. Each process also gets `HOSTNAME`, and `NODES` with the names of all nodes, separated by commas.

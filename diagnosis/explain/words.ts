@@ -7,7 +7,7 @@ const EXACT_MAX = 60;
 /** The maximum number of fields in a command that is printed without field names, such as `write x 1`. */
 const UNNAMED_MAX = 4;
 /** Fields omitted from descriptions: the message type, request ids, signatures and local timestamps. */
-export const NOISE_FIELD = /^(type|ref|sessions?|call|signature)$|(At|Until|Timeout)$/;
+export const NOISE_FIELD = /^(type|ref|sessions?|call|signature|\$envelope)$|(At|Until|Timeout)$/;
 
 /** True for the path of a request's id, or of the time at which something happened, but not for the end of a lease. */
 export function isTimestamp(path: readonly (string | number)[]): boolean {

@@ -133,6 +133,9 @@ export class ClientRequests {
       } else {
         const to = (body as { readonly to: string | null }).to;
         client.leader = to === null ? NONE : this.kernel.nodes.index(to);
+        // Repros and final reads name the first target of every request to a program, so that target must not bind.
+        if (this.kernel.os?.runsOn(from) === true)
+          open.route = { ...open.route, targets: to === null ? [] : [client.leader] };
         this.pauseThenAsk(open, event, false);
       }
     }

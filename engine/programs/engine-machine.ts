@@ -36,6 +36,10 @@ export interface MachineContext {
   fireClientTimer(client: Endpoint, key: string, event: EventId): void;
 }
 
+function withoutDecoded({ decoded: _, ...packet }: Packet): Packet {
+  return packet;
+}
+
 /** Implements `Machine` with the engine's clocks, timers and network. */
 export class EngineMachine implements Machine {
   readonly name: string;
@@ -97,7 +101,8 @@ export class EngineMachine implements Machine {
   }
 
   private transmit(to: Machine, sent: Packet): void {
-    const { decoded, ...packet } = sent as Packet & { readonly decoded?: Decoded };
+    const decoded = sent['decoded'] as Decoded | undefined;
+    const packet = 'decoded' in sent ? withoutDecoded(sent) : sent;
     const { kernel, context } = this;
     const { walker } = kernel;
     const taped = walker.tape?.length ?? NONE;

@@ -56,6 +56,11 @@ export interface HostCalls {
   expose(state: object): void;
   call(port: string, request: string, args: unknown, options: ProgramCallOptions | undefined): Promise<unknown>;
   backends(port: string): readonly Backend[];
+  /** Calls one of the hooks for libraries, or a method of `splitbrain.storage`. */
+  library(hook: 'send' | 'request' | 'applied' | 'installedSnapshot', args: readonly unknown[]): unknown;
+  storage(method: string, args: readonly unknown[]): unknown;
+  /** Asks for the node's messages. */
+  onMessage(): void;
   /** Names the functions that a node serves, or that a client's file exports. */
   serve(names: readonly string[]): void;
   /** Reports the exception of which the process is about to die. */
@@ -87,6 +92,8 @@ export interface ChildCalls {
   datagram(socket: number, bytes: Uint8Array, source: RemoteInfo): void;
   /** Runs one of the functions that `serve` has named. */
   run(name: string, args: unknown, context: ClientContext): Promise<unknown>;
+  /** Runs the handler of `onMessage`. */
+  message(message: unknown, from: string): Promise<unknown>;
   setClock(offsetMs: number): void;
   /** Asks the child to call `settled` once it has handled all its input, and all timers that are due. */
   probe(): void;

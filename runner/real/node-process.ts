@@ -158,7 +158,7 @@ export class NodeProcess extends RealProcess {
 
   private processCalls(): Partial<HostCalls> {
     const { standIn, run } = this;
-    const { mark, call, backends, expose } = programHooks(standIn);
+    const { mark, call, backends, expose, storage, onMessage, ...others } = programHooks(standIn);
     const { name } = standIn.host;
     let exposed = {};
     expose(() => exposed);
@@ -166,6 +166,9 @@ export class NodeProcess extends RealProcess {
       mark,
       call,
       backends,
+      library: (hook, args) => (others as unknown as Callable)[hook]!(...args),
+      storage: (method, args) => (storage as unknown as Callable)[method]!(...args),
+      onMessage: () => onMessage((message, from) => this.channel.request('message', message, from)),
       settled: (nextTimerMs) => {
         this.nextTimer = Math.round(nextTimerMs * US_PER_MS);
         this.settled();

@@ -21,6 +21,47 @@ export interface CallError extends Error {
   readonly node: string;
 }
 
+/** The options of `splitbrain.request`. `splitbrain.send` takes only `type`. */
+export interface PeerRequestOptions {
+  /** The message's name in faults and reports. Default: its `type`, the `type` of one of its fields, or its class. */
+  readonly type?: string | undefined;
+  /** The time after which the promise rejects with the code `ETIMEDOUT`. Default 1,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** The result of `splitbrain.redirect`. */
+export interface Redirect {
+  /** The node at which the client retries, or null for any other. */
+  readonly $redirect: string | null;
+}
+
+/**
+ * A node's durable values and log, on its simulated disk. Each change is atomic, and changes become durable in the order
+ * of their calls. A crash loses the changes whose promises are still pending.
+ */
+export interface ProgramStorage {
+  /** Returns a copy of a value, once all earlier changes are durable. */
+  get<Value = unknown>(key: string): Promise<Value | undefined>;
+  /** Returns a copy of the value that is durable now. */
+  getSync<Value = unknown>(key: string): Value | undefined;
+  /** Stores a copy of a value, or deletes the key if the value is undefined. */
+  set(key: string, value: unknown): Promise<void>;
+  /** Like `set`, but durable when it returns. */
+  setSync(key: string, value: unknown): void;
+  /** Returns a copy of the log, once all earlier changes are durable. */
+  records<Entry = unknown>(): Promise<Entry[]>;
+  /** Returns a copy of the log that is durable now. */
+  recordsSync<Entry = unknown>(): Entry[];
+  /** Adds copies of records to the end of the log. */
+  append(...records: unknown[]): Promise<void>;
+  /** Like `append`, but durable when it returns. */
+  appendSync(...records: unknown[]): void;
+  /** Keeps only the first `length` records of the log. */
+  truncate(length: number): Promise<void>;
+  /** Like `truncate`, but durable when it returns. */
+  truncateSync(length: number): void;
+}
+
 /**
  * The value of `globalThis.splitbrain` in a simulated program. The global is undefined elsewhere, so a call such as
  * `globalThis.splitbrain?.mark('elected')` can stay in production code.
@@ -46,6 +87,32 @@ export interface ProgramHooks {
    * throws, the outcome is unknown, unless the error has `definite: true` to say that the request had no effect.
    */
   serve(functions: Readonly<Record<string, (args: never, context: ClientContext) => unknown>>): void;
+  /**
+   * Creates the result with which a function of `serve` sends its client to another node, or to any other if `to` is
+   * empty. Return it or throw it. The request must have had no effect.
+   */
+  redirect(to?: string | null): Redirect;
+  /** The name of this node, such as `n1`. */
+  readonly id: string;
+  /** The names of all nodes or, in a composed system, of those in this node's part and copy. */
+  readonly members: string[];
+  /** The members other than this node. */
+  readonly peers: string[];
+  /**
+   * Sends a copy of a message, which the network may lose, duplicate or reorder. An instance of a class arrives as a
+   * plain object. Like `request` and `onMessage`, it needs `library: true` in the scenario.
+   */
+  send(to: string, message: unknown, options?: Pick<PeerRequestOptions, 'type'>): void;
+  /** Sends a message once, and returns the result of the receiver's handler. It rejects if that throws, or on a timeout. */
+  request<Reply = unknown>(to: string, message: unknown, options?: PeerRequestOptions): Promise<Reply>;
+  /** Registers the handler of all messages. Its result, which may be a promise, is the reply to a `request`. */
+  onMessage<Message = never>(handler: (message: Message, from: string) => unknown): void;
+  /** The node's durable values and log. */
+  readonly storage: ProgramStorage;
+  /** Reports that the state machine has applied a command, for the checks of `consensus`. Indexes may have gaps. */
+  applied(index: number | bigint, command: unknown): void;
+  /** Reports that the state machine has been replaced by a snapshot that ends at this index. */
+  installedSnapshot(index: number | bigint): void;
 }
 
 declare global {

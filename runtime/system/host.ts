@@ -63,6 +63,9 @@ export class Host {
   isPowered = true;
   /** True if the host runs a server that ships with splitbrain. */
   runsService = false;
+  /** These two are true if the scenario of the host's program has `library` and `consensus`. */
+  runsLibrary = false;
+  checksConsensus = false;
   /** True if the host's program really encrypts, and so cannot use the plaintext stand-in for TLS. */
   hasRealTls = false;
   /** The number of processes that have been started on this host. */

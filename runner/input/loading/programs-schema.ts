@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { FAULT_FAMILIES } from '../../../engine/faults/fault-model.js';
+import { CONSENSUS_CHECKS } from '../../../runtime/programs-definition.js';
 import { SERVICES } from '../../../runtime/services/all-services.js';
 import { MAELSTROM_WORKLOADS } from '../../../runtime/services/maelstrom/workload-name.js';
 import { whyNoPattern } from '../../../runtime/system/log-rules.js';
@@ -41,6 +42,16 @@ export const programsSchema = z.strictObject({
   requests: names
     .optional()
     .describe('The requests that the programs pass to splitbrain.serve, which clients and other parts can call'),
+  library: z
+    .boolean()
+    .optional()
+    .describe(
+      'Declares that the nodes run a protocol library, which gets its members and its transport from the hooks',
+    ),
+  consensus: z
+    .union([z.boolean(), z.array(z.enum(CONSENSUS_CHECKS))])
+    .optional()
+    .describe('The ready-made checks of exposed roles and applied commands. true selects all'),
   env: z
     .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
     .optional()
@@ -95,6 +106,7 @@ export const programsSchema = z.strictObject({
       duplicates: z.boolean().optional().describe('Whether the network may duplicate messages'),
       disk: z.boolean().optional().describe('Whether a crash may tear unsynced writes. With false, it keeps them all'),
       permanent: z.boolean().optional().describe('Whether a minority of the nodes may stay down for good'),
+      quorum: z.literal('majority').optional().describe('Declares that service needs a majority of the nodes'),
       survivable: z.boolean().optional().describe('Whether only a minority of the nodes may have failed at a time'),
     })
     .optional()

@@ -1,11 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
+import { labelOf } from '../../../runtime/javascript/library/message-packets.js';
+import { redirect } from '../../../runtime/javascript/library/redirect.js';
+import { serialize } from '../../../runtime/javascript/library/serialize.js';
 import { functionsOf } from '../../../runtime/javascript/process/client-calls.js';
 import { toPlain } from '../../../runtime/javascript/process/to-plain.js';
-import type { ProgramHooks } from '../../../runtime/javascript/program-hooks.js';
+import type { ProgramHooks, ProgramStorage } from '../../../runtime/javascript/program-hooks.js';
 import type { HostLink } from './host-link.js';
 
 /** Returns the value of `globalThis.splitbrain` in a real process. */
-export function realHooks(link: HostLink): ProgramHooks {
+export function realHooks(link: HostLink, id: string, members: string[]): ProgramHooks {
   const exposers: (() => object)[] = [];
   let reported = {};
   const report = (): void => {
@@ -21,7 +24,36 @@ export function realHooks(link: HostLink): ProgramHooks {
       (await link.request('call', port, request, toPlain(args, `the arguments of ${request}`), options)) as never,
     backends: (port) => link.requestSync('backends', port),
     serve: (functions) => serve(link, [functions]),
+    redirect,
+    id,
+    members,
+    peers: members.filter((member) => member !== id),
+    send: (...args) => link.notify('library', 'send', messageArguments(...args)),
+    request: (...args) => link.request('library', 'request', messageArguments(...args)) as Promise<never>,
+    onMessage(handler) {
+      link.hold();
+      link.handle({ message: async (message, from) => serialize(await handler(message as never, from)) });
+      link.notify('onMessage');
+    },
+    storage: remoteStorage(link),
+    applied: (index, command) => link.notify('library', 'applied', [index, serialize(command)]),
+    installedSnapshot: (index) => link.notify('library', 'installedSnapshot', [index]),
   };
+}
+
+/** The host gets only a copy of the message, from which it could not tell the class. */
+function messageArguments(to: string, message: unknown, options?: object): unknown[] {
+  return [to, serialize(message), { type: labelOf(message), ...options }];
+}
+
+/** The storage stays on the simulated disk, as the messages stay on the simulated network. */
+function remoteStorage(link: HostLink): ProgramStorage {
+  const copies = (args: unknown[]): unknown[] => args.map((value) => serialize(value));
+  const methods = ['get', 'set', 'records', 'append', 'truncate'].flatMap((name) => [
+    [name, (...args: unknown[]) => link.request('storage', name, copies(args))],
+    [`${name}Sync`, (...args: unknown[]) => link.requestSync('storage', `${name}Sync`, copies(args))],
+  ]);
+  return Object.fromEntries(methods) as ProgramStorage;
 }
 
 /** Offers the functions of some objects to the host, and keeps the process alive for their requests until SIGTERM. */

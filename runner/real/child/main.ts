@@ -37,7 +37,7 @@ imitateComputer(link, setup);
 if (setup.seed !== undefined) seedRandomness(setup.seed);
 answerProbes(link, followClock(link));
 syncBuiltinESMExports();
-globalThis.splitbrain = realHooks(link);
+globalThis.splitbrain = realHooks(link, setup.hostName, setup.env['NODES']!.split(','));
 
 process.on('uncaughtExceptionMonitor', (error) => {
   if (process.listenerCount('uncaughtException') === 0) link.notify('uncaught', sentError(error));

@@ -2,6 +2,7 @@ import { NOT_IMPLEMENTED } from '../../../engine/clients/final-reads-config.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { CallOutcome, ClientCall } from '../../../engine/programs/operating-system.js';
 import type { ClientContext } from '../../program.js';
+import { isRedirect } from '../library/redirect.js';
 import { thrownFrames } from './call-site.js';
 import { openTasks } from './open-tasks.js';
 import type { SimulatedProcess } from './simulated-process.js';
@@ -67,6 +68,7 @@ export async function runFunction(
       error: errorText(error),
       stack: isDefinite ? [] : thrownFrames(error),
     };
+    if (isRedirect(error)) outcome = { type: 'ok', result: { ...error } };
     const assertion = assertionIn(error);
     if (assertion !== undefined && process.end === null)
       process.host.trouble.noteAssertion({ message: assertion.message, stack: thrownFrames(assertion), calledAt });
@@ -84,7 +86,7 @@ export function watchCall(process: SimulatedProcess, { request }: ClientCall, ru
 }
 
 /** Finds the error of `node:assert`, chai, vitest or Jest's `expect`, even if it is the cause of another. */
-function assertionIn(error: unknown, depth = 0): Error | undefined {
+export function assertionIn(error: unknown, depth = 0): Error | undefined {
   if (typeof error !== 'object' || error === null || depth > CAUSES_MAX) return undefined;
   const { name, cause, errors } = error as Partial<AggregateError>;
   if (/^Assert/.test(String(name)) || 'matcherResult' in error) return error as Error;

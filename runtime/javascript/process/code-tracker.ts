@@ -36,6 +36,19 @@ export function fileTracker({ host: { cluster } }: SimulatedProcess): (() => voi
   };
 }
 
+/**
+ * Returns a function that reports the lines behind a write to storage, at the crash that loses the write. They are the
+ * innermost line in another file, which is the library's, and the adapter's call of the hook.
+ */
+export function trackWrite({ host: { cluster } }: SimulatedProcess): (() => void) | undefined {
+  const [adapter, ...callers] = cluster.codeReporter() ? programFrames(false) : [];
+  if (adapter === undefined) return undefined;
+  const library = callers.find(({ file }) => file !== adapter.file);
+  return () => {
+    for (const frame of library ? [library, adapter] : [adapter]) cluster.codeReporter()?.(frame, 'file');
+  };
+}
+
 function requestingFrame(): StackFrame | undefined {
   const frame = ownFrame() ?? origins.get(executionAsyncResource());
   if (frame !== undefined) return frame;

@@ -1,21 +1,46 @@
-import type { Plain } from '../../../engine/protocol/shape.js';
+import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
+import { messengerOf } from '../library/messenger.js';
+import { redirect } from '../library/redirect.js';
+import { replicaOf } from '../library/replica.js';
+import { storageOf } from '../library/storage.js';
 import type { ProgramHooks } from '../program-hooks.js';
 import { trackCode } from './code-tracker.js';
+import { exposers } from './exposed-state.js';
+import { hookMistake } from './hook-mistake.js';
 import { portsOf } from './ports.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
-
-/** The functions that a process has passed to `expose`. */
-export function exposers(): (() => object)[] {
-  return [];
-}
 
 export function programHooks(process: SimulatedProcess): ProgramHooks {
   const mainThread = (hook: string): SimulatedProcess => {
     if (process.main === process) return process;
     throw process.refuse(`splitbrain.${hook} in a worker thread`, 'call it in the main thread');
   };
+  const { host } = process;
+  const ownProcess = (hook: string): SimulatedProcess => {
+    if (process.root === process && !host.machine.isClient) return process;
+    throw hookMistake(process, `splitbrain.${hook} works only in the main thread of a node's own process`);
+  };
+  const messenger = (hook: string): ReturnType<typeof messengerOf> => {
+    if (ownProcess(hook).host.runsLibrary) return process.local(messengerOf);
+    throw hookMistake(
+      process,
+      `splitbrain.${hook} needs a scenario for a library`,
+      'add library: true next to programs',
+    );
+  };
+  const members = [...host.machine.members()];
   return {
+    id: host.name,
+    members,
+    peers: members.filter((member) => member !== host.name),
+    send: (to, message, options) => messenger('send').send(to, message, options),
+    request: (to, message, options) => messenger('request').request(to, message, options) as Promise<never>,
+    onMessage: (handler) => messenger('onMessage').listen(handler as never),
+    storage: storageOf(process, () => ownProcess('storage')),
+    applied: (index, command) => ownProcess('applied').local(exposedReplica).applied(index, command),
+    installedSnapshot: (index) => ownProcess('installedSnapshot').local(exposedReplica).installedSnapshot(index),
+    redirect,
     mark(name, detail) {
       if (typeof name !== 'string') throw new TypeError(`splitbrain.mark: expected a name, got ${typeof name}`);
       trackCode(process, 'mark');
@@ -37,9 +62,8 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
   };
 }
 
-/** Calls a process's exposers, and returns a copy of their merged results. */
-export function exposedState(process: SimulatedProcess): Record<string, Plain> {
-  const merged = {};
-  for (const state of process.local(exposers)) Object.assign(merged, state());
-  return toPlain(merged, 'the exposed state') as Record<string, Plain>;
+function exposedReplica(process: SimulatedProcess): ReturnType<typeof replicaOf> {
+  const replica = process.local(replicaOf);
+  process.local(exposers).push(() => ({ [RECENTLY_APPLIED]: replica.recent }));
+  return replica;
 }

@@ -1,5 +1,5 @@
 import { formatValue } from '../../../engine/content/format-plain.js';
-import { ProtocolFault, UsageError } from '../../../engine/errors.js';
+import { ProtocolFault, type UsageError } from '../../../engine/errors.js';
 import type {
   AnyRequest,
   Backend,
@@ -13,13 +13,15 @@ import type { CallOutcome } from '../../../engine/programs/operating-system.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import type { CallError, ProgramCallOptions } from '../program-hooks.js';
 import { termination } from '../globals/process-exit.js';
-import { callSite } from './call-site.js';
+import { isRedirect } from '../library/redirect.js';
+import { replicaOf } from '../library/replica.js';
+import { hookMistake } from './hook-mistake.js';
 import { functionsOf, runFunction, watchCall } from './client-calls.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
 
 /** The methods of a node that concern calls. A program's ports are not known to the type checker. */
-type Caller = Pick<Node<{ ports: Record<string, number> }>, 'backends' | 'call' | 'relay'>;
+type Caller = Pick<Node<{ ports: Record<string, number> }>, 'backends' | 'call' | 'relay' | 'redirect'>;
 
 const OPTION_RULES: Readonly<Record<string, readonly [expected: string, test: (value: unknown) => boolean]>> = {
   to: ['the name of a backend or a node', (value) => typeof value === 'string'],
@@ -110,11 +112,27 @@ class Ports {
     const relay = (outcome: RequestOutcome): void => this.afterStall(() => this.shared.node!.relay(ref, outcome));
     if (functions === null)
       return relay({ outcome: 'failed', reason: `${process.host.name} has not called splitbrain.serve` });
-    const complete = (outcome: CallOutcome): void => relay(outcomeOf(outcome));
+    const { name, checksConsensus } = process.host;
+    const acknowledge = checksConsensus ? process.local(replicaOf).log.writes.arrived(name, request, args) : undefined;
+    const complete = (outcome: CallOutcome): void => {
+      if (outcome.type === 'ok' && isRedirect(outcome.result)) return this.redirect(ref, outcome.result.$redirect);
+      if (outcome.type === 'ok' && outcome.result !== false) acknowledge?.();
+      relay(outcomeOf(outcome));
+    };
     const call = { request, args, session, target: process.host.name, complete };
     watchCall(process, call, () => runFunction(process, functions, call, ref.slice(0, ref.indexOf('#')))).catch(
       (error: unknown) => process.uncaught(error),
     );
+  }
+
+  private redirect(ref: AnyRequest['ref'], to: string | null): void {
+    const members = this.process.host.machine.members();
+    if (to !== null && !members.includes(to))
+      throw this.mistake(
+        `splitbrain.redirect: expected the name of a node or null, got ${formatValue(to)}`,
+        `the members are ${members.join(', ')}`,
+      );
+    this.afterStall(() => this.shared.node!.redirect(ref as never, to as never));
   }
 
   /** @returns the number that identifies the call's result */
@@ -165,10 +183,8 @@ class Ports {
     );
   }
 
-  /** Ends the run with an error at the caller's line. Catching the error does not help. */
   private mistake(message: string, hint?: string): UsageError {
-    const site = callSite() ?? this.process.program;
-    return this.process.abort(new UsageError('programs', `${site}: ${message}`, hint));
+    return hookMistake(this.process, message, hint);
   }
 }
 

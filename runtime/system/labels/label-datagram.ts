@@ -11,7 +11,7 @@ const LEADING_TYPE = /^\{"type":"([^"]*)"/;
 /** A string, with its value if it is the key `type`, or a bracket. */
 const JSON_TOKEN = /"type"\s*:\s*"([^"]*)"|"(?:[^"\\]|\\.)*"|[{}[\]]/g;
 /** A type with several digits in a row is probably an identifier, and would make a new label for each message. */
-const TYPE_NAME = /^(?!.*\d{3})[A-Za-z][\w.:/-]{0,39}$/;
+export const TYPE_NAME = /^(?!.*\d{3})[A-Za-z][\w.:/-]{0,39}$/;
 
 /** Returns the top-level `type` field of the JSON object with which `bytes` starts. The object may be incomplete. */
 export function jsonType(bytes: Buffer): string | undefined {

@@ -1,0 +1,77 @@
+import { invariant, type Invariant } from '../engine/index.js';
+import type { ReplicatedLog } from './javascript/library/replicated-log.js';
+import { ProgramSystem } from './program-system.js';
+import {
+  CONSENSUS_CHECKS,
+  type ConsensusCheck,
+  type ProgramsDefinition,
+  type ProgramsShape,
+} from './programs-definition.js';
+
+type Check = Invariant<ProgramsShape>;
+
+const electionSafety: Check = invariant({
+  name: 'Election Safety',
+  says: 'A term has at most one leader.',
+  isRequired: true,
+  whileDown: false,
+  memory: () => new Map<string, string>(),
+  afterStep(leaders, { id, volatile: { role, term } }) {
+    if (typeof role !== 'string' || role.toLowerCase() !== 'leader' || (term ?? null) === null) return null;
+    const key = typeof term === 'object' ? JSON.stringify(term) : String(term);
+    const first = leaders.get(key) ?? id;
+    leaders.set(key, first);
+    return first === id ? null : `${first} and ${id} both led term ${key}`;
+  },
+  vacuous: (leaders) => (leaders.size === 0 ? 'no node exposed the role "leader" together with a term' : null),
+});
+
+interface LogRule extends Pick<Check, 'name' | 'says' | 'isRequired'> {
+  violationIn(log: ReplicatedLog): string | undefined;
+  isExercised(log: ReplicatedLog): boolean;
+  /** The reason to report if the rule was not exercised. */
+  readonly idleReason: string;
+}
+
+/** The log examines each command as it is reported, so the invariant only asks for the result. */
+function logCheck({ violationIn, isExercised, idleReason, ...fields }: LogRule): Check {
+  return invariant({
+    ...fields,
+    whileDown: false,
+    memory: (): { log?: ReplicatedLog } => ({}),
+    afterStep: (memory, { id }) => violationIn((memory.log ??= ProgramSystem.entered.replicatedLog(id))),
+    vacuous: ({ log }) => (log !== undefined && isExercised(log) ? null : idleReason),
+  });
+}
+
+const CHECKS: Readonly<Record<ConsensusCheck, Check>> = {
+  election: electionSafety,
+  agreement: logCheck({
+    name: 'State Machine Safety',
+    says: 'All nodes apply the same command at each index.',
+    isRequired: true,
+    violationIn: (log) => log.disagreement,
+    isExercised: (log) => log.hasComparedCommands,
+    idleReason: 'no two nodes passed the same index to splitbrain.applied',
+  }),
+  order: logCheck({
+    name: 'Apply Order',
+    says: 'Between restarts and snapshots, a node applies increasing indexes.',
+    violationIn: (log) => log.disorder,
+    isExercised: (log) => log.hasComparedIndexes,
+    idleReason: 'no node called splitbrain.applied twice',
+  }),
+  durability: logCheck({
+    name: 'Acknowledged Writes',
+    says: 'An acknowledged write is applied before any write that arrives later.',
+    violationIn: ({ writes }) => writes.loss,
+    isExercised: ({ writes }) => writes.hasCompared,
+    idleReason: 'no applied command had the field "value" of a request that followed an acknowledged one',
+  }),
+};
+
+/** Returns the invariants that a definition's `consensus` selects. */
+export function consensusChecks(selected: ProgramsDefinition['consensus'] = false): Check[] {
+  const names = CONSENSUS_CHECKS.filter((name) => (typeof selected === 'boolean' ? selected : selected.includes(name)));
+  return names.map((name) => CHECKS[name]);
+}

@@ -1,0 +1,90 @@
+import { copyBytes, isBytes } from '../../../engine/content/bytes.js';
+import { put } from '../../../engine/content/content-copier.js';
+import type { Plain } from '../../../engine/protocol/shape.js';
+
+const DEPTH_MAX = 64;
+/** The path of a cycle repeats itself, so only its start is shown. */
+const PATH_MAX = 6;
+
+/** A part of a value that no transport could carry. The path is filled in while the stack unwinds. */
+class Unserializable extends Error {
+  readonly path: string[] = [];
+}
+
+/**
+ * Copies a value as a serializing transport would. As in JSON, an instance of a class becomes its `toJSON` or its own
+ * enumerable fields, and fields that are functions or undefined are dropped. Bytes, maps, sets and big integers are kept.
+ *
+ * @param refuse creates the error for a problem such as `has a Promise at entry.data`
+ */
+export function serialize(value: unknown, refuse: (problem: string) => Error = (text) => new TypeError(text)): Plain {
+  try {
+    return copy(value, 0);
+  } catch (error) {
+    if (!(error instanceof Unserializable)) throw error;
+    const { path, message } = error;
+    throw refuse(path.length === 0 ? `is ${message}` : `has ${message} at ${path.slice(0, PATH_MAX).join('.')}`);
+  }
+}
+
+function copy(value: unknown, depth: number): Plain {
+  switch (typeof value) {
+    case 'object':
+      return value === null ? null : copyObject(value, depth + 1);
+    case 'number':
+      if (Number.isFinite(value)) return value;
+      throw new Unserializable(String(value));
+    case 'function':
+    case 'symbol':
+      throw new Unserializable(`a ${typeof value}`);
+    default:
+      return value as Plain;
+  }
+}
+
+function copyObject(value: object, depth: number): Plain {
+  if (depth > DEPTH_MAX) throw new Unserializable(`a cycle, or more than ${DEPTH_MAX} levels,`);
+  if (Array.isArray(value)) {
+    const items: Plain[] = [];
+    for (const item of value) items.push(copyPart(items.length, item ?? null, depth));
+    return items;
+  }
+  if (isBytes(value)) return copyBytes(value);
+  const { toJSON } = value as { readonly toJSON?: unknown };
+  const json: unknown = typeof toJSON === 'function' ? toJSON.call(value) : value;
+  if (json !== value) return copy(json, depth);
+  return value.constructor === Object ? copyFields(value, depth) : copyInstance(value, depth);
+}
+
+function copyInstance(value: object, depth: number): Plain {
+  const tag = Object.prototype.toString.call(value);
+  if (tag === '[object Object]') return copyFields(value, depth);
+  if (value instanceof Set) return new Set(Array.from(value, checkedKey));
+  if (value instanceof Map)
+    return new Map(Array.from(value, ([key, item]) => [checkedKey(key), copyPart(key as string, item, depth)]));
+  if (value instanceof Error) return { name: value.name, message: value.message, ...copyFields(value, depth) };
+  throw new Unserializable(`an instance of ${tag.slice('[object '.length, -1)}`);
+}
+
+function copyFields(value: object, depth: number): Record<string, Plain> {
+  const fields: Record<string, Plain> = {};
+  for (const key of Object.keys(value)) {
+    const field = (value as Record<string, unknown>)[key];
+    if (field !== undefined && typeof field !== 'function') put(fields, key, copyPart(key, field, depth));
+  }
+  return fields;
+}
+
+function copyPart(key: string | number, part: unknown, depth: number): Plain {
+  try {
+    return copy(part, depth);
+  } catch (error) {
+    if (error instanceof Unserializable) error.path.unshift(String(key));
+    throw error;
+  }
+}
+
+function checkedKey(key: unknown): string | number {
+  if (typeof key === 'string' || Number.isFinite(key)) return key as string | number;
+  throw new Unserializable('a Map or a Set whose keys are not strings or numbers');
+}

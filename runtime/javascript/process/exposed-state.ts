@@ -1,0 +1,60 @@
+import { plainEquals } from '../../../engine/content/plain.js';
+import type { LeaderInference } from '../../system/leader-inference.js';
+import type { SimulatedProcess } from './simulated-process.js';
+import { toPlain } from './to-plain.js';
+
+const INFERRED = 'the leader was inferred from the traffic, and may be wrong or late (declare logs.roles)';
+
+type State = Record<string, unknown>;
+
+/** The functions that a process has passed to `expose`. */
+export function exposers(): (() => object)[] {
+  return [];
+}
+
+/** Shows the merged states that a node's processes expose. They take precedence over the role in its output. */
+export function expose(shown: State, root: SimulatedProcess, inference: LeaderInference | undefined): void {
+  const { host, descendants } = root;
+  const merged = { ...host.logReader?.role };
+  const family = descendants.size === 0 ? [root] : [root, ...descendants];
+  const exposing = family.filter((process) => process.local(exposers).length > 0);
+  if (exposing.length === 0) {
+    // An inferred role would make the exposed states of equal replicas differ, so only programs without any get one.
+    const isLeader = inference?.leader === host.name;
+    if (isLeader) host.machine.reportNotChecked('roles', INFERRED);
+    if (inference ?? host.logReader) update(shown, isLeader ? { role: 'leader' } : merged);
+  }
+  for (const process of exposing) {
+    if (process !== root && root.end !== null) return;
+    process.step(() => {
+      for (const state of process.local(exposers)) Object.assign(merged, state());
+      if (process === exposing.at(-1)) update(shown, merged);
+    });
+  }
+}
+
+/** Changes only the fields that differ, so that a trace shows only those. */
+function update(shown: State, exposed: State): void {
+  for (const field of Object.keys(shown)) if (!(field in exposed)) delete shown[field];
+  for (const field of Object.keys(exposed)) {
+    if (isUnchanged(shown[field], exposed[field])) continue;
+    const value = toPlain(exposed[field], 'the exposed state');
+    if (value === undefined) delete shown[field];
+    else if (!plainEquals(shown[field], value)) shown[field] = value;
+  }
+}
+
+/** A quick test that allocates little. It is false for values that `toPlain` converts, such as instances of classes. */
+function isUnchanged(shown: unknown, exposed: unknown): boolean {
+  if (shown === exposed) return true;
+  if (Array.isArray(exposed)) {
+    if (!Array.isArray(shown) || shown.length !== exposed.length) return false;
+    for (let i = 0; i < exposed.length; i++)
+      if (shown[i] !== exposed[i] && !isUnchanged(shown[i], exposed[i])) return false;
+    return true;
+  }
+  if (exposed?.constructor !== Object || shown?.constructor !== Object) return false;
+  const fields = Object.keys(shown);
+  const isSameField = (field: string): boolean => isUnchanged((shown as State)[field], (exposed as State)[field]);
+  return fields.length === Object.keys(exposed).length && fields.every(isSameField);
+}

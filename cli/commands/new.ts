@@ -7,6 +7,7 @@ import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { newGoFiles } from '../templates/new-go.js';
 import { lessonToStart } from '../templates/new-lesson.js';
+import { newLibraryFiles } from '../templates/new-library.js';
 import { newPostgresFiles } from '../templates/new-postgres.js';
 import { newProgramFiles } from '../templates/new-program.js';
 import { newProtocolFiles } from '../templates/new-protocol.js';
@@ -18,6 +19,7 @@ Example:
   splitbrain new program my-service        an ordinary HTTP service with a bug to find, in my-service/
   splitbrain new program bank --postgres   two servers and PostgreSQL, with a lost update
   splitbrain new program ids --go          a Go node with a race between goroutines
+  splitbrain new library my-raft           a consensus library and its adapter, with a bug to find
   splitbrain new lesson why-we-wait        a lesson for a class, in why-we-wait.md
   splitbrain new exercise election         a protocol for students to write, in election.ts
   splitbrain new exercise linearizable-store --go    the last lab, as a Go program`;
@@ -26,6 +28,7 @@ const PROGRAMS = {
   http: { files: newProgramFiles, main: 'server.js' },
   postgres: { files: newPostgresFiles, main: 'server.js' },
   go: { files: newGoFiles, main: 'main.go' },
+  library: { files: newLibraryFiles, main: 'raft.js' },
 } as const;
 
 type ProgramTemplate = keyof typeof PROGRAMS;
@@ -42,9 +45,9 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
     .description('Creates a folder with a small working protocol, a scenario that injects faults into it, and a test.')
     .argument(
       '<name>',
-      'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `program`, `lesson` or `exercise`',
+      'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `program`, `library`, `lesson` or `exercise`',
     )
-    .argument('[what]', 'after `program` or `lesson`: its name; after `exercise`: a built-in exercise')
+    .argument('[what]', 'after `program`, `library` or `lesson`: its name; after `exercise`: a built-in exercise')
     .option('--postgres', 'after `program`: a service that keeps its state in PostgreSQL')
     .addOption(
       new Option(
@@ -63,6 +66,7 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
       if (template === 'js') throw new UsageError('option', '--js applies only to `new exercise`');
       if (name === 'program') return newProgram(what ?? 'my-program', template ?? 'http');
       if (template) throw new UsageError('option', `--${template} applies only to \`new program\``);
+      if (name === 'library') return newProgram(what ?? 'my-library', 'library');
       if (name === 'lesson') return newLesson(what ?? 'my-lesson');
       checkName(name, name, 'a protocol');
       if (what !== undefined)

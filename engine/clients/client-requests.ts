@@ -131,14 +131,18 @@ export class ClientRequests {
         if (this.config.retry === true) this.pauseThenAsk(open, event, true);
         else this.operations.giveUp(open, (body as { readonly reason: string }).reason, event);
       } else {
-        const to = (body as { readonly to: string | null }).to;
-        client.leader = to === null ? NONE : this.kernel.nodes.index(to);
-        // Repros and final reads name the first target of every request to a program, so that target must not bind.
-        if (this.kernel.os?.runsOn(from) === true)
-          open.route = { ...open.route, targets: to === null ? [] : [client.leader] };
+        this.noteRedirect(open, (body as { readonly to: string | null }).to, from);
         this.pauseThenAsk(open, event, false);
       }
     }
+  }
+
+  private noteRedirect(open: OpenOperation, to: string | null, from: Endpoint): void {
+    const leader = to === null ? NONE : this.kernel.nodes.index(to);
+    this.pool.clients[open.client]!.leader = leader;
+    // Repros and final reads name the first target of every request to a program, so that target must not bind.
+    if (open.route.targets.length === 1 && this.kernel.os?.runsOn(from) === true)
+      open.route = { ...open.route, targets: [] };
   }
 
   /** Programs often answer "not leader" with a plain error, where handlers redirect. */

@@ -15,6 +15,8 @@ export interface Wait {
   readonly since: Micros;
   /** True if the wait looks deliberate for now, as a stream does. It is watched, but prolongs no run. */
   readonly isDormant?: boolean;
+  /** True if only a run with `locatedWaits` can tell whether any code still waits. */
+  readonly isTentative?: boolean;
   /** A clause that explains why nothing will end the wait, if that is known. */
   readonly reason?: string | undefined;
   /** The code that waits, innermost frame first. It is absent if only a run with `locatedWaits` can find it. */

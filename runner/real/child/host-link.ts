@@ -45,7 +45,7 @@ export class HostLink extends Channel<HostCalls, ChildCalls> {
     if (onStart === undefined) return;
     this.onStart = undefined;
     this.firstAct.disable();
-    this.clockOffsetMs = this.requestSync('start');
+    this.clockOffsetMs = this.requestSync('start' | 'storage');
     for (const action of onStart) action();
   }
 

@@ -64,6 +64,7 @@ class OpenTasks {
       subject: task.subject(),
       since,
       isDormant: this.stateOf(started) === 'streaming',
+      isTentative: this.stateOf(started) === 'abandoned',
     } as const;
     if (tracker === undefined) return wait;
     const awaiting = tracker.waitingAt();

@@ -21,7 +21,8 @@ import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
 
 /** The methods of a node that concern calls. A program's ports are not known to the type checker. */
-type Caller = Pick<Node<{ ports: Record<string, number> }>, 'backends' | 'call' | 'relay' | 'redirect'>;
+type Caller = Pick<Node<{ ports: Record<string, number> }>, 'backends' | 'call' | 'relay'> & {
+ redirect(ref: string, to: string | null): void };
 
 const OPTION_RULES: Readonly<Record<string, readonly [expected: string, test: (value: unknown) => boolean]>> = {
   to: ['the name of a backend or a node', (value) => typeof value === 'string'],
@@ -132,7 +133,7 @@ class Ports {
         `splitbrain.redirect: expected the name of a node or null, got ${formatValue(to)}`,
         `the members are ${members.join(', ')}`,
       );
-    this.afterStall(() => this.shared.node!.redirect(ref as never, to as never));
+    this.afterStall(() => this.shared.node!.redirect(ref, to));
   }
 
   /** @returns the number that identifies the call's result */

@@ -1,7 +1,7 @@
 import realProcess from 'node:process';
 import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import { callSite } from '../process/call-site.js';
-import { exposers } from '../process/hooks.js';
+import { exposers } from '../process/exposed-state.js';
 import { endIfIdle } from '../process/natural-end.js';
 import { SimulatedProcess, type ProcessEnd, type Threads } from '../process/simulated-process.js';
 import type { Timeout } from '../process/timers.js';

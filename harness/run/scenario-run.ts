@@ -98,8 +98,15 @@ export interface RunOptions extends Added {
 export interface ContinuationShortcuts {
   /** True if another run will replace this one, so that its warnings are not needed. */
   isSuperseded(run: JudgedRun): boolean;
-  /** True if a stall of this request is known to outlast whole continuations in this scenario. */
-  isLasting(request: string): boolean;
+  /**
+   * True if a symptom of `SteadyState` outlasts whole continuations in this scenario. It may make sample runs, which
+   * programs allow only between two runs.
+   */
+  isLasting(symptom: string): boolean;
+  /** False if `isLasting` is already known to be false. It makes no runs. */
+  mayBeLasting(symptom: string): boolean;
+  /** True for a sample run, whose hangs need no source lines. */
+  readonly isSample?: boolean;
 }
 
 /** The outcome of a run. `undecided` means that a budget ran out or that a required check had no input. */
@@ -126,11 +133,11 @@ export interface ScenarioRun {
   /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */
   readonly stalls: readonly Stall[];
   /**
-   * The stalled requests that were still not served when the continuation ended without a violation.
+   * In a sample run, whether each symptom of `SteadyState` has outlasted the continuation.
    *
    * @internal
    */
-  readonly unresumed?: readonly string[];
+  readonly symptoms?: ReadonlyMap<string, boolean>;
   /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */
   readonly coverage: readonly CheckCoverage[];
   /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */

@@ -1,6 +1,7 @@
 import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
 import type { Aftermath, Continuation, Steering } from '../../engine/control/aftermath.js';
-import { seconds, type HostServices, type ObservedEvent, type Violation } from '../../engine/index.js';
+import { seconds, type HostServices, type Micros, type ObservedEvent, type Violation } from '../../engine/index.js';
+import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
@@ -28,6 +29,14 @@ const WARNINGS_MAX = 50;
 /** Runs the same run again, without a trace or an observer. */
 export type Repeat = <T>(host: Pick<HostServices, 'locatedWaits'>, examine: (aftermath: Aftermath) => T) => T;
 
+interface FollowOptions extends Pick<Findings, 'locate' | 'awaited'> {
+  readonly shortcuts: ContinuationShortcuts | undefined;
+  /** The duration after which the continuation ends in any case. */
+  readonly needed: Micros | undefined;
+}
+
+type Follow = (aftermath: Aftermath, needed?: Micros) => Findings;
+
 /**
  * Accounts for every operation of a run that its checks have passed, and diagnoses a liveness violation. If anything is
  * outstanding, the run is continued. If something then hangs, it is repeated to find the source line.
@@ -49,32 +58,55 @@ export function account(
   if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)) || shortcuts?.isSuperseded(run) === true)
     return withStallWarnings(run, lostCommits(aftermath.trouble()));
   const locate = options.host?.locate ?? ((frame) => frame);
-  const follow = (one: Aftermath): Findings => followUp(run, one, locate, AwaitedCondition.of(run, events), shortcuts);
+  const follow: Follow = (one, needed) => followUp(run, one, { locate, awaited: AwaitedCondition.of(run, events), shortcuts, needed });
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
-  const unlocated = findings.outstanding.waits(findings.trouble).filter(({ stack }) => stack === undefined);
-  if (findings.isConclusive && unlocated.length > 0) {
-    const locatedWaits = new Set(unlocated.map(({ id }) => id));
-    // A program that does not repeat its run keeps its warnings, without their lines.
-    findings = repeat({ locatedWaits }, (again) =>
-      again.result.digest === run.result.digest ? follow(again) : findings,
-    );
-  }
+  // A refuted symptom is never assumed again, so the result is that of a worker that already knew the samples.
+  while (!isConfirmed(findings, shortcuts)) findings = repeat({}, follow);
+  if (shortcuts?.isSample === true) return { ...run, warnings: [], symptoms: symptomsIn(findings) };
+  findings = withSourceLines(findings, repeat, follow);
   const stalls = run.stalls.filter((stall) => !isMerelyLong(stall, findings));
   const warnings = inOrder(findWarnings({ ...findings, run: { ...run, stalls } }));
   const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
   const coverage = [...run.coverage, ...limitsOf(findings)];
-  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings, ...unresumedIn(findings) };
+  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings };
 }
 
 /** A continuation is never shortened if a verdict or a diagnosis depends on it. */
 function shortcutsFor({ verdict, scenario }: JudgedRun, options: RunOptions): ContinuationShortcuts | undefined {
   const { strict = false } = scenario;
-  return verdict === 'ok' && strict === false ? options.shortcuts : undefined;
+  const mayShorten = verdict === 'ok' && strict === false;
+  return mayShorten || options.shortcuts?.isSample === true ? options.shortcuts : undefined;
 }
 
-function unresumedIn({ outstanding, probes, violation, obstacle }: Findings): Pick<ScenarioRun, 'unresumed'> {
-  const unresumed = outstanding.unservedRequests(probes);
-  return unresumed.length > 0 && (violation ?? obstacle) === undefined ? { unresumed } : {};
+function isConfirmed({ steady }: Findings, shortcuts: ContinuationShortcuts | undefined): boolean {
+  return [...(steady?.assumed ?? [])].every((symptom) => shortcuts?.isLasting(symptom));
+}
+
+/** A continuation that ends in a violation must not be shortened, so none of its symptoms counts as lasting. */
+function symptomsIn({ steady, trouble, probes, violation, obstacle }: Findings): ReadonlyMap<string, boolean> {
+  const isWhole = (violation ?? obstacle) === undefined;
+  const outcomes = steady?.outcomes(trouble, probes) ?? [];
+  return new Map(Array.from(outcomes, ([symptom, hasLasted]) => [symptom, hasLasted && isWhole]));
+}
+
+/** Repeats the run to find the lines of its waits. A program that does not repeat its run keeps them without lines. */
+function withSourceLines(findings: Findings, repeat: Repeat, follow: Follow): Findings {
+  const { outstanding, trouble, steady, run } = findings;
+  const waits = outstanding.waits(trouble);
+  const locatedWaits = new Set(waits.flatMap(({ id, stack }) => (stack === undefined ? id : [])));
+  if (!findings.isConclusive || locatedWaits.size === 0) return findings;
+  // A campaign already knows that these waits never end, so it follows them only until their code has come to rest.
+  const isBrief = steady !== undefined && waits.every(({ isTentative }) => isTentative !== true);
+  const again = repeat({ locatedWaits }, (aftermath) =>
+    aftermath.result.digest === run.result.digest ? follow(aftermath, isBrief ? steady.restingTime : undefined) : findings,
+  );
+  if (!isBrief) return again;
+  const located = new Map(again.trouble.waits.map((wait) => [wait.id, wait]));
+  const withLine = (wait: Wait): Wait => {
+    const { stack = [], reason } = located.get(wait.id) ?? wait;
+    return locatedWaits.has(wait.id) ? { ...wait, stack, reason } : wait;
+  };
+  return { ...findings, trouble: { ...trouble, waits: trouble.waits.map(withLine) } };
 }
 
 /** Completes a run that cannot be continued. */
@@ -93,21 +125,19 @@ function mayContinue(run: JudgedRun, aftermath: Aftermath): boolean {
 function followUp(
   run: JudgedRun,
   aftermath: Aftermath,
-  locate: Findings['locate'],
-  awaited: Findings['awaited'],
-  shortcuts: ContinuationShortcuts | undefined,
+  { locate, awaited, shortcuts, needed = Infinity }: FollowOptions,
 ): Findings {
   const atEnd: Continuation = { trouble: aftermath.trouble(), probes: NO_PROBES };
   const outstanding = new Outstanding(run, atEnd.trouble);
   const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
   const hasWorkload = (run.scenario.clients?.operations.length ?? 0) > 0;
-  const { canCopyState, isRealTime } = nodeKindOf(run.scenario.protocol);
-  // Sample runs are made in the middle of a continuation, and programs would share their globals with them.
-  const steady = shortcuts && canCopyState ? new SteadyState(aftermath, outstanding, shortcuts) : undefined;
+  const { isRealTime } = nodeKindOf(run.scenario.protocol);
+  const steady = shortcuts && new SteadyState(aftermath, outstanding, shortcuts);
   const steer: Steering = (trouble, probes) => {
+    if (trouble.now - outstanding.end >= needed) return 'end';
     const next = outstanding.steer(trouble, probes);
-    if (next !== 'end' && steady?.poll(trouble, probes) === true) return 'end';
-    if (next !== 'end' || awaited?.isPending(trouble) !== true) return next;
+    if (next !== 'end') return steady?.poll(trouble, probes) ?? next;
+    if (awaited?.isPending(trouble) !== true) return next;
     return hasWorkload ? 'probe' : 'wait';
   };
   const impossible = isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
@@ -123,7 +153,7 @@ function followUp(
     awaited,
     locate,
     isConclusive: !isCutShort || isSettled(atEnd) || isSettled(later),
-    isSteady: steady?.isReached === true,
+    steady,
   };
 }
 

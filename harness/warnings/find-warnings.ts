@@ -14,6 +14,7 @@ import { Excuses } from './excuses.js';
 import { lostCommits } from './lost-commits.js';
 import type { AwaitedCondition } from './awaited-condition.js';
 import type { Outstanding } from './outstanding.js';
+import type { SteadyState } from './steady-state.js';
 import { atLine, errorKey, oneLine, roughly } from './warning-text.js';
 import type { Warning } from './warning.js';
 
@@ -28,8 +29,8 @@ export interface Findings extends Continuation {
   readonly awaited: AwaitedCondition | undefined;
   /** False if the continuation was cut too short to tell late from never. */
   readonly isConclusive: boolean;
-  /** True if the continuation ended before its limits, because it had reached a `SteadyState`. */
-  readonly isSteady: boolean;
+  /** Present if the continuation was allowed to end before its limits. */
+  readonly steady: SteadyState | undefined;
   readonly locate: (frame: StackFrame) => StackFrame;
 }
 
@@ -106,7 +107,7 @@ function waits(findings: Findings): Warning[] {
     const { at, ...stack } = located(frames, findings);
     const state = kind === 'hang' ? `is still waiting after ${roughly(trouble.now - since)}` : 'have built up';
     const others = alike.length > 1 ? ` (and ${alike.length - 1} more like it)` : '';
-    const message = `${node}: ${subject} ${state}${at}${reason === undefined ? '' : `: ${reason}`}${others}`;
+    const message = `${node}: ${subject} ${state}${at}${reason === undefined ? '' : `: ${reason}`}${others}${shortcutNote(findings.steady)}`;
     return { kind, message, cause, node, ...stack };
   });
   // An operation stays open only if its client's timeout is longer than the continuation.
@@ -119,9 +120,13 @@ function waits(findings: Findings): Warning[] {
   );
 }
 
-function stalls({ run, trouble, probes, outstanding, isSteady }: Findings): Warning[] {
+function shortcutNote(steady: SteadyState | undefined): string {
+  return steady?.isReached === true ? ' (not followed further, because it never ended in sample runs)' : '';
+}
+
+function stalls({ run, trouble, probes, outstanding, steady }: Findings): Warning[] {
   const probed = outstanding.stalledRequests();
-  const shortened = isSteady ? ' (not followed further, because it never ended in sample runs)' : '';
+  const shortened = shortcutNote(steady);
   return run.stalls.map((stall): Warning => {
     const warning = stallWarning(stall);
     if (stall.part !== undefined || !probed.includes(stall.request!)) return warning;

@@ -109,18 +109,24 @@ export class Outstanding {
   }
 
   /**
-   * True if going on could change no warning, unless a stalled request resumes. The extra clients of an opening phase
-   * send no probes, so their silences can neither end nor become warnings.
+   * True if going on could change no warning, unless a stalled request resumes or a hang ends. The extra clients of an
+   * opening phase send no probes, so their silences can neither end nor become warnings.
    */
-  awaitsOnlyStalls(trouble: Trouble, probes: RecoveryResults): boolean {
+  awaitsOnlyStallsAndHangs(trouble: Trouble, probes: RecoveryResults): boolean {
     const unserved = this.unservedRequests(probes);
     const { count = 0 } = this.run.scenario.clients ?? {};
     const hasLeft = ({ isClient, party }: Silence): boolean => isClient && Number(party.slice(1)) > count;
+    const isPlainHang = ({ kind, isDormant, isTentative }: Wait): boolean =>
+      kind === 'hang' && isDormant !== true && isTentative !== true;
     return (
-      this.waits(trouble).length === 0 &&
+      trouble.waits.every((wait) => !this.waitIds.has(wait.id) || isPlainHang(wait)) &&
       trouble.open.every(({ startedAt }) => startedAt > this.end) &&
       this.silences(trouble).every((silence) => unserved.includes(silence.request) || hasLeft(silence))
     );
+  }
+
+  hasTriedToWake({ completed }: RecoveryResults): boolean {
+    return !this.canProbe || completed >= WAKING_PROBES;
   }
 
   /** Returns the stalled requests of which no probe has been served. */

@@ -1,16 +1,26 @@
-import type { Aftermath, RecoveryResults, Trouble } from '../../engine/control/aftermath.js';
+import type { Aftermath, RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
 import { seconds, type Micros } from '../../engine/index.js';
+import type { Wait } from '../../engine/programs/wait.js';
 import type { ContinuationShortcuts } from '../run/scenario-run.js';
+import { withoutNames } from '../without-names.js';
 import type { Outstanding } from './outstanding.js';
 
-/** A continuation is steady only after this much time, this many events and this many completed probes. */
+/** A continuation is steady only after this much time. A stall also needs this many events and completed probes. */
 const STEADY_MIN = { duration: seconds(5), events: 4_000, probes: 20 };
 /** It must also have lasted this many times as long as its longest timer, because any timer may start a recovery. */
 const TIMER_PERIODS_MIN = 10;
+const RESTING_TIME_MIN = seconds(1);
 
-/** Ends a continuation that only repeats itself, such as one in which a leader sends heartbeats but commits nothing. */
+/**
+ * Shortens a continuation that only repeats itself, such as one in which a leader sends heartbeats but commits nothing.
+ * Its *symptoms* are the stalled requests and the kinds of hang that it follows.
+ */
 export class SteadyState {
   isReached = false;
+  /** The symptoms that a shortcut has taken to be lasting. Sample runs must still confirm them. */
+  readonly assumed = new Set<string>();
+  /** The hangs that have outlasted the probes that might have woken them. */
+  private suspectedHangs: readonly Wait[] | undefined;
   private longestWait: Micros = 0;
 
   constructor(
@@ -19,17 +29,44 @@ export class SteadyState {
     private readonly shortcuts: ContinuationShortcuts,
   ) {}
 
-  /** Call this at every poll of the continuation. Returns true if it may end. */
-  poll(trouble: Trouble, probes: RecoveryResults): boolean {
-    const { aftermath, outstanding, shortcuts } = this;
-    if (!outstanding.awaitsOnlyStalls(trouble, probes)) return false;
+  /** Call this at every poll of the continuation. Returns what to do instead of the usual, if anything. */
+  poll(trouble: Trouble, probes: RecoveryResults): ReturnType<Steering> | undefined {
+    const { aftermath, outstanding } = this;
+    if (!outstanding.awaitsOnlyStallsAndHangs(trouble, probes)) return undefined;
     this.longestWait = Math.max(this.longestWait, aftermath.longestWait());
     const durationMin = Math.max(STEADY_MIN.duration, TIMER_PERIODS_MIN * this.longestWait);
-    this.isReached =
-      trouble.now - outstanding.end >= durationMin &&
-      aftermath.laterEvents >= STEADY_MIN.events &&
-      probes.completed >= STEADY_MIN.probes &&
-      outstanding.unservedRequests(probes).every((request) => shortcuts.isLasting(request));
-    return this.isReached;
+    const isLong = trouble.now - outstanding.end >= durationMin;
+    const hangs = outstanding.waits(trouble);
+    const stalls = outstanding.unservedRequests(probes);
+    const isReady =
+      stalls.length === 0 && hangs.length > 0
+        ? outstanding.hasTriedToWake(probes)
+        : isLong && aftermath.laterEvents >= STEADY_MIN.events && probes.completed >= STEADY_MIN.probes;
+    if (!isReady) return undefined;
+    this.suspectedHangs ??= hangs;
+    const symptoms = [...stalls, ...hangs.map(symptomOf)];
+    if (!symptoms.every((symptom) => this.shortcuts.mayBeLasting(symptom))) return undefined;
+    for (const symptom of symptoms) this.assumed.add(symptom);
+    this.isReached = isLong;
+    return isLong ? 'end' : 'wait';
   }
+
+  /** The time after which code that hangs is taken to have reached its last line, or undefined if that is unknown. */
+  get restingTime(): Micros | undefined {
+    return this.suspectedHangs && Math.max(RESTING_TIME_MIN, TIMER_PERIODS_MIN * this.longestWait);
+  }
+
+  /** Returns, for each symptom, whether all its cases were still present when the continuation ended. */
+  outcomes(trouble: Trouble, probes: RecoveryResults): Map<string, boolean> {
+    const { outstanding, suspectedHangs = [] } = this;
+    const outcomes = new Map(outstanding.stalledRequests().map((request) => [request, !probes.servedAt.has(request)]));
+    const remaining = new Set(outstanding.waits(trouble).map(({ id }) => id));
+    for (const hang of suspectedHangs)
+      outcomes.set(symptomOf(hang), remaining.has(hang.id) && outcomes.get(symptomOf(hang)) !== false);
+    return outcomes;
+  }
+}
+
+function symptomOf({ subject }: Wait): string {
+  return `hang of ${withoutNames(subject)}`;
 }

@@ -14,7 +14,7 @@ import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } fr
 import type { CodeCoverage } from './code-coverage.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
-import { isLastingStall } from './lasting-stalls.js';
+import { IN_SAMPLE, lastingSymptoms, type LastingSymptoms } from './lasting-stalls.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
@@ -122,7 +122,7 @@ const NO_TWINS = {
 };
 
 type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> &
-  AttemptOptions & { readonly isLasting?: (request: string) => boolean };
+  AttemptOptions & { readonly lasting?: LastingSymptoms };
 
 /**
  * Runs one seed, with the faults and settings that its search strategy chooses.
@@ -180,15 +180,14 @@ function search(
     const planned = { ...plan.added, seed };
     const runSample = (sampleSeed: string, sample: SwarmPlan): ScenarioRun => {
       options.onRun?.({ ...sample.added, seed: sampleSeed });
-      const plain = definedFields({ bug: options.bug, host: probeHost });
+      const plain = definedFields({ bug: options.bug, host: probeHost, lasting: IN_SAMPLE });
       const run = runOnce(scenario, sampleSeed, sample, plain, 'direct', false);
       options.onRun?.(planned);
       return run;
     };
-    const isLasting = (request: string): boolean =>
-      isLastingStall(request, { scenario, seed, bug: options.bug, runSample });
+    const lasting = lastingSymptoms({ scenario, seed, bug: options.bug, runSample });
     announce?.(planned);
-    return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more, isLasting }, 'direct', online) };
+    return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more, lasting }, 'direct', online) };
   };
   const context: SearchContext = {
     scenario,
@@ -275,7 +274,7 @@ function runOnce(
   online: boolean,
 ): ScenarioRun {
   const { endOnRecoveryFrom } = swarm;
-  const { isLasting } = options;
+  const { lasting } = options;
   const isSuperseded = (one: JudgedRun): boolean =>
     hasEndedEarly(one, swarm) && mayStall(one.scenario, beforeFinalReads(one.result), endOnRecoveryFrom!);
   const run = runScenario(scenario, {
@@ -290,7 +289,7 @@ function runOnce(
     online,
     warnings: options.warnings ?? true,
     ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
-    ...(isLasting && { shortcuts: { isSuperseded, isLasting } }),
+    ...(lasting && { shortcuts: { isSuperseded, ...lasting } }),
     ...definedFields(options, ['bug', 'host', 'trace', 'observer']),
   });
   // The early end follows the clients, which may be served although one kind of request or one part has stalled.

@@ -1,5 +1,6 @@
 import { getOrInsert } from '../../collections/maps.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import type { ContinuationShortcuts } from '../../harness/run/scenario-run.js';
 import { atFullLength, type SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import { strategyOf } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
@@ -12,7 +13,7 @@ const CONFIRMATIONS = 5;
 /** After this many samples in a row without the stall, it is too rare to be worth a shortcut. */
 const MISSES_MAX = 8;
 
-/** For each request that has stalled in a sample run, true if the stall has outlasted the whole continuation. */
+/** For each stalled request or kind of hang in a sample run, true if it has outlasted the whole continuation. */
 type Sample = ReadonlyMap<string | undefined, boolean>;
 
 const samples = new WeakMap<Scenario, Map<string | undefined, Sample[]>>();
@@ -25,27 +26,45 @@ export interface SampleContext {
   readonly runSample: (seed: string, plan: SwarmPlan) => ScenarioRun;
 }
 
+export type LastingSymptoms = Omit<ContinuationShortcuts, 'isSuperseded'>;
+
+/** The shortcuts of a sample run itself. */
+export const IN_SAMPLE: LastingSymptoms = { isSample: true, isLasting: () => false, mayBeLasting: () => false };
+
 /**
- * True if sample runs show that a request never resumes once it has stalled. Their seeds are fixed, so every worker
+ * Uses sample runs to tell whether a stall or a hang never ends once it has begun. Their seeds are fixed, so every worker
  * gets the same answer, whichever seeds it has run before.
  */
-export function isLastingStall(request: string, context: SampleContext): boolean {
-  if (seedIndex(context.seed) < FIRST_SEEDS) return false;
+export function lastingSymptoms(context: SampleContext): LastingSymptoms {
   const ofScenario = getOrInsert(samples, context.scenario, () => new Map<string | undefined, Sample[]>());
   const known = getOrInsert(ofScenario, context.bug, () => []);
-  let [confirmations, misses] = [0, 0];
-  for (let i = 0; confirmations < CONFIRMATIONS; i++) {
-    const hasLasted = (known[i] ??= takeSample(`sample-${i + 1}`, context)).get(request);
+  const verdictOn = (symptom: string): boolean | undefined =>
+    seedIndex(context.seed) < FIRST_SEEDS ? false : verdictOf(known, symptom);
+  return {
+    mayBeLasting: (symptom) => verdictOn(symptom) !== false,
+    isLasting(symptom) {
+      while (verdictOn(symptom) === undefined) known.push(takeSample(`sample-${known.length + 1}`, context));
+      return verdictOn(symptom) === true;
+    },
+  };
+}
+
+/** Returns undefined if more samples are needed. */
+function verdictOf(known: readonly Sample[], symptom: string): boolean | undefined {
+  let confirmations = 0;
+  let misses = 0;
+  for (const sample of known) {
+    const hasLasted = sample.get(symptom);
     misses = hasLasted === undefined ? misses + 1 : 0;
     if (hasLasted === false || misses === MISSES_MAX) return false;
-    if (hasLasted === true) confirmations++;
+    if (hasLasted === true && ++confirmations === CONFIRMATIONS) return true;
   }
-  return true;
+  return undefined;
 }
 
 function takeSample(seed: string, { scenario, runSample }: SampleContext): Sample {
   const { plan = dense.plan } = strategyOf(scenario, seed).strategy;
-  const { stalls, unresumed = [] } = runSample(seed, atFullLength(plan(scenario, seed)));
-  const ofClients = stalls.filter(({ part }) => part === undefined);
-  return new Map(ofClients.map(({ request }) => [request, unresumed.includes(request!)]));
+  const { stalls, symptoms } = runSample(seed, atFullLength(plan(scenario, seed)));
+  // A sample that could not be continued reports no symptoms, and its stalls speak against a shortcut.
+  return symptoms ?? new Map(stalls.map(({ request }) => [request, false]));
 }

@@ -12,7 +12,7 @@ import type { LinkRule } from './network/links.js';
 import type { RuntimeVersion } from './programs/runtime-version.js';
 import type { AnyProtocol } from './protocol/protocol.js';
 import type { Plain } from './protocol/shape.js';
-import type { CodeUse, StackFrame } from './stack-frames.js';
+import type { CodeUse, ProbedLine, StackFrame } from './stack-frames.js';
 import type { Micros } from './time.js';
 import type { TraceEvent, TraceLevel } from './trace/record.js';
 import type { SystemCall } from './programs/system-calls.js';
@@ -261,6 +261,12 @@ export interface HostServices {
    * @internal
    */
   codeReporter?(event: number): ((frame: StackFrame, use?: CodeUse) => void) | undefined;
+  /**
+   * For explanations of libraries. If it is given, programs run with probes, which report their lines here.
+   *
+   * @internal
+   */
+  readonly onLine?: (event: number, line: ProbedLine) => void;
   /**
    * Like `codeReporter`, for the stack at the `throw` that ends a process in the step of this event.
    *

@@ -10,6 +10,18 @@ export interface StackFrame {
 /** The reason for which a program's line is reported, other than that it ran. */
 export type CodeUse = 'query' | 'file' | 'mark';
 
+/** A condition or an assignment that a program has run. */
+export interface ProbedLine {
+  readonly file: string;
+  readonly line: number;
+  /** True if the file connects a library to its surroundings. */
+  readonly isAdapter: boolean;
+  /** The number of comparisons between two variables. */
+  readonly comparisons: number;
+  /** The value of a condition, or `write` for a change of a field. */
+  readonly outcome: boolean | 'write';
+}
+
 export function isInPackage({ file }: Pick<StackFrame, 'file'>): boolean {
   return file.split(/[\\/]/).includes('node_modules');
 }

@@ -10,6 +10,7 @@ import {
 import { ANY_MESSAGE, ANY_PORT, type Machine, type Packet } from '../engine/programs/operating-system.js';
 import type { RuntimeRules } from '../engine/programs/runtime-version.js';
 import type { NodeKind } from '../engine/protocol/node-kind.js';
+import { consensusChecks } from './consensus-checks.js';
 import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
@@ -40,6 +41,12 @@ const PROGRAMS: NodeKind = {
   onTerminate: (node) => ProgramSystem.entered.terminate(node as AnyNode),
 };
 
+/** Equal peers that get their members and their transport from the hooks behave much like handlers. */
+function libraryKind({ library }: ProgramsDefinition, table: ProgramTable): Partial<NodeKind> {
+  const arePeers = library === true && table.all.length === 1;
+  return arePeers ? { canHoldMessages: true, hasProcesses: false, usesHostNames: false } : {};
+}
+
 /**
  * Declares a system of ordinary programs, for use as the `protocol` of a scenario or of one of its parts. Each node runs
  * a JavaScript or TypeScript file with simulated time, randomness, sockets and files, or a Go or Rust program as
@@ -58,7 +65,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   const { client, env } = table;
   const logMarks = table.logRules.map(({ mark }) => mark);
   const ofPrograms = new Set(table.all.flatMap((program) => program.invariants ?? []));
-  const invariants = [...(definition.invariants ?? []), ...ofPrograms];
+  const invariants = [...consensusChecks(definition.consensus), ...(definition.invariants ?? []), ...ofPrograms];
   // The application's own roles keep the default name, because all nodes share one.
   const hasOwnRoles = table.logRules.some(({ role }) => role !== undefined);
   const termName = hasOwnRoles ? undefined : table.all.find((program) => program.termName)?.termName;
@@ -73,6 +80,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
     ...(termName && { termName }),
     nodeKind: {
       ...PROGRAMS,
+      ...libraryKind(definition as ProgramsDefinition, table),
       ...(table.workload && maelstromKind()),
       crashScope,
       files: table.files,

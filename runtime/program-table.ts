@@ -13,7 +13,7 @@ import { realPath } from './javascript/loader/source-files.js';
 import { shownPath } from './javascript/process/call-site.js';
 import type { Program } from './program.js';
 import type { StartableProgram } from './startable-program.js';
-import type { ProgramsDefinition } from './programs-definition.js';
+import { CONSENSUS_CHECKS, type ProgramsDefinition } from './programs-definition.js';
 import { clientProgram } from './services/maelstrom/clients.js';
 import { maelstromNode } from './services/maelstrom/maelstrom-node.js';
 import { servicePrograms } from './services/maelstrom/services.js';
@@ -55,6 +55,11 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
   client: ['a file', isProgram],
   maelstrom: oneOf(...MAELSTROM_WORKLOADS),
   requests: STRINGS,
+  library: oneOf(true, false),
+  consensus: [
+    `true, or a list of ${CONSENSUS_CHECKS.join(', ')}`,
+    (value) => typeof value === 'boolean' || (Array.isArray(value) && value.every(oneOf(...CONSENSUS_CHECKS)[1])),
+  ],
   env: [
     'an object of strings, numbers and booleans',
     (value) =>
@@ -167,6 +172,8 @@ export class ProgramTable {
     host.addresses = this.addresses;
     host.nodeBehind = (name) => this.nodeBehind(name.toLowerCase(), host);
     if (host.machine.isClient) return;
+    host.runsLibrary = this.definition.library === true;
+    host.checksConsensus = Boolean(this.definition.consensus);
     host.decoders = this.decoders;
     if (this.logRules.length > 0) host.logReader = new LogReader(host, this.logRules);
   }

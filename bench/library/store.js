@@ -6,18 +6,26 @@ import { MemoryStorage } from '@coaty/consensus.raft/ported/storage.js';
 
 const ROLES = ['follower', 'candidate', 'leader', 'precandidate'];
 const TICK_MS = 25;
-const CONFIG = { electionTick: 10, heartbeatTick: 2, maxSizePerMsg: 4096, maxInflightMsgs: 64, preVote: true, checkQuorum: true, disableProposalForwarding: true };
+const CONFIG = {
+  electionTick: 10,
+  heartbeatTick: 2,
+  maxSizePerMsg: 4096,
+  maxInflightMsgs: 64,
+  preVote: true,
+  checkQuorum: true,
+  disableProposalForwarding: true,
+};
 
 /**
  * Starts one node of a key-value store on a port of etcd's Raft.
- * @param hooks the global `splitbrain`, or an object with the same functions
+ * @param splitbrain the hooks, or an object with the same functions
  * @param timeoutMs the time after which a request fails, or 0 to let it wait for ever
  */
-export function startStore(hooks, timeoutMs) {
+export function startStore(splitbrain, timeoutMs) {
   const storage = MemoryStorage.NewMemoryStorage();
-  storage.snapshot.metadata.confState.voters = [...hooks.members];
-  hooks.storage.recordsSync().forEach(keep);
-  const node = RawNode.NewRawNode(new RaftConfig({ id: hooks.id, storage, ...CONFIG }));
+  storage.snapshot.metadata.confState.voters = [...splitbrain.members];
+  splitbrain.storage.recordsSync().forEach(keep);
+  const node = RawNode.NewRawNode(new RaftConfig({ id: splitbrain.id, storage, ...CONFIG }));
   const data = new Map();
   const waiters = new Map();
   const reads = [];
@@ -31,7 +39,7 @@ export function startStore(hooks, timeoutMs) {
   function apply({ index, data: command }) {
     appliedIndex = index;
     if (!command?.id) return;
-    hooks.applied(index, command);
+    splitbrain.applied(index, command);
     data.set(command.key, command.value);
     waiters.get(command.id)?.();
   }
@@ -40,10 +48,10 @@ export function startStore(hooks, timeoutMs) {
     while (node.hasReady()) {
       const ready = node.ready();
       const record = { hard: ready.hardState.isEmptyHardState() ? null : ready.hardState, entries: ready.entries };
-      if (record.hard || record.entries.length > 0) hooks.storage.appendSync(record);
+      if (record.hard || record.entries.length > 0) splitbrain.storage.appendSync(record);
       keep(record);
       for (const message of ready.messages)
-        hooks.send(message.to, { ...message, snapshot: undefined, type: MessageType[message.type] });
+        splitbrain.send(message.to, { ...message, snapshot: undefined, type: MessageType[message.type] });
       ready.committedEntries.forEach(apply);
       reads.push(...ready.readStates);
       while (reads[0]?.index <= appliedIndex) waiters.get(reads.shift().requestCtx)?.();
@@ -53,7 +61,7 @@ export function startStore(hooks, timeoutMs) {
 
   async function submit(propose, result) {
     const id = Math.random().toString(36).slice(2, 8);
-    if (!node.raft.lead || propose(id)) return hooks.redirect(node.raft.lead);
+    if (!node.raft.lead || propose(id)) return splitbrain.redirect(node.raft.lead);
     let timer;
     await new Promise((resolve, reject) => {
       waiters.set(id, resolve);
@@ -65,10 +73,14 @@ export function startStore(hooks, timeoutMs) {
   }
 
   setInterval(() => drain(node.tick()), TICK_MS);
-  hooks.onMessage((message) => drain(node.step(new Message({ ...message, type: MessageType[message.type] }))));
-  hooks.expose(() => ({ role: ROLES[node.raft.state], term: node.raft.term }));
-  hooks.serve({
+  splitbrain.onMessage((message) => drain(node.step(new Message({ ...message, type: MessageType[message.type] }))));
+  splitbrain.expose(() => ({ role: ROLES[node.raft.state], term: node.raft.term }));
+  splitbrain.serve({
     write: (args) => submit((id) => node.propose({ id, ...args })),
-    read: ({ key }) => submit((id) => node.readIndex(id), () => data.get(key)),
+    read: ({ key }) =>
+      submit(
+        (id) => node.readIndex(id),
+        () => data.get(key),
+      ),
   });
 }

@@ -9,6 +9,7 @@ import {
 } from '../../engine/index.js';
 import { TERMINATION_SIGNAL } from '../../engine/nodes/signals.js';
 import { shorten } from '../../engine/content/format-plain.js';
+import { RECENTLY_APPLIED } from '../../engine/programs/applied-commands.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import { outputLines } from '../../engine/trace/console-output.js';
 import { requestInWords, resultInWords, timeoutInWords } from './call-in-words.js';
@@ -17,7 +18,14 @@ import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { asked, completed, operation, reason } from './operation-in-words.js';
 import { faultEventInWords } from './partition-in-words.js';
-import { isSocketPacket, packetInWords, segmentKey, sendOf } from './programs/packet-in-words.js';
+import {
+  hookMessageInWords,
+  isHookMessage,
+  isSocketPacket,
+  packetInWords,
+  segmentKey,
+  sendOf,
+} from './programs/packet-in-words.js';
 import { inWords, isEmpty, hasFields, repeats, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
@@ -72,6 +80,8 @@ export interface NarratorOptions {
   readonly ownCode?: ReadonlySet<number>;
   /** In a run of programs, the step in which the failure showed. It is described even if it only changed a counter. */
   readonly failingStep?: number;
+  /** True to show more fields of each message, and to leave writes to storage to the caller. */
+  readonly isLibrary?: boolean;
   /** Phrases to add to the messages of certain deliveries. */
   readonly notes?: ReadonlyMap<number, string> | undefined;
   /** In a run of programs, the deliveries after which one read returned several packets, with their number. */
@@ -175,7 +185,8 @@ export class Narrator {
       // A restart event records the node's whole state, but only the changes to durable state that the crash caused are
       // worth reporting.
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
-      const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
+      const shown = lost ?? changes.filter(({ path }) => path[1] !== RECENTLY_APPLIED);
+      const step = { changes: shown, before, after, marked: this.marks.get(id)?.join(' ') };
       const message = this.message(this.trace.event(id))?.says ?? '';
       const isAll = lost === null && (this.isDetailed(id) || this.options.ownCode !== undefined);
       const words = isAll
@@ -209,20 +220,26 @@ export class Narrator {
     return time - (this.firstAttempts.get(segmentKey(sent)) ?? sent.time);
   }
 
+  /** Describes the marks, changes, statements, output and exception of a step. */
+  effectsOf(event: TraceEvent): string[] {
+    const { id } = event;
+    const marks = this.marks.get(id) ?? [];
+    const effects = [
+      ...(this.options.ownCode === undefined ? marks : firstFew(marks, 'marks')),
+      ...(this.changes.get(id) ?? []),
+      ...(this.options.isLibrary === true ? [] : statementsInWords(event)),
+      ...outputInWords(event),
+    ];
+    if (this.exceptions.has(id)) effects.push(this.exceptions.get(id)!);
+    return effects;
+  }
+
   /** Describes the event with this id. Returns null if there is nothing worth reporting. */
   describe(id: number): ChainLink | null {
     const event = this.trace.event(id);
     const { time } = event;
     const node = event.kind === 'drop' ? this.trace.event(event.cause).peer! : event.node;
-    const marks = this.marks.get(id) ?? [];
-    const effects = [
-      ...(this.options.ownCode === undefined ? marks : firstFew(marks, 'marks')),
-      ...(this.changes.get(id) ?? []),
-      ...statementsInWords(event),
-      ...outputInWords(event),
-    ];
-    if (this.exceptions.has(id)) effects.push(this.exceptions.get(id)!);
-    const did = effects.join('; ') || this.noEffectText(event);
+    const did = this.effectsOf(event).join('; ') || this.noEffectText(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
     // A message that a node sends to itself is worth reporting only if it has an effect.
@@ -266,7 +283,9 @@ export class Narrator {
     }
     const call = name === 'reply:redirect' ? undefined : this.callOf(event);
     if (kind !== 'deliver' || (name.startsWith('reply:') && call === undefined)) return null;
-    const content = call ? resultInWords(call, event, this.trace) : sentInWords(sendOf(event, this.trace));
+    const content = call
+      ? resultInWords(call, event, this.trace)
+      : sentInWords(sendOf(event, this.trace), this.options);
     return { from: [peer!], says: [content, ...this.deliveryNotes(event)].join(', ') };
   }
 
@@ -303,6 +322,11 @@ export class Narrator {
     return (this.invocations ??= [...this.trace.events(['invoke'])]).findLast(isOwn)?.body ?? body;
   }
 
+  /** A program's durable state is opaque, so its term is the only sign of what it has restored. */
+  private restoredTerm({ role }: TraceEvent): string {
+    return this.options.ownCode !== undefined && typeof role?.term === 'number' ? ` in term ${role.term}` : '';
+  }
+
   private happened(event: TraceEvent): string | null {
     const { kind, cause, name = '', why = '', body } = event;
     const call = kind === 'timer' ? this.callOf(event) : undefined;
@@ -325,7 +349,7 @@ export class Narrator {
       case 'info':
         return `no response to ${asked(body)}${(body as { readonly error?: string }).error === 'timed out' ? '' : reason(body)}`;
       case 'start':
-        return why === 'first' ? null : 'restarts';
+        return why === 'first' ? null : `restarts${this.restoredTerm(event)}`;
       case 'halt':
         return `halts: ${why}`;
       default:
@@ -403,7 +427,8 @@ const REPLY_NAMES: Readonly<Record<string, string>> = {
   'reply:unknown': 'unknown outcome',
 };
 
-function sentInWords(sent: TraceEvent): string {
+function sentInWords(sent: TraceEvent, { isLibrary }: NarratorOptions = {}): string {
+  if (isLibrary === true && isHookMessage(sent.body)) return hookMessageInWords(sent);
   return isSocketPacket(sent.body) ? packetInWords(sent) : contentInWords(sent.name ?? '', sent.body);
 }
 

@@ -250,6 +250,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     const { kernel } = this;
     const { nodes, clientNames } = kernel;
     const { protocol, disk } = kernel.config;
+    const { onLine } = kernel.config.host ?? {};
     const indexOf = (name: string): number => {
       const node = nodes.index(name);
       const client = node < 0 ? clientNames.indexOf(name) : -1;
@@ -265,6 +266,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
       tracksCode: kernel.config.host?.codeReporter !== undefined,
       throwReporter: () => kernel.config.host?.throwReporter?.(this.cause),
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
+      reportLine: onLine && ((line) => onLine(this.cause, line)),
       reportJoinedRead: (packets) => kernel.config.host?.onJoinedRead?.(this.cause, packets),
       traceEffects:
         kernel.config.trace === 'states' ? (effects) => kernel.trace!.addEffects(this.cause, effects) : undefined,

@@ -70,6 +70,8 @@ const INTRODUCED_IN = {
   typeScriptFallback: 5,
   /** A client forgets its presumed leader if that program refuses several requests in a row. */
   clientsLeaveRefusers: 6,
+  /** A JSON message without a `type` of its own is labelled with that of a nested object. */
+  nestedTypeLabels: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -31,6 +31,8 @@ export interface NodeKind {
    * `*`, and a scenario may name any label.
    */
   readonly declaresMessages: boolean;
+  /** True if the nodes exchange the engine's own messages, so that a schedule can hold them and deliver them singly. */
+  readonly canHoldMessages?: boolean;
   /** If false, the visualizer shows a recording. */
   readonly runsInBrowser: boolean;
   /** True if a run must start in a macrotask of its own, so that a test of it must be asynchronous. */
@@ -97,6 +99,7 @@ const HANDLERS: NodeKind = {
   hasUserHandlers: true,
   explainedBy: 'values',
   declaresMessages: true,
+  canHoldMessages: true,
   runsInBrowser: true,
   needsMacrotask: false,
   usesHostNames: false,
@@ -128,6 +131,7 @@ export function commonKind(kinds: readonly NodeKind[]): NodeKind {
     hasUserHandlers: kinds.every((kind) => kind.hasUserHandlers),
     explainedBy: kinds.every((kind) => kind.explainedBy === 'values') ? 'values' : 'causes',
     declaresMessages: kinds.every((kind) => kind.declaresMessages),
+    canHoldMessages: kinds.every((kind) => kind.canHoldMessages),
     runsInBrowser: kinds.every((kind) => kind.runsInBrowser),
     needsMacrotask: kinds.some((kind) => kind.needsMacrotask),
     usesHostNames: kinds.some((kind) => kind.usesHostNames),

@@ -58,7 +58,8 @@ export function account(
   if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)) || shortcuts?.isSuperseded(run) === true)
     return withStallWarnings(run, lostCommits(aftermath.trouble()));
   const locate = options.host?.locate ?? ((frame) => frame);
-  const follow: Follow = (one, needed) => followUp(run, one, { locate, awaited: AwaitedCondition.of(run, events), shortcuts, needed });
+  const follow: Follow = (one, needed) =>
+    followUp(run, one, { locate, awaited: AwaitedCondition.of(run, events), shortcuts, needed });
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
   // A refuted symptom is never assumed again, so the result is that of a worker that already knew the samples.
   while (!isConfirmed(findings, shortcuts)) findings = repeat({}, follow);
@@ -98,7 +99,9 @@ function withSourceLines(findings: Findings, repeat: Repeat, follow: Follow): Fi
   // A campaign already knows that these waits never end, so it follows them only until their code has come to rest.
   const isBrief = steady !== undefined && waits.every(({ isTentative }) => isTentative !== true);
   const again = repeat({ locatedWaits }, (aftermath) =>
-    aftermath.result.digest === run.result.digest ? follow(aftermath, isBrief ? steady.restingTime : undefined) : findings,
+    aftermath.result.digest === run.result.digest
+      ? follow(aftermath, isBrief ? steady.restingTime : undefined)
+      : findings,
   );
   if (!isBrief) return again;
   const located = new Map(again.trouble.waits.map((wait) => [wait.id, wait]));

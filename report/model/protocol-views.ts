@@ -6,6 +6,7 @@ import type { Plain, ReceivedMessage, Shape } from '../../engine/index.js';
 import { figures } from '../../protocols/figures.js';
 import { narrations } from '../../protocols/narrations.js';
 import type { Figure, PicturedNode } from '../../protocols/parts/figure.js';
+import { appliedFigure } from './applied-figure.js';
 import type { Narration } from '../../protocols/parts/narration.js';
 import { isRequestOrReply, type MessageLeg } from './messages.js';
 import type { ClusterImage, NodeImage } from './node-states.js';
@@ -68,7 +69,7 @@ export function picturedNodes<P = never>(nodes: readonly string[], images: Clust
 /** Returns a node's figure, or null if its protocol has none or the run was recorded without states. */
 export function figureOf(protocol: string, id: string, image: NodeImage | undefined): Figure | null {
   const node = picturedNode(id, image);
-  return node && (attempt(() => figures.get(protocol)?.(node)) ?? null);
+  return node && (attempt(() => appliedFigure(node.volatile) ?? figures.get(protocol)?.(node)) ?? null);
 }
 
 /** Returns the content with which a message was sent, or that a lie has given it. */

@@ -121,8 +121,7 @@ const NO_TWINS = {
   isRequired: false,
 };
 
-type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> &
-  AttemptOptions & { readonly lasting?: LastingSymptoms };
+type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions & { readonly lasting?: LastingSymptoms };
 
 /**
  * Runs one seed, with the faults and settings that its search strategy chooses.

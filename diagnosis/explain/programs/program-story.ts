@@ -10,6 +10,7 @@ import { runRepro } from '../../repro/run-repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { collapseRepeats, mergeParallel } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
+import { libraryStory } from '../library/library-story.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
 import { StoryFaults } from '../story/story-faults.js';
@@ -79,9 +80,7 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
   const run = failing.failed;
   const trace = run.result.trace!;
   if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [], suspects: [] };
-  const { isLiveness } = outcomeOf(run);
-  const last = isLiveness ? trace.length : (failingStep(run) ?? lastMarkingStep(run) ?? trace.length);
-  const unanswered = isLiveness ? lastMarkingStep(run) : undefined;
+  const { last, unanswered } = endOfStory(run);
   const missing = unanswered === undefined ? undefined : missingEffect(run, unanswered);
   const start = startOfStory(run, last);
   const statements = new Statements(trace, start, last);
@@ -134,13 +133,19 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
     .filter(({ event }) => isStop(event))
     .sort((a, b) => (relevance.get(a.event) ?? 0) - (relevance.get(b.event) ?? 0))
     .slice(-STOPS_MAX);
-  const suspects = programSuspects({ ranked: steps, statements, code, last }, failing);
-  return {
-    events: last,
-    links,
-    suspects,
-    keySteps: overloadSteps(run) ?? keyStepsAmong(withFirstAttempts(steps, links, retries), stops, run, last),
-  };
+  const library = libraryStory(failing, last, code);
+  const suspects = programSuspects({ ranked: steps, statements, code, last, ofLibrary: library?.suspects }, failing);
+  const candidates = library
+    ? { ranked: library.steps, stepsMin: Infinity }
+    : { ranked: withFirstAttempts(steps, links, retries) };
+  return { events: last, links, suspects, keySteps: overloadSteps(run) ?? keyStepsAmong(candidates, stops, run, last) };
+}
+
+/** Returns the event in which the failure showed and, if something never happened, the last step that recorded a mark. */
+function endOfStory(run: ScenarioRun): { readonly last: number; readonly unanswered?: number | undefined } {
+  const { length } = run.result.trace!;
+  if (outcomeOf(run).isLiveness) return { last: length, unanswered: lastMarkingStep(run) };
+  return { last: failingStep(run) ?? lastMarkingStep(run) ?? length };
 }
 
 /** The clients' set-up phase is left out, unless the failure occurs in it. */
@@ -159,12 +164,15 @@ function withFirstAttempts(
   return [...new Set(ranked.flatMap((link) => [link, firstOf.get(link.event) ?? link]))];
 }
 
-/**
- * @param ranked the candidates, with the most important first
- * @param stops the crashes, halts and restarts
- */
+interface Candidates {
+  /** The steps, with the most important first. */
+  readonly ranked: readonly ChainLink[];
+  readonly stepsMin?: number;
+}
+
+/** @param stops the crashes, halts and restarts */
 function keyStepsAmong(
-  ranked: readonly ChainLink[],
+  { ranked, stepsMin = STEPS_MIN }: Candidates,
   stops: readonly ChainLink[],
   run: ScenarioRun,
   last: number,
@@ -178,7 +186,7 @@ function keyStepsAmong(
     !did.includes('; ') &&
     ranked.some((one) => one.event > event && one.at[0] === at[0] && OUTCOMES.has(trace.event(one.event).kind));
   const others = ranked.filter((link) => link.event !== stuck[0]?.event && !isBareInvocation(link));
-  const steps = [...stuck, ...others].slice(0, Math.max(STEPS_MIN, KEY_STEPS_MAX - faults.count - stops.length));
+  const steps = [...stuck, ...others].slice(0, Math.max(stepsMin, KEY_STEPS_MAX - faults.count - stops.length));
   return [...stops, ...faults.links(steps), ...steps].sort((a, b) => a.event - b.event);
 }
 

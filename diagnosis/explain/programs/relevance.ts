@@ -146,7 +146,7 @@ export function checkedMarks({ scenario, result }: ScenarioRun): TraceEvent[] {
 }
 
 /** Returns the completions of the operations in a checker's evidence, or of the first one that made no progress. */
-function operationEvents(run: ScenarioRun, last: number): number[] {
+export function operationEvents(run: ScenarioRun, last: number): number[] {
   const { result, violations } = run;
   const operations = operationsOf(result.trace!, last);
   if (violations[0]!.property === 'progress') {

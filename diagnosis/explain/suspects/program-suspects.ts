@@ -20,6 +20,8 @@ export interface TracedPrograms {
   readonly code: CodePositions;
   /** The id of the event in which the failure showed. */
   readonly last: number;
+  /** The suspects in a protocol library, which replace the lines of its adapter. */
+  readonly ofLibrary?: readonly Suspect[] | undefined;
 }
 
 const USES: Readonly<Record<CodeUse | 'other', string>> = {
@@ -42,9 +44,11 @@ export function programSuspects(traced: TracedPrograms, failing: FailingRepro): 
     ...ofException(failing),
     ...ofHang(failing),
     ...ofRaces(traced, trace),
-    ...ofCrash(traced, failing.failed),
-    ...ofPreemptions(traced, trace),
-    ...ofSteps(traced, trace),
+    ...(traced.ofLibrary ?? [
+      ...ofCrash(traced, failing.failed),
+      ...ofPreemptions(traced, trace),
+      ...ofSteps(traced, trace),
+    ]),
   ];
   return firstOfEachLine(all).slice(0, SUSPECTS_MAX);
 }
@@ -153,7 +157,7 @@ function isClient({ node }: TraceEvent): boolean {
   return /^c\d+$/.test(node ?? '');
 }
 
-function occasionOf({ kind, name, peer }: TraceEvent): string {
+export function occasionOf({ kind, name, peer }: TraceEvent): string {
   if (kind === 'deliver') return `gets ${name} from ${peer}`;
   if (kind === 'invoke') return `begins ${name}`;
   return kind === 'start' ? 'starts' : `continues after ${name === 'io' ? 'I/O' : 'a timer'}`;

@@ -45,7 +45,7 @@ export class HostLink extends Channel<HostCalls, ChildCalls> {
     if (onStart === undefined) return;
     this.onStart = undefined;
     this.firstAct.disable();
-    this.clockOffsetMs = this.requestSync('start' | 'storage');
+    this.clockOffsetMs = this.requestSync('start');
     for (const action of onStart) action();
   }
 
@@ -65,7 +65,7 @@ export class HostLink extends Channel<HostCalls, ChildCalls> {
     return super.request(method, ...args).finally(this.hold());
   };
 
-  requestSync<Name extends 'start' | 'backends'>(
+  requestSync<Name extends 'start' | 'backends' | 'storage'>(
     method: Name,
     ...args: Parameters<HostCalls[Name]>
   ): ReturnType<HostCalls[Name]> {

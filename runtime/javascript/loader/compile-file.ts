@@ -1,11 +1,13 @@
 import { extname } from 'node:path';
 import { compileFunction } from 'node:vm';
+import { getOrInsert } from '../../../collections/maps.js';
 import { compileActivity, type CompiledScript } from '../../system/tool-activity.js';
 import { withCachedBcryptjs } from '../addons/bcryptjs.js';
 import { programFiles } from '../process/call-site.js';
 import { outsideProcess } from '../process/simulated-process.js';
 import { noteCompilerOutput, sourcePosition } from '../process/source-positions.js';
 import { cachedByPath } from './file-cache.js';
+import { PROBE, probeOf, withProbes } from './line-probes.js';
 import { LoadFailure, syntaxFailure } from './load-failure.js';
 import { ModuleInterface } from './module-interface.js';
 import {
@@ -92,6 +94,23 @@ export function compileText(file: string, text: string, declared: Format): Compi
   return compiled;
 }
 
+const probedVersions = new WeakMap<CompiledFile, CompiledFile>();
+
+/** Returns a version of a file that reports the lines which it runs. */
+export function compileWithProbes(file: string, plain: CompiledCommonJs | CompiledEsModule): CompiledFile {
+  const create = (): CompiledFile => {
+    const text = withProbes(file, plain.text, plain.format);
+    const scopes = [{ [PROBE]: probeOf(file, plain.text) }];
+    const probed =
+      plain.format === 'module'
+        ? compileEsModule(file, text, plain.isCommonJsLike, scopes)
+        : compileCommonJs(file, text, scopes);
+    // The named exports of CommonJS are found in its text.
+    return { ...probed, text: plain.text };
+  };
+  return getOrInsert(probedVersions, plain, () => outsideProcess(create));
+}
+
 export function declaredFormat(file: string, disk?: Disk): Format {
   const extension = extname(file);
   if (extension === '.mjs' || extension === '.mts') return 'module';
@@ -133,16 +152,16 @@ function compileJson(file: string, text: string): CompiledFile {
 }
 
 /** @throws LoadFailure for a syntax error */
-function compileCommonJs(file: string, text: string): CompiledCommonJs {
+function compileCommonJs(file: string, text: string, scopes: object[] = []): CompiledCommonJs {
   const parameters = [...COMMONJS_PARAMETERS, DYNAMIC_IMPORT];
   // V8 checks the syntax first: it rejects an ES module at its first import, with a message that names the cause.
-  const unchanged = compile(file, '', text, parameters);
+  const unchanged = compile(file, '', text, parameters, scopes);
   const code = mayImport(text) ? rewritten(file, text, () => rewriteCommonJs(file, text)) : text;
   announce({ file, code, before: 0, after: 0 });
-  return { format: 'commonjs', text, run: code === text ? unchanged : compile(file, '', code, parameters) };
+  return { format: 'commonjs', text, run: code === text ? unchanged : compile(file, '', code, parameters, scopes) };
 }
 
-function compileEsModule(file: string, text: string, isCommonJsLike: boolean): CompiledEsModule {
+function compileEsModule(file: string, text: string, isCommonJsLike: boolean, scopes: object[] = []): CompiledEsModule {
   const { prefix, code, isAsync, usesImportMeta, requests, stars, imports, exports } = rewritten(file, text, () => {
     const program = parse(file, text, 'module');
     const found = new ModuleInterface(program);
@@ -156,7 +175,7 @@ function compileEsModule(file: string, text: string, isCommonJsLike: boolean): C
   });
   const face = { requests, stars, imports: new Map(imports), exports: new Map(exports) };
   const parameters = [...MODULE_PARAMETERS, ...(isCommonJsLike ? COMMONJS_PARAMETERS : [])];
-  const instantiate = compile(file, prefix, code, parameters);
+  const instantiate = compile(file, prefix, code, parameters, scopes);
   announce({ file, code: code.slice(0, -MODULE_END.length), before: prefix.length, after: MODULE_END.length });
   return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, isCommonJsLike };
 }
@@ -172,10 +191,15 @@ function announce(script: CompiledScript): void {
   compileActivity.publish(script);
 }
 
-function compile(file: string, prefix: string, code: string, parameters: string[]): Wrapper {
+/** @param scopes objects whose fields the code sees as variables */
+function compile(file: string, prefix: string, code: string, parameters: string[], scopes: object[] = []): Wrapper {
   programFiles.add(file);
   try {
-    return compileFunction(prefix + code, parameters, { filename: file, columnOffset: 0 - prefix.length }) as Wrapper;
+    return compileFunction(prefix + code, parameters, {
+      filename: file,
+      columnOffset: 0 - prefix.length,
+      contextExtensions: scopes,
+    }) as Wrapper;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     // Node puts the position above the stack trace: "file:line", the line's text, and a row of carets.

@@ -1,7 +1,15 @@
 import { dirname, isAbsolute, join, posix } from 'node:path';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
-import { compileFile, compileText, declaredFormat, type CompiledFile, type Format } from './compile-file.js';
+import {
+  compileFile,
+  compileText,
+  compileWithProbes,
+  declaredFormat,
+  type CompiledFile,
+  type Format,
+} from './compile-file.js';
+import { probedFiles } from './line-probes.js';
 import { compilerStandIn, hasRegisteredCompiler } from './compiler-stand-ins.js';
 import { HostDisk } from './host-disk.js';
 import { LoadFailure, unlessFailed } from './load-failure.js';
@@ -106,6 +114,8 @@ export class ModuleFiles {
   }
 
   compile(id: string, source = this.sourceOf(id)): CompiledFile {
-    return source === undefined ? compileFile(id) : compileText(id, source.text, source.format);
+    const plain = source === undefined ? compileFile(id) : compileText(id, source.text, source.format);
+    if (this.process.host.cluster.reportLine === undefined || plain.format === 'json') return plain;
+    return this.process.local(probedFiles).admit(id, plain.text) ? compileWithProbes(id, plain) : plain;
   }
 }

@@ -38,14 +38,17 @@ export function fileTracker({ host: { cluster } }: SimulatedProcess): (() => voi
 
 /**
  * Returns a function that reports the lines behind a write to storage, at the crash that loses the write. They are the
- * innermost line in another file, which is the library's, and the adapter's call of the hook.
+ * library's two innermost lines, because the inner one is often a helper, or else the adapter's call of the hook.
  */
 export function trackWrite({ host: { cluster } }: SimulatedProcess): (() => void) | undefined {
   const [adapter, ...callers] = cluster.codeReporter() ? programFrames(false) : [];
   if (adapter === undefined) return undefined;
-  const library = callers.find(({ file }) => file !== adapter.file);
+  const library = callers
+    .filter(({ file }) => file !== adapter.file)
+    .slice(0, 2)
+    .reverse();
   return () => {
-    for (const frame of library ? [library, adapter] : [adapter]) cluster.codeReporter()?.(frame, 'file');
+    for (const frame of library.length > 0 ? library : [adapter]) cluster.codeReporter()?.(frame, 'file');
   };
 }
 

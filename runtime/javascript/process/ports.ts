@@ -22,7 +22,8 @@ import { toPlain } from './to-plain.js';
 
 /** The methods of a node that concern calls. A program's ports are not known to the type checker. */
 type Caller = Pick<Node<{ ports: Record<string, number> }>, 'backends' | 'call' | 'relay'> & {
- redirect(ref: string, to: string | null): void };
+  redirect(ref: string, to: string | null): void;
+};
 
 const OPTION_RULES: Readonly<Record<string, readonly [expected: string, test: (value: unknown) => boolean]>> = {
   to: ['the name of a backend or a node', (value) => typeof value === 'string'],

@@ -1,4 +1,6 @@
 import type { Buffer } from 'node:buffer';
+import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
+import { nestedType } from './label-datagram.js';
 
 /** A command of a text protocol, such as `PUB`, `get`, `+OK` or `RS-`. A word in mixed case is more likely content. */
 const COMMAND = /^[+-]?(?:[A-Z][A-Z_]{1,15}|[a-z][a-z_]{1,15})[+-]?(?=[ :\r\n]|$)/;
@@ -10,6 +12,14 @@ export function firstWord(message: Buffer): string | undefined {
   return COMMAND.exec(message.toString('latin1', 0, SEARCHED_BYTES))?.[0];
 }
 
+export type Guess = (message: Buffer) => string | undefined;
+
+/** Returns the function that labels a message which has neither a known format nor a `type` of its own. */
+export function guessUnder({ firstWordLabels, nestedTypeLabels }: RuntimeRules): Guess | undefined {
+  if (nestedTypeLabels) return (message) => firstWord(message) ?? nestedType(message);
+  return firstWordLabels ? firstWord : undefined;
+}
+
 /** Follows one direction of a connection, so that every packet of a write has the first word of that write. */
 export class FirstWords {
   private readonly writes: { readonly word: string | undefined; unsentBytes: number }[] = [];
@@ -17,10 +27,12 @@ export class FirstWords {
   private hasLines = false;
   private isWithinLine = false;
 
+  constructor(private readonly guess: Guess) {}
+
   /** @param isTyped true if the write has a better label already */
   add(bytes: Buffer, isTyped: boolean): void {
     // A program that flushes a full buffer may do so in the middle of a word.
-    if (!this.isWithinLine) this.word = firstWord(bytes);
+    if (!this.isWithinLine) this.word = this.guess(bytes);
     this.writes.push({ word: isTyped ? undefined : this.word, unsentBytes: bytes.length });
     const endsLine = bytes.at(-1) === NEWLINE;
     this.hasLines ||= endsLine;

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Decoded } from '../../../engine/programs/operating-system.js';
 import type { Payload } from '../net/payload.js';
-import { FirstWords } from './first-words.js';
+import { FirstWords, type Guess } from './first-words.js';
 import { GO_RPC } from './go-rpc-labels.js';
 import { HTTP } from './http-labels.js';
 import { HTTP2 } from './http2-labels.js';
@@ -38,15 +38,15 @@ export class ConnectionLabeller {
    * @param formats the first of these that matches the first request applies, or else a built-in one
    * @param isTraced true if messages are to be described
    * @param own the format that the scenario has given for the server's port
-   * @param usesFirstWords true if the first word of a write labels it when no format applies
+   * @param guess labels a write when no format applies
    */
   constructor(
     private readonly formats: readonly WireFormat[],
     private readonly isTraced = false,
     own?: WireFormat,
-    usesFirstWords = false,
+    guess?: Guess,
   ) {
-    if (usesFirstWords) this.words = { request: new FirstWords(), response: new FirstWords() };
+    if (guess) this.words = { request: new FirstWords(guess), response: new FirstWords(guess) };
     if (own !== undefined) this.adopt(own);
   }
 

@@ -1,6 +1,7 @@
 import type { Buffer } from 'node:buffer';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import type { Host } from '../host.js';
+import { guessUnder } from '../labels/first-words.js';
 import { ConnectionLabeller } from '../labels/label-stream.js';
 import type { SocketAddress } from './addresses.js';
 import { ByteQueue } from './byte-queue.js';
@@ -148,7 +149,7 @@ export class TcpConnection implements Sender, Probed {
       wireFormats,
       cluster.isTraced,
       own,
-      cluster.rules.firstWordLabels,
+      guessUnder(cluster.rules),
     );
     this.direction = 'response';
     this.state = 'open';

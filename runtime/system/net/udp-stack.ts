@@ -1,7 +1,7 @@
 import type { Buffer } from 'node:buffer';
 import type { Decoded, Packet } from '../../../engine/programs/operating-system.js';
 import type { Device, Host } from '../host.js';
-import { firstWord } from '../labels/first-words.js';
+import { guessUnder } from '../labels/first-words.js';
 import { DATA, labelDatagram } from '../labels/label-datagram.js';
 import type { WireFormat } from '../labels/wire-format.js';
 import {
@@ -73,7 +73,7 @@ export class UdpStack implements Device {
     const { host } = this;
     const [type, sourcePort] = [labelDatagram(bytes), socket.binding!.port];
     const data = toPayload(bytes);
-    const word = type === DATA && host.cluster.rules.firstWordLabels ? firstWord(bytes) : undefined;
+    const word = type === DATA ? guessUnder(host.cluster.rules)?.(bytes) : undefined;
     const decode = (to: Host): { readonly decoded: Decoded } | undefined => {
       const formatAt = (at: number): WireFormat | undefined => to.decoders.get(at) ?? host.decoders.get(at);
       const message = (formatAt(port) ?? formatAt(sourcePort))?.readDatagram!(bytes, formatAt(port) !== undefined);

@@ -1,0 +1,56 @@
+import { getOrInsert } from '../../../collections/maps.js';
+import type { ProbedLine } from '../../../engine/stack-frames.js';
+import { runRepro } from '../../repro/run-repro.js';
+import type { FailingRepro } from '../suspects/suspect.js';
+import type { LibrarySteps } from './library-steps.js';
+
+/** The interest of a line that runs in one step only. A protocol's rules are mostly comparisons of two variables. */
+const WEIGHT = { comparison: 4, write: 2, taken: 1, notTaken: 0.2 } as const;
+
+/** The conditions and assignments that each step of a library has run, from a repetition of the run with probes. */
+export class LibraryLines {
+  private readonly bySteps = new Map<number, Map<string, ProbedLine>>();
+  /** The number of steps that have run each line with the same outcome. */
+  private readonly counts = new Map<string, number>();
+  private hasLibraryFile = false;
+
+  constructor({ scenario, repro, failed, options }: FailingRepro, steps: LibrarySteps) {
+    const onLine = (event: number, line: ProbedLine): void => {
+      if (event <= steps.last) this.add(steps.ownerOf(event).id, line);
+    };
+    const host = { ...options.host, onLine };
+    const { result } = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
+    // Code that reads the text of its own functions may run differently with probes.
+    if (result.digest !== failed.result.digest) this.bySteps.clear();
+  }
+
+  get isEmpty(): boolean {
+    return this.bySteps.size === 0;
+  }
+
+  /** Returns a step's lines, starting with those that set it apart from other steps. Among equals, the latest is first. */
+  of(step: number): ProbedLine[] {
+    const lines = [...(this.bySteps.get(step)?.values() ?? [])].filter(
+      ({ isAdapter }) => !isAdapter || !this.hasLibraryFile,
+    );
+    const scoreOf = (line: ProbedLine): number => weightOf(line) / this.counts.get(keyOf(line))!;
+    return lines.reverse().sort((a, b) => scoreOf(b) - scoreOf(a));
+  }
+
+  private add(step: number, line: ProbedLine): void {
+    const lines = getOrInsert(this.bySteps, step, () => new Map<string, ProbedLine>());
+    const key = keyOf(line);
+    if (!lines.has(key)) this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+    lines.set(key, line);
+    this.hasLibraryFile ||= !line.isAdapter;
+  }
+}
+
+function keyOf({ file, line, outcome }: ProbedLine): string {
+  return `${file}:${line} ${outcome}`;
+}
+
+function weightOf({ comparisons, outcome }: ProbedLine): number {
+  if (outcome === 'write') return WEIGHT.write;
+  return (outcome ? WEIGHT.taken : WEIGHT.notTaken) + comparisons * WEIGHT.comparison;
+}

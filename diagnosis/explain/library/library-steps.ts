@@ -1,0 +1,91 @@
+import { append, groupBy } from '../../../collections/maps.js';
+import type { Role, TraceEvent, TraceLog } from '../../../engine/index.js';
+import { APPLIED_MARK, type AppliedCommand } from '../../../engine/programs/applied-commands.js';
+
+/** The step in which a node became the leader, and the steps that led there. */
+export interface Election {
+  readonly won: TraceEvent;
+  /** The winner's last change of role or term before that. */
+  readonly candidacy: TraceEvent | undefined;
+  /** The deliveries since then that have the same type as the one that won, which is the last of them. */
+  readonly votes: readonly TraceEvent[];
+}
+
+/** The steps of a run as a library sees them: the completion of a file call belongs to the step that made the call. */
+export class LibrarySteps {
+  /** The starts, deliveries and timers, without the folded completions. */
+  readonly all: readonly TraceEvent[];
+  readonly roleChanges: TraceEvent[] = [];
+  readonly elections: Election[] = [];
+  /** For each index, the steps that applied it. */
+  readonly applications = new Map<number, TraceEvent[]>();
+  private readonly owners = new Map<number, TraceEvent>();
+  private readonly completions = new Map<number, TraceEvent[]>();
+  private readonly sends: ReadonlyMap<number, readonly TraceEvent[]>;
+
+  /** @param last the id of the event in which the failure showed */
+  constructor(
+    readonly trace: TraceLog,
+    readonly last: number,
+  ) {
+    const steps = [...trace.events(['start', 'deliver', 'timer'])].filter(({ id }) => id <= last);
+    for (const step of steps) {
+      const owner = isCompletion(step) ? this.ownerOf(step.cause) : step;
+      this.owners.set(step.id, owner);
+      if (owner !== step) append(this.completions, owner.id, step);
+    }
+    this.all = steps.filter((step) => !isCompletion(step));
+    this.sends = groupBy([...trace.events(['send'])], ({ cause }) => cause);
+    this.findElections(steps);
+    for (const { name, body, cause } of trace.events(['mark']))
+      if (name === APPLIED_MARK && cause <= last)
+        append(this.applications, (body as AppliedCommand | undefined)?.index ?? 0, this.ownerOf(cause));
+  }
+
+  ownerOf(id: number): TraceEvent {
+    return this.owners.get(id) ?? this.trace.event(id);
+  }
+
+  /** Returns a step, followed by the completions that fold into it. */
+  partsOf(step: TraceEvent): readonly TraceEvent[] {
+    return [step, ...(this.completions.get(step.id) ?? [])];
+  }
+
+  sentBy({ id }: TraceEvent): readonly TraceEvent[] {
+    return this.sends.get(id) ?? [];
+  }
+
+  /** Returns the step of a node that sent the message of a delivery. */
+  senderOf({ kind, cause, name = '' }: TraceEvent): TraceEvent | undefined {
+    if (kind !== 'deliver' || name.startsWith('request:')) return undefined;
+    return this.owners.get(this.trace.event(cause).cause);
+  }
+
+  /** Returns a step, and up to `count` steps whose messages led to it. */
+  withCauses(step: TraceEvent | undefined, count: number): TraceEvent[] {
+    return step === undefined || count < 0 ? [] : [step, ...this.withCauses(this.senderOf(step), count - 1)];
+  }
+
+  private findElections(steps: readonly TraceEvent[]): void {
+    const roles = new Map<string | null, Role>();
+    for (const { id, node, role } of steps) {
+      const before = roles.get(node);
+      if (role === undefined || (role.name === before?.name && role.term === before.term)) continue;
+      roles.set(node, role);
+      const step = this.ownerOf(id);
+      if (role.name.toLowerCase() === 'leader') {
+        const candidacy = this.roleChanges.findLast((change) => change.node === node);
+        const since = this.all.filter((other) => other.id > (candidacy?.id ?? 0) && other.id <= step.id);
+        const votes = since.filter(
+          (other) => other.kind === 'deliver' && other.node === node && other.name === step.name,
+        );
+        this.elections.push({ won: step, candidacy, votes });
+      }
+      this.roleChanges.push(step);
+    }
+  }
+}
+
+function isCompletion({ kind, name, cause }: TraceEvent): boolean {
+  return kind === 'timer' && cause > 0 && (name === 'io' || name === 'setImmediate');
+}

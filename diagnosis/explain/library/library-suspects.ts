@@ -1,0 +1,62 @@
+import type { TraceEvent } from '../../../engine/index.js';
+import type { ProbedLine } from '../../../engine/stack-frames.js';
+import type { CodePositions } from '../programs/code-positions.js';
+import { occasionOf } from '../suspects/program-suspects.js';
+import { SUSPECTS_MAX, type Suspect } from '../suspects/suspect.js';
+import type { LibraryLines } from './library-lines.js';
+import type { LibrarySteps } from './library-steps.js';
+
+interface Evidence {
+  readonly steps: LibrarySteps;
+  readonly lines: LibraryLines;
+  readonly code: CodePositions;
+  /** The steps that committed the commands in question, with the most important first. */
+  readonly commits: readonly TraceEvent[];
+  /** The key steps, in order of time. */
+  readonly selected: readonly TraceEvent[];
+}
+
+/** Returns the writes that a crash has lost, and then the most distinctive line of each decision behind the failure. */
+export function librarySuspects(evidence: Evidence): Suspect[] {
+  const suspects = lostWrites(evidence);
+  const isNew = ({ file, line }: ProbedLine): boolean =>
+    !suspects.some((known) => known.file === file && known.line === line);
+  for (const step of decisions(evidence)) {
+    const found = evidence.lines.of(step.id).find(isNew);
+    if (found === undefined) continue;
+    const { file, line, outcome } = found;
+    const says = `${outcome === 'write' ? 'changes state' : `is ${outcome}`} when ${step.node} ${occasionOf(step)}`;
+    suspects.push({ file, line, says, event: step.id, isWeak: true });
+  }
+  return suspects.slice(0, SUSPECTS_MAX);
+}
+
+/** A crash may lose a pending write without harm, so only a write whose step has already sent something counts. */
+function lostWrites({ steps, code }: Evidence): Suspect[] {
+  const crashes = [...steps.trace.events(['crash'])].filter(({ id }) => id <= steps.last);
+  const losses = crashes.map(({ id, node }) => {
+    const write = steps.all.findLast((step) => step.id < id && step.node === node && step.statements !== undefined);
+    const [sent] = write === undefined ? [] : steps.sentBy(write);
+    if (sent === undefined) return [];
+    const says = `begins a write that ${node} loses in a crash, after it has sent ${sent.name}`;
+    return (code.uses.get(id) ?? [])
+      .slice(-2)
+      .map(({ use: _, ...position }) => ({ ...position, says, event: sent.cause }));
+  });
+  return losses.findLast((lines) => lines.length > 0) ?? [];
+}
+
+function decisions({ steps, commits, selected }: Evidence): TraceEvent[] {
+  const failing = steps.ownerOf(steps.last);
+  const [latest, previous] = steps.elections.toReversed();
+  if (latest?.won === failing) {
+    // Two majorities share a voter. If these two do not, the winner has miscounted.
+    const earlierVoters = new Set([previous?.won.node, ...(previous?.votes ?? []).map(({ peer }) => peer)]);
+    const repeated = latest.votes.findLast(({ peer }) => earlierVoters.has(peer));
+    const vote = repeated && steps.senderOf(repeated);
+    return vote === undefined ? [failing, failing, failing] : [vote, vote, failing, failing];
+  }
+  const lastStep = selected.findLast(({ kind }) => kind === 'deliver' || kind === 'timer');
+  const vote = latest && previous && steps.senderOf(latest.won);
+  return [commits[0], vote, lastStep, ...selected.toReversed()].filter((step) => step !== undefined);
+}

@@ -1,0 +1,94 @@
+import type { AnyNode } from 'acorn';
+import { running } from '../process/simulated-process.js';
+import { sourcePosition } from '../process/source-positions.js';
+import { Edits, forEachChild, parse } from './syntax-tree.js';
+
+/** The function through which probed code passes the values of its conditions and assignments. */
+export const PROBE = '$sbProbe';
+
+const COMPARISONS = new Set(['<', '<=', '>', '>=', '==', '===', '!=', '!==']);
+/** A file that uses the hooks, sockets or files is an adapter, unless it is a part of a package. */
+const ADAPTER = /\bsplitbrain\??\.\w|['"](node:)?(dgram|net|fs|fs\/promises)['"]/;
+const PACKAGE_NAME = /.*node_modules[\\/]((@[^\\/]+[\\/])?[^\\/]+)/;
+
+/** Pass this function to `process.local`. */
+export function probedFiles(): ProbedFiles {
+  return new ProbedFiles();
+}
+
+/** Selects the files to probe: the program's own, and the packages that they name, but not the dependencies of those. */
+class ProbedFiles {
+  private readonly ownTexts = new Set<string>();
+
+  /** Call this for each file as it is loaded. */
+  admit(file: string, text: string): boolean {
+    const name = PACKAGE_NAME.exec(file)?.[1]?.replace('\\', '/');
+    if (name === undefined) this.ownTexts.add(text);
+    const specifiers = [`'${name}'`, `'${name}/`, `"${name}"`, `"${name}/`];
+    return name === undefined || [...this.ownTexts].some((own) => specifiers.some((quoted) => own.includes(quoted)));
+  }
+}
+
+/**
+ * Makes the functions of a file report their conditions and their assignments to fields. Stack samples cannot find those
+ * lines, because a library with `step` and `ready` has returned by the time that its adapter sends anything.
+ */
+export function withProbes(file: string, text: string, format: 'module' | 'commonjs'): string {
+  const edits = new Edits(text);
+  const visit = (node: AnyNode, isInFunction: boolean): void => {
+    const probed = isInFunction ? probedPartOf(node) : undefined;
+    const isWrite = node.type === 'ExpressionStatement';
+    if (probed) edits.insert(probed.start, ` ${PROBE}(${probed.start},${isWrite},${comparisonsIn(probed)},(`);
+    forEachChild(node, (child) => visit(child, isInFunction || node.type.includes('Function')));
+    if (probed) edits.insert(probed.end, '))');
+  };
+  visit(parse(file, text, format), false);
+  return edits.apply();
+}
+
+function probedPartOf(node: AnyNode): AnyNode | undefined {
+  if (node.type === 'IfStatement') return node.test;
+  if (node.type === 'ExpressionStatement') return changesField(node.expression) ? node.expression : undefined;
+  const value = node.type === 'ReturnStatement' ? node.argument : node.type === 'VariableDeclarator' && node.init;
+  return value && comparisonsIn(value) > 0 ? value : undefined;
+}
+
+function changesField(node: AnyNode): boolean {
+  if (node.type === 'AssignmentExpression') return node.left.type === 'MemberExpression';
+  if (node.type === 'UpdateExpression') return node.argument.type === 'MemberExpression';
+  return node.type === 'CallExpression' && ['assign', 'push', 'splice', 'set', 'add'].includes(nameOf(node.callee));
+}
+
+/** Counts the comparisons of two variables, such as `term > this.term`. One with a constant usually just dispatches. */
+function comparisonsIn(node: AnyNode): number {
+  if (node.type === 'LogicalExpression') return comparisonsIn(node.left) + comparisonsIn(node.right);
+  if (node.type === 'UnaryExpression') return comparisonsIn(node.argument);
+  if (node.type !== 'BinaryExpression' || !COMPARISONS.has(node.operator)) return 0;
+  return Number(!isConstant(node.left) && !isConstant(node.right));
+}
+
+function isConstant(node: AnyNode): boolean {
+  return node.type === 'Literal' || node.type === 'UnaryExpression' || /^([A-Z]|undefined$)/.test(nameOf(node));
+}
+
+function nameOf(node: AnyNode): string {
+  if (node.type === 'MemberExpression') return nameOf(node.property);
+  return node.type === 'Identifier' ? node.name : '';
+}
+
+/** Returns the value of `PROBE` for a file, given its text without the probes. */
+export function probeOf(file: string, text: string): (...args: never[]) => unknown {
+  const isAdapter = !PACKAGE_NAME.test(file) && ADAPTER.test(text);
+  const positions = new Map<number, ReturnType<typeof sourcePosition>>();
+  return (offset: number, isWrite: boolean, comparisons: number, value: unknown) => {
+    if (!positions.has(offset)) {
+      const lines = text.slice(0, offset).split('\n');
+      positions.set(offset, sourcePosition(file, lines.length, lines.at(-1)!.length + 1));
+    }
+    const position = positions.get(offset);
+    const outcome = isWrite ? 'write' : Boolean(value);
+    if (position)
+      running.process?.host.cluster.reportLine?.({ file, line: position.line, isAdapter, comparisons, outcome });
+    return value;
+  };
+}

@@ -28,7 +28,9 @@ test.each([
 
 test.each([THREE, "applied(4, 'c')"])('a restarted node may resume with %s', async (resumed) => {
   const second = `if (Date.now() % 1e6 === 0) applied(1, 'a'); else { ${resumed} }`;
-  const run = await runPair(`${THREE}; ${leader(1)}`, second, { faults: [{ do: 'crash', target: 'n2', at: '1s', for: '1s' }] });
+  const run = await runPair(`${THREE}; ${leader(1)}`, second, {
+    faults: [{ do: 'crash', target: 'n2', at: '1s', for: '1s' }],
+  });
   expect(run.verdict).toBe('ok');
 });
 
@@ -42,7 +44,12 @@ test.each([
 ])('a write that %s', async (_, isKept, property) => {
   const main = `let index = 0;
 splitbrain.serve({ write(args) { if (${isKept}) setTimeout(() => splitbrain.applied(++index, Buffer.from(JSON.stringify(args))), 500); } });`;
-  const script = [1, 2, 3].map((value) => ({ at: `${value}00ms`, client: 'c1', request: 'write', args: { key: 'x', value } }));
+  const script = [1, 2, 3].map((value) => ({
+    at: `${value}00ms`,
+    client: 'c1',
+    request: 'write',
+    args: { key: 'x', value },
+  }));
   const run = await runPrograms(main, { script, define: { requests: ['write'], consensus: ['durability'] } });
   expect(run.violations[0]?.property).toBe(property);
   expect(run.coverage).toContainEqual(expect.objectContaining({ check: 'Acknowledged Writes', reason: null }));

@@ -72,7 +72,9 @@ test('a reply to an earlier incarnation does not answer a new request', async ()
 test('connections keep the order of messages, also of those that arrive before the handler', async () => {
   const received = async (transport: 'connection' | 'datagram') => {
     const handler = 'await new Promise((resolve) => setTimeout(resolve, 100, (number) => console.log(number)))';
-    const run = await exchange("for (let i = 0; i < 9; i++) splitbrain.send('n2', i);", handler, { network: { transport } });
+    const run = await exchange("for (let i = 0; i < 9; i++) splitbrain.send('n2', i);", handler, {
+      network: { transport },
+    });
     return printed(run).join('');
   };
   expect(await received('connection')).toBe('012345678');

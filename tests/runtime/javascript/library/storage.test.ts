@@ -27,7 +27,7 @@ test.each([
 test('a write that a power failure interrupts is kept whole or not at all', async () => {
   const crash = { ...AT_MARK, when: { systemCall: 'fsync', file: 'splitbrain.storage' } } as const;
   const outcomes = new Set<string | undefined>();
-  for (let seed = 1; seed <= 12; seed++)
+  for (let seed = 1; seed <= 30; seed++)
     outcomes.add(printed(await restart('storage.appendSync(1, 2)', [crash], String(seed))).at(-1));
   expect(outcomes).toEqual(new Set(["undefined [ 'new' ]", "undefined [ 1, 2, 'new' ]"]));
 });

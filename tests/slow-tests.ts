@@ -294,6 +294,8 @@ const LONG_RUNNING = [
   'tests/search/self.test.ts',
   'tests/search/strategies.test.ts',
   'tests/search/strategies/phases.test.ts',
+  'tests/search/strategies/short-counterexamples.test.ts',
+  'tests/search/strategies/valid-plans.test.ts',
   'tests/search/swarm-of-parts.test.ts',
   'tests/search/swarm.test.ts',
   'tests/search/twins.test.ts',

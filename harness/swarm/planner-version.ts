@@ -55,6 +55,14 @@ const INTRODUCED_IN = {
   delayedStatements: 5,
   /** After an experiment of `model: self`, the reading requests come before the writing ones. */
   readsFirst: 5,
+  /** Nodes are alike if they run the same code. Otherwise, they are if their names differ only in numbers. */
+  tiersByCode: 6,
+  /** In `phases`, nodes retry unfinished rounds, compete for one round, get their backlogs, and fall far behind. */
+  episodesInPhases: 6,
+  /** After the first seeds, `phases` and `pressure` get a larger part of the portfolio for handlers. */
+  deeperPortfolio: 6,
+  /** A check that needs convergence has final reads by default, on every kind of node. */
+  convergenceReads: 6,
 } satisfies Record<string, PlannerVersion>;
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */

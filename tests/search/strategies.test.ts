@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
 import { familyOf } from '../../engine/faults/fault.js';
@@ -44,35 +43,17 @@ describe('the portfolio', () => {
     expect(Math.max(...crashes)).toBe(1);
   });
 
-  it.each(['sweep', 'repeat', 'outlast', 'barrier', 'pressure', 'phases', 'chaos', 'overtake'])(
-    'has %s, whose plans are valid at any time scale',
-    (strategies) => {
-      const odd = fc.record({
-        until: fc.integer({ min: 1_000, max: 9_999_999 }),
-        beats: fc.integer({ min: 2, max: 12 }),
-        latency: fc.integer({ min: 1, max: 99_999 }),
-      });
-      const isValid = ({ until, beats, latency }) => {
-        const beat = (node) => {
-          node.broadcast({ type: 'Beat' });
-          node.setTimer('beat', Math.floor(until / beats));
-        };
-        const protocol = defineProtocol({ name: 'beats', onStart: beat, onTimer: { beat }, onMessage: { Beat() {} } });
-        const network = { latency: { uniform: [0, latency] } };
-        const scenario = defineScenario({
-          name: 'beats',
-          summary: 'A test.',
-          protocol,
-          nodes: 3,
-          until,
-          network,
-          swarm: { strategies },
-        });
-        return seeds(4).every((seed) => fuzzSeed(scenario, seed, { settings }).verdict === 'ok');
-      };
-      fc.assert(fc.property(odd, isValid), { seed: 1, numRuns: 40, endOnFailure: true });
-    },
-  );
+  it('depends on what the nodes run, and not on their names', () => {
+    const portfolioOf = (nodes: string[], programs: string | Record<string, string> = './main.js') => {
+      const scenario = scenarioOf({ 'main.js': '', 'other.js': '' }, { nodes, define: { programs }, swarm: {} });
+      return seeds(60).map((seed) => strategyOf(scenario, seed).strategy.name);
+    };
+    const ofPeers = portfolioOf(['n1', 'n2', 'n3']);
+    const withIds = { a: 'node main.js --id 1', b: 'node main.js --id 2', c: 'node main.js --id 3' };
+    expect(portfolioOf(['etcd-a', 'etcd-b', 'etcd-c'])).toEqual(ofPeers);
+    expect(portfolioOf(['a', 'b', 'c'], withIds)).toEqual(ofPeers);
+    expect(portfolioOf(['n1', 'n2', 'n3'], { n1: './other.js', 'n*': './main.js' })).not.toEqual(ofPeers);
+  });
 
   it('refuses an unknown name', () => {
     expect(() => strategyOf(genericScenario('raft', { strategies: 'swep' })!, '1')).toThrow('no strategy "swep"');

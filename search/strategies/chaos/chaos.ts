@@ -43,7 +43,7 @@ function clustersOf(scenario: Scenario): Tier[] {
   if (scenario.swarm?.faultsMax !== undefined || scenario.groupSize !== undefined) return [];
   const tiers = tiersOf(scenario);
   const large = tiers.filter(({ nodes }) => nodes.length >= FEW_NODES);
-  // Nodes with names such as a, b and c are a tier each.
+  // The members of a cluster may be a tier each, for example if each has its own main file.
   const isUniform = large.length === 0 && copiesOf(scenario).length === 1 && tiers.length >= FEW_NODES;
   const clusters = isUniform ? [{ ...tiers[0]!, nodes: tiers.flatMap(({ nodes }) => nodes) }] : large;
   return clusters.filter(({ families }) => families.includes('crash') || families.includes('partition'));

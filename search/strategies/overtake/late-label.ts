@@ -27,7 +27,7 @@ export function lateLabel(context: SearchContext, random: PlanRandom): AimedPlan
   const { limit, last } = faultPeriodOf(scenario);
   const { hasProcesses = false, isCostly } = nodeKindOf(scenario.protocol);
   const delayMax = Math.ceil(Math.min(limit / 2, random.logUniform(4 * roundTrip, 16 * roundTrip)));
-  const end = Math.min(last, begin + Math.max(ROUND_TRIPS * roundTrip, hasProcesses ? limit : 0));
+  const end = Math.min(last, begin + Math.max(ROUND_TRIPS * roundTrip, hasProcesses ? Math.floor(limit) : 0));
   const period = { at: begin, for: end - begin - delayMax };
   if (period.for <= 0) return null;
   const fast: Distribution = { uniform: [1, Math.ceil(roundTrip / 100)] };

@@ -26,7 +26,9 @@ export const overtake: Strategy = {
     const hasLeader = takeoverTime(context) !== null;
     const isUsual = turn % 4 !== 3;
     const own = { ...context, turn: isUsual ? turn - Math.floor(turn / 4) : Math.floor(turn / 4) };
-    const [first, second] = isUsual === hasLeader ? [leftBehind, lateLabel] : [lateLabel, leftBehind];
+    const usual = hasLeader ? leftBehind : lateLabel;
+    const rare = hasLeader ? lateLabel : leftBehind;
+    const [first, second] = isUsual ? [usual, rare] : [rare, usual];
     const plan = first(own, random) ?? second(own, random);
     return plan && runAimed(context, plan.faults, plan.end, plan.load);
   },

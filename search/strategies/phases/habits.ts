@@ -1,5 +1,6 @@
 import type { AnyProtocol } from '../../../engine/index.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import type { PlannerRules } from '../../../harness/swarm/planner-version.js';
 
 /**
  * The values from which each walk draws its habits. As in swarm testing, a walk does a few things often and others
@@ -42,10 +43,22 @@ const HABITS = {
   duplicate: [0, 0, 0, 0.2],
 };
 
-export type Habits = Readonly<Record<keyof typeof HABITS, number>>;
+/** The habits of the planner rule `episodesInPhases`. Without that rule, all of them are 0. */
+const EPISODE_HABITS = {
+  /** After a phase, its origin begins rounds that time out, and then tries again with the other nodes. */
+  retry: [0, 0, 0, 0.1],
+  /** After a phase that has completed a round, two of its nodes compete. */
+  contest: [0],
+  /** After a phase, one of its nodes receives the messages that have been held back from it. */
+  backlog: [0, 0, 0, 0.2],
+  /** The number of updates that one bare quorum serves in a row, once in the walk. */
+  streak: [0],
+};
+
+export type Habits = Readonly<Record<keyof typeof HABITS | keyof typeof EPISODE_HABITS, number>>;
 
 /** Habits that work only together, and that independent draws would therefore rarely combine. */
-type Style = Partial<typeof HABITS>;
+type Style = Partial<typeof HABITS & typeof EPISODE_HABITS>;
 
 /** Proposers interrupt each other, and few nodes learn of a decision. */
 const DUELS: Style = {
@@ -107,16 +120,70 @@ const RESTARTS: Style = {
   drift: [0, 0, 0.5],
   mute: [0],
 };
+/** One node begins round after round, and many of them stay undecided. */
+const RETRIES: Style = {
+  followers: [0, 1, 2],
+  opensWithRequest: [0.4, 0.9],
+  request: [0.95],
+  requestsMax: [Infinity],
+  restart: [0, 0, 0.3],
+  everyone: [1],
+  cutLast: [0, 0.3],
+  cut: [0],
+  mute: [0],
+  retry: [0.6, 0.9],
+};
+/** Rivals begin rounds that few nodes hear of in time. Their messages arrive later, among those of the winner. */
+const RIVALS: Style = {
+  followers: [0],
+  opensWithRequest: [0, 0, 0.4],
+  earliest: [0.3, 1],
+  restart: [0, 0, 0.3],
+  late: [0],
+  everyone: [0, 0, 0.3],
+  cutLast: [0, 0.3],
+  mute: [0],
+  retry: [0],
+  contest: [0.9],
+  backlog: [0, 0.3],
+};
+/** Some nodes miss more updates than the others keep in their logs. */
+const SNAPSHOTS: Style = {
+  ...TERMS,
+  followers: [3, 5],
+  request: [0.5, 0.75],
+  late: [0, 0.3],
+  everyone: [1],
+  drift: [0],
+  stale: [0],
+  backlog: [0, 0.3],
+  streak: [25, 110, 260],
+};
 
 /** The protocol's declarations only make some styles more likely. */
-export function drawHabits(random: PlanRandom, { roles, recovered }: AnyProtocol): Habits {
+export function drawHabits(random: PlanRandom, { roles, recovered }: AnyProtocol, rules: PlannerRules): Habits {
+  const episodeStyles: [number, Style][] = [
+    [roles === undefined ? 1.5 : 0.7, RETRIES],
+    [roles === undefined ? 1 : 1.5, RIVALS],
+  ];
   const style = random.weighted<Style>([
     [1, {}],
     [roles === undefined ? 5 : 2, DUELS],
     [roles === undefined ? 1 : 3, TERMS],
     [roles === undefined ? 1 : 3, LAGGARDS],
     [recovered === undefined ? 1.5 : 8, RESTARTS],
+    ...(rules.episodesInPhases ? episodeStyles : []),
   ]);
-  const habits = Object.entries({ ...HABITS, ...style }).map(([name, values]) => [name, random.pick(values)]);
-  return Object.fromEntries(habits) as Habits;
+  return habitsOf(style, random, rules);
+}
+
+/** Draws the habits of a walk that is long enough for a snapshot. */
+export function drawLongHabits(random: PlanRandom, rules: PlannerRules): Habits {
+  return habitsOf(SNAPSHOTS, random, rules);
+}
+
+function habitsOf(style: Style, random: PlanRandom, rules: PlannerRules): Habits {
+  const candidates = { ...HABITS, ...(rules.episodesInPhases && EPISODE_HABITS), ...style };
+  const habits = Object.entries(candidates).map(([name, values]) => [name, random.pick(values)]);
+  return { retry: 0, contest: 0, backlog: 0, streak: 0, ...Object.fromEntries(habits) } as Habits;
 }

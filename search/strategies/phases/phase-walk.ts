@@ -16,6 +16,9 @@ interface Phase {
   readonly messages: WaitingMessage[];
 }
 
+/** Whether a phase is cut short at a random point, or else the first of its rounds that no other node hears. */
+type Cut = boolean | { readonly unheardRound: number };
+
 /**
  * Extends a schedule by random phases. In a phase, one stimulus spreads from its origin, while all other messages are
  * held. Each round reaches one node after another, and only until the origin begins the next round. That is a bare
@@ -34,7 +37,8 @@ export class PhaseWalk {
   private readonly types = new Set<string>();
   private readonly answerTypes = new Set<string>();
   private readonly suspended: Phase[] = [];
-  private readonly eventsMax: number;
+  private eventsMax: number;
+  private streakLeft: number;
   private replies = 0;
   /** The number of phases that remain in the epoch. */
   private left = 0;
@@ -48,6 +52,7 @@ export class PhaseWalk {
     this.stimuli = new Stimuli(schedule, random, this.habits);
     this.order = random.shuffled([...nodes.ids.keys()]);
     this.majority = Math.floor(nodes.count / 2) + 1;
+    this.streakLeft = habits.streak;
     this.eventsMax = kernel.events + EVENTS_MAX;
     clients.onCompletion = ({ type }) => void (this.replies += Number(type === 'ok'));
   }
@@ -83,8 +88,97 @@ export class PhaseWalk {
     if (rounds > 0 || random.chance(0.2)) this.stimuli.isRefused = false;
     // An election that fails, for example, does not begin an epoch.
     else if (opens && this.replies === before.replies && !isCut) [this.order, this.left] = [before.order, 0];
+    if (!isCut && this.replies > before.replies) this.streak(phase.origin);
+    this.playTimeouts(phase.origin, isCut, rounds);
     if (this.mayCrash && random.chance(habits.restart / (isCut ? 1 : 3)))
       this.interrupt(this.suspended.at(-1)?.messages === phase.messages ? phase : null);
+  }
+
+  /**
+   * Lets a bare quorum serve many updates in a row. It may then have compacted its log, so that the other nodes need a
+   * snapshot. These events do not count towards the limit of the walk.
+   */
+  private streak(origin: number): void {
+    if (this.streakLeft === 0 || this.random.chance(0.5)) return;
+    const { kernel } = this.schedule.run.system;
+    const eventsLeft = this.eventsMax - kernel.events;
+    let isServed = true;
+    for (; this.streakLeft > 0 && isServed && this.stimuli.mayRequest; this.streakLeft--) {
+      const { replies } = this;
+      this.spread({ origin, messages: this.stimuli.update(origin) }, false, false, replies);
+      this.eventsMax = kernel.events + eventsLeft;
+      isServed = this.replies > replies;
+    }
+  }
+
+  private playTimeouts(origin: number, wasCut: boolean, rounds: number): void {
+    if (!wasCut && this.follows('retry')) this.retry(origin);
+    if (rounds > 0 && this.follows('contest')) this.contest();
+    if (this.follows('backlog')) this.releaseBacklog();
+  }
+
+  /** Draws nothing for a habit that the walk lacks, so that the seeds of earlier planners keep their schedules. */
+  private follows(habit: keyof Habits): boolean {
+    return this.habits[habit] > 0 && this.random.chance(this.habits[habit]);
+  }
+
+  /**
+   * Lets a node begin rounds that stay undecided, time out, and try again with the nodes that missed them. A timeout
+   * often sends nothing, and only frees the node for the next request. Its own state may then differ from the quorum's,
+   * which shows if it restarts and serves another request.
+   */
+  private retry(origin: number): void {
+    const { random, stimuli } = this;
+    const orRequest = (sent: WaitingMessage[] | null): Phase => {
+      const isSilent = sent === null || !sent.some(({ to }) => this.order.includes(to));
+      return { origin, messages: isSilent && stimuli.mayRequest ? stimuli.request([origin]) : (sent ?? []) };
+    };
+    let phase = orRequest(null);
+    do {
+      this.spread(phase, false, random.chance(0.5) ? { unheardRound: 0 } : true, Infinity);
+      this.order = this.order.toReversed();
+      phase = orRequest(stimuli.timer([origin], false));
+    } while (random.chance(0.25));
+    this.spread(phase, true, false, this.replies);
+    if (this.mayCrash && random.chance(0.5)) this.spread(orRequest(stimuli.restart(origin)), true, false, this.replies);
+  }
+
+  /**
+   * Lets two nodes begin the same round, as in a split vote. Nobody hears the first in time. The second completes that
+   * round, and one of its supporters then receives the messages of both.
+   */
+  private contest(): void {
+    const { random, stimuli } = this;
+    const [leader] = this.order;
+    const round = random.pick([0, 1, 1]);
+    const [loser, winner] = random.shuffled(this.order.slice(0, this.majority)) as [number, number];
+    const others = this.order.filter((node) => node !== loser && node !== winner).toReversed();
+    const begin = (origin: number, rival: number, cut: Cut): void => {
+      // A leader has no reason to compete until it has restarted.
+      const restarts = origin === leader && this.mayCrash && random.chance(0.7);
+      const atStart = restarts ? stimuli.restart(origin) : [];
+      const messages = stimuli.timer([origin], false) ?? (stimuli.mayRequest ? stimuli.request([origin]) : []);
+      this.order = [origin, ...others, rival];
+      this.spread({ origin, messages: [...atStart, ...messages] }, true, cut, Infinity);
+    };
+    begin(loser, winner, { unheardRound: round });
+    begin(winner, loser, random.chance(0.7) && { unheardRound: round + 1 });
+    this.releaseBacklog();
+  }
+
+  /**
+   * Gives one node its held messages, usually after one of its timers has fired. For example, a follower suspects its
+   * leader, then hears from that leader after all, and then gets the request of a candidate that has long lost.
+   */
+  private releaseBacklog(): void {
+    const { random, stimuli, schedule, order } = this;
+    const { sent } = schedule.run;
+    const node = random.pick(random.chance(0.7) ? order.slice(1, this.majority) : order);
+    if (random.chance(0.7)) stimuli.timer([node], false);
+    const before = sent.length;
+    for (const message of stimuli.backlogOf(node)) schedule.deliver(message);
+    if (random.chance(0.5)) return;
+    for (const answer of sent.slice(before)) if (answer.from === node) schedule.deliver(answer);
   }
 
   private get mayCrash(): boolean {
@@ -143,15 +237,13 @@ export class PhaseWalk {
    * @param repliesMax the phase ends once the clients have had more replies than this
    * @returns the number of rounds that the origin has completed
    */
-  private spread({ origin, messages }: Phase, opens: boolean, isCut: boolean, repliesMax: number): number {
+  private spread({ origin, messages }: Phase, opens: boolean, cut: Cut, repliesMax: number): number {
     const { random, habits, schedule } = this;
     const { run, stage } = schedule;
     // The origin may get answers that were meant for its earlier rounds, or for its earlier incarnations.
     if (random.chance(habits.stale)) messages.unshift(...this.stimuli.oldMessagesTo(origin, this.answerTypes));
     const duplicate = stage.isDatagram && stage.allowed.duplicates ? habits.duplicate : 0;
-    // The last round reaches only some nodes, and their answers stay in flight.
-    const lastRound = isCut ? random.pick(opens ? [0, 1, 1, 2, 3] : [0, 0, 0, 1]) : ROUNDS_MAX;
-    const lastReach = random.pick([1, Math.max(2, this.majority - 1), random.integer(2, this.order.length)]);
+    const { lastRound, lastReach } = this.drawEnd(opens, cut);
     let [round, reach] = [0, 1];
     const arrives = ({ from, to, type }: WaitingMessage): boolean => {
       const rank = Math.max(this.order.indexOf(from), this.order.indexOf(to));
@@ -178,6 +270,15 @@ export class PhaseWalk {
     }
     if (round === lastRound && messages.length > 0) this.suspended.push({ origin, messages });
     return round;
+  }
+
+  /** The last round of a phase reaches only some nodes, including its origin, and their answers stay in flight. */
+  private drawEnd(opens: boolean, cut: Cut): { lastRound: number; lastReach: number } {
+    if (typeof cut === 'object') return { lastRound: cut.unheardRound, lastReach: 1 };
+    const { random } = this;
+    const lastRound = cut ? random.pick(opens ? [0, 1, 1, 2, 3] : [0, 0, 0, 1]) : ROUNDS_MAX;
+    const lastReach = random.pick([1, Math.max(2, this.majority - 1), random.integer(2, this.order.length)]);
+    return { lastRound, lastReach };
   }
 
   /** Notes the messages that begin a round. The round may drop those of the last one, and prefer the other nodes. */

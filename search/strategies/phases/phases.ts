@@ -8,13 +8,14 @@ import { withPlan } from '../../../harness/run/plan.js';
 import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { drawEnvironment, withEnvironment } from '../../../harness/swarm/swarm-environment.js';
 import { comparedModes } from '../../../diagnosis/repro/determinism.js';
 import type { FamilyCount } from '../../fuzz/fault-tally.js';
 import { planOf } from '../plan-of.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
-import { drawHabits } from './habits.js';
+import { drawHabits, drawLongHabits } from './habits.js';
 import { PhaseWalk } from './phase-walk.js';
 import { Schedule } from './schedule.js';
 import { allowsPhases, stageOf, type Stage } from './stage.js';
@@ -23,11 +24,16 @@ import { prefixOf } from '../../../harness/script/script-prefix.js';
 
 /** The schedules of one seed together cost about as much as one ordinary run. */
 const SCHEDULES = 6;
+/** One seed in this many ends with a long schedule. It comes last, because a short one gives a shorter repro. */
+const LONG_PERIOD = 4;
 
 /** Short schedules, in which one stimulus at a time spreads within a bare quorum. They check only safety. */
 export const phases: Strategy = {
   name: 'phases',
-  weight: (scenario) => (allowsPhases(scenario) ? 3 : 0),
+  weight(scenario) {
+    if (!allowsPhases(scenario)) return 0;
+    return plannerRulesOf(scenario).deeperPortfolio ? 6 : 3;
+  },
   search(context) {
     const { scenario, seed } = context;
     if (!allowsPhases(scenario)) {
@@ -38,14 +44,18 @@ export const phases: Strategy = {
     const random = new PlanRandom(seed);
     const stage = drawStage(context, random);
     const plan = planOf(scenario, {});
+    const rules = plannerRulesOf(scenario);
+    const hasLongSchedule = rules.episodesInPhases && (context.turn + 1) % LONG_PERIOD === 0;
     const passed: Schedule[] = [];
     while (passed.length < SCHEDULES) {
       const schedule = new Schedule(stage, { seed, ...definedFields(context, ['bug', 'host']) }, announce);
-      new PhaseWalk(schedule, random, drawHabits(random, scenario.protocol)).walk();
+      const isLong = hasLongSchedule && passed.length === SCHEDULES - 1;
+      const habits = isLong ? drawLongHabits(random, rules) : drawHabits(random, scenario.protocol, rules);
+      new PhaseWalk(schedule, random, habits).walk();
       const property = schedule.violated();
       context.reach.take(factsOf(schedule));
       if (property !== undefined) {
-        const run = confirmed(trimmed(schedule, property), property);
+        const run = confirmed(trimmed(schedule, property, isLong), property);
         if (run !== null) return { plan, run, coverage: run.coverage, totals: totalsOf([...passed, schedule]) };
       }
       passed.push(schedule);

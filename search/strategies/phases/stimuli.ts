@@ -1,3 +1,4 @@
+import { groupBy } from '../../../collections/maps.js';
 import { filledIn, mentions } from '../../../engine/clients/template.js';
 import type { WaitingMessage } from '../../../engine/control/held-run.js';
 import { targeted } from '../../../engine/faults/target-key.js';
@@ -62,7 +63,7 @@ export class Stimuli {
   }
 
   /** Offers a request to one node after another, until one does not redirect it. This needs no roles. */
-  request(among: readonly number[]): WaitingMessage[] {
+  request(among: readonly number[], operations = this.operations): WaitingMessage[] {
     const { random, schedule } = this;
     const { clients, nodes } = schedule.run.system;
     const { count = 1, target: policy = 'leader' } = schedule.stage.scenario.clients ?? {};
@@ -71,7 +72,7 @@ export class Stimuli {
     const index = random.pick(idle.length > 0 ? idle : all);
     const client = `c${index + 1}`;
     if (idle.length === 0) this.act({ do: 'give-up', client });
-    const { request, args: template } = random.weighted(this.operations);
+    const { request, args: template } = random.weighted(operations);
     const args = filledIn(template, (variable) => {
       if (variable === '$unique') return ++this.uniques;
       return variable === '$node' ? random.pick(nodes.ids) : variable;
@@ -86,6 +87,12 @@ export class Stimuli {
     this.requestsLeft++;
     this.isRefused = true;
     return [];
+  }
+
+  /** Offers a node a request that carries a new value, if the workload has one. */
+  update(node: number): WaitingMessage[] {
+    const updates = this.operations.filter(([, { args }]) => mentions(args, '$unique'));
+    return this.request([node], updates.length > 0 ? updates : this.operations);
   }
 
   /** Sometimes ends one of the faults that a script has left behind. Returns null otherwise. */
@@ -124,6 +131,15 @@ export class Stimuli {
       schedule.run.sent.filter((one) => one.to === node && schedule.isDeliverable(one) && types.has(one.type)),
       OLD_MAX,
     );
+  }
+
+  /** Returns a recent message of each sender and type that is still on its way to a node, in random order. */
+  backlogOf(node: number): readonly WaitingMessage[] {
+    const { random, schedule } = this;
+    const waiting = schedule.run.sent.filter((message) => message.to === node && schedule.isDeliverable(message));
+    const kinds = groupBy(waiting, ({ from, type }) => `${from} ${type}`).values();
+    const chosen = Array.from(kinds, (alike) => (random.chance(0.7) ? alike.at(-1)! : random.pick(alike)));
+    return random.shuffled(chosen).slice(0, OLD_MAX);
   }
 
   private act(action: HandAction): WaitingMessage[] {

@@ -9,6 +9,7 @@ import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
 import { faultPeriodOf, FEW_NODES, hasOwnTimeline, SMALLER } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { drawEnvironment } from '../../../harness/swarm/swarm-environment.js';
 import { workTimeAmong } from '../../../harness/swarm/time-scales.js';
@@ -25,7 +26,10 @@ import { runLoaded } from '../probes/run-aimed.js';
  */
 export const pressure: Strategy = {
   name: 'pressure',
-  weight: (scenario) => (hasOwnTimeline(scenario) || nodeKindOf(scenario.protocol).hasProcesses === true ? 0 : 4),
+  weight(scenario) {
+    if (hasOwnTimeline(scenario) || nodeKindOf(scenario.protocol).hasProcesses === true) return 0;
+    return plannerRulesOf(scenario).deeperPortfolio ? 8 : 4;
+  },
   search(context) {
     const { scenario, seed, run } = context;
     const { clients, swarm = {} } = scenario;

@@ -120,10 +120,7 @@ function checkElement(
   if (isStable && !isLost) {
     tally.recovered += add.outcome === 'ok' ? 0 : 1;
     tally.latencies.push(missed === undefined ? 0 : missed.invokedAt - (known as Known).time);
-    if (missed === undefined) return;
-    tally.stale++;
-    if (!linearizable) return;
-    findings.add('stale', [add.id, missed.id], () => `${named(add)} already existed, but read ${missed.id} missed it`);
+    if (missed !== undefined) tally.stale++;
   } else if (isLost) {
     findings.add('lost', [add.id, missed.id], () => {
       const { by } = known as Known;
@@ -133,6 +130,8 @@ function checkElement(
       return `${named(add)} ${surely}${last}; it is missing from read ${missed.id}`;
     });
   } else if (known !== undefined && missed === undefined) tally.neverRead++;
+  if (linearizable && missed !== undefined && !isLost)
+    findings.add('stale', [add.id, missed.id], () => `${named(add)} already existed, but read ${missed.id} missed it`);
 }
 
 function notesOf({ latencies, stale, neverRead, recovered }: Tally): string[] {

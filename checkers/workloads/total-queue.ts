@@ -41,7 +41,7 @@ export const totalQueue: Workload = eachKey({
       for (const value of taken) elementOf(value).dequeues.push(operation);
     }
     if (!operations.some((one) => takenBy(one).length > 0)) findings.comparedNothing('no element was dequeued');
-    checkLost(checkElements([...elements.values()], findings), operations, findings);
+    checkLost(checkElements([...elements.values()], findings), operations, findings, options.settledAtUs);
     return findings.result('total-queue', operations.length);
   },
 });
@@ -74,10 +74,15 @@ function checkElements(elements: readonly Element[], findings: WorkloadFindings)
  * Reports missing elements as lost if the queue was found empty. If indeterminate dequeues or drains could account for
  * all missing elements, the verdict is `undecided` instead.
  */
-function checkLost(lost: readonly Operation[], operations: readonly Operation[], findings: WorkloadFindings): void {
+function checkLost(
+  lost: readonly Operation[],
+  operations: readonly Operation[],
+  findings: WorkloadFindings,
+  settledAtUs = -Infinity,
+): void {
   if (lost.length === 0) return;
   const open = operations.filter(({ f, outcome }) => f !== 'enqueue' && outcome === 'unknown');
-  const empty = foundEmpty(operations);
+  const empty = foundEmpty(operations, settledAtUs);
   if (empty === undefined) {
     findings.open = `${lost.length} not dequeued, and the queue was never found empty after the last enqueue`;
   } else if (open.some(({ f }) => f === 'drain') || open.length >= lost.length) {
@@ -95,10 +100,10 @@ function checkLost(lost: readonly Operation[], operations: readonly Operation[],
  * Finds an operation that shows the queue to be empty after the last enqueue: either a drain, or a dequeue that
  * returned nothing.
  */
-function foundEmpty(operations: readonly Operation[]): Operation | undefined {
+function foundEmpty(operations: readonly Operation[], settledAtUs: number): Operation | undefined {
   const end = endOf(operations.filter(({ f }) => f === 'enqueue'));
-  return operations.find(({ f, call, outcome, output, error }) => {
-    if (f === 'enqueue' || call < end) return false;
+  return operations.find(({ f, call, invokedAt, outcome, output, error }) => {
+    if (f === 'enqueue' || call < end || invokedAt < settledAtUs) return false;
     if (outcome === 'ok') return f === 'drain' || output === null;
     return outcome === 'failed' && f === 'dequeue' && (error === undefined || /empty|exhausted/i.test(error));
   });

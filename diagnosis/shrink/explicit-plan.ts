@@ -195,7 +195,9 @@ function planOf(scenario: Scenario, added: Repro, run: ScenarioRun, needsWorkloa
 function finalReadsIn(run: ScenarioRun): FinalReads | false | undefined {
   const { scenario, runtimeVersion } = run;
   const finalReads = finalReadsOf(scenario, runtimeVersion);
-  if (finalReads === undefined) return scenario.finalReads === false ? false : undefined;
+  // A plan names no planner, so it would otherwise gain the reads that an earlier planner omits.
+  const mayGainReads = scenario.finalReads === false || historyCheckOf(scenario)?.divergence !== undefined;
+  if (finalReads === undefined) return mayGainReads ? false : undefined;
   return needsFinalReads(run) && finalReads;
 }
 

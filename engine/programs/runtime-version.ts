@@ -72,6 +72,8 @@ const INTRODUCED_IN = {
   clientsLeaveRefusers: 6,
   /** A JSON message without a `type` of its own is labelled with that of a nested object. */
   nestedTypeLabels: 6,
+  /** Convergence is judged only after a quiet period, which final reads provide by default for handlers too. */
+  quietConvergence: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -36,6 +36,7 @@ export function checkBoundary(
   scenario: Scenario,
   result: RunResult,
   evidence: boolean,
+  needsQuietPeriod: boolean,
 ): BoundaryJudgement[] {
   if (result.parts === undefined) return [];
   const parts = partsOf(scenario);
@@ -46,7 +47,9 @@ export function checkBoundary(
     check === undefined
       ? checkGuaranteed(part, calls, scenario, result, evidence)
       : [...calls.histories()].map(([copy, history]) => {
-          const judgement = withLocation(name, copy, () => checkRunHistory(check, history, result, evidence));
+          const judgement = withLocation(name, copy, () =>
+            checkRunHistory(check, history, result, evidence, needsQuietPeriod),
+          );
           return { part: name, copy, level: check.name, isRequested: true, history, judgement };
         });
   return copies.map((one) =>

@@ -69,6 +69,8 @@ export interface FinishedRun {
   readonly recoveryFrom: Micros;
   /** True if the run finished, or was ended because the system had recovered. */
   readonly isComplete: boolean;
+  /** True if replicas that disagree are a violation only after a quiet period. */
+  readonly needsQuietPeriod: boolean;
   /** If set, the reason why liveness is not required in this run. */
   readonly livenessWaived: string | undefined;
   /** Whether to search for minimal counterexamples. */

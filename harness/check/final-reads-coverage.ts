@@ -4,7 +4,7 @@ import type { RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 import { historyCheckOf } from './history/history-checks.js';
-import { backloggedPart } from './history/run-history.js';
+import { backloggedPart, lacksQuietReads } from './history/run-history.js';
 import type { Stall } from './stalls.js';
 
 /** The coverage of the final reads; see `CheckCoverage`. */
@@ -61,6 +61,8 @@ function missesUpdates({ check, finalReads }: Scenario, { history, finalPhase }:
 /** Returns undefined if the absence of final reads is not worth a mention. */
 function whyAbsent({ check, protocol }: Scenario, result: RunResult): string | undefined {
   const { history, quietSince, struckFaults } = result;
+  if (lacksQuietReads(historyCheckOf({ check }), result))
+    return 'no read followed a quiet period, so replicas that never converge may pass; set finalReads: true';
   if (check === undefined || nodeKindOf(protocol).hasFinalReads !== true || struckFaults.length === 0) return undefined;
   const { names } = historyCheckOf({ check })!.reads;
   // A lock or a generator of ids stores nothing that a read could miss.

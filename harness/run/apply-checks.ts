@@ -4,7 +4,7 @@ import type { RunResult, Violation } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { addedBy, type Added } from './added.js';
 import { runtimeVersionOf } from './runtime-version.js';
-import { beforeFinalReads } from './final-reads.js';
+import { beforeFinalReads, needsQuietPeriod } from './final-reads.js';
 import type { ExploredFindings } from '../check/explored-run.js';
 import { finalReadsStalls } from '../check/final-reads-coverage.js';
 import type { Check, CheckResult, FinishedRun } from '../check/check.js';
@@ -89,6 +89,7 @@ function finishedRun(
     events: watch?.events,
     recoveryFrom: recoveryStart(workload.quietSince, scenario, options),
     isComplete: result.ending === 'finished' || watch?.hasRecovered === true,
+    needsQuietPeriod: options.explored === undefined && needsQuietPeriod(scenario, options.runtimeVersion),
     livenessWaived: explored?.cutShort ?? whyLivenessWaived(scenario, options, workload),
     evidence: options.evidence !== false,
   };

@@ -10,6 +10,7 @@ import { historyCheckOf } from '../check/history/history-checks.js';
 import { hasConverged, waitsForConvergence } from '../check/history/run-history.js';
 import { entryProtocol } from '../schema/parts.js';
 import type { Scenario } from '../schema/scenario.js';
+import { plannerRulesOf } from '../swarm/planner-version.js';
 
 /** Without `settle`, replicas that disagree are read again, with doubling pauses, for at least this long. */
 const CONVERGENCE_MIN: Micros = 30 * US_PER_SECOND;
@@ -20,13 +21,26 @@ export function finalReadsOf(
   scenario: Scenario,
   runtimeVersion: RuntimeVersion | undefined = scenario.runtimeVersion,
 ): FinalReads | undefined {
-  const isDefault = rulesOf(runtimeVersion).finalReads && nodeKindOf(scenario.protocol).hasFinalReads === true;
   const check = historyCheckOf(scenario);
-  const { finalReads = isDefault || check?.isEndToEnd === true } = scenario;
+  const { finalReads = readsByDefault(scenario, runtimeVersion) } = scenario;
   if (finalReads === false) return undefined;
   const asked = (finalReads === true ? {} : finalReads) as Partial<FinalReads>;
   const { operations = check === undefined ? [] : readsOf(check, scenario), target = targetOf(scenario) } = asked;
   return operations.length === 0 ? undefined : { operations, target };
+}
+
+function readsByDefault(scenario: Scenario, runtimeVersion: RuntimeVersion | undefined): boolean {
+  const check = historyCheckOf(scenario);
+  const { hasFinalReads } = nodeKindOf(scenario.protocol);
+  if (check?.isEndToEnd === true) return true;
+  if (hasFinalReads !== undefined) return hasFinalReads && rulesOf(runtimeVersion).finalReads;
+  const needsConvergence = check?.divergence !== undefined && needsQuietPeriod(scenario, runtimeVersion);
+  return needsConvergence && plannerRulesOf(scenario).convergenceReads;
+}
+
+/** True if replicas get time to converge. With manual clocks, the author of the script decides when they have had it. */
+export function needsQuietPeriod(scenario: Scenario, runtimeVersion = scenario.runtimeVersion): boolean {
+  return rulesOf(runtimeVersion).quietConvergence && scenario.clocks?.byHand !== true;
 }
 
 /** Returns the read of a check, if it has one, in the form in which the scenario's clients send it. */

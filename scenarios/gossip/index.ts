@@ -77,6 +77,7 @@ const behindBalancer: SystemDefinition = {
     },
   ],
   check: { consistency: 'eventual', model: 'kv', settle: '2500ms' },
+  finalReads: false,
   availability: 1,
   until: '6s',
 };

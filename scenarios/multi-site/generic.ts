@@ -16,6 +16,7 @@ export const generic = {
     ],
   },
   check: { consistency: 'eventual', model: 'set', settle: '1s' },
+  finalReads: false,
   progress: '2s',
   until: '10s',
 } satisfies Partial<ScenarioInput>;

@@ -34,7 +34,8 @@ const sharedCart = {
   ...twoSites,
   clocks: { offsetMax: 0, driftPpmMax: 0, perNode: { dublin: { offset: '500ms' } } },
   script: [at(200, 'dublin', 'add', cart('milk')), at(500, 'tokyo', 'add', cart('eggs')), ...readBoth(800, 'cart')],
-  check: { consistency: 'eventual', model: 'set' },
+  check: { consistency: 'eventual', model: 'set', settle: '200ms' },
+  finalReads: false,
   until: '1s',
 } satisfies Partial<ScenarioDefinition>;
 

@@ -102,6 +102,7 @@ export const stormyLocal: ScenarioInput = {
     'also has. The reads from any one node therefore never go back in time (strong eventual consistency).',
   options: { ...threeAndTwoWitnesses.options, readMode: 'local' },
   check: { consistency: 'strong-eventual', model: 'kv', settle: '2500ms' },
+  finalReads: false,
 };
 
 export const stormyReplica: ScenarioInput = {
@@ -116,4 +117,5 @@ export const stormyReplica: ScenarioInput = {
   options: { ...threeAndTwoWitnesses.options, readMode: 'replica' },
   clients: { ...readers.clients, target: 'random' },
   check: { consistency: 'eventual', model: 'kv', settle: '2500ms' },
+  finalReads: false,
 };

@@ -268,6 +268,7 @@ export const stormyLocal: ScenarioInput = {
     ...succeedAtAll('3s', 'write'),
   ],
   check: { ...linearizableWithAdministration, consistency: 'eventual', settle: '2500ms' },
+  finalReads: false,
   swarm: {
     late: true,
     requests: transfers,

@@ -1,4 +1,5 @@
 import type { Judgement } from '../../../checkers/index.js';
+import { isEndless } from '../../../engine/faults/fault.js';
 import type { History, Micros, ProcessId, RunResult } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import { busyFraction } from '../load/cpu-load.js';
@@ -13,10 +14,14 @@ const SEARCH_STEPS = { base: 2_000_000, perEvent: 1_000 };
 /** Shorter than the pause before the last round of final reads, so that the cost of earlier rounds does not count. */
 const BACKLOG_PERIOD: Micros = 10 * US_PER_SECOND;
 
+/** Without final reads or `settle`, a read shows divergence only this long after the last update and the last fault. */
+const QUIET_PERIOD: Micros = US_PER_SECOND;
+
 /**
  * Applies a check to one of a run's histories. This is done even if an invariant violation ended the run, because the
  * history may show how the bug affected its callers.
  *
+ * @param needsQuietPeriod see `FinishedRun`
  * @returns null if a check with a model has no operation to examine
  * @throws HistoryError if the history does not fit the check
  */
@@ -25,6 +30,7 @@ export function checkRunHistory(
   whole: History,
   result: RunResult,
   evidence: boolean,
+  needsQuietPeriod = false,
 ): Judgement | null {
   const history = checkedPart(check, whole);
   if (backloggedPart(check, whole, result) !== undefined)
@@ -36,7 +42,24 @@ export function checkRunHistory(
     return check.judge(history, { evidence, settledAt: isOver ? readsFrom! : Infinity });
   const isLimited = !evidence && result.parts !== undefined;
   const stepsMax = isLimited ? SEARCH_STEPS.base + SEARCH_STEPS.perEvent * history.length : undefined;
-  return check.judge(history, { evidence, stepsMax, result });
+  const judgement = check.judge(history, { evidence, stepsMax, result });
+  const hasDiverged = judgement?.breaches.some(({ property }) => property === check.divergence) === true;
+  if (!hasDiverged || !needsQuietPeriod || !waitsForConvergence(check)) return judgement;
+  // The checker has taken the last reads as final, although an update may still have been on its way.
+  const settledAt = quietSince(history, result, check.reads.names) + QUIET_PERIOD;
+  return check.judge(history, { evidence, stepsMax, settledAt });
+}
+
+/** Returns the time after which no update begins and no fault is active; Infinity if a fault has no duration. */
+export function quietSince(history: History, result: RunResult, reads: readonly string[]): Micros {
+  // A final phase ends every fault, whatever its duration.
+  const struckFaults = result.finalPhase === undefined ? result.struckFaults : [];
+  if (struckFaults.some(isEndless)) return Infinity;
+  const lastUpdate = history.findLast(({ type, f }) => type === 'invoke' && !reads.includes(f))?.time ?? 0;
+  return struckFaults.reduce(
+    (last, { at = 0, for: lasts = 0 }) => Math.max(last, at + lasts),
+    Math.max(lastUpdate, result.quietSince),
+  );
 }
 
 /**
@@ -58,6 +81,14 @@ export function backloggedPart(
 /** True if reads may be stale for any length of time, so that final reads are repeated until they agree. */
 export function waitsForConvergence({ divergence, settle }: HistoryCheck): boolean {
   return divergence !== undefined && settle === undefined;
+}
+
+/** True if a check needs convergence, but the workload itself never read after a quiet period. */
+export function lacksQuietReads(check: HistoryCheck | undefined, result: RunResult): boolean {
+  if (check === undefined || !waitsForConvergence(check)) return false;
+  const history = checkedPart(check, result.history);
+  const settledAt = quietSince(history, result, check.reads.names) + QUIET_PERIOD;
+  return !history.some(({ type, time }) => type === 'invoke' && time >= settledAt);
 }
 
 /** True if a check of convergence finds nothing wrong when it takes the reads from `since` on as final. */

@@ -3,12 +3,12 @@ import type { Operation } from '../../../checkers/index.js';
 import { definedFields } from '../../../collections/maps.js';
 import { checkWorkload } from '../../../checkers/verdict/check.js';
 import { workloadNamed, workloads } from '../../../checkers/workloads/registry.js';
-import { isEndless } from '../../../engine/faults/fault.js';
-import type { History, Micros, RunResult } from '../../../engine/index.js';
+import type { History } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
 import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
 import { withBrokenWatch, withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
+import { quietSince } from './run-history.js';
 
 const schema = z.strictObject({
   workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
@@ -59,21 +59,9 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
       corruptions: OWN_CORRUPTIONS[workload.name] ?? ((history) => withoutUpdates(history, isUpdate)),
       judge(history, { settledAt, result }) {
         const deadline =
-          settle === undefined || result === undefined ? undefined : quietSince(history, result) + settle;
+          settle === undefined || result === undefined ? undefined : quietSince(history, result, ['read']) + settle;
         return checkWorkload(history, workload, definedFields({ settledAtUs: settledAt ?? deadline }));
       },
     };
   },
 };
-
-/** Returns the time after which no update begins and no fault is active; Infinity if a fault has no duration. */
-function quietSince(history: History, result: RunResult): Micros {
-  // A final phase ends every fault, whatever its duration.
-  const struckFaults = result.finalPhase === undefined ? result.struckFaults : [];
-  if (struckFaults.some(isEndless)) return Infinity;
-  const lastUpdate = history.findLast(({ type, f }) => type === 'invoke' && f !== 'read')?.time ?? 0;
-  return struckFaults.reduce(
-    (last, { at = 0, for: lasts = 0 }) => Math.max(last, at + lasts),
-    Math.max(lastUpdate, result.quietSince),
-  );
-}

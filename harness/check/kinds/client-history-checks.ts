@@ -23,8 +23,8 @@ export function clientHistoryChecks(scenario: Scenario): Check[] {
   ];
 }
 
-function judge(check: HistoryCheck, { scenario, result, evidence }: FinishedRun): CheckResult {
-  const judgement = checkRunHistory(check, result.history, result, evidence);
+function judge(check: HistoryCheck, { scenario, result, evidence, needsQuietPeriod }: FinishedRun): CheckResult {
+  const judgement = checkRunHistory(check, result.history, result, evidence, needsQuietPeriod);
   const violations = (judgement?.breaches ?? []).map((breach) => asViolation(breach, result.history));
   const reason = whyHistoryUnchecked(judgement, result.history);
   return {

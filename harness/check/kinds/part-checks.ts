@@ -28,9 +28,9 @@ export function partChecks({ parts = {} }: Scenario): Check[] {
 function judge(
   part: string,
   check: HistoryCheck | undefined,
-  { scenario, result, evidence }: FinishedRun,
+  { scenario, result, evidence, needsQuietPeriod }: FinishedRun,
 ): CheckResult {
-  const copies = checkBoundary(part, scenario, result, evidence);
+  const copies = checkBoundary(part, scenario, result, evidence, needsQuietPeriod);
   if (copies.length === 0) return { violations: [], coverage: [] };
   // A part counts as checked if one of its copies was, since a short run may send nothing to some shards.
   const reasons = copies.map(({ judgement, history }) => whyHistoryUnchecked(judgement, history));

@@ -1,6 +1,7 @@
 import { formatPlain } from '../../engine/content/format-plain.js';
 import { clone, invariant, ms, plainEquals, toJson } from '../../engine/index.js';
 import type { AnyProtocol, Invariant, Micros, NodeView, Plain } from '../../engine/index.js';
+import { findStore, isStore, type LabStore } from './find-store.js';
 import { growthOfVariables } from './instances/variables-size.js';
 import { updatesCheck } from './update-checks.js';
 
@@ -12,7 +13,7 @@ export interface StateChecks {
    */
   readonly sizeMax?: number;
   /**
-   * Requires a `store: { version, data }` in each node's volatile or durable state. Stores with the same version must
+   * Requires a store `{ version, data }` in each node's volatile or durable state. Stores with the same version must
    * have the same data, only a restart may lower a version, and all running nodes must end with the same version.
    */
   readonly isReplicated?: boolean;
@@ -25,11 +26,9 @@ export interface StateChecks {
   readonly idleDiskWritesMax?: number;
 }
 
-type Store = { version: number; data: Record<string, Plain> };
-
 interface Replica {
-  durable: { store?: Store };
-  volatile: { store?: Store };
+  durable: { store?: LabStore };
+  volatile: { store?: LabStore };
 }
 
 /** Returns the protocol with an additional invariant for each check. */
@@ -45,13 +44,15 @@ export function withStateChecks(protocol: AnyProtocol, checks: StateChecks): Any
   return { ...protocol, invariants };
 }
 
-const storeOf = (node: NodeView<Replica>): Readonly<Store> | undefined => node.volatile.store ?? node.durable.store;
+/** A replica may keep a tentative copy that is ahead of its store, so the field that the labs name takes precedence. */
+function storeOf(node: NodeView<Replica>): LabStore | undefined {
+  const named: unknown = node.volatile.store ?? node.durable.store;
+  return isStore(named) ? named : findStore(node);
+}
+
 const versionOf = (node: NodeView<Replica>): number => storeOf(node)?.version ?? 0;
 /** Lab 1 does not say where a server keeps its store. */
-const latestVersionOf = ({ durable, volatile }: NodeView<object>): number =>
-  [durable, volatile, ...Object.values(durable), ...Object.values(volatile)]
-    .map((field) => (field as Partial<Store> | null)?.version)
-    .reduce<number>((latest, version) => (typeof version === 'number' ? Math.max(latest, version) : latest), 0);
+const latestVersionOf = (node: NodeView<object>): number | undefined => findStore(node)?.version;
 const jsonOf = (state: Plain): string => JSON.stringify(toJson(state));
 
 /** Raft's State Machine Safety (Figure 3), stated for the state machine so that the log may have any format. */
@@ -62,12 +63,12 @@ const replicasAgree: Invariant<Replica> = invariant({
   isRequired: true,
   memory: () => ({
     checked: new Map<string, number>(),
-    first: new Map<number, { readonly id: string; readonly data: Store['data'] }>(),
+    first: new Map<number, { readonly id: string; readonly data: LabStore['data'] }>(),
   }),
   afterStep({ checked, first }, node) {
     if (!node.up) return void checked.delete(node.id);
     const store = storeOf(node);
-    if (typeof store?.version !== 'number' || typeof store.data !== 'object')
+    if (store === undefined)
       return `${node.id} has no store: expected { version, data } in volatile.store or durable.store`;
     const { version, data } = store;
     const before = checked.get(node.id) ?? -1;
@@ -76,7 +77,7 @@ const replicasAgree: Invariant<Replica> = invariant({
     checked.set(node.id, version);
     const other = first.get(version);
     if (other === undefined)
-      return void first.set(version, { id: node.id, data: clone<object>(data) as Store['data'] });
+      return void first.set(version, { id: node.id, data: clone<object>(data) as LabStore['data'] });
     const key = Object.keys({ ...data, ...other.data }).find((one) => !plainEquals(data[one], other.data[one]));
     if (key === undefined) return null;
     const [own, earlier] = [excerpt(data[key], other.data[key]), excerpt(other.data[key], data[key])];

@@ -16,12 +16,16 @@ import { ModuleInstance, type ObservedStep, type Update } from './instances/modu
  * on a tentative copy of the store, so neither may count as a mistake.
  */
 
-/** Returns the version of the store that a node serves. */
-type VersionOf = (node: NodeView<object>) => number;
+/** Returns the version of the store that a node serves, or undefined if its state has no recognizable store. */
+type VersionOf = (node: NodeView<object>) => number | undefined;
 
 interface NodeUpdate {
   readonly node: string;
   readonly update: Update;
+  /** The request that the node was handling. */
+  readonly request: AnyRequest | undefined;
+  /** The number of earlier crashes. */
+  readonly crashes: number;
 }
 
 interface UpdateMemory {
@@ -34,6 +38,8 @@ interface UpdateMemory {
   /** For each execution of a command, the number of crashes before it. */
   readonly executions: Map<string, readonly number[]>;
   crashes: number;
+  /** The latest execution by a server without a recognizable store. */
+  unconfirmed?: NodeUpdate;
   /** The leader of the highest term, and the highest version that any node had executed before its election. */
   leader: { readonly id: string; readonly term: number; readonly version: number };
 }
@@ -65,12 +71,14 @@ export function updatesCheck(versionOf: VersionOf, isReplicated: boolean): Invar
       if (term > memory.leader.term)
         memory.leader = { id: node.id, term, version: Math.max(0, ...memory.first.keys()) };
       const [before, after] = [memory.versions.get(node.id) ?? 0, versionOf(node)];
+      const executions = updates.map((update) => ({ node: node.id, update, request, crashes: memory.crashes }));
+      if (after === undefined) return noteConfirmed(memory, executions);
       if (after === before) return null;
       memory.versions.set(node.id, after);
       // Only the last execution of a version can have produced the store that the node serves now.
-      for (const [version, update] of new Map(updates.map((one) => [one.version, one]))) {
+      for (const [version, execution] of new Map(executions.map((one) => [one.update.version, one]))) {
         if (version <= before || version > after) continue;
-        const mistake = noteUpdate(memory, { node: node.id, update }, request, isReplicated);
+        const mistake = noteUpdate(memory, execution, isReplicated);
         if (mistake !== null) return mistake;
       }
       return null;
@@ -80,17 +88,27 @@ export function updatesCheck(versionOf: VersionOf, isReplicated: boolean): Invar
   });
 }
 
-function noteUpdate(
-  memory: UpdateMemory,
-  now: NodeUpdate,
-  handled: AnyRequest | undefined,
-  isReplicated: boolean,
-): string | null {
+/**
+ * Follows a store that the server keeps in a form of its own, such as a string of JSON. An execution that gives version 7
+ * may be on a tentative copy, so it counts only if the next execution gives version 8.
+ */
+function noteConfirmed(memory: UpdateMemory, executions: readonly NodeUpdate[]): string | null {
+  for (const execution of executions) {
+    const previous = memory.unconfirmed;
+    memory.unconfirmed = execution;
+    if (previous?.update.version !== execution.update.version - 1) continue;
+    const mistake = noteUpdate(memory, previous, false);
+    if (mistake !== null) return mistake;
+  }
+  return null;
+}
+
+function noteUpdate(memory: UpdateMemory, now: NodeUpdate, isReplicated: boolean): string | null {
   const { version } = now.update;
   const first = memory.first.get(version);
   if (first === undefined) {
     memory.first.set(version, now);
-    return repetition(memory, now.update, handled);
+    return repetition(memory, now);
   }
   return isReplicated && effectOf(first.update) !== effectOf(now.update) ? disagreement(first, now) : null;
 }
@@ -107,9 +125,9 @@ function lostCommit(
   const running = nodes.filter(({ up }) => up);
   const view = running.find(({ id }) => id === leader.id);
   if (view === undefined) return null;
-  const wanted = versionOf(view) + 1;
+  const wanted = (versionOf(view) ?? 0) + 1;
   const missing = first.get(wanted);
-  if (missing === undefined || wanted > leader.version || running.every((node) => versionOf(node) < wanted))
+  if (missing === undefined || wanted > leader.version || running.every((node) => (versionOf(node) ?? 0) < wanted))
     return null;
   const executed = `${missing.node} executed ${commandInWords(missing.update.command)} as its ${nth(wanted)} update`;
   return `a leader lacks a committed update: ${executed}, but ${leader.id}, elected later for term ${leader.term}, never did`;
@@ -124,10 +142,10 @@ function noteRequest({ requests }: UpdateMemory, request: AnyRequest): void {
 }
 
 /** Commands do not identify their requests, so count: three executions for two requests prove a repetition. */
-function repetition(memory: UpdateMemory, update: Update, handled: AnyRequest | undefined): string | null {
+function repetition(memory: UpdateMemory, { update, request: handled, crashes }: NodeUpdate): string | null {
   const command = commandInWords(update.command);
   const earlier = memory.executions.get(command) ?? [];
-  memory.executions.set(command, [...earlier, memory.crashes]);
+  memory.executions.set(command, [...earlier, crashes]);
   const requests = [...(memory.requests.get(command)?.values() ?? [])];
   if (requests.length === 0 || earlier.length < requests.length) return null;
   const isHandled = handled !== undefined && commandInWords(handled) === command;
@@ -135,7 +153,7 @@ function repetition(memory: UpdateMemory, update: Update, handled: AnyRequest | 
     return `a request was executed twice: ${requests.length} requests for ${command} led to ${earlier.length + 1} executions`;
   const session = isHandled ? handled.session : requests[0]!;
   const subject = session === null ? 'a request' : requestName(session);
-  const crash = earlier.at(-1) === memory.crashes ? '' : ', before and after a crash';
+  const crash = earlier.at(-1) === crashes ? '' : ', before and after a crash';
   return `${subject} was executed twice${crash}: ${command}`;
 }
 

@@ -49,6 +49,7 @@ const files: Readonly<Record<string, string>> = {
   'shares/helper.ts': 'let calls = 0;\nexport const count = () => ++calls;\n',
   'writes.ts': greeting(undefined, "import { writeFileSync } from 'node:fs';\nwriteFileSync('class/Ben.ts', '');\n"),
   '=1+1.ts': greeting('throw new Error(\'a "word"\');'),
+  '__MACOSX/._Ben.ts': '',
   'notes.txt': 'To do.',
 };
 
@@ -80,6 +81,7 @@ describe('grade', () => {
     const passed = report.students.filter((student) => student.passed).map(({ name }) => name);
     expect(passed).toEqual(['anna']);
     expect(report.leftOut).toEqual(['notes.txt']);
+    expect(graded('__MACOSX')).toBeUndefined();
   });
 
   it('sorts names in natural order', () => {

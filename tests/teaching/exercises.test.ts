@@ -70,7 +70,8 @@ describe.each([
     for (const goal of goals) expect(firstMiss(goal, idle, 1)).not.toBeNull();
   });
 
-  it('has starter code that runs, and fails every goal', () => {
-    expect(goals.map((goal) => firstMiss(goal, protocolOf(start), 3))).toEqual(goals.map(() => starterViolates));
+  it('has starter code that runs, and fails every goal that asks for more than a small state', () => {
+    const expected = goals.map(({ state = {} }) => (Object.keys(state).join() === 'sizeMax' ? null : starterViolates));
+    expect(goals.map((goal) => firstMiss(goal, protocolOf(start), 3))).toEqual(expected);
   });
 });

@@ -16,6 +16,8 @@ export interface StudentFiles {
 }
 
 const CODE: readonly string[] = ['.ts', '.mts', '.js', '.mjs'];
+/** macOS adds `__MACOSX` to the ZIP files that it creates. */
+const GENERATED_FOLDERS: readonly string[] = ['node_modules', '__MACOSX'];
 const MAIN_FILES = ['main.go', ...CODE.map((ending) => `server${ending}`)];
 const IN_FOLDER = ['protocol', 'index'].flatMap((name) => CODE.map((ending) => name + ending));
 /** For example, `from 'splitbrain'`. */
@@ -34,7 +36,7 @@ export function studentsIn(folder: string, ours: string): StudentFiles {
   const only = isCode(folder) ? folder : programIn(folder);
   if (only !== undefined) return { students: [{ name: nameOf(resolve(folder)), file: only }], leftOut: [] };
   const names = namesIn(folder).filter(
-    (name) => !name.startsWith('.') && name !== 'node_modules' && resolve(folder, name) !== resolve(ours),
+    (name) => !name.startsWith('.') && !GENERATED_FOLDERS.includes(name) && resolve(folder, name) !== resolve(ours),
   );
   const found = names.filter((name) => isFolder(join(folder, name)) || isCode(name));
   const students = found.map((name): Student => {

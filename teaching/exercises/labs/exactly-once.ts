@@ -3,7 +3,17 @@ import { LAB_SEEDS } from '../goal-seeds.js';
 import { repeated } from '../random-faults.js';
 import type { Faults } from './cluster-faults.js';
 import { SERVER_STARTER } from './starter-code.js';
-import { append, between, linearizable, noClientGivesUp, read, toggles, write } from './workloads.js';
+import {
+  append,
+  between,
+  everyUpdate,
+  linearizable,
+  noClientGivesUp,
+  otherUpdates,
+  read,
+  toggles,
+  write,
+} from './workloads.js';
 
 const SIZE_MAX = 1000;
 
@@ -27,6 +37,14 @@ const firstSecond = { do: 'link', at: 0, for: '1s' } as const;
 const loss = { ...firstSecond, rule: { loss: 0.3 } };
 const lateRequests = { ...firstSecond, to: 'n1', rule: { latency: between(1, 300) } };
 const restarts = { do: 'crash', target: 'n1', for: '5ms', ...repeated(100, 1100, 100) } as const;
+
+/** A repeated write is the subject of other goals, so this scenario does not check the history. */
+const { check: _, ...busyServer } = server([loss], {
+  operations: [write, ...toggles],
+  keys: 2,
+  think: '1ms',
+  stop: '2200ms',
+});
 
 export const exactlyOnce: Exercise = {
   name: 'exactly-once',
@@ -54,12 +72,12 @@ request 7? You will use your answer again in lab 4.`,
   start: SERVER_STARTER,
   seeds: LAB_SEEDS,
   goals: [
-    { says: 'executes a retried request once', state: once, scenario: server([loss]) },
+    { says: 'executes a retried request once', state: once, scenario: server([loss], { operations: everyUpdate }) },
     { says: 'repeats the original result', state: once, scenario: server([loss], { operations: toggles }) },
     {
       says: 'ignores late copies of earlier requests',
       state: once,
-      scenario: server([lateRequests], { operations: toggles }),
+      scenario: server([lateRequests], { operations: [...toggles, ...otherUpdates] }),
     },
     {
       says: 'serves a client that abandoned a request',
@@ -77,7 +95,7 @@ request 7? You will use your answer again in lab 4.`,
     {
       says: 'remembers requests across restarts',
       state: once,
-      scenario: server([loss, lateRequests, restarts], { operations: toggles }),
+      scenario: server([loss, lateRequests, restarts], { operations: [...toggles, ...otherUpdates] }),
     },
     {
       says: 'remembers many clients for a long time',
@@ -95,8 +113,8 @@ request 7? You will use your answer again in lab 4.`,
     },
     {
       says: 'keeps its state small',
-      scenario: server([loss], { operations: [write, read], keys: 2, think: '1ms', stop: '2200ms' }),
-      state: { ...once, sizeMax: SIZE_MAX },
+      scenario: busyServer,
+      state: { sizeMax: SIZE_MAX },
     },
   ],
 };

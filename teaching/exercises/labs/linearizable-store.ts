@@ -5,7 +5,7 @@ import * as faults from './cluster-faults.js';
 import { amended, smallState, underFaults, whileStable } from './cluster-goal.js';
 import { REPLICA_STARTER } from './starter-code.js';
 import { storeProgram } from './store-program.js';
-import { append, noClientGivesUp, read, toggles, write } from './workloads.js';
+import { append, noClientGivesUp, otherUpdates, read, toggles, write } from './workloads.js';
 
 const retrying = { retry: true, attemptTimeout: '150ms', timeout: '3s' };
 const reading = { ...retrying, keys: 1, operations: [append, { ...read, weight: 2 }] };
@@ -38,7 +38,7 @@ a read arrived, and which replies prove that?`,
       'executes a retried request once, whichever node leads',
       3,
       [...faults.lostReplies, ...faults.shortTenures(400, 20)],
-      { ...retrying, keys: 1, operations: toggles },
+      { ...retrying, keys: 1, operations: [...toggles, ...otherUpdates] },
     ),
     amended(
       underFaults(

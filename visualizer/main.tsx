@@ -23,6 +23,7 @@ function ownLesson(page: Document): OwnLesson | null {
 
 /** Returns a script that adds a user's lesson to the built-in ones. */
 function programOf({ file, text }: OwnLesson): string {
+  if (text === undefined) return '';
   return `self.lessons = { ...self.lessons, ${JSON.stringify(file)}: ${JSON.stringify(text)} };`;
 }
 

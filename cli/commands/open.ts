@@ -22,7 +22,7 @@ export function addOpen(program: Command, context: CommandContext, done: (code: 
       'Serves the visualizer on localhost until you press Ctrl-C. Without an argument, it shows the site if ' +
         '`npm run site` has built it, and otherwise the scenario catalogue.',
     )
-    .argument('[run]', 'a scenario (a name or a file), a trace (.jsonl), a repro (.json) or a lesson (.md)')
+    .argument('[run]', 'a scenario (a name or a file), a trace (.jsonl), a repro (.json), a lesson (.md) or `cap`')
     .option('-s, --seed <seed>', 'seed, if the argument is a scenario', seedOption, '1')
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
@@ -31,6 +31,7 @@ export function addOpen(program: Command, context: CommandContext, done: (code: 
       'after',
       `
 Examples:
+  splitbrain open cap
   splitbrain open raft/leader-crash --seed 42
   splitbrain open .splitbrain/raft-leader-crash-counts-votes-not-voters-7.json`,
     )

@@ -1,4 +1,3 @@
-import type { PicturedNode } from '../../engine/index.js';
 import {
   listed,
   receiversOf,
@@ -8,6 +7,7 @@ import {
   type Narration,
   type StepCaption,
 } from '../parts/narration.js';
+import { bullyIdea, isCoordinator } from './idea.js';
 import type { Bully } from './shape.js';
 
 type BullyStep = NarratedStep<Bully>;
@@ -47,13 +47,9 @@ export const bullyNarration: Narration<Bully> = {
     Answer: () => 'I take over',
   },
   facts: ({ id, volatile }) => ({ follows: volatile?.c === id ? null : (volatile?.c ?? null) }),
+  idea: bullyIdea,
   timeouts: { onTimeout: { name: 'waiting for answers' } },
 };
-
-/** Assertion 1 of the paper counts a node as a coordinator as soon as it announces itself, during its reorganization. */
-function isCoordinator({ id, volatile }: PicturedNode<Bully>): boolean {
-  return volatile?.c === id && (volatile.s === 'Normal' || volatile.s === 'Reorganization');
-}
 
 function electionCaption(step: BullyStep): StepCaption {
   const { id, marks, message, before, sent, nodes } = step;

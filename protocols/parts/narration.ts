@@ -5,12 +5,14 @@ import type {
   NarratedStep,
   NodeFacts,
   PicturedNode,
+  Plain,
   ProtocolNarration,
   ReceivedMessage,
   RunningNode,
   StepCaption,
   TimerName,
 } from '../../engine/index.js';
+import type { Idea } from './idea.js';
 import { showValue } from './values.js';
 
 export type { NarratedStep, StepCaption };
@@ -30,6 +32,11 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
   readonly toleratesByzantine?: boolean;
   /** The role to show on the Stage, if it differs from the protocol's own. */
   shownRole?(node: PicturedNode<P>): string | undefined;
+  /** For each shown role, a drawing to put in the node in place of an abstract shape. */
+  readonly emblems?: Readonly<Record<string, Emblem>>;
+  readonly idea?: Idea<P>;
+  /** For a key-value store, the value of a key in a node's copy of the data, or undefined if it has none. */
+  storedValue?(node: PicturedNode<P>, key: string): Plain;
   /** True if the facts make the rows of the figure unnecessary on the Stage. */
   readonly hidesRows?: boolean;
   /**
@@ -86,6 +93,12 @@ export interface LastingFaults {
 export interface FactTable {
   readonly title: string;
   readonly columns: Readonly<Record<string, NodeFacts>>;
+}
+
+export interface Emblem {
+  /** An SVG path, within 16 units of the origin. */
+  readonly path: string;
+  readonly tone: 'neutral' | 'active' | 'passive';
 }
 
 /** The label of a message that says no. */

@@ -2,6 +2,7 @@ import { sameBallot, showBallot } from '../parts/ballot.js';
 import { listed, majorityTally, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
 import { showValue } from '../parts/values.js';
 import { paxosConclusion } from './conclusion.js';
+import { paxosIdea } from './idea.js';
 import type { Paxos } from './shape.js';
 
 type PaxosStep = NarratedStep<Paxos>;
@@ -28,6 +29,7 @@ export const paxosNarration: Narration<Paxos> = {
     accepted: acceptor.maxVBal && `${showValue(acceptor.maxVal)} in ${showBallot(acceptor.maxVBal)}`,
     learned: outcome === null ? null : showValue(outcome),
   }),
+  idea: paxosIdea,
   hidesRows: true,
   timeouts: { retry: { name: 'retry timeout' } },
   tally({ volatile: { phase, ballot, promises, votes } }, { nodes, inbox }) {

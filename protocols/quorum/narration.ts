@@ -1,4 +1,3 @@
-import type { DeepReadonly } from '../../engine/index.js';
 import {
   listed,
   receiversOf,
@@ -8,7 +7,9 @@ import {
   type StepCaption,
 } from '../parts/narration.js';
 import { showValue } from '../parts/values.js';
-import type { QuorumOperation, Quorum, Versions } from './shape.js';
+import { quorumIdea } from './idea.js';
+import { answeredIn, begunIn, respondents, storedText } from './quorum-sets.js';
+import type { Quorum } from './shape.js';
 
 type QuorumStep = NarratedStep<Quorum>;
 
@@ -53,6 +54,11 @@ export const quorumNarration: Narration<Quorum> = {
       store.size > 2 ? `${store.size} keys` : [...store].map(([key, versions]) => storedText(key, versions)).join(' '),
     'hints for': [...hints.keys()].join(' '),
   }),
+  idea: quorumIdea,
+  storedValue({ durable: { store, hints } }, key) {
+    const copies = [store, ...hints.values()].flatMap((data) => data.get(key) ?? []);
+    return copies.toSorted((a, b) => a.timestamp - b.timestamp).at(-1)?.value;
+  },
   timeouts: { request: { name: 'request timeout' } },
   tally({ volatile: { operations } }) {
     const operation = [...operations.values()].at(-1);
@@ -68,22 +74,15 @@ export const quorumNarration: Narration<Quorum> = {
   },
 };
 
-function respondents(operation: DeepReadonly<QuorumOperation>): readonly string[] {
-  return 'replies' in operation ? [...operation.replies.keys()] : operation.acknowledged;
-}
-
-function storedText(key: string, versions: DeepReadonly<Versions>): string {
-  return versions.length === 0 ? `no ${key}` : `${key}=${versions.map(({ value }) => showValue(value)).join(' | ')}`;
-}
-
 /** Describes the step in which a coordinator has heard from enough replicas, and answers its client. */
-function answerCaption({ id, before, after, message }: QuorumStep): StepCaption {
-  const { begun, answered } = after.volatile;
-  if (answered === null || answered.ref === before.volatile?.answered?.ref) return undefined;
+function answerCaption(step: QuorumStep): StepCaption {
+  const { id, before, after } = step;
+  const answered = answeredIn(step);
+  if (answered === null) return undefined;
   const { ref, key, needed, versions } = answered;
   const operation = before.volatile?.operations.get(ref);
-  const from = listed([...(operation ? respondents(operation) : []), message?.sender ?? id]);
-  const isRead = operation ? 'replies' in operation : begun?.version === null;
+  const from = listed(answered.quorum);
+  const isRead = operation ? 'replies' in operation : after.volatile.begun?.version === null;
   if (!isRead)
     return `W = ${needed} is reached: ${storedText(key, versions)} is on ${from}, so ${id} confirms the write`;
   const result =
@@ -94,9 +93,9 @@ function answerCaption({ id, before, after, message }: QuorumStep): StepCaption 
 }
 
 function coordinatorCaption(step: QuorumStep): StepCaption {
-  const { id, before, after, marks } = step;
-  const { begun } = after.volatile;
-  if (begun !== null && begun.ref !== before.volatile?.begun?.ref) {
+  const { id, marks } = step;
+  const begun = begunIn(step);
+  if (begun !== null) {
     const { key, needed, version } = begun;
     return version === null
       ? `${id} asks ${receiversOf(step, 'Fetch')} for ${key}, and waits for R = ${needed} of them`

@@ -51,6 +51,7 @@ export const raftNarration: Narration<Raft> = {
       );
     return role === 'leader' ? { title: `leader ${id}`, columns: Object.fromEntries(followers) } : null;
   },
+  storedValue: ({ volatile }, key) => volatile?.machine.data.get(key),
   timeouts: { election: ELECTION_TIMEOUT },
   tally(node, { inbox }) {
     const { role, votes, preVoteAskedAt } = node.volatile;

@@ -1,5 +1,10 @@
 import type { NarratedStep, Narration, StepCaption } from '../parts/narration.js';
+import { messengerName, twoGeneralsIdea } from './idea.js';
 import type { TwoGenerals } from './protocol.js';
+
+const TENT = 'M-16 12L0-14L16 12ZM-5 12L0 2L5 12';
+const CROSSED_SWORDS = 'M-13 13L14-14M13 13L-14-14M-13 3L-3 13M13 3L3 13';
+const FLAG = 'M-10 14V-14M-10-13H14L8-6L14 1H-10';
 
 export const twoGeneralsNarration: Narration<TwoGenerals> = {
   caption: (step) => (step.timer === 'dawn' ? dawnCaption(step) : messengerCaption(step)),
@@ -19,12 +24,18 @@ export const twoGeneralsNarration: Narration<TwoGenerals> = {
   lessons: { 'coordinated attack': 'More messengers would not help, because the last one can always be lost' },
   labels: { Messenger: ({ number }) => (number === 0 ? 'attack at dawn' : `acknowledgement ${number}`) },
   facts: ({ volatile }) => ({ heard: volatile && heardText(volatile.heard) }),
+  idea: twoGeneralsIdea,
+  shownRole: ({ volatile }) => (volatile?.plan ? `${volatile.plan}s` : 'in camp'),
+  emblems: {
+    'in camp': { path: TENT, tone: 'neutral' },
+    attacks: { path: CROSSED_SWORDS, tone: 'active' },
+    retreats: { path: FLAG, tone: 'passive' },
+  },
   timeouts: { dawn: { name: 'time until dawn' } },
 };
 
 function heardText(heard: number | null): string {
-  if (heard === null) return 'nothing';
-  return heard === 0 ? 'the plan' : `ack ${heard}`;
+  return heard === null ? 'nothing' : messengerName(heard);
 }
 
 function messengerCaption({ id, message, sent: [next], before, after }: NarratedStep<TwoGenerals>): StepCaption {

@@ -9,6 +9,7 @@ import {
   type StepCaption,
 } from '../parts/narration.js';
 import { showValue } from '../parts/values.js';
+import { twoPhaseCommitIdea } from './idea.js';
 import type { LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 type CommitStep = NarratedStep<TwoPhaseCommit>;
@@ -69,6 +70,7 @@ export const twoPhaseCommitNarration: Narration<TwoPhaseCommit> = {
     return { txn: txn ?? null, phase: PHASES[record?.state ?? decided?.name ?? ''] ?? 'idle' };
   },
   idleRole: { name: 'participant', after: { 'request:begin': 'coordinator', VoteReq: 'participant' } },
+  idea: twoPhaseCommitIdea,
   hidesRows: true,
   // The one timer also deletes finished transactions, so its name has to fit both uses.
   timeouts: { timeout: { name: 'timeout' } },

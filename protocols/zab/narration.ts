@@ -2,6 +2,7 @@ import { commandText } from '../parts/figure.js';
 import { majorityTally, receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
 import { zabConclusion } from './conclusion.js';
 import type { Txn } from './history.js';
+import { zabIdea } from './idea.js';
 import type { Zab } from './shape.js';
 import { showZxid } from './zxid.js';
 
@@ -34,6 +35,7 @@ export const zabNarration: Narration<Zab> = {
     'votes for': volatile?.state === 'looking' ? (volatile.vote?.leader ?? null) : null,
     phase: volatile?.state === 'looking' || volatile?.phase === 'broadcast' ? null : (volatile?.phase ?? null),
   }),
+  idea: zabIdea,
   timeouts: { finalize: { name: 'waiting for a better vote' } },
   tally({ id, volatile: { state, phase, vote, recvset, promised, learners, proposals } }, { nodes }) {
     const tally = (name: string, granted: readonly string[]) =>

@@ -109,10 +109,10 @@ export function* embedLongRun(pageHtml: string, record: LongRecord, pack?: Pack)
   yield close + page.slice(place.index + element.length);
 }
 
-/** A user-written lesson file. */
+/** The lesson with which a page opens: a user's file with its text, or the name of a built-in lesson. */
 export interface OwnLesson {
   readonly file: string;
-  readonly text: string;
+  readonly text?: string;
 }
 
 /** The `id` of the HTML element that contains the lesson. */

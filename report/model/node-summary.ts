@@ -3,7 +3,7 @@
  */
 import { isRecord } from '../../collections/objects.js';
 import type { Micros, NodeFacts, Role, RunningNode, TraceEvent } from '../../engine/index.js';
-import type { FactTable, Tally } from '../../protocols/parts/narration.js';
+import type { Emblem, FactTable, Tally } from '../../protocols/parts/narration.js';
 import { wholeValue } from '../../diagnosis/explain/words.js';
 import { firstAbove } from './interval-index.js';
 import { narratedFacts } from './captions/narration-input.js';
@@ -67,6 +67,11 @@ export function shownRole(model: RunModel, node: string, recorded: Role | null, 
     if (kind === 'deliver' && Object.hasOwn(idleRole.after, name)) return { name: idleRole.after[name]! };
   }
   return recorded;
+}
+
+export function nodeEmblem(model: RunModel, node: string, role: Role | null): Emblem | undefined {
+  const { emblems = {} } = narrationOf(model, node);
+  return role !== null && Object.hasOwn(emblems, role.name) ? emblems[role.name] : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { isRecord } from '../../collections/objects.js';
 import type { Plain, TraceEvent } from '../../engine/index.js';
+import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { describeEvent } from './sentences.js';
 
 /**
@@ -10,6 +11,7 @@ import { describeEvent } from './sentences.js';
  */
 export type EventPredicate = (event: TraceEvent, content: Plain) => boolean;
 
+const CLIENT_NAME = /^c\d+$/;
 const COMPARISON = /^([\w.-]+)(:|=|>=|<=|>|<)(.+)$/;
 
 /** Parses a search query. Returns null if the query is blank. */
@@ -48,10 +50,17 @@ const SYNONYMS: Readonly<Partial<Record<TraceEvent['kind'], string>>> = {
   violation: 'broken',
 };
 
-function synonymsOf({ kind, name, place }: TraceEvent): string {
+function synonymsOf(event: TraceEvent): string {
+  const { kind, name, place } = event;
   if (kind === 'drop') return place === 'sending' ? 'lost at sending' : 'lost at delivery';
-  if (kind === 'fault') return name === 'end' ? 'over:' : name === 'skipped' ? 'not done:' : '';
+  if (kind === 'fault') return name === 'end' ? 'over:' : name === 'skipped' ? 'not done:' : sidesWithoutClients(event);
   return SYNONYMS[kind] ?? '';
+}
+
+/** A drawn line also divides the clients, so the search `{n1 n2}` must find the side `{n1 n2 c1}`. */
+function sidesWithoutClients(event: TraceEvent): string {
+  const { groups = [] } = faultNoteOf(event);
+  return groups.map((group) => `{${group.filter((name) => !CLIENT_NAME.test(name)).join(' ')}}`).join(' ');
 }
 
 function compare(sign: string, value: string): (found: unknown) => boolean {

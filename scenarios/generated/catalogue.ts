@@ -56,6 +56,7 @@ import { scenarios as byzantineGenerals } from '../byzantine-generals/index.js';
 import { scenarios as pbft } from '../pbft/index.js';
 import { scenarios as outages } from '../outages/index.js';
 import { scenarios as compare } from '../compare/index.js';
+import { scenarios as cap } from '../cap/index.js';
 
 export const definitions: readonly (ScenarioDefinition | SystemDefinition | Experiment)[] = [
   ...raft,
@@ -112,4 +113,5 @@ export const definitions: readonly (ScenarioDefinition | SystemDefinition | Expe
   ...pbft,
   ...outages,
   ...compare,
+  ...cap,
 ];

@@ -58,4 +58,5 @@ export const loaders = new Map<string, () => Promise<{ readonly scenarios: typeo
   ['pbft', () => import('../pbft/index.js')],
   ['outages', () => import('../outages/index.js')],
   ['compare', () => import('../compare/index.js')],
+  ['cap', () => import('../cap/index.js')],
 ]);

@@ -38,7 +38,10 @@ export interface ListedLesson {
   readonly text: string;
 }
 
-const TOPICS = [{ name: 'outages', summary: 'Published outages of real systems, each with a fix.' }];
+const TOPICS = [
+  { name: 'cap', summary: 'Consistency or availability: two stores under the same partition.' },
+  { name: 'outages', summary: 'Published outages of real systems, each with a fix.' },
+];
 
 export function catalogueOverview(lessons: readonly Lesson[]): CatalogueOverview {
   const names = new Set(definitions.map(({ name }) => name));

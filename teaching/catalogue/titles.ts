@@ -3,6 +3,7 @@ const GROUP_TITLES: Readonly<Record<string, string>> = {
   abd: 'ABD registers',
   'app-server': 'Application server',
   'b-tree': 'B-tree',
+  cap: 'CAP theorem',
   cdn: 'Content delivery network',
   'chang-roberts': 'Chang–Roberts',
   'flood-max': 'FloodMax',
@@ -76,6 +77,18 @@ export function groupTitle(name: string): string {
 export function scenarioTitle(name: string): string {
   // A name may have a further level, as in `zab/zookeeper/catch-up`.
   return name.split('/').slice(1).map(titleOf).join(': ');
+}
+
+/** Returns the title of a run: `Raft: Happy path` for `raft/happy-path`. A user's scenario keeps its name. */
+export function runTitle({
+  scenario,
+  file,
+}: {
+  readonly scenario: string;
+  readonly file?: string | undefined;
+}): string {
+  const [group = '', own] = scenario.split('/');
+  return file !== undefined || own === undefined ? scenario : `${groupTitle(group)}: ${scenarioTitle(scenario)}`;
 }
 
 function titleOf(own: string): string {

@@ -12,7 +12,7 @@ export interface Lesson {
 }
 
 /** The panels that a step can focus on. A step can also focus on nodes. */
-export const PANELS: readonly string[] = ['cluster', 'logs', 'messages', 'clients', 'load', 'state', 'event'];
+export const PANELS: readonly string[] = ['cluster', 'logs', 'idea', 'messages', 'clients', 'load', 'state', 'event'];
 
 export interface LessonStep {
   readonly title: string;
@@ -51,7 +51,7 @@ export interface Check {
   readonly after: readonly string[];
   /** Events that must not precede the action. */
   readonly before: readonly string[];
-  /** Events that must follow the intervention, in this order. Playback pauses at the last one. */
+  /** Events that must follow the intervention, in this order. */
   readonly then: readonly string[];
   /** Events that must follow those of `then`, in this order. */
   readonly later: readonly string[];

@@ -10,7 +10,7 @@ const check = z.strictObject({
   hand: text.optional().describe('An older name for `action`'),
   after: oneOrMore.optional().describe('Searches for events that must precede the action'),
   before: oneOrMore.optional().describe('Searches for events that must not precede the action'),
-  then: oneOrMore.optional().describe('Searches for events that must follow in order; playback pauses at the last'),
+  then: oneOrMore.optional().describe('Searches for events that must follow in order'),
   later: oneOrMore.optional().describe('Searches for events that must follow those of `then` in order'),
   never: oneOrMore.optional().describe('Searches for events that must not follow'),
   verdict: z.enum(['ok', 'violation', 'undecided']).optional(),

@@ -14,7 +14,7 @@ export interface Attempt {
   readonly fork: (Intervention & { readonly from: Attempt }) | null;
 }
 
-/** The state of a task in one run. `resultAt` is the index of the event that shows the result, if the check has one. */
+/** The state of a task in one run. `resultAt` is the index of the last event that the check asks for, if any. */
 export type TaskProgress =
   | { readonly state: 'done'; readonly resultAt: number | null }
   | { readonly state: 'untried' | 'early' | 'late' | 'unmet' };
@@ -49,7 +49,7 @@ function progressAfter(check: Check, { record }: Attempt, actedAt: number, chang
   const sequence = matchesInOrder(events, [...check.then, ...check.later], changedEvents);
   const hasVerdict = check.verdict === undefined || check.verdict === footer.verdict;
   if (sequence === null || !hasVerdict || check.never.some(follows)) return { state: 'unmet' };
-  return { state: 'done', resultAt: sequence[check.then.length - 1] ?? null };
+  return { state: 'done', resultAt: sequence.at(-1) ?? null };
 }
 
 /** Returns the index of one event for each query, in order and starting at `from`, or null if one is missing. */

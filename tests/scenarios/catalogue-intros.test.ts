@@ -11,6 +11,7 @@ const FLIGHTS_MAX = 14;
 
 /** The events that make each scenario's point, in order. */
 const STORIES: Readonly<Record<string, readonly string[]>> = {
+  'cap/intro': ['c1 completes write x 1', 'c2 completes write x 2'],
   'raft/intro': ['n1: became-candidate {term: 1}', 'n1: became-leader {term: 1}', 'c1 completes write x 1'],
   'paxos/intro': [
     'n1: began-ballot {number: 1}',
@@ -56,7 +57,7 @@ describe('introductory scenarios', () => {
     }
   });
 
-  it.each(Object.keys(STORIES).filter((name) => !name.includes('generals')))('%s runs at other sizes', (name) => {
+  it.each(Object.keys(STORIES).filter((name) => !/generals|^cap/.test(name)))('%s runs at other sizes', (name) => {
     for (const nodes of ['3', '4', '7']) expect(run(name, { nodes, until: '1s' }).verdict, nodes).toBe('ok');
   });
 

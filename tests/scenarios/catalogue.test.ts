@@ -52,7 +52,7 @@ describe('the catalogue', () => {
     const names = catalogue.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     // Comparisons across stores and outages have their own prefixes.
-    const own = catalogue.filter(({ name }) => !/^(compare|outages)\//.test(name));
+    const own = catalogue.filter(({ name }) => !/^(cap|compare|outages)\//.test(name));
     for (const { name, protocol } of own) expect(name.startsWith(`${protocol.name}/`), name).toBe(true);
   });
 

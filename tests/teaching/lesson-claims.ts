@@ -26,8 +26,8 @@ export const CLAIMS: Readonly<Record<string, Readonly<Record<number, Claim>>>> =
       solved: [
         'c1 completes write x 17',
         'c1 completes write x 50',
-        'no n4 receives AppendEntries',
-        'no n5 receives AppendEntries',
+        'no n2 receives AppendEntries',
+        'no n3 receives AppendEntries',
       ],
     },
     3: {
@@ -180,20 +180,14 @@ export const CLAIMS: Readonly<Record<string, Readonly<Record<number, Claim>>>> =
     },
   },
   cap: {
-    1: { roles: { n1: 'leader' }, solved: ['n3: became-leader', 'n3 sends reply:ok', 'no n1 sends reply:ok'] },
-    2: {
-      facts: { n1: 'has x=milk, bread', n3: 'has x=milk' },
-      later: ['c2 sends request:put to n3', 'c2 completes put'],
+    1: {
+      after: ['c1 completes write x 1', 'no partition'],
+      solved: ['c2 completes write x 2', 'c1 completes read x 1'],
     },
-    3: {
-      cells: { n1: 'x=milk, bread!', n3: 'x=milk, eggs!' },
-      solved: [
-        'n3: siblings',
-        'c1 completes get x {values: ["milk, bread"]',
-        'c3 completes get x {values: ["milk, bread", "milk,',
-        'c3 completes put x milk, bread, eggs',
-      ],
-    },
+    2: { after: ['c1 completes read x 1'], later: ['n2: kept-hint', 'c1 completes write x 3'] },
+    3: { facts: { n1: 'has x=3', n3: 'has x=2' }, solved: ['c2 completes read x 3'] },
+    4: { after: ['c1 completes read x 1'] },
+    5: { after: ['c1 completes write x 1'], later: ['no invokes', 'no partition'] },
   },
   quorums: {
     1: { cells: { n1: 'x=1!', n2: 'x=1!', n3: 'x=1!' } },

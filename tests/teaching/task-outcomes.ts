@@ -59,7 +59,7 @@ export const OUTCOMES: Readonly<Record<string, (run: ClickedRun) => boolean>> = 
     atEnd.roleOf('n5') === 'leader' &&
     violations.includes('one coordinator'),
   'why-majorities 2': ({ succeeded, since }) =>
-    succeeded.length > 0 && ['n4', 'n5'].every((id) => received(since, 'AppendEntries', id).length === 0),
+    succeeded.length > 0 && ['n2', 'n3'].every((id) => received(since, 'AppendEntries', id).length === 0),
   'why-majorities 3': ({ atEnd }) => atEnd.roleOf('n1') === 'leader' && leaders(atEnd, 'n3', 'n4', 'n5').length === 1,
   'why-majorities 4': ({ succeeded, since }) => succeeded.length === 0 && since.some(({ kind }) => kind === 'info'),
   'an-election 6': ({ atClick, atEnd }) =>
@@ -103,12 +103,8 @@ export const OUTCOMES: Readonly<Record<string, (run: ClickedRun) => boolean>> = 
     const wasReplaced = atClick.roleOf('n1') === 'leader' && received(paused, 'Mount', 'storage').length > 0;
     return wasReplaced && has(since, 'stepped-down', 'n1') && violations.length === 0;
   },
-  'cap 1': ({ atEnd, since }) =>
-    atEnd.roleOf('n1') === 'leader' &&
-    !has(since, 'reply:ok', 'n1') &&
-    leaders(atEnd, 'n2', 'n3').some((id) => has(since, 'reply:ok', id)),
-  'cap 3': ({ since, succeeded }) =>
-    has(since, 'siblings', 'n3') && succeeded.some(({ value }) => value === 'milk, bread, eggs'),
+  'cap 1': ({ history }) => history.find(({ type, f }) => type === 'ok' && f === 'read')?.value === 1,
+  'cap 3': (run) => named(run.earlier, 'write').filter(({ kind }) => kind === 'ok').length === 3 && lastRead(run) === 3,
   'quorums 3': ({ earlier, succeeded }) =>
     named(earlier, 'write').filter(({ kind }) => kind === 'ok').length >= 2 &&
     succeeded.some(({ f, value }) => f === 'read' && value === 1),

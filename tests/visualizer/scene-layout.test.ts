@@ -7,8 +7,15 @@ import { scenarioNamed } from '../../scenarios/index.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { areLoads, isLayoutOf } from '../../visualizer/source/read-parts.js';
 import { connectivityOf, type Connectivity } from '../../visualizer/stage/scene/layout/connectivity.js';
-import { flightsAt } from '../../visualizer/stage/scene/layout/flights.js';
-import { contains, distance, inset, overlaps, type Box } from '../../visualizer/stage/scene/layout/geometry.js';
+import { flightsAt, fractionOf, type Flight } from '../../visualizer/stage/scene/layout/flights.js';
+import {
+  contains,
+  distance,
+  distanceTo,
+  inset,
+  overlaps,
+  type Box,
+} from '../../visualizer/stage/scene/layout/geometry.js';
 import { placeLabels, type Label } from '../../visualizer/stage/scene/layout/labels.js';
 import { routeBetween } from '../../visualizer/stage/scene/layout/routes.js';
 import {
@@ -142,9 +149,9 @@ describe('the layout of a scene', () => {
   });
 
   it('routes a message around a node that is in its way', () => {
-    const { places } = layOutScene({ ...peers(4, 0), front: ['n1'] }, [], PROJECTOR);
-    const middle = places.get('n3')!;
-    expect(distance(routeBetween(places, 'n2', 'n4')!.at(0.5), middle)).toBeGreaterThan(middle.radius);
+    const layout = layOutScene({ ...peers(4, 0), front: ['n1'] }, [], PROJECTOR);
+    const middle = layout.places.get('n3')!;
+    expect(distance(routeBetween(layout, 'n2', 'n4')!.at(0.5), middle)).toBeGreaterThan(middle.radius);
   });
 });
 
@@ -188,12 +195,15 @@ describe('message labels', () => {
     'a Raft run with a partition and losses': () => buildRunModel(recordedRun()),
     'a composed system': () => buildRunModel(shopRecord()),
     ...Object.fromEntries(
-      ['paxos', 'bully', 'zab', 'quorum', 'two-phase-commit'].map((name) => [name, () => modelOf(`${name}/intro`)]),
+      ['raft', 'two-generals', 'paxos', 'bully', 'zab', 'quorum', 'two-phase-commit'].map((name) => [
+        name,
+        () => modelOf(`${name}/intro`),
+      ]),
     ),
     'two sites': () => modelOf('multi-site/failover'),
   };
 
-  it.each(Object.entries(runs))('cover no node and no other label, and stay still, in %s', (_, run) => {
+  it.each(Object.entries(runs))('cover no node and no other label, and stay with their envelopes, in %s', (_, run) => {
     const model = run();
     const topology = topologyOf(model);
     for (const size of SIZES.slice(0, 3)) {
@@ -202,11 +212,23 @@ describe('message labels', () => {
         const now = connectivityAt(model, cursor).sides;
         if (JSON.stringify(now) !== sides)
           [layout, sides, labels] = [layOutScene(topology, now, size), JSON.stringify(now), []];
-        const before = labels;
-        labels = placeLabels(model, layout, flightsAt(model, cursor, model.timeOf(cursor)).flights, before);
+        const halfway = (model.timeOf(cursor) + model.timeOf(cursor + 1)) / 2;
+        const { flights } = flightsAt(model, cursor, halfway);
+        labels = placeLabels(model, layout, flights, labels);
         count += labels.length;
-        const moved = labels.filter(({ leg, box }) => before.some((old) => old.leg === leg && old.box !== box));
-        const wrong = [...moved, ...misplaced(layout, [...obstaclesOf(layout), ...labels.map(({ box }) => box)])];
+        const gapTo = (box: Box, flight: Flight): number => {
+          const route = routeBetween(layout, flight.leg.from, flight.leg.to)!;
+          return distanceTo(box, route.at(fractionOf(flight, route)));
+        };
+        const detached = labels.filter(({ leg, box }) => {
+          const own = gapTo(
+            box,
+            flights.find((flight) => flight.leg === leg)!,
+          );
+          const others = flights.filter((flight) => flight.leg.type !== leg.type && !model.background.has(flight.leg));
+          return own === 0 || own > 85 || others.some((flight) => gapTo(box, flight) < own);
+        });
+        const wrong = [...detached, ...misplaced(layout, [...obstaclesOf(layout), ...labels.map(({ box }) => box)])];
         if (wrong.length > 0) expect.fail(`at event ${cursor} in ${size.width} px: ${JSON.stringify(wrong)}`);
       }
       if (size.width >= PROJECTOR.width) expect(count).toBeGreaterThan(0);

@@ -2,6 +2,7 @@ import { createContext } from 'preact';
 import { useContext, useEffect, useMemo } from 'preact/hooks';
 import { computed, effect, type ReadonlySignal, type Signal } from '@preact/signals';
 import type { LogicalClock } from '../../report/model/logical-clocks.js';
+import type { OperationSpan } from '../../report/model/operations.js';
 import type { ProgramLog } from '../../report/model/program-logs.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
@@ -45,6 +46,18 @@ export interface ViewContext {
   readonly announcement: Signal<string>;
   /** False while the states of a long run are being replayed in the background. */
   readonly seeksQuickly: Signal<boolean>;
+  /** Present if the run is one of two stores on the Stage. */
+  readonly sideBySide?: SideBySide;
+}
+
+export interface SideBySide {
+  /** The site of each node and client. */
+  readonly sites: ReadonlyMap<string, string>;
+  /** The node with which each client stays. */
+  readonly homes: Readonly<Record<string, string>>;
+  readonly staleReads: ReadonlySet<OperationSpan>;
+  /** Returns the value that a node stores, such as `x=1`. */
+  valueText(node: string, cursor: number): string;
 }
 
 export const RunContext = createContext<ViewContext | null>(null);

@@ -10,7 +10,8 @@ const STATUS_MS = 6_000;
 
 /** The buttons that put a run on a slide, as an animated GIF or as a live `iframe`. */
 export function SlideButtons(): JSX.Element {
-  const { model, player } = useRun();
+  const view = useRun();
+  const { model, player } = view;
   const { header, repro } = model.record;
   const status = useSignal('');
   const recording = useSignal<AbortController | null>(null);
@@ -25,7 +26,7 @@ export function SlideButtons(): JSX.Element {
     player.playing.value = false;
     try {
       const { recordGif } = await import('../stage/export/record-gif.js');
-      saveFile(nameOfRun(header, 'gif'), await recordGif(model.record, signal, (text) => (status.value = text)));
+      saveFile(nameOfRun(header, 'gif'), await recordGif(view, signal, (text) => (status.value = text)));
     } catch (error) {
       status.value = signal.aborted ? '' : `The animation cannot be recorded: ${String(error)}`;
     }

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
 import { shownVerdict, violationsText } from '../../report/model/shown-verdict.js';
+import { storePairOf } from '../../scenarios/cap/store-pair.js';
+import { runTitle } from '../../teaching/catalogue/titles.js';
 import { useRun, useRunComputed } from '../app/view-context.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { BrandLink } from './run-header.js';
@@ -18,12 +20,12 @@ export function StageHeader(props: {
   return (
     <header class="stage-header">
       <BrandLink />
-      <h1>{header.scenario}</h1>
+      <h1 title={isLesson ? undefined : header.scenario}>{props.lesson?.lesson.title ?? runTitle(header)}</h1>
       {isLesson || header.bug === undefined ? null : <span class="stage-bug">bug: {header.bug}</span>}
       <p class="stage-summary" title={isLesson ? undefined : about?.summary}>
         {isLesson ? null : about?.summary}
       </p>
-      {props.lesson?.isAsking.value === true ? null : <ViolationBadge />}
+      {props.lesson?.isAsking.value === true || storePairOf(header) ? null : <ViolationBadge />}
       {props.hasSettings ? <SettingsMenu /> : null}
       <SlideButtons />
       <ViewButtons />

@@ -17,12 +17,7 @@ export function Branches({ live }: { readonly live: LiveRun }): JSX.Element {
     <section class="branches" aria-label="Branches of this run">
       <div role="group" aria-label="Branch" class="branch-list">
         {live.branches.value.map((branch, index) => (
-          <button
-            type="button"
-            key={branch.record.repro}
-            aria-pressed={branch === shown}
-            onClick={() => (live.shown.value = branch)}
-          >
+          <button type="button" key={index} aria-pressed={branch === shown} onClick={() => (live.shown.value = branch)}>
             <span aria-label={shownVerdict(branch.record.footer)}>
               {VERDICT_SIGNS[shownVerdict(branch.record.footer)]}
             </span>{' '}
@@ -61,8 +56,8 @@ function Comparison(props: { readonly live: LiveRun; readonly fork: Fork }): JSX
   );
 }
 
-function branchLabel({ record, fork }: Branch, index: number): string {
-  if (fork === null) return 'original run';
+function branchLabel({ record, fork, label = 'original run' }: Branch, index: number): string {
+  if (fork === null) return label;
   const done = record.events.slice(fork.sameEvents, fork.changedEvents);
   // Label the branch with the last fault. Dragging a node to another group produces two fault events: one heals the old
   // partition, and one starts the new partition.

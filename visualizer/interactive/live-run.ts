@@ -3,6 +3,7 @@ import { batch, signal, type ReadonlySignal, type Signal } from '@preact/signals
 import { castDraft, freeze } from 'immer';
 import type { PendingLook, RunPosition } from '../../engine/index.js';
 import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
+import type { PairedRun } from '../live/paired-run.js';
 import type { RunSetup } from '../live/run-setup.js';
 import type { Comparison, PageExplanation } from '../../report/embed/page-explanation.js';
 import type { PageAction } from '../../report/model/page-action.js';
@@ -24,8 +25,10 @@ export interface Fork {
 /** One branch of an interactive run. */
 export interface Branch {
   readonly record: LiveRecord;
-  /** Null for the original run. */
+  /** Null for the original run, and for one with other settings. */
   readonly fork: Fork | null;
+  /** The name of a run that differs from the original in its settings. */
+  readonly label?: string;
 }
 
 /**
@@ -45,6 +48,10 @@ export interface LiveRun {
    * Applies the actions, in order, at the given position in the run. This creates a new branch, which is then shown.
    */
   change(place: RunPosition, actions: readonly PageAction[]): Promise<void>;
+  /** Runs a repro with other settings, and shows it as a new branch. */
+  vary(repro: string, label: string): Promise<void>;
+  /** Runs the repro of another store, to show beside the displayed branch. */
+  pairedRun(other: string): Promise<PairedRun>;
   pending(place: RunPosition): Promise<readonly PendingLook[]>;
   /** Traces the violation of the displayed branch back to its key steps. */
   keySteps(): Promise<PageExplanation['keySteps']>;
@@ -68,19 +75,27 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
   const isBusy = signal(false);
   const problem = signal<string | null>(null);
   const setup = signal<RunSetup | null>(null);
-  let isChecked = false;
-
-  /** Opens the run in the engine on first use, and verifies that it has the recorded digest. */
-  const checkDigest = async (): Promise<void> => {
-    if (isChecked) return;
-    const { digest } = (await engine.call('open', record.repro)).footer;
-    // Skip the comparison if the recorded run stopped early at a violation. The engine runs the scenario to completion,
-    // so the digests would differ.
-    if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
-      throw new Error(
-        `re-executing this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,
-      );
-    isChecked = true;
+  const checkDigest = digestCheck(engine, record);
+  const addBranch = async (create: (from: Branch) => Promise<Branch>): Promise<void> => {
+    if (isBusy.value) return;
+    batch(() => {
+      isBusy.value = true;
+      problem.value = null;
+    });
+    const from = shown.value;
+    try {
+      await checkDigest();
+      // A shallow freeze keeps immer from walking every event of the run.
+      const branch = freeze(await create(from));
+      batch(() => {
+        updateSignal(branches, (all) => all.push(castDraft(branch)));
+        shown.value = branch;
+      });
+    } catch (error) {
+      problem.value = (error as Error).message;
+    } finally {
+      isBusy.value = false;
+    }
   };
   return {
     branches,
@@ -88,29 +103,17 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
     compares: signal(false),
     isBusy,
     problem,
-    async change(place, actions) {
-      if (isBusy.value) return;
-      batch(() => {
-        isBusy.value = true;
-        problem.value = null;
-      });
-      const from = shown.value;
-      try {
-        await checkDigest();
-        const changed = await engine.call('change', from.record.repro, place, actions);
-        const { record, ...events } = changed;
-        // A shallow freeze keeps immer from walking every event of the run.
-        const branch = freeze({ record, fork: { from, ...events } });
-        batch(() => {
-          updateSignal(branches, (all) => all.push(castDraft(branch)));
-          shown.value = branch;
-        });
-      } catch (error) {
-        problem.value = (error as Error).message;
-      } finally {
-        isBusy.value = false;
-      }
-    },
+    change: (place, actions) =>
+      addBranch(async (from) => {
+        const { record, ...events } = await engine.call('change', from.record.repro, place, actions);
+        return { record, fork: { from, ...events } };
+      }),
+    vary: (repro, label) =>
+      addBranch(async () => {
+        setup.value = await engine.call('setup', repro);
+        return { record: await engine.call('open', repro), fork: null, label };
+      }),
+    pairedRun: (other) => engine.call('pairedRun', shown.peek().record.repro, other),
     async pending(place) {
       await checkDigest();
       return engine.call('pending', shown.value.record.repro, place);
@@ -128,6 +131,22 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
     },
     validate: async (repro) => (await engine.call('open', repro)).repro,
     stop: () => engine.stop(),
+  };
+}
+
+/** Returns a function that opens the run in the engine on first use, and verifies that it has the recorded digest. */
+function digestCheck(engine: EngineInPage, record: LiveRecord): () => Promise<void> {
+  let isChecked = false;
+  return async () => {
+    if (isChecked) return;
+    const { digest } = (await engine.call('open', record.repro)).footer;
+    // Skip the comparison if the recorded run stopped early at a violation. The engine runs the scenario to completion,
+    // so the digests would differ.
+    if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
+      throw new Error(
+        `re-executing this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,
+      );
+    isChecked = true;
   };
 }
 

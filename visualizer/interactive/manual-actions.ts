@@ -22,7 +22,10 @@ export const DELAY = ms(100);
 
 export const HEAL: PageAction = { do: 'heal' };
 
-export function nodeActions({ model, player }: ViewContext, node: string): readonly ManualAction[] {
+export function nodeActions(view: ViewContext, node: string): readonly ManualAction[] {
+  const { model, player } = view;
+  // Two stores side by side get the same actions, and have neither timers nor twins in common.
+  const isAlone = view.sideBySide === undefined;
   const status = player.image.value.get(node)?.status;
   if (status === undefined) return [];
   if (status === 'down') return [{ key: 'c', says: 'restart', does: targeted({ do: 'restart', target: node }) }];
@@ -35,12 +38,20 @@ export function nodeActions({ model, player }: ViewContext, node: string): reado
     status === 'paused'
       ? { key: 'f', says: 'resume', does: targeted({ do: 'resume', target: node }) }
       : { key: 'f', says: 'pause', does: targeted({ do: 'pause', target: node }) },
-    ...(status === 'paused' ? [] : [{ key: 'u', says: 'time out now', does: timeout }]),
-    { key: 'x', says: 'isolate', does: { do: 'partition', shape: { isolate: node } } },
+    ...(status === 'paused' || !isAlone ? [] : [{ key: 'u', says: 'time out now', does: timeout }]),
+    { key: 'x', says: 'isolate', does: isolation(view, node) },
     { key: 'j', says: 'clock +1 s', does: targeted({ do: 'clock', target: node, jump: CLOCK_JUMP }) },
     { key: 'w', says: 'crash and wipe disk', does: targeted({ do: 'crash', target: node, disk: 'wiped' }) },
-    ...(isTwin(node) ? [] : [{ key: 'y', says: 'start a twin', does: twinOf(model, node) }]),
+    ...(isTwin(node) || !isAlone ? [] : [{ key: 'y', says: 'start a twin', does: twinOf(model, node) }]),
   ];
+}
+
+/** Returns the action that cuts a node off, together with the clients that stay with it. */
+export function isolation({ model, sideBySide }: ViewContext, node: string): PageAction {
+  if (sideBySide === undefined) return { do: 'partition', shape: { isolate: node } };
+  const isolated = [node, ...model.clients.filter((client) => sideBySide.homes[client] === node)];
+  const others = [...model.nodes, ...model.clients].filter((name) => !isolated.includes(name));
+  return { do: 'partition', shape: { groups: [isolated, others] } };
 }
 
 /** The twin gets the second half of the node's peers, and of the clients. */

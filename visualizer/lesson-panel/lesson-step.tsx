@@ -5,6 +5,7 @@ import type { Question, LessonStep } from '../../teaching/reader/lesson.js';
 import { Alert } from '../app/controls.js';
 import { stepOfRun, type LessonPlayer } from './lesson-player.js';
 import { LessonSheet } from './lesson-sheet.js';
+import { revealInLesson } from './reveal-in-lesson.js';
 import { TaskBox } from './task-box.js';
 import { useRun } from '../app/view-context.js';
 import { RichText } from '../app/rich-text.js';
@@ -25,6 +26,9 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
     scrollTo(0, 0);
     heading.current?.focus();
   }, [index]);
+  useEffect(() => {
+    revealInLesson(heading.current?.parentElement?.querySelector('.question'));
+  }, [index, player.isAsking.value]);
   const view = useRun();
   useEffect(() => void showClock(view, step.clocks), [step]);
   const isLast = index === lesson.steps.length - 1;

@@ -1,16 +1,19 @@
 import type { JSX } from 'preact';
-import { useEffect, useMemo } from 'preact/hooks';
-import { buildRunModel } from '../../report/model/run-model.js';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import { placeOf } from '../../teaching/reader/find-in-run.js';
-import type { LessonStep, Task } from '../../teaching/reader/lesson.js';
+import type { Check, LessonStep, Task } from '../../teaching/reader/lesson.js';
 import { actionOf } from '../../teaching/reader/solution-action.js';
 import { taskProgress, type TaskProgress } from '../../teaching/reader/task-progress.js';
 import { RichText } from '../app/rich-text.js';
 import { useRun } from '../app/view-context.js';
 import { placeOfEvent } from '../interactive/manual-actions.js';
+import { autoplay } from '../playback/keep-playing.js';
+import { revealInLesson } from './reveal-in-lesson.js';
 
-const FEEDBACK: Readonly<Record<Exclude<TaskProgress['state'], 'done'>, string>> = {
+const FEEDBACK: Readonly<Record<TaskProgress['state'], string>> = {
   untried: '',
+  done: 'Now watch what happens.',
   early: 'Not yet. That was too early: reset this step, and try again.',
   late: 'Not yet. That was too late: reset this step, and try again.',
   unmet: 'Not yet. Continue, or reset this step.',
@@ -18,16 +21,29 @@ const FEEDBACK: Readonly<Record<Exclude<TaskProgress['state'], 'done'>, string>>
 
 /** A step's task, and its state in the branch that is shown. */
 export function TaskBox({ task, until }: { readonly task: Task } & Pick<LessonStep, 'until'>): JSX.Element {
-  const { live, model, player } = useRun();
+  const view = useRun();
+  const { live, model, player } = view;
   const { says, check, solution, done } = task;
   const shown = live?.shown.value;
   const progress = useMemo(
     (): TaskProgress => (shown === undefined ? { state: 'untried' } : taskProgress(check, shown)),
     [shown, check],
   );
+  const outcomeAt = progress.state === 'done' ? outcomePosition(model, check, progress.resultAt) : Infinity;
+  // The task stays done if the student rewinds to watch again.
+  const outcome = useMemo(() => ({ hasPlayed: false }), [progress, view]);
+  outcome.hasPlayed ||= player.cursor.value >= outcomeAt;
+  const isDone = outcome.hasPlayed;
+  const isPending = progress.state === 'done' && !isDone;
   useEffect(() => {
-    if (progress.state === 'done') player.stopsAt.value = progress.resultAt;
-  }, [progress, player]);
+    if (!isPending) return;
+    player.stopsAt.value = outcomeAt;
+    if (view.viewMode.peek() === 'stage') autoplay(view);
+  }, [progress, view]);
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (progress.state !== 'untried') revealInLesson(box.current);
+  }, [progress, isDone]);
   /**
    * Applies the sample solution at the step's starting position, even if the user has moved on or made other changes.
    */
@@ -44,23 +60,30 @@ export function TaskBox({ task, until }: { readonly task: Task } & Pick<LessonSt
       actions.filter((action) => action !== null),
     );
   };
-  const isDone = progress.state === 'done';
   return (
-    <div class={`task ${isDone ? 'is-met' : ''}`}>
+    <div ref={box} class={`task ${isDone ? 'is-met' : ''}`}>
       <p>
         <strong>{isDone ? '✓ Done.' : 'Try it:'}</strong> {isDone ? null : <RichText words={says} />}
       </p>
       <p role="status">{isDone ? <RichText words={done} /> : FEEDBACK[progress.state] || null}</p>
-      {isDone ? (
+      {isPending ? (
         <button type="button" disabled={player.playing.value} onClick={() => player.togglePlay()}>
           ▶ watch
         </button>
       ) : null}
-      {isDone || solution.length === 0 || live === null ? null : (
+      {progress.state === 'done' || solution.length === 0 || live === null ? null : (
         <button type="button" onClick={showSolution}>
           show solution
         </button>
       )}
     </div>
   );
+}
+
+/** Returns the position at which the student has seen everything that the check of a solved task asks for. */
+function outcomePosition(model: RunModel, { verdict, never }: Check, resultAt: number | null): number {
+  const [violation] = model.record.footer.violations;
+  if (verdict === 'violation' && violation !== undefined) return Math.max(resultAt ?? -1, model.placeOf(violation));
+  const isAboutWholeRun = verdict !== undefined || never.length > 0;
+  return resultAt ?? (isAboutWholeRun ? model.events.length - 1 : -1);
 }

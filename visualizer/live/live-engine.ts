@@ -42,6 +42,7 @@ import { describeViolation } from '../../report/model/sentences.js';
 import { shownVerdict, type ShownVerdict } from '../../report/model/shown-verdict.js';
 import { verdictPage } from '../../report/html/pages/verdict-page.js';
 import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
+import type { PairedRun } from './paired-run.js';
 import { setupOf, type RunSetup } from './run-setup.js';
 import { shrunkFailure } from './shrunk-failure.js';
 import { exerciseNamed } from './student-code.js';
@@ -220,6 +221,12 @@ export class LiveEngine {
     const [changedEvents, time] = [simulation.events, simulation.now];
     const record = this.finished({ run, repro, future: simulation.future!.number });
     return { record, sameEvents, changedEvents, time };
+  }
+
+  /** Runs the repro `other` beside the current run `text`, whose branches stay open. */
+  pairedRun(text: string, other: string): PairedRun {
+    const { protocol, options } = this.readRun(text).scenario;
+    return { record: new LiveEngine().open(other), options: { ...(protocol.options as object), ...options } };
   }
 
   /** Describes the settings and the requests that a run accepts. */

@@ -5,7 +5,7 @@ import type { ClusterImage } from '../../report/model/node-states.js';
 import type { Caption } from '../../report/model/captions/captions.js';
 import type { ViewMode } from '../app/view-mode.js';
 import { StoryPlayer } from '../events/story-player.js';
-import { StagePacer, type Pace } from './stage-pacer.js';
+import { StagePacer, type Pace, type Pacer } from './stage-pacer.js';
 
 /** Playback speeds. `rate` is in simulated microseconds per wall-clock second. */
 export const SPEEDS: readonly { readonly rate: number; readonly says: string }[] = [
@@ -53,6 +53,8 @@ export interface Player {
   /** The caption that the Stage's automatic speed is showing. Null when paused or playing at a fixed speed. */
   readonly pacedCaption: ReadonlySignal<Caption | null>;
   readonly pace: ReadonlySignal<Pace>;
+  /** If set, it creates the pacer of the Stage in place of the usual one. */
+  readonly ownPacer: Signal<(() => Pacer) | null>;
   goTo(at: number): void;
   seek(time: number): void;
   togglePlay(): void;
@@ -68,8 +70,10 @@ export function createPlayer(model: RunModel, viewMode: ReadonlySignal<ViewMode>
   const stopsAt = signal<number | null>(null);
   const story = new StoryPlayer(model, SPEEDS[suitableSpeed(model)]!.rate);
   const isPaced = computed(() => playing.value && speed.value === STORY && viewMode.value === 'stage');
+  const ownPacer = signal<(() => Pacer) | null>(null);
+  const usualPacer = (): Pacer => new StagePacer(model, cursor.value);
   // A new pacer starts from the cursor each time paced playback begins. Inspect never computes the captions.
-  const pacer = computed(() => (isPaced.value ? untracked(() => new StagePacer(model, cursor.value)) : null));
+  const pacer = computed(() => (isPaced.value ? untracked(ownPacer.value ?? usualPacer) : null));
   const last = model.events.length - 1;
   // Several events can happen at the last instant, so the time alone does not show that the run is over.
   const isAtEnd = (): boolean => cursor.value === last && now.value >= model.endTime;
@@ -103,9 +107,10 @@ export function createPlayer(model: RunModel, viewMode: ReadonlySignal<ViewMode>
     playing,
     speed,
     stopsAt,
+    ownPacer,
     currentEntry: story.currentEntry,
-    pacedCaption: computed(() => pacer.value?.caption.value ?? null),
-    pace: computed(() => pacer.value?.pace.value ?? 'normal'),
+    pacedCaption: computed(() => pacer.value?.caption?.value ?? null),
+    pace: computed(() => pacer.value?.pace?.value ?? 'normal'),
     image: computed(() => model.states.at(cursor.value)),
     before: computed(() => model.states.at(cursor.value - 1)),
     chain: computed(() => (playing.value || cursor.value < 0 ? [] : model.chainOf(cursor.value))),

@@ -27,6 +27,9 @@ const FRAME_EVENTS = 64;
 
 export type Pace = 'normal' | 'slow motion' | 'fast forward';
 
+/** Decides how far playback on the Stage advances in each frame. */
+export type Pacer = Pick<StagePacer, 'advance'> & Partial<Pick<StagePacer, 'caption' | 'pace' | 'violationAt'>>;
+
 /**
  * Sets the speed of playback on the Stage. Messages move slowly enough to follow, idle periods and long stretches of
  * routine traffic pass quickly, a major caption is not replaced before it can be read, and a decisive event is shown in
@@ -146,6 +149,6 @@ function stopsOf(captions: readonly Caption[]): Caption[] {
 }
 
 /** Requests and their results are also labelled in the scene, so their captions need only a glance. */
-function readingSeconds({ text, kind }: Caption): number {
+export function readingSeconds({ text, kind }: Pick<Caption, 'text' | 'kind'>): number {
   return kind === 'client' ? FLIGHT_SECONDS : CAPTION_SECONDS + CHARACTER_SECONDS * text.length;
 }

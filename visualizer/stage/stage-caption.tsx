@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { captionAt } from '../../report/model/captions/captions.js';
+import { captionAt, type Caption } from '../../report/model/captions/captions.js';
 import { useRun, useRunComputed } from '../app/view-context.js';
 
 /** A longer caption gets smaller type, so that it still fits on two lines. */
@@ -8,10 +8,16 @@ const LONG_CAPTION = 115;
 /** @param props.isAsking true while a lesson asks a question, which the result of the run could answer */
 export function StageCaption({ isAsking }: { readonly isAsking: boolean }): JSX.Element {
   const { model, player } = useRun();
-  const { text, kind, isDecisive } = useRunComputed(
-    () => player.pacedCaption.value ?? captionAt(model, player.cursor.value),
-  ).value;
-  const isSpoiler = isAsking && (kind === 'violation' || kind === 'conclusion' || kind === 'opening');
+  const caption = useRunComputed(() => player.pacedCaption.value ?? captionAt(model, player.cursor.value)).value;
+  return <CaptionText caption={caption} isAsking={isAsking} />;
+}
+
+export function CaptionText(props: {
+  readonly caption: Pick<Caption, 'text' | 'kind' | 'isDecisive'>;
+  readonly isAsking: boolean;
+}): JSX.Element {
+  const { text, kind, isDecisive } = props.caption;
+  const isSpoiler = props.isAsking && (kind === 'violation' || kind === 'conclusion' || kind === 'opening');
   return (
     <p class="stage-caption" aria-live="polite" {...(!isSpoiler && { 'data-kind': kind, 'data-decisive': isDecisive })}>
       {isSpoiler ? null : <span class={text.length > LONG_CAPTION ? 'is-long' : ''}>{text}</span>}

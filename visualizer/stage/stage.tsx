@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { LowerPanel } from '../app/inspect.js';
 import { comparedBranch, ParentBranch } from '../app/parent-branch.js';
 import { lazy } from '../app/lazy.js';
@@ -15,6 +16,8 @@ import { Scene } from './scene/scene.js';
 import { PaceBadge, StageCaption } from './stage-caption.js';
 
 const DepartureNotice = lazy(async () => (await import('./departure-notice.js')).DepartureNotice);
+const TwoStores = lazy(async () => (await import('./side-by-side/two-stores.js')).TwoStores);
+const IdeaPanel = lazy(async () => (await import('./logs/idea-panel.js')).IdeaPanel);
 const LostCommits = lazy(async () => (await import('./logs/lost-commits.js')).LostCommits);
 
 /**
@@ -26,7 +29,7 @@ const LostCommits = lazy(async () => (await import('./logs/lost-commits.js')).Lo
 export function Stage(props: { readonly lesson: LessonPlayer | undefined; readonly canRestart: boolean }): JSX.Element {
   const { lesson, canRestart } = props;
   const view = useRun();
-  const parent = comparedBranch(view);
+  const pair = storePairOf(view.model.record.header);
   const focus = lesson?.step.value.focus ?? [];
   const isAsking = lesson?.isAsking.value === true;
   const lower = focus.includes('clients') ? 'history' : focus.includes('load') ? 'load' : null;
@@ -35,6 +38,34 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
   }, [lower]);
   return (
     <main class="stage" data-lesson={lesson === undefined ? undefined : ''} data-asks={isAsking ? '' : undefined}>
+      {pair !== undefined && view.live !== null && comparedBranch(view) === undefined ? (
+        <TwoStores pair={pair} live={view.live} isAsking={isAsking} />
+      ) : (
+        <OneCluster
+          focus={lesson === undefined ? ['idea', 'logs'] : focus}
+          isAsking={isAsking}
+          canRestart={canRestart}
+        />
+      )}
+      <div class={lesson?.step.value.clocks ? 'stage-panels has-clocks' : 'stage-panels'}>
+        {focus.includes('messages') ? <SpaceTime /> : null}
+        {lower === null ? null : <LowerPanel />}
+      </div>
+      {lesson === undefined ? null : <LessonPanel player={lesson} />}
+    </main>
+  );
+}
+
+function OneCluster(props: {
+  readonly focus: readonly string[];
+  readonly isAsking: boolean;
+  readonly canRestart: boolean;
+}): JSX.Element {
+  const { focus, isAsking, canRestart } = props;
+  const view = useRun();
+  const parent = comparedBranch(view);
+  return (
+    <>
       <div class="stage-picture">
         <h2 class="visually-hidden">Cluster</h2>
         <div class="stage-scene">
@@ -42,7 +73,7 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
           <PaceBadge />
         </div>
         {parent === undefined ? (
-          <Side focus={lesson === undefined ? ['logs'] : focus} />
+          <Side focus={focus} />
         ) : (
           <section class="stage-scene stage-parent" aria-label="Parent branch">
             <h2>Parent branch</h2>
@@ -57,12 +88,7 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
         {view.model.record.about?.departures ? <DepartureNotice isAsking={isAsking} /> : null}
         <StageTools canRestart={canRestart} />
       </div>
-      <div class={lesson?.step.value.clocks ? 'stage-panels has-clocks' : 'stage-panels'}>
-        {focus.includes('messages') ? <SpaceTime /> : null}
-        {lower === null ? null : <LowerPanel />}
-      </div>
-      {lesson === undefined ? null : <LessonPanel player={lesson} />}
-    </main>
+    </>
   );
 }
 
@@ -71,6 +97,7 @@ function Side({ focus }: { readonly focus: readonly string[] }): JSX.Element {
   const { about } = useRun().model.record;
   return (
     <div class="stage-side">
+      {focus.includes('idea') ? <IdeaPanel /> : null}
       {focus.includes('logs') ? <LogGrid /> : null}
       {about?.lostCommits ? <LostCommits /> : null}
       {focus.includes('state') ? <StatePanel /> : null}

@@ -17,6 +17,7 @@ export interface PageOptions {
   readonly onNote?: (note: string) => void;
 }
 
+const CAP_LESSON = 'cap';
 const TRACES = new Set(['.jsonl', '.json', '.trace']);
 
 /**
@@ -29,6 +30,16 @@ export async function pageFor(
   executor: Executor,
 ): Promise<() => string> {
   if (target === undefined) return pageHtml;
+  if (target === CAP_LESSON) {
+    if (options.set !== undefined || options.bug !== undefined || options.seed !== '1')
+      throw new UsageError(
+        'lesson',
+        'cap is a lesson, so --set, --seed and --bug do not apply',
+        'use them with cap/intro',
+      );
+    const { embedLesson } = await import('../../../report/embed/embed-run.js');
+    return () => embedLesson(pageHtml(), { file: CAP_LESSON });
+  }
   if (extensionOf(target) !== '.md') {
     const { withPlayground } = await import('../../../report/embed/embed-run.js');
     const html = withPlayground(await pageOf(target, options, executor), pageHtml());

@@ -1,14 +1,17 @@
 import { render, type JSX } from 'preact';
 import { signal } from '@preact/signals';
-import type { PageRecord } from '../../../report/embed/embed-run.js';
+import { storePairOf } from '../../../scenarios/cap/store-pair.js';
 import { createView } from '../../app/create-view.js';
 import { RunContext, type ViewContext } from '../../app/view-context.js';
 import { styleRules } from '../../header/theme-switch.js';
 import { goTo } from '../../playback/go-to.js';
 import { lastInitialStart } from '../../playback/initial-view.js';
 import { DepartureNotice } from '../departure-notice.js';
+import { IdeaPanel } from '../logs/idea-panel.js';
 import { LogGrid } from '../logs/log-grid.js';
 import { Scene } from '../scene/scene.js';
+import { loadPairView, shareClock, type PairView } from '../side-by-side/pair-view.js';
+import { PairPicture } from '../side-by-side/two-stores.js';
 import { PaceBadge, StageCaption } from '../stage-caption.js';
 import { GifWriter } from './gif-writer.js';
 
@@ -21,19 +24,22 @@ const SECONDS_MAX = 120;
 
 /** Plays a run at automatic speed on a Stage outside the window, and records it in the current theme. */
 export async function recordGif(
-  record: PageRecord,
+  { model: { record }, live }: ViewContext,
   abort: AbortSignal,
   report: (status: string) => void,
 ): Promise<Blob> {
-  const newView = (): ViewContext => createView(record, null, false, signal('stage'));
-  const [view, frames] = [newView(), [...playback(newView())].length];
+  const view = createView(record, null, false, signal('stage'));
+  const pair = storePairOf(record.header);
+  const stores = pair && live ? await loadPairView(view, live, pair) : null;
+  const stopSharing = stores && shareClock(stores);
+  const frames = [...playback(view)].length;
   const [gif, draw] = [new GifWriter(), rasterizer()];
   const host = Object.assign(document.createElement('div'), { inert: true, style: 'position: fixed; left: 100vw' });
   document.body.append(host);
   let [markup, durationMs] = ['', 0];
   try {
     for (const frame of playback(view)) {
-      if (frame === 0) render(<Slide view={view} />, host);
+      if (frame === 0) render(<Slide view={view} stores={stores} />, host);
       report(`Recording the animation: ${10 * Math.floor((10 * frame) / frames)}%`);
       // Preact renders asynchronously.
       await new Promise((resolve) => setTimeout(resolve));
@@ -46,6 +52,7 @@ export async function recordGif(
   } finally {
     render(null, host);
     host.remove();
+    stopSharing?.();
   }
   const isCut = frames * FRAME_MS > 1_000 * SECONDS_MAX;
   report(isCut ? `Saved the first ${SECONDS_MAX} seconds of the animation, and its result.` : 'Saved the animation.');
@@ -63,24 +70,32 @@ function* playback(view: ViewContext): Generator<number> {
     player.advance(FRAME_MS / 1_000);
   }
   if (player.playing.value) goTo(view, Infinity);
+  player.playing.value = false;
   yield frame;
 }
 
-function Slide({ view }: { readonly view: ViewContext }): JSX.Element {
+function Slide({ view, stores }: { readonly view: ViewContext; readonly stores: PairView | null }): JSX.Element {
   return (
     <RunContext.Provider value={view}>
       <div class="slide" style={`width: ${WIDTH}px; height: ${HEIGHT}px`}>
-        <div class="stage-picture">
-          <div class="stage-scene">
-            <Scene />
-            <PaceBadge />
-          </div>
-          <div class="stage-side">
-            <LogGrid />
-          </div>
-        </div>
-        <StageCaption isAsking={false} />
-        <DepartureNotice isAsking={false} />
+        {stores ? (
+          <PairPicture view={stores} isAsking={false} />
+        ) : (
+          <>
+            <div class="stage-picture">
+              <div class="stage-scene">
+                <Scene />
+                <PaceBadge />
+              </div>
+              <div class="stage-side">
+                <IdeaPanel />
+                <LogGrid />
+              </div>
+            </div>
+            <StageCaption isAsking={false} />
+            <DepartureNotice isAsking={false} />
+          </>
+        )}
       </div>
     </RunContext.Provider>
   );

@@ -14,13 +14,13 @@ export function Backdrop(props: {
   readonly blocked: readonly BlockedLink[];
 }): JSX.Element {
   const { layout, blocked } = props;
-  const { islands, sites, parts } = layout;
+  const { islands, cracks, sites, parts } = layout;
   return (
     <g class="backdrop">
       {islands.map((island, i) => (
         <g key={i} class="island">
           <rect {...island} rx="20" />
-          <path d={i === 0 ? '' : crackBetween(islands[i - 1]!, island)} />
+          {cracks[i] && <path d={zigzagIn(cracks[i])} />}
         </g>
       ))}
       {sites.map(({ name, ...box }, i) => (
@@ -39,14 +39,13 @@ export function Backdrop(props: {
   );
 }
 
-/** Returns a zigzag through the gap between two islands that are side by side, or one above the other. */
-function crackBetween(a: Box, b: Box): string {
-  const isUpright = a.y === b.y;
-  const [near, far] = isUpright ? [a.x + a.width, b.x] : [a.y + a.height, b.y];
-  const [start, length] = isUpright ? [a.y, a.height] : [Math.min(a.x, b.x), Math.abs(a.x - b.x) + a.width];
+function zigzagIn({ x, y, width, height }: Box): string {
+  const isUpright = height > width;
+  const [near, far] = isUpright ? [x, x + width] : [y, y + height];
+  const [start, length] = isUpright ? [y, height] : [x, width];
   const steps = Math.ceil(length / 26);
   const points = Array.from({ length: steps + 1 }, (_, i) => {
-    const point = [near + (far - near) * (i % 2 === 0 ? 0.4 : 0.6), start + (length * i) / steps];
+    const point = [i % 2 === 0 ? near : far, start + (length * i) / steps];
     return (isUpright ? point : point.reverse()).map((value) => value.toFixed(1)).join(' ');
   });
   return `M${points.join('L')}`;

@@ -19,7 +19,7 @@ const TEXT_LENGTH_MAX = 17;
 
 /** Draws each client with its latest request and the result. */
 export function Clients({ layout }: { readonly layout: SceneLayout }): JSX.Element {
-  const { model, player } = useRun();
+  const { model, player, sideBySide } = useRun();
   const histories = useMemo(() => {
     const byClient = groupBy(model.operations, ({ client }) => client);
     return new Map([...byClient].map(([client, all]) => [client, { all, starts: all.map((one) => one.beginsAt) }]));
@@ -42,12 +42,15 @@ export function Clients({ layout }: { readonly layout: SceneLayout }): JSX.Eleme
         const isLost = operation !== undefined && hasLostCommit(model, operation, cursor);
         const state = isLost ? 'lost' : stateOf(operation, cursor, hasGivenUp);
         const [request = '', result] = operation === undefined ? [] : textsOf(model, knownAt(operation, cursor));
+        const isStale = result !== undefined && sideBySide?.staleReads.has(operation!) === true;
+        const answer = isStale
+          ? ({ state: 'stale', result: `→ ${result} stale` } as const)
+          : ({ state: 'answered', result: `→ ${result}` } as const);
         return place === undefined ? null : (
           <Client
             key={name}
             {...{ name, place, request }}
-            state={result === undefined || isLost ? state : 'answered'}
-            result={result === undefined || isLost ? RESULTS[state] : `→ ${result}`}
+            {...(result === undefined || isLost ? { state, result: RESULTS[state] } : answer)}
           />
         );
       })}
@@ -83,7 +86,7 @@ function stateOf(operation: OperationSpan | undefined, cursor: number, hasGivenU
 interface ClientProps extends Readonly<Record<'name' | 'request' | 'result', string>> {
   readonly place: StagePosition;
   /** A result may be bad news, such as `abort`, so `answered` does not have the colour of success. */
-  readonly state: ClientState | 'answered';
+  readonly state: ClientState | 'answered' | 'stale';
 }
 
 function Client({ name, place, state, request, result }: ClientProps): JSX.Element {
@@ -105,8 +108,8 @@ function Client({ name, place, state, request, result }: ClientProps): JSX.Eleme
       </text>
       {place.textSide === 0 ? null : (
         <>
-          <text y="33">{clip(request, TEXT_LENGTH_MAX)}</text>
-          <text y="50" class="client-result">
+          <text y={place.textSide > 0 ? 33 : -41}>{clip(request, TEXT_LENGTH_MAX)}</text>
+          <text y={place.textSide > 0 ? 50 : -24} class="client-result">
             {clip(result, TEXT_LENGTH_MAX)}
           </text>
         </>

@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
 
 import type { Role } from '../../../engine/index.js';
+import type { Emblem } from '../../../protocols/parts/narration.js';
+import type { RoleStyle } from '../../../report/model/role-style.js';
 import type { NodeImage } from '../../../report/model/node-states.js';
-import { nodeFacts, nodeTimeout } from '../../../report/model/node-summary.js';
+import { nodeEmblem, nodeFacts, nodeTimeout } from '../../../report/model/node-summary.js';
 import type { RunModel } from '../../../report/model/run-model.js';
 import { useRun } from '../../app/view-context.js';
 import { Shape } from '../../cluster/shapes.js';
@@ -28,6 +30,8 @@ const RINGS_MAX = 40;
 /** A node with a smaller radius, in pixels, does not show its term. */
 const TERM_RADIUS_MIN = 18;
 
+const EMBLEM_COLOURS = { neutral: '--follower', active: '--leader', passive: '--role-c' } as const;
+
 interface NodeBadgeProps {
   readonly name: string;
   readonly layout: SceneLayout;
@@ -50,14 +54,15 @@ export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   const place = layout.places.get(name);
   const [dragPosition, dragHandlers] = useNodeDrag(view, name, layout);
   if (place === undefined) return null;
-  const style = isRunning(status) && role !== null ? model.roles.get(role.name) : undefined;
+  const emblem = isRunning(status) ? nodeEmblem(model, name, role) : undefined;
+  const style = styleOf(model, props, emblem);
   const term = termText(model, props);
   const description = descriptionOf(props, term);
   const isNamed = place.radius * layout.scale >= NAMED_RADIUS_MIN;
   return (
     <g
       class={`node is-${status} ${isPinned ? 'is-pinned' : ''}`}
-      style={`color: var(${style?.colour ?? '--follower'})`}
+      style={`color: var(${style.colour})`}
       transform={translate(dragPosition ?? place)}
       {...selectable(view, name, `${description}. Show its state.`)}
       {...(view.live === null ? {} : dragHandlers)}
@@ -65,9 +70,9 @@ export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
       {place.textSide === 0 ? <title>{description}</title> : null}
       <g transform={`scale(${(place.radius / RADIUS).toFixed(3)})`}>
         <Surroundings {...props} isNamed={isNamed} />
-        <Shape shape={style?.shape ?? 'circle'} radius={RADIUS} class="node-body" />
+        <Shape shape={style.shape} radius={RADIUS} class="node-body" />
         {status === 'down' ? <path class="down-cross" d="M-25-25L25 25M25-25L-25 25" /> : null}
-        {isNamed ? <Name {...innerTexts(model, props, place, term)} /> : null}
+        {isNamed ? <Face {...innerTexts(model, props, place, term)} node={name} emblem={emblem} /> : null}
         {status === 'paused' ? <path class="pause-bars" d="M29-42v22M41-42v22" /> : null}
       </g>
       {isPinned && !isNamed ? (
@@ -80,6 +85,16 @@ export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
       )}
     </g>
   );
+}
+
+function styleOf(
+  model: RunModel,
+  { status, role }: NodeBadgeProps,
+  emblem: Emblem | undefined,
+): Pick<RoleStyle, 'shape' | 'colour'> {
+  if (emblem !== undefined) return { shape: 'circle', colour: EMBLEM_COLOURS[emblem.tone] };
+  const style = isRunning(status) && role !== null ? model.roles.get(role.name) : undefined;
+  return style ?? { shape: 'circle', colour: '--follower' };
 }
 
 function isRunning(status: NodeImage['status']): boolean {
@@ -145,6 +160,25 @@ function Surroundings(props: NodeBadgeProps & { readonly isNamed: boolean }): JS
 }
 
 type NameProps = Readonly<Record<'name' | 'term', string>>;
+
+/** The inside of a node: its name with its emblem, with the value that it stores, or with its term. */
+function Face({
+  node,
+  emblem,
+  name,
+  term,
+}: NameProps & { readonly node: string; readonly emblem: Emblem | undefined }): JSX.Element {
+  const { sideBySide, player } = useRun();
+  if (emblem === undefined) return <Name name={name} term={sideBySide?.valueText(node, player.cursor.value) ?? term} />;
+  return (
+    <>
+      <path class="emblem" d={emblem.path} transform="translate(0 -10)" />
+      <text class="node-name" y="28" font-size="22">
+        {name}
+      </text>
+    </>
+  );
+}
 
 function Name({ name, term }: NameProps): JSX.Element {
   const fitted = (text: string, largest: number): number => Math.max(12, Math.min(largest, 64 / textWidth(text, 1)));

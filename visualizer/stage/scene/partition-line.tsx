@@ -16,8 +16,8 @@ interface Line {
 }
 
 /**
- * The background of the scene. Drawing a line across it partitions the nodes on one side from those on the
- * other. On the Stage, clicking it clears the selection.
+ * The background of the scene. Drawing a line across it cuts the nodes and clients on one side off from
+ * those on the other. On the Stage, clicking it clears the selection.
  */
 export function PartitionLine({ layout }: { readonly layout: SceneLayout }): JSX.Element | null {
   const view = useRun();
@@ -29,7 +29,7 @@ export function PartitionLine({ layout }: { readonly layout: SceneLayout }): JSX
     if (drawn === null) return;
     if (view.viewMode.value === 'stage') view.pinnedNode.value = view.pinnedMessage.value = null;
     if (distance(drawn.from, drawn.to) < LENGTH_MIN) return;
-    const groups = sidesOf(drawn, view.model.nodes, layout.places);
+    const groups = sidesOf(drawn, [...view.model.nodes, ...view.model.clients], layout.places);
     if (groups.every((group) => group.length > 0)) intervene(view, { do: 'partition', shape: { groups } });
   };
   return (
@@ -64,7 +64,7 @@ export function pointOf({ currentTarget, clientX, clientY }: TargetedEvent<SVGGr
   return { x, y };
 }
 
-/** Splits the nodes into two groups, one on each side of the line. The line is treated as infinitely long. */
+/** Splits nodes and clients into two groups, one on each side of the line, which is treated as infinitely long. */
 function sidesOf(
   { from, to }: Line,
   nodes: readonly string[],

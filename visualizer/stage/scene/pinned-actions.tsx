@@ -6,7 +6,7 @@ import { messageActions, pinnedLeg } from '../../interactive/manual-actions.js';
 import { ActionButtons, Lie } from '../../interactive/manual-controls.js';
 import { ActionCard } from '../controls/action-card.js';
 import { NodeActions } from '../controls/node-actions.js';
-import { flightOf } from './layout/flights.js';
+import { flightOf, fractionOf } from './layout/flights.js';
 import type { Point } from './layout/geometry.js';
 import { RING } from './layout/places.js';
 import { routeBetween } from './layout/routes.js';
@@ -21,9 +21,9 @@ export function PinnedActions({ layout }: { readonly layout: SceneLayout }): JSX
   const view = useRun();
   const { places } = layout;
   const leg = pinnedLeg(view);
-  const route = leg === null ? null : routeBetween(places, leg.from, leg.to);
+  const route = leg === null ? null : routeBetween(layout, leg.from, leg.to);
   if (leg !== null && route !== null) {
-    const point = route.at(flightOf(view.model, leg, view.player.now.value).progress);
+    const point = route.at(fractionOf(flightOf(view.model, leg, view.player.now.value), route));
     return (
       <Card key="message" layout={layout} beside={{ ...point, radius: MESSAGE_RADIUS }}>
         <ActionCard title={`${leg.type} ${leg.from} → ${leg.to}`}>

@@ -33,10 +33,13 @@ export function Scene(): JSX.Element {
 }
 
 function Picture({ width, height }: Size): JSX.Element {
-  const { model, player, viewMode, live } = useRun();
+  const { model, player, viewMode, live, sideBySide } = useRun();
   const partitionsAt = (cursor: number) => activeAt(model.faults, cursor).filter(({ groups }) => groups.length > 0);
   const partitionIds = useRunComputed(() => String(partitionsAt(player.cursor.value).map(({ fault }) => fault))).value;
-  const topology = useMemo(() => topologyOf(model), [model]);
+  const topology = useMemo(
+    () => ({ ...topologyOf(model), ...(sideBySide && { isCompact: true, sites: sideBySide.sites }) }),
+    [model],
+  );
   const { sides, blocked } = useMemo(
     () => connectivityOf(partitionsAt(player.cursor.peek()), model.nodes, model.clients),
     [model, partitionIds],

@@ -4,10 +4,10 @@ import { messageColour } from '../../../report/model/message-groups.js';
 import { messageLabel } from '../../../report/model/message-label.js';
 import type { MessageLeg } from '../../../report/model/messages.js';
 import { useRun, type ViewContext } from '../../app/view-context.js';
-import { flightsAt, type Flight } from './layout/flights.js';
-import { centreOf, translate } from './layout/geometry.js';
+import { flightsAt, fractionOf, type Flight } from './layout/flights.js';
+import { centreOf, inset, isInside, nearestIn, translate, type Point } from './layout/geometry.js';
 import { placeLabels, type Label } from './layout/labels.js';
-import { RADIUS } from './layout/places.js';
+import { RADIUS, textBoxOf } from './layout/places.js';
 import { routeBetween } from './layout/routes.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 
@@ -48,6 +48,11 @@ export function Traffic({
   );
 }
 
+/** Two runs side by side get the same actions, but a message exists in only one of them. */
+function canSelectMessages({ live, sideBySide }: ViewContext): boolean {
+  return live !== null && sideBySide === undefined;
+}
+
 function pin({ model, pinnedMessage, pinnedNode, player, viewMode }: ViewContext, leg: MessageLeg): void {
   // The Stage holds playback by itself while something is selected.
   if (viewMode.value === 'stage') pinnedNode.value = null;
@@ -57,9 +62,10 @@ function pin({ model, pinnedMessage, pinnedNode, player, viewMode }: ViewContext
 
 type MessageProps = Flight & { readonly layout: SceneLayout; readonly isBusy: boolean };
 
-function Trail({ leg, progress, isLost, layout, isBusy }: MessageProps): JSX.Element | null {
+function Trail(props: MessageProps): JSX.Element | null {
+  const { leg, isLost, layout, isBusy } = props;
   const { model } = useRun();
-  const route = routeBetween(layout.places, leg.from, leg.to);
+  const route = routeBetween(layout, leg.from, leg.to);
   if (route === null) return null;
   const isQuiet = isBusy || model.background.has(leg);
   return (
@@ -68,25 +74,26 @@ function Trail({ leg, progress, isLost, layout, isBusy }: MessageProps): JSX.Ele
       style={`color: var(${messageColour(model, leg.type)})`}
     >
       {isQuiet ? null : <path class="route" d={route.pathTo(1)} />}
-      <path class="trail" d={route.pathTo(progress)} />
+      <path class="trail" d={route.pathTo(fractionOf(props, route))} />
     </g>
   );
 }
 
 function Message(props: MessageProps): JSX.Element | null {
   const view = useRun();
-  const { model, live, pinnedMessage } = view;
-  const { leg, progress, isLost, layout } = props;
-  const route = routeBetween(layout.places, leg.from, leg.to);
+  const { model, pinnedMessage } = view;
+  const { leg, isLost, layout } = props;
+  const route = routeBetween(layout, leg.from, leg.to);
   if (route === null) return null;
   const isQuiet = props.isBusy || model.background.has(leg);
   const isPinned = model.events[leg.sentAt]!.id === pinnedMessage.value;
+  const point = route.at(fractionOf(props, route));
   return (
     <g
-      class={`message ${isQuiet ? 'is-quiet' : ''} ${isLost ? 'is-lost' : ''}`}
+      class={`message ${isOnText(layout, point) ? 'is-on-text' : ''} ${isQuiet ? 'is-quiet' : ''} ${isLost ? 'is-lost' : ''}`}
       style={`color: var(${messageColour(model, leg.type)})`}
     >
-      <g transform={`${translate(route.at(progress))} scale(${(0.4 + (0.6 * layout.radius) / RADIUS).toFixed(2)})`}>
+      <g transform={`${translate(point)} scale(${(0.4 + (0.6 * layout.radius) / RADIUS).toFixed(2)})`}>
         {isLost ? (
           <path class="cross" d={CROSS} />
         ) : isQuiet ? (
@@ -97,7 +104,7 @@ function Message(props: MessageProps): JSX.Element | null {
             d="M-14-10H14V10H-14ZM-14-10L0 2L14-10"
           />
         )}
-        {live === null || isLost ? null : (
+        {!canSelectMessages(view) || isLost ? null : (
           <circle
             r={isQuiet ? 12 : 21}
             class={`dot-target ${isPinned ? 'is-chosen' : ''}`}
@@ -110,15 +117,23 @@ function Message(props: MessageProps): JSX.Element | null {
   );
 }
 
-function MessageLabel({ label: { leg, name, values, isLost, box } }: { readonly label: Label }): JSX.Element {
+/** In a crowded scene, some routes cannot avoid every text. An envelope is translucent while it passes one. */
+function isOnText({ places, detail, isCompact }: SceneLayout, point: Point): boolean {
+  if (detail === 'none' && isCompact !== true) return false;
+  return [...places.values()].map(textBoxOf).some((text) => text !== null && isInside(text, point));
+}
+
+function MessageLabel({ label: { leg, name, values, isLost, box, anchor } }: { readonly label: Label }): JSX.Element {
   const view = useRun();
   const { x } = centreOf(box);
+  const edge = nearestIn(inset(box, 4), anchor);
   return (
     <g
       class={`message-label ${isLost ? 'is-lost' : ''}`}
       style={`color: var(${messageColour(view.model, leg.type)})`}
-      {...(view.live === null || isLost ? {} : { onClick: () => pin(view, leg) })}
+      {...(!canSelectMessages(view) || isLost ? {} : { onClick: () => pin(view, leg) })}
     >
+      <line x1={anchor.x} y1={anchor.y} x2={edge.x} y2={edge.y} />
       <rect {...box} rx="9" />
       <text class="message-name" x={x} y={box.y + 19.5}>
         {name}

@@ -5,7 +5,7 @@ import { activeAt } from '../../../report/model/faults.js';
 import { distance, overlaps, type Point } from './layout/geometry.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { pointOf } from './partition-line.js';
-import { intervene } from '../../interactive/manual-actions.js';
+import { intervene, isolation } from '../../interactive/manual-actions.js';
 import type { ViewContext } from '../../app/view-context.js';
 
 /** A drag shorter than this, in SVG units, counts as a click. */
@@ -58,7 +58,7 @@ export function useNodeDrag(view: ViewContext, node: string, layout: SceneLayout
 function regroup(view: ViewContext, node: string, to: Point, { places, islands }: SceneLayout): void {
   const { model, player } = view;
   const partition = activeAt(model.faults, player.cursor.value).findLast(({ groups }) => groups.length > 0);
-  if (partition === undefined) return intervene(view, { do: 'partition', shape: { isolate: node } });
+  if (partition === undefined) return intervene(view, isolation(view, node));
   const islandOf = ({ x, y }: Point): number =>
     islands.findIndex((box) => overlaps(box, { x, y, width: 0, height: 0 }));
   const island = islandOf(to);

@@ -27,8 +27,9 @@ export function connectivityOf(
 ): Connectivity {
   if (partitions.length === 0) return { sides: [], blocked: [] };
   const blocks = blockedBy(partitions);
-  const mentioned = new Set(partitions.flatMap(({ groups }) => groups.flat()));
-  const all = [...nodes, ...clients.filter((client) => mentioned.has(client))];
+  // A client that reaches every node is on no side, even if the partition names it.
+  const isCutOff = (client: string): boolean => nodes.some((node) => blocks(client, node) || blocks(node, client));
+  const all = [...nodes, ...clients.filter(isCutOff)];
   const shared = new Set(nodes.filter((a) => all.every((b) => a === b || (!blocks(a, b) && !blocks(b, a)))));
   const divided = 3 * shared.size <= nodes.length ? all.filter((name) => !shared.has(name)) : all;
   const sides = components(divided, (a, b) => !blocks(a, b) || !blocks(b, a));

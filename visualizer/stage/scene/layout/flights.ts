@@ -1,5 +1,6 @@
 import type { MessageLeg } from '../../../../report/model/messages.js';
 import type { RunModel } from '../../../../report/model/run-model.js';
+import type { Route } from './routes.js';
 
 /** The most messages that are drawn. More would make the scene unreadable. */
 const MOVING_MAX = 120;
@@ -12,7 +13,7 @@ const LOSS_LINGERS = 1.5;
 /** A message that is in flight or was just lost. */
 export interface Flight {
   readonly leg: MessageLeg;
-  /** The fraction of its route that the message has covered. */
+  /** The fraction of its time in flight that has passed. */
   readonly progress: number;
   readonly isLost: boolean;
 }
@@ -26,20 +27,20 @@ export function flightsAt(model: RunModel, cursor: number, now: number): { fligh
   });
   const moving = foreground.concat(background);
   const flights = moving.slice(0, MOVING_MAX).map((leg) => flightOf(model, leg, now));
-  const lost = recentLosses(model, cursor, now).map((leg) => ({ leg, progress: reachOf(leg), isLost: true }));
+  const lost = recentLosses(model, cursor, now).map((leg) => ({ leg, progress: 1, isLost: true }));
   return { flights: [...flights, ...lost], omitted: moving.length - flights.length };
 }
 
 export function flightOf(model: RunModel, leg: MessageLeg, now: number): Flight {
   const begin = model.timeOf(leg.sentAt);
   const duration = model.timeOf(leg.endedAt) - begin;
-  return { leg, progress: duration <= 0 ? 0 : reachOf(leg) * Math.min(1, (now - begin) / duration), isLost: false };
+  return { leg, progress: duration <= 0 ? 0 : Math.min(1, (now - begin) / duration), isLost: false };
 }
 
-/** Returns the fraction of its route at which a message ends: at the receiver, or halfway if the network loses it. */
-export function reachOf({ outcome, why }: MessageLeg): number {
-  if (outcome !== 'lost') return 1;
-  return why === 'receiver is down' ? 0.92 : 0.5;
+/** Returns the fraction of its route that a message has covered. One that the network loses ends halfway. */
+export function fractionOf({ leg: { outcome, why }, progress }: Flight, route: Route): number {
+  if (outcome !== 'lost' || route.isCut) return progress;
+  return progress * (why === 'receiver is down' ? 0.92 : 0.5);
 }
 
 /** Returns the messages that were lost shortly before `now`, latest first. */

@@ -33,7 +33,26 @@ export function contains(outer: Size, { x, y, width, height }: Box): boolean {
 }
 
 export function distance(a: Point, b: Point): number {
-  return Math.hypot(a.x - b.x, a.y - b.y);
+  // Routes call this very often, and `Math.hypot` is slow.
+  return Math.sqrt((a.x - b.x) ** 2 + (a.y - b.y) ** 2);
+}
+
+/** Returns the point of a box that is nearest to a point. */
+export function nearestIn(box: Box, { x, y }: Point): Point {
+  return { x: Math.max(box.x, Math.min(box.x + box.width, x)), y: Math.max(box.y, Math.min(box.y + box.height, y)) };
+}
+
+export function distanceTo(box: Box, point: Point): number {
+  return distance(nearestIn(box, point), point);
+}
+
+export function isInside(box: Box, point: Point): boolean {
+  return distanceTo(box, point) === 0;
+}
+
+/** Returns the smallest box that contains both points. */
+export function boxBetween(a: Point, b: Point): Box {
+  return boxAround(between(a, b, 0.5), { width: Math.abs(a.x - b.x), height: Math.abs(a.y - b.y) });
 }
 
 export function sum(numbers: readonly number[]): number {

@@ -59,7 +59,7 @@ function peers(count: number, { columns }: Figure, box: Box, sizing: Sizing): St
   const places = angles.map((angle, i) =>
     nodeIn(boxAround({ x: x + xs[i]!, y: y + ys[i]! }, size), sizing, Math.sin(angle) < -0.1 ? -1 : 1),
   );
-  const room = count > 8 ? 0 : CHANNEL * sizing.radius;
+  const room = count > 8 || sizing.isCompact === true ? 0 : CHANNEL * sizing.radius;
   const collides = (a: StagePosition, b: StagePosition): boolean =>
     overlaps(a.box, b.box) || Math.hypot(a.x - b.x, a.y - b.y) < 3 * sizing.radius + room;
   return places.some((a, i) => places.slice(i + 1).some((b) => collides(a, b))) ? null : places;

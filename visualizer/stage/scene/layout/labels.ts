@@ -1,42 +1,55 @@
-import { groupBy } from '../../../../collections/maps.js';
 import { messageLabel } from '../../../../report/model/message-label.js';
 import type { MessageLeg } from '../../../../report/model/messages.js';
 import type { RunModel } from '../../../../report/model/run-model.js';
-import { reachOf, type Flight } from './flights.js';
-import { boxAround, contains, distance, inset, overlaps, type Box, type Size } from './geometry.js';
+import { fractionOf, type Flight } from './flights.js';
+import { boxAround, contains, distanceTo, inset, overlaps, type Box, type Point, type Size } from './geometry.js';
 import { clip, textWidth } from './places.js';
-import { routeBetween } from './routes.js';
+import { ENVELOPE_SIZE, routeBetween } from './routes.js';
 import { obstaclesOf, type SceneLayout } from './scene-layout.js';
 
-/** A label beside the route of a message. It stays still while the message travels, so that it can be read. */
+/** A label that travels with the envelope of its message, to which a line ties it. */
 export interface Label {
   readonly key: string;
-  /** The message beside whose route the label is. Other messages with the same text share the label. */
+  /** The message to which the label is tied. Other messages with the same text share the label. */
   readonly leg: MessageLeg;
   readonly name: string;
   readonly values: string;
   readonly isLost: boolean;
   readonly box: Box;
+  /** The position of the envelope. */
+  readonly anchor: Point;
 }
 
 const LABELS_MAX = 7;
 /** With more messages than this, labels would change too fast to be read. */
 const LABELLED_FLIGHTS_MAX = 32;
 const NAME_LENGTH_MAX = 22;
-const CROSS_SIZE = { width: 18, height: 18 };
-const ENVELOPE_SIZE = { width: 26, height: 18 };
-/** The positions along a route at which a label should leave room for an envelope. */
-const ROUTE_SAMPLES = Array.from({ length: 13 }, (_, i) => i / 12);
-/** The positions along a route that are tried, in order of preference. */
-const FRACTIONS = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8];
-/** The distances between a route and the edge of a label that are tried. A negative one is on the other side. */
-const CLEARANCES = [14, -14, 0, 40, -40, 75, -75];
+/** The gaps between an envelope and its label that are tried. */
+const GAPS = [5, 22, 44];
+/** The greatest distance between the centre of an envelope and the edge of its label. */
+const TETHER_MAX = 85;
+const DIRECTIONS = [
+  { x: 0, y: -1 },
+  { x: 0, y: 1 },
+  ...[0, -1, 1].flatMap((y) => [1, -1].map((x) => ({ x, y }))),
+  ...[-1, 1].flatMap((y) => [0.5, -0.5].map((x) => ({ x, y }))),
+];
+/** The fractions of the remaining flight at which a new label should still have room. */
+const LOOK_AHEAD = [0.15, 0.3, 0.5, 0.7, 0.9];
+
+/** A message whose label has no position yet. */
+interface Unplaced extends Omit<Label, 'box'> {
+  /** The later positions of the envelope. */
+  readonly ahead: readonly Point[];
+}
+
+type IsFree = (box: Box) => boolean;
 
 /**
- * Labels the messages that are not background traffic, without covering a node, another label or the point at which a
- * message is lost. If possible, a label also keeps clear of all their routes. A label for which there is no space is left out.
+ * Labels the messages that are not background traffic, without covering a node, a text, an envelope or another label.
+ * No envelope with another text is nearer to a label than its own. A label without such a place is left out.
  *
- * @param before the labels of the previous frame in the same layout, which keep their positions
+ * @param before the labels of the previous frame in the same layout, which move smoothly if they can
  */
 export function placeLabels(
   model: RunModel,
@@ -45,53 +58,81 @@ export function placeLabels(
   before: readonly Label[],
 ): Label[] {
   const shown = flights.filter(({ leg }) => !model.background.has(leg));
-  const texts = (shown.length > LABELLED_FLIGHTS_MAX ? [] : shown).map(({ leg, isLost }) => {
-    const { name, values } = messageLabel(model, leg);
-    return { key: `${name} ${values}`, leg, name: clip(name, NAME_LENGTH_MAX), values, isLost };
-  });
-  const groups = groupBy(texts, ({ key }) => key);
-  const labels = before.flatMap(({ key, leg, box }) => {
-    const text = groups.get(key)?.find((other) => other.leg === leg);
-    return text === undefined ? [] : [{ ...text, box }];
-  });
-  for (const { key } of labels) groups.delete(key);
-  if (groups.size === 0) return labels;
-  const crosses = texts.flatMap(({ leg }) => {
-    const end = leg.outcome === 'lost' ? routeBetween(layout.places, leg.from, leg.to)?.at(reachOf(leg)) : undefined;
-    return end === undefined ? [] : [boxAround(end, CROSS_SIZE)];
-  });
-  const taken = [...obstaclesOf(layout), ...crosses, ...labels.map(({ box }) => inset(box, -3))];
-  const routes = texts.flatMap(({ leg }) => routeBetween(layout.places, leg.from, leg.to) ?? []);
-  const lanes = routes.flatMap((route) => ROUTE_SAMPLES.map((sample) => boxAround(route.at(sample), ENVELOPE_SIZE)));
-  for (const group of groups.values()) {
-    if (labels.length >= LABELS_MAX) break;
-    // Prefer the message that arrives last, so that the label of a broadcast need not move.
-    for (const text of group.sort((a, b) => b.leg.endedAt - a.leg.endedAt).slice(0, 4)) {
-      const width = Math.max(textWidth(text.name, 17), textWidth(text.values, 14)) + 18;
-      const size = { width, height: text.values === '' ? 28 : 44 };
-      const box = freeBox(layout, text.leg, size, [...taken, ...lanes]) ?? freeBox(layout, text.leg, size, taken);
-      if (box === null) continue;
-      labels.push({ ...text, box });
-      taken.push(inset(box, -3));
-      break;
-    }
+  if (shown.length === 0 || shown.length > LABELLED_FLIGHTS_MAX) return [];
+  const messages = shown.flatMap((flight) => unplacedLabel(model, layout, flight) ?? []);
+  const fixed = obstaclesOf(layout);
+  const moving = messages.map(({ anchor }) => boxAround(anchor, ENVELOPE_SIZE));
+  const hasRoom: IsFree = (box) => contains(layout, box) && !fixed.some((other) => overlaps(other, box));
+  const isFree: IsFree = (box) => hasRoom(box) && !moving.some((other) => overlaps(other, box));
+  const labels = new Map<string, Label>();
+  const add = (message: Unplaced, box: Box | undefined): void => {
+    if (box === undefined) return;
+    labels.set(message.key, { ...message, box });
+    moving.push(inset(box, -3));
+  };
+  const suits = ({ key, anchor }: Unplaced, box: Box): boolean => {
+    const tether = distanceTo(box, anchor);
+    const isNearest = messages.every((other) => other.key === key || distanceTo(box, other.anchor) >= tether);
+    return tether <= TETHER_MAX && isNearest && isFree(box);
+  };
+  for (const old of before) {
+    const message = messages.find(({ leg }) => leg === old.leg);
+    if (message === undefined) continue;
+    const box = followingBoxes(old, message.anchor).find((next) => suits(message, next));
+    add(message, box);
   }
-  return labels;
+  // Prefer the message that arrives last, so that the label of a broadcast need not change its envelope.
+  messages.sort((a, b) => b.leg.endedAt - a.leg.endedAt);
+  for (const gap of GAPS)
+    for (const message of messages) {
+      if (labels.size >= LABELS_MAX || labels.has(message.key)) continue;
+      const roomAhead = (box: Box): number =>
+        message.ahead.filter((point) => hasRoom(shifted(box, message.anchor, point))).length;
+      const boxes = boxesAround(message, gap).filter((box) => suits(message, box));
+      add(message, boxes.sort((a, b) => roomAhead(b) - roomAhead(a))[0]);
+    }
+  return [...labels.values()];
 }
 
-function freeBox(layout: SceneLayout, leg: MessageLeg, size: Size, taken: readonly Box[]): Box | null {
-  const route = routeBetween(layout.places, leg.from, leg.to);
+function unplacedLabel(model: RunModel, layout: SceneLayout, flight: Flight): Unplaced | null {
+  const { leg, isLost, progress } = flight;
+  const route = routeBetween(layout, leg.from, leg.to);
   if (route === null) return null;
-  const [start, end] = [route.at(0), route.at(1)];
-  const length = distance(start, end) || 1;
-  const normal = { x: (start.y - end.y) / length, y: (end.x - start.x) / length };
-  const extent = (Math.abs(normal.x) * size.width + Math.abs(normal.y) * size.height) / 2;
-  for (const clearance of CLEARANCES)
-    for (const fraction of FRACTIONS) {
-      const { x, y } = route.at(fraction);
-      const offset = Math.sign(clearance) * extent + clearance;
-      const box = boxAround({ x: x + normal.x * offset, y: y + normal.y * offset }, size);
-      if (contains(layout, box) && !taken.some((other) => overlaps(other, box))) return box;
-    }
-  return null;
+  const { name, values } = messageLabel(model, leg);
+  const after = (rest: number): Point =>
+    route.at(fractionOf({ ...flight, progress: progress + rest * (1 - progress) }, route));
+  const key = `${name} ${values}`;
+  return {
+    key,
+    leg,
+    name: clip(name, NAME_LENGTH_MAX),
+    values,
+    isLost,
+    anchor: after(0),
+    ahead: LOOK_AHEAD.map(after),
+  };
+}
+
+/** A label follows its envelope. At an obstacle, it slides along one axis, or waits. */
+function followingBoxes({ box, anchor }: Label, next: Point): Box[] {
+  const { x, y } = shifted(box, anchor, next);
+  return [{ ...box, x, y }, { ...box, x }, { ...box, y }, box];
+}
+
+function shifted(box: Box, from: Point, to: Point): Box {
+  return { ...box, x: box.x + to.x - from.x, y: box.y + to.y - from.y };
+}
+
+function boxesAround(message: Unplaced, gap: number): Box[] {
+  const { anchor } = message;
+  const size = sizeOf(message);
+  const reachX = (size.width + ENVELOPE_SIZE.width) / 2 + gap;
+  const reachY = (size.height + ENVELOPE_SIZE.height) / 2 + gap;
+  return DIRECTIONS.map(({ x, y }) => boxAround({ x: anchor.x + x * reachX, y: anchor.y + y * reachY }, size));
+}
+
+function sizeOf({ name, values }: Unplaced): Size {
+  // Capitals, as in NEWLEADER, are wider than other letters.
+  const nameWidth = textWidth(name, name === name.toUpperCase() ? 20 : 17);
+  return { width: Math.max(nameWidth, textWidth(values, 14)) + 18, height: values === '' ? 28 : 44 };
 }

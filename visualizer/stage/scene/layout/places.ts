@@ -12,6 +12,8 @@ export interface Sizing {
   readonly hasLoad: boolean;
   /** The room for a node's facts, if they are shown. */
   readonly facts?: Size;
+  /** True if the clients keep their text although the nodes have none. */
+  readonly isCompact?: boolean;
 }
 
 /** The position of a node or a client. */
@@ -34,6 +36,7 @@ const NODE_WITH_ROLE = { width: 124, height: 140 };
 export const FACT_LINE_HEIGHT = 19;
 export const FACT_LENGTH_MAX = 30;
 const CLIENT_WITH_TEXT = { width: 136, height: 74 };
+const COMPACT_CLIENT = { width: 104, height: 74 };
 const CLIENT_RADIUS = 16;
 /** The most clients whose requests are written out. */
 const CLIENTS_WITH_TEXT_MAX = 6;
@@ -64,19 +67,31 @@ export function placeClients(
 ): { readonly placed: Placed; readonly strip: Box; readonly rest: Box } | null {
   const [along, across] = isAcross ? (['height', 'width'] as const) : (['width', 'height'] as const);
   const linesOf = (size: Size): number => Math.ceil(clients.length / Math.floor(box[along] / size[along]));
-  const hasText = sizing.detail !== 'none' && clients.length <= CLIENTS_WITH_TEXT_MAX && linesOf(CLIENT_WITH_TEXT) <= 1;
+  const withText = sizing.isCompact === true ? COMPACT_CLIENT : CLIENT_WITH_TEXT;
+  const allowsText = sizing.detail !== 'none' || sizing.isCompact === true;
+  const hasText = allowsText && clients.length <= CLIENTS_WITH_TEXT_MAX && linesOf(withText) <= 1;
+  // The messages of a client at the top leave downwards, so its text is above it.
+  const textSide = isAcross ? 1 : -1;
   const radius = Math.min(CLIENT_RADIUS, 0.7 * sizing.radius);
-  const size = hasText ? CLIENT_WITH_TEXT : { width: 3.4 * radius, height: 2.6 * radius };
+  const size = hasText ? withText : { width: 3.4 * radius, height: 2.6 * radius };
   const depth = clients.length === 0 ? 0 : linesOf(size) * size[across];
   const gap = clients.length === 0 ? 0 : radius;
   if (box[along] <= 0 || depth + gap >= box[across]) return null;
   const [strip, rest] = split(box, [depth, box[across] - depth - gap], gap, isAcross) as [Box, Box];
   const placed = grid(strip, clients.length, size)?.map((cell, i) => {
     const { x, y } = centreOf(cell);
-    const place = { x, y: hasText ? y - 18 : y, radius, box: boxAround({ x, y }, size) };
-    return [clients[i]!, { ...place, textSide: hasText ? 1 : 0 }] as const;
+    const place = { x, y: hasText ? y - 18 * textSide : y, radius, box: boxAround({ x, y }, size) };
+    return [clients[i]!, { ...place, textSide: hasText ? textSide : 0 }] as const;
   });
   return placed === undefined ? null : { placed, strip, rest };
+}
+
+/** Returns the area of the text beside a node or a client, or null if it has none. */
+export function textBoxOf({ y, radius, box, textSide }: StagePosition): Box | null {
+  if (textSide === 0) return null;
+  const top = textSide > 0 ? y + radius : box.y;
+  const bottom = textSide > 0 ? box.y + box.height : y - radius;
+  return { ...box, y: top, height: bottom - top };
 }
 
 /** Estimates the width of a text, generously enough for wide fallback fonts. */

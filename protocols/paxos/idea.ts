@@ -1,0 +1,110 @@
+import { compareBallots, sameBallot, showBallot, type Ballot } from '../parts/ballot.js';
+import { cell, type Idea, type IdeaCell, type IdeaRow } from '../parts/idea.js';
+import { listed, type NarratedStep } from '../parts/narration.js';
+import { showValue } from '../parts/values.js';
+import type { Paxos, Promise1b } from './shape.js';
+
+/** The course of one ballot. */
+interface BallotRecord {
+  readonly name: string;
+  readonly proposer: string;
+  /** The value that the proposer's client has asked for. */
+  readonly wanted: string;
+  /** The promises that the proposer has counted. */
+  promises: readonly Readonly<Promise1b>[];
+  /** The value of phase 2, once that has begun. */
+  value?: string;
+  readonly voters: Set<string>;
+}
+
+/** Shows the majority that chooses a value, and the promise through which a later ballot finds that value. */
+export const paxosIdea: Idea<Paxos> = {
+  remembers: ({ marks, message }) => marks.has('began-ballot') || marks.has('voted') || message?.type === 'Phase1b',
+  draw(nodes, steps) {
+    const columns = nodes.map(({ id }) => id);
+    const ballots = ballotsIn(steps);
+    const chosen = ballots.filter(({ voters }) => 2 * voters.size > nodes.length);
+    const latest = ballots.at(-1);
+    const earlier = chosen.find((ballot) => ballot !== latest) ?? ballots.at(-2);
+    const rows = [earlier, latest].flatMap((ballot) =>
+      ballot ? rowsOf(ballot, columns, chosen.includes(ballot)) : [],
+    );
+    return { title: 'When is a value chosen?', columns, rows, takeaway: takeaway(chosen, latest) };
+  },
+};
+
+function ballotsIn(steps: readonly NarratedStep<Paxos>[]): BallotRecord[] {
+  const ballots: BallotRecord[] = [];
+  const recordOf = (ballot: Ballot | null): BallotRecord | undefined =>
+    ballots.findLast(({ name }) => name === showBallot(ballot));
+  for (const { id, marks, message, sent, after } of steps) {
+    const { ballot, proposal, promises } = after.volatile;
+    if (marks.has('began-ballot'))
+      ballots.push({
+        name: showBallot(ballot),
+        proposer: id,
+        wanted: showValue(proposal),
+        promises: [],
+        voters: new Set(),
+      });
+    if (message?.type === 'Phase2a' && marks.has('voted')) {
+      // A proposer that has lost its disk can use one ballot for two values.
+      const isVotedFor = ({ name, value }: BallotRecord): boolean =>
+        name === showBallot(message.bal) && value === showValue(message.val);
+      ballots.findLast(isVotedFor)?.voters.add(id);
+    }
+    const own = recordOf(ballot);
+    if (own === undefined || own.value !== undefined) continue;
+    own.promises = promises;
+    const accept = sent.find((next) => next.type === 'Phase2a');
+    if (accept !== undefined) own.value = showValue(accept.val);
+  }
+  return ballots;
+}
+
+/** Returns the promise that reports the vote with the highest ballot, whose value the proposer must adopt. */
+function bindingPromise({ promises }: BallotRecord): Readonly<Promise1b> | undefined {
+  return promises.filter(({ maxVBal }) => maxVBal !== null).sort((a, b) => compareBallots(b.maxVBal, a.maxVBal))[0];
+}
+
+function rowsOf(ballot: BallotRecord, acceptors: readonly string[], isChosen: boolean): IdeaRow[] {
+  const { name, promises, voters, value = '', wanted } = ballot;
+  const promiseOf = (acceptor: string): IdeaCell | null => {
+    const promise = promises.find(({ from }) => from === acceptor);
+    if (promise === undefined) return null;
+    if (promise.maxVBal === null) return cell('has none', 'member');
+    return cell(
+      `has ${showValue(promise.maxVal)}`,
+      sameBallot(promise.maxVBal, bindingPromise(ballot)!.maxVBal) ? 'key' : 'member',
+    );
+  };
+  const vote = isChosen ? cell(`✓ ${value}`, 'good') : cell(value, 'member');
+  return [
+    { name: `${name} promises`, note: `${ballot.proposer} wants ${wanted}`, cells: acceptors.map(promiseOf) },
+    {
+      name: `${name} accepts`,
+      note: isChosen ? `${value} is chosen` : 'no majority',
+      cells: acceptors.map((acceptor) => (voters.has(acceptor) ? vote : null)),
+    },
+  ];
+}
+
+function takeaway(chosen: readonly BallotRecord[], latest: BallotRecord | undefined): string {
+  const [first] = chosen;
+  const values = new Set(chosen.flatMap(({ value }) => value ?? []));
+  if (values.size > 1) return `Majorities have accepted ${listed([...values])}, which violates agreement`;
+  const reason = latest && adoption(latest);
+  if (first === undefined) return `Nothing is chosen until a majority accepts one ballot${reason ? `. ${reason}` : ''}`;
+  if (reason && latest !== first)
+    return `${first.value} is chosen, and any two majorities share an acceptor. ${reason}`;
+  return `${first.value} is chosen: a majority has accepted it in ballot ${first.name}, whether or not any node knows that`;
+}
+
+function adoption(ballot: BallotRecord): string | undefined {
+  const { proposer, value, wanted } = ballot;
+  const promise = bindingPromise(ballot);
+  if (promise === undefined || value === undefined) return undefined;
+  const reported = showValue(promise.maxVal);
+  if (value !== reported) return `${promise.from} reports ${reported}, but ${proposer} proposes ${value}`;
+  return `A promise reports ${reported}, so ${proposer} must propose ${value}${wanted === value ? '' : `, not ${wanted}`}`;
+}

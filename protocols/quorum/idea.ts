@@ -1,0 +1,79 @@
+import { cell, type Idea, type IdeaRow } from '../parts/idea.js';
+import { subject, type NarratedStep } from '../parts/narration.js';
+import { answeredIn, begunIn, storedText } from './quorum-sets.js';
+import type { Begun, Quorum } from './shape.js';
+
+/** A read or a write, with the replies that its coordinator has counted. Positions are indexes of remembered steps. */
+interface CountedRequest extends Begun {
+  readonly beginsAt: number;
+  /** The value that each node of the quorum has stored or reported. */
+  readonly replies: Map<string, string>;
+  answer?: { readonly at: number; readonly text: string };
+}
+
+/** Shows the quorum of the latest read, the quorum of the write that it should see, and their intersection. */
+export const quorumIdea: Idea<Quorum> = {
+  remembers: (step) =>
+    begunIn(step) !== null || step.message?.type === 'Replicated' || step.message?.type === 'Fetched',
+  draw(nodes, steps) {
+    const requests = requestsIn(steps);
+    const latest = requests.at(-1);
+    const read = latest?.version === null ? latest : undefined;
+    const write = read === undefined ? latest : requests.findLast((request) => isWriteBefore(request, read));
+    const columns = nodes.map(({ id }) => id);
+    const shared = columns.filter((id) => write?.replies.has(id) && read?.replies.has(id));
+    const row = (name: string, size: string, request: CountedRequest | undefined): IdeaRow => ({
+      name,
+      note: request === undefined ? 'none yet' : `${size} = ${request.needed}`,
+      cells: columns.map((id) => {
+        const reply = request?.replies.get(id);
+        return reply === undefined ? null : cell(reply, shared.includes(id) ? 'key' : 'member');
+      }),
+    });
+    const overlap = { name: 'in both', cells: columns.map((id) => (shared.includes(id) ? cell(id, 'key') : null)) };
+    return {
+      title: 'Do the quorums overlap?',
+      columns,
+      rows: [row('write set', 'W', write), row('read set', 'R', read), overlap],
+      takeaway: read === undefined ? writeTakeaway(write) : readTakeaway(read, write, shared),
+    };
+  },
+};
+
+function requestsIn(steps: readonly NarratedStep<Quorum>[]): CountedRequest[] {
+  const requests = new Map<string, CountedRequest>();
+  for (const [at, step] of steps.entries()) {
+    const { message, before } = step;
+    const begun = begunIn(step);
+    if (begun !== null) requests.set(begun.ref, { ...begun, beginsAt: at, replies: new Map() });
+    if (message?.type !== 'Replicated' && message?.type !== 'Fetched') continue;
+    const request = requests.get(message.ref);
+    // A reply after the answer or the timeout is not a part of the quorum.
+    if (request === undefined || before.volatile?.operations.get(message.ref)?.answered !== false) continue;
+    request.replies.set(
+      message.sender,
+      storedText(request.key, message.type === 'Fetched' ? message.versions : [request.version!]),
+    );
+    const answered = answeredIn(step);
+    if (answered !== null) request.answer = { at, text: storedText(request.key, answered.versions) };
+  }
+  return [...requests.values()];
+}
+
+function isWriteBefore({ version, key, answer }: CountedRequest, read: CountedRequest): boolean {
+  return version !== null && key === read.key && answer !== undefined && answer.at < read.beginsAt;
+}
+
+function writeTakeaway(write: CountedRequest | undefined): string {
+  if (write === undefined) return 'A write waits for W replicas, and a read for R';
+  if (write.answer === undefined) return `The write has ${write.replies.size} of ${write.needed} acknowledgements`;
+  return `${subject([...write.replies.keys()], 'has', 'have')} acknowledged ${write.answer.text}. A read is sure to see it only if its set overlaps this one`;
+}
+
+function readTakeaway(read: CountedRequest, write: CountedRequest | undefined, shared: readonly string[]): string {
+  if (read.answer === undefined) return `The read has ${read.replies.size} of ${read.needed} replies`;
+  const result = `The read returns ${read.answer.text}`;
+  if (write?.answer === undefined) return `No write of ${read.key} had been confirmed. ${result}`;
+  if (shared.length === 0) return `No replica is in both sets, so the read can miss ${write.answer.text}. ${result}`;
+  return `${subject(shared, 'is', 'are')} in both sets, so the read hears from a replica that acknowledged ${write.answer.text}. ${result}`;
+}

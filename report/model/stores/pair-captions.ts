@@ -1,0 +1,107 @@
+import { groupBy } from '../../../collections/maps.js';
+import type { Micros, Plain } from '../../../engine/index.js';
+import { listed } from '../../../protocols/parts/narration.js';
+import { showValue } from '../../../protocols/parts/values.js';
+import { captionsOf, type Caption } from '../captions/captions.js';
+import type { OperationSpan } from '../operations.js';
+import type { RunModel } from '../run-model.js';
+import { partitionsOf, requestState, requestText, sideScores, verdictAt, writeFates } from './store-score.js';
+
+export interface TitledRun {
+  readonly title: string;
+  readonly model: RunModel;
+}
+
+/** A caption for two runs, which share a clock but no event numbers. */
+export interface TimedCaption extends Pick<Caption, 'text' | 'kind'> {
+  readonly time: Micros;
+}
+
+type StoreCaption = Pick<Caption, 'at' | 'text' | 'kind'>;
+
+/** The conclusion follows the last other caption after this many message latencies. */
+const CONCLUSION_FLIGHTS = 2;
+
+/** Narrates two stores in one sequence. A sentence names its store, unless it holds for both. */
+export function pairCaptions(stores: readonly TitledRun[]): TimedCaption[] {
+  const all = stores.flatMap(({ title, model }) =>
+    storeCaptions(model).map((caption) => ({ ...caption, title, time: model.timeOf(caption.at) })),
+  );
+  const captions = [...groupBy(all, ({ time }) => time)].map(([time, simultaneous]): TimedCaption => {
+    const sentences = [...groupBy(simultaneous, ({ text }) => text)].map(([text, sources]) =>
+      sources.length > 1 ? text : `${sources[0]!.title}: ${text}`,
+    );
+    const { kind } = simultaneous.find((caption) => caption.kind === 'violation') ?? simultaneous[0]!;
+    return { time, kind, text: sentences.join(' ') };
+  });
+  captions.sort((a, b) => a.time - b.time);
+  const opening = { time: 0, kind: 'opening', text: 'Two stores get the same requests and the same faults.' } as const;
+  return [opening, ...captions, ...conclusion(stores, captions.at(-1)?.time ?? 0)];
+}
+
+function storeCaptions(model: RunModel): StoreCaption[] {
+  const faults = captionsOf(model).filter(({ kind }) => kind === 'fault');
+  const elections = model.marksAt
+    .filter((at) => model.events[at]!.name === 'became-leader')
+    .map((at): StoreCaption => ({
+      at,
+      kind: 'protocol',
+      text: `a majority elects ${model.events[at]!.node} as the leader.`,
+    }));
+  const requests = model.operations.flatMap((operation) => requestCaptions(model, operation));
+  return [
+    ...faults,
+    ...elections,
+    ...requests,
+    ...partitionsOf(model).flatMap(({ endsAt }) => fateCaption(model, endsAt)),
+  ];
+}
+
+function requestCaptions(model: RunModel, operation: OperationSpan): StoreCaption[] {
+  const { client, f, beginsAt, endsAt, abandonedAt = endsAt } = operation;
+  const request = requestText(operation);
+  const start = { at: beginsAt, kind: 'client', text: `${client} asks to ${request}.` } as const;
+  const state = requestState(model, operation, model.events.length - 1);
+  if (state === 'waiting') return [start];
+  const read = `${client} reads ${showValue(operation.key as Plain)}=${showValue(operation.answered as Plain)}`;
+  const results = {
+    ok: f === 'read' ? `${read}.` : `${client} gets ok for its ${request}.`,
+    stale: `${read}, although a newer write was acknowledged. The read is stale.`,
+    failed: `${client}’s ${request} fails.`,
+    unanswered: `${client} gets no answer to its ${request}, and gives up.`,
+  };
+  return [start, { at: abandonedAt, kind: state === 'stale' ? 'violation' : 'protocol', text: results[state] }];
+}
+
+/** Reports the writes of a partition once the replicas have settled, which is before any further write or partition. */
+function fateCaption(model: RunModel, healedAt: number): StoreCaption[] {
+  const disturbances = [...model.operations.filter(({ f }) => f === 'write'), ...partitionsOf(model)];
+  const end = Math.min(
+    model.events.length,
+    ...disturbances.map(({ beginsAt }) => beginsAt).filter((at) => at > healedAt),
+  );
+  let settled = { at: healedAt, text: '' };
+  for (let at = healedAt; at < end; at++) {
+    const text = writeFates(model, at)
+      .map((fate) => `${fate.text}.`)
+      .join(' ');
+    if (text !== settled.text) settled = { at, text };
+  }
+  return settled.text === '' ? [] : [{ ...settled, kind: 'protocol' }];
+}
+
+/** Sums up the latest partition, if it has healed and clients made requests during it. */
+function conclusion(stores: readonly TitledRun[], lastTime: Micros): TimedCaption[] {
+  const sentences = stores.flatMap(({ title, model }) => {
+    const end = model.events.length - 1;
+    const sides = sideScores(model, end);
+    const asked = sides.flatMap(({ requests }) => requests).length;
+    const answered = sides.reduce((sum, side) => sum + side.answered, 0);
+    const hasHealed = (partitionsOf(model).at(-1)?.endsAt ?? Infinity) <= end;
+    return hasHealed && asked > 0 ? `${title} answered ${answered} of ${asked} (${verdictAt(model, end).text})` : [];
+  });
+  const time = lastTime + CONCLUSION_FLIGHTS * stores[0]!.model.flightUs;
+  return sentences.length === 0
+    ? []
+    : [{ time, kind: 'conclusion', text: `During the partition, ${listed(sentences)}.` }];
+}

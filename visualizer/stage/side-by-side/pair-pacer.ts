@@ -1,0 +1,46 @@
+import type { RunModel } from '../../../report/model/run-model.js';
+import type { TimedCaption } from '../../../report/model/stores/pair-captions.js';
+import type { Player } from '../../playback/player.js';
+import { readingSeconds, type Pacer } from '../../playback/stage-pacer.js';
+
+/** The time that a message takes to cross the screen. */
+const FLIGHT_SECONDS = 0.5;
+/** Messages are followed for this many latencies after a request, and for one before any caption. */
+const FOLLOWED_FLIGHTS = 7;
+/** The rest of a wait passes at this multiple of the usual rate. */
+const FAST_FORWARD = 10;
+
+/**
+ * Sets the speed of two runs on one clock. It waits at each caption, and pauses at the last one, so that the rest of
+ * the run is left for the user's own requests.
+ */
+export class PairPacer implements Pacer {
+  private secondsToRead = 0;
+
+  /** @param isHeld returns true while the user is choosing an action */
+  constructor(
+    private readonly model: RunModel,
+    private readonly player: Player,
+    private readonly captions: readonly TimedCaption[],
+    private readonly isHeld: () => boolean,
+  ) {}
+
+  advance(seconds: number, _cursor: number, now: number): number {
+    const { captions, player } = this;
+    const { flightUs } = this.model;
+    this.secondsToRead -= seconds;
+    if (this.secondsToRead > 0 || this.isHeld()) return now;
+    const next = captions.find(({ time }) => time > now);
+    const approach = (next?.time ?? Infinity) - flightUs;
+    const followsRequest = captions.some(
+      ({ time, kind }) => kind === 'client' && time <= now && now < time + FOLLOWED_FLIGHTS * flightUs,
+    );
+    const isIdle = !followsRequest && now < approach;
+    const stepUs = (seconds * flightUs) / FLIGHT_SECONDS;
+    if (isIdle) return Math.min(approach, now + FAST_FORWARD * stepUs);
+    if (next === undefined || now + stepUs < next.time) return now + stepUs;
+    this.secondsToRead = next.kind === 'client' ? 0 : readingSeconds(next);
+    if (next === captions.at(-1) && player.stopsAt.peek() === null) player.playing.value = false;
+    return next.time;
+  }
+}

@@ -1,0 +1,85 @@
+import { computed, effect, untracked } from '@preact/signals';
+import { showValue } from '../../../protocols/parts/values.js';
+import { pairCaptions, type TimedCaption, type TitledRun } from '../../../report/model/stores/pair-captions.js';
+import { staleReadsOf, storedValue } from '../../../report/model/stores/store-score.js';
+import type { StorePair } from '../../../scenarios/cap/store-pair.js';
+import { groupTitle } from '../../../teaching/catalogue/titles.js';
+import { createView } from '../../app/create-view.js';
+import type { SideBySide, ViewContext } from '../../app/view-context.js';
+import type { LiveRun } from '../../interactive/live-run.js';
+import { otherRepro, type PairedRun } from '../../live/paired-run.js';
+import { isHeld } from '../../playback/keep-playing.js';
+import { loadProtocolViews } from '../../source/protocol-views.js';
+import { PairPacer } from './pair-pacer.js';
+
+export type StoreView = ViewContext & TitledRun;
+
+/** The state of two stores on one clock, which is that of the main store. */
+export interface PairView {
+  readonly pair: StorePair;
+  readonly main: StoreView;
+  readonly other: StoreView;
+  readonly options: PairedRun['options'];
+  readonly captions: readonly TimedCaption[];
+}
+
+/** The requests that both stores accept. */
+const SHARED_REQUESTS = ['read', 'write'];
+
+/** Runs the other store with the actions of the branch that `live` shows, and combines it with a view of that branch. */
+export async function loadPairView(view: ViewContext, live: LiveRun, pair: StorePair): Promise<PairView> {
+  const { record, options } = await live.pairedRun(JSON.stringify(otherRepro(view.model.record, pair)));
+  await loadProtocolViews(record);
+  const shared = view.live && sharedControls(view.live, view);
+  const storeView = (title: string, own: ViewContext): StoreView => ({
+    ...own,
+    title,
+    live: shared,
+    sideBySide: sideBySideOf(own, pair),
+  });
+  const main = storeView(quorumTitle(options), view);
+  const other = storeView(
+    groupTitle(record.header.protocol),
+    createView(record, null, view.showsFuture, view.viewMode),
+  );
+  other.player.seek(view.player.now.peek());
+  return { pair, main, other, options, captions: pairCaptions([other, main]) };
+}
+
+export function quorumTitle(options: PairedRun['options']): string {
+  return options['sloppy'] === true ? 'Sloppy quorum' : 'Strict quorum';
+}
+
+/** Makes the main store's player drive both stores, until the returned function is called. */
+export function shareClock({ main, other, captions }: PairView): () => void {
+  const { model, player } = main;
+  player.ownPacer.value = () => new PairPacer(model, player, captions, () => isHeld(other));
+  return effect(() => {
+    const now = player.now.value;
+    other.player.playing.value = player.playing.value;
+    untracked(() => other.player.seek(now));
+  });
+}
+
+/** An action in either scene changes the main run at the current time, and the other run is derived from that. */
+function sharedControls(live: LiveRun, { player }: ViewContext): LiveRun {
+  const setup = computed(() => {
+    const all = live.setup.value;
+    return all && { ...all, requests: all.requests.filter(({ name }) => SHARED_REQUESTS.includes(name)) };
+  });
+  return { ...live, setup, change: (_, actions) => live.change({ time: Math.floor(player.now.peek()) }, actions) };
+}
+
+function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair): SideBySide {
+  return {
+    sites: new Map(
+      Object.entries(sites).flatMap(([site, members]) => members.map((member) => [member, site] as const)),
+    ),
+    homes,
+    staleReads: staleReadsOf(model),
+    valueText(node, cursor) {
+      const value = storedValue(model, node, key, cursor);
+      return value === undefined ? '' : `${key}=${showValue(value)}`;
+    },
+  };
+}

@@ -1,0 +1,66 @@
+import type { JSX } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { StorePair } from '../../../scenarios/cap/store-pair.js';
+import { Alert } from '../../app/controls.js';
+import { useRun } from '../../app/view-context.js';
+import type { LiveRun } from '../../interactive/live-run.js';
+import { CaptionText } from '../stage-caption.js';
+import { PairTools, QuorumOptions } from './pair-controls.js';
+import { loadPairView, shareClock, type PairView } from './pair-view.js';
+import { StoreColumn } from './store-column.js';
+
+/** The picture and the footer of a Stage with two stores. After an action, the old runs stay until both new ones are ready. */
+export function TwoStores(props: {
+  readonly pair: StorePair;
+  readonly live: LiveRun;
+  readonly isAsking: boolean;
+}): JSX.Element | null {
+  const { pair, live, isAsking } = props;
+  const view = useRun();
+  const [loaded, setLoaded] = useState<PairView | Error | null>(null);
+  useLayoutEffect(() => {
+    let isCurrent = true;
+    // Playback waits for the second run.
+    view.player.ownPacer.value = () => ({ advance: (_seconds, _cursor, now) => now });
+    const show = (result: PairView | Error): void => {
+      if (isCurrent) setLoaded(result);
+    };
+    loadPairView(view, live, pair).then(show, show);
+    return () => {
+      isCurrent = false;
+      view.player.ownPacer.value = null;
+    };
+  }, [view]);
+  useLayoutEffect(() => (loaded === null || loaded instanceof Error ? undefined : shareClock(loaded)), [loaded]);
+  if (loaded instanceof Error) return <Alert text={`${pair.other} cannot repeat this run: ${loaded.message}`} />;
+  return loaded && <PairPicture view={loaded} isAsking={isAsking} />;
+}
+
+export function PairPicture({ view, isAsking }: { readonly view: PairView; readonly isAsking: boolean }): JSX.Element {
+  return (
+    <>
+      <div class="stage-picture two-stores">
+        <h2 class="visually-hidden">Two stores</h2>
+        <StoreColumn view={view.other} />
+        <StoreColumn view={view.main}>
+          <QuorumOptions {...view} />
+        </StoreColumn>
+      </div>
+      <div class="stage-footer">
+        <PairCaption view={view} isAsking={isAsking} />
+        <PairTools {...view} />
+      </div>
+    </>
+  );
+}
+
+function PairCaption({
+  view: { captions, main },
+  isAsking,
+}: {
+  readonly view: PairView;
+  readonly isAsking: boolean;
+}): JSX.Element {
+  const now = main.player.now.value;
+  return <CaptionText caption={captions.findLast(({ time }) => time <= now)!} isAsking={isAsking} />;
+}

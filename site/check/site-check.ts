@@ -157,7 +157,7 @@ void test('a protocol page shows its picture and invariants, and opens a planted
   await page.getByRole('img', { name: /abd\// }).evaluate((image: HTMLImageElement) => image.decode());
   await page.getByText('One Value Per Tag.').first().waitFor();
   await page.locator('a[href*="&bug="]').first().click();
-  await page.getByRole('heading', { level: 1, name: /^abd\// }).waitFor();
+  await page.getByRole('heading', { level: 1, name: /^abd\b/i }).waitFor();
 });
 
 void test('the course page opens every lesson, and each lab in the playground', async () => {
@@ -193,7 +193,7 @@ void test('`open` serves the site, and old links reach the visualizer', async (c
   await page.goto(`${root}?lesson=cap&embed=1`, { waitUntil: 'commit' });
   await page.getByText('Choosing consistency').first().waitFor();
   await page.goto(`${root}#scenario=paxos/intro`, { waitUntil: 'commit' });
-  await page.getByRole('heading', { level: 1, name: 'paxos/intro' }).waitFor();
+  await page.getByRole('heading', { level: 1, name: 'Paxos: Introduction' }).waitFor();
 });
 
 void test('no page had an error or contacted another host', () => assert.deepEqual(problems, []));

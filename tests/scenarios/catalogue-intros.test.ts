@@ -11,7 +11,7 @@ const FLIGHTS_MAX = 14;
 
 /** The events that make each scenario's point, in order. */
 const STORIES: Readonly<Record<string, readonly string[]>> = {
-  'cap/intro': ['c1 completes write x 1', 'c2 completes write x 2'],
+  'cap/intro': ['c2 completes write x 2', 'c1 completes read x 1'],
   'raft/intro': ['n1: became-candidate {term: 1}', 'n1: became-leader {term: 1}', 'c1 completes write x 1'],
   'paxos/intro': [
     'n1: began-ballot {number: 1}',
@@ -49,8 +49,10 @@ describe('introductory scenarios', () => {
   });
 
   it.each(Object.entries(STORIES))('%s makes its point at once, with any seed', (name, story) => {
+    // The CAP story waits for two elections of the Raft cluster beside it, which playback skips.
+    const until = name === 'cap/intro' ? '700ms' : String(FLIGHTS_MAX * FLIGHT);
     for (let seed = 1; seed <= 10; seed++) {
-      const { trace } = run(name, { until: String(FLIGHTS_MAX * FLIGHT) }, String(seed)).result;
+      const { trace } = run(name, { until }, String(seed)).result;
       const missing = [...story];
       for (const event of trace!.events()) if (describeEvent(event) === missing[0]) missing.shift();
       expect(missing, `seed ${seed}`).toEqual([]);

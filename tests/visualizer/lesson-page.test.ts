@@ -46,10 +46,12 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
     await press('show solution');
     await expect
       .poll(() => page.locator('.task').innerText(), { timeout: 30_000 })
-      .toMatch(/✓ Done\.\n+Describe what has changed/);
+      .toContain('Now watch what happens.');
     // Playback pauses at the event that the task's check looks for: a new leader.
     await page.getByRole('combobox', { name: 'Speed' }).selectOption('real time');
-    await press('▶ watch');
+    await expect
+      .poll(() => page.locator('.task').innerText(), { timeout: 30_000 })
+      .toMatch(/✓ Done\.\n+Describe what has changed/);
     await expect
       .poll(() => page.getByRole('button', { name: 'Play', exact: true }).count(), { timeout: 30_000 })
       .toBe(1);

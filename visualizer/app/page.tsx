@@ -6,7 +6,6 @@ import type { Lesson } from '../../teaching/reader/lesson.js';
 import type { LiveRecord } from '../live/live-engine.js';
 import { readAddress, readLessonAddress, slideParameters, viewIn, type Address } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
-import { fileText } from '../source/file-text.js';
 import type { RunReading } from '../source/run-reading.js';
 import { App } from './app.js';
 import { makeLiveRun } from '../interactive/live-run.js';
@@ -102,6 +101,7 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
     },
     read: (file) =>
       attempt(`${file.name} cannot be opened`, async () => {
+        const { fileText } = await import('../source/file-text.js');
         const [text, name] = [await fileText(file), file.name.replace(/\.gz$/i, '')];
         if (/\.md$/i.test(name)) return showLesson(await engine.call('readLesson', text, name), 0, null);
         const read = await engine.call('read', text, name);

@@ -1,13 +1,13 @@
 import { isRecord } from '../../collections/objects.js';
 import { loadProtocolViews } from './protocol-views.js';
-import { broken, readRun } from './read-run.js';
 import type { RunReading } from './run-reading.js';
-import { unpackEvents } from './unpack.js';
 
 /** Reads the run that `embedRun` embedded in this page. Returns null if there is none. */
 export async function readEmbeddedRun(page: Document, elementId: string): Promise<RunReading | null> {
   const text = page.getElementById(elementId)?.textContent.trim() ?? '';
   if (text === '') return null;
+  // A page without a run of its own never needs this code.
+  const [{ broken, readRun }, { unpackEvents }] = await Promise.all([import('./read-run.js'), import('./unpack.js')]);
   let data: unknown;
   try {
     data = JSON.parse(text);

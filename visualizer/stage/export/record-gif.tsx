@@ -24,15 +24,12 @@ const SECONDS_MAX = 120;
 
 /** Plays a run at automatic speed on a Stage outside the window, and records it in the current theme. */
 export async function recordGif(
-  { model: { record }, live }: ViewContext,
+  shown: ViewContext,
   abort: AbortSignal,
   report: (status: string) => void,
 ): Promise<Blob> {
-  const view = createView(record, null, false, signal('stage'));
-  const pair = storePairOf(record.header);
-  const stores = pair && live ? await loadPairView(view, live, pair) : null;
-  const stopSharing = stores && shareClock(stores);
-  const frames = [...playback(view)].length;
+  const frames = [...playback((await newStage(shown)).view)].length;
+  const { view, stores } = await newStage(shown);
   const [gif, draw] = [new GifWriter(), rasterizer()];
   const host = Object.assign(document.createElement('div'), { inert: true, style: 'position: fixed; left: 100vw' });
   document.body.append(host);
@@ -52,11 +49,24 @@ export async function recordGif(
   } finally {
     render(null, host);
     host.remove();
-    stopSharing?.();
   }
   const isCut = frames * FRAME_MS > 1_000 * SECONDS_MAX;
   report(isCut ? `Saved the first ${SECONDS_MAX} seconds of the animation, and its result.` : 'Saved the animation.');
   return gif.finish();
+}
+
+interface RecordedStage {
+  readonly view: ViewContext;
+  readonly stores: PairView | null;
+}
+
+/** Returns a read-only copy of the Stage that is shown, with its own clock. */
+async function newStage({ model: { record }, live }: ViewContext): Promise<RecordedStage> {
+  const view = createView(record, null, false, signal('stage'));
+  const pair = storePairOf(record.header);
+  const stores = pair && live ? await loadPairView(view, live, pair) : null;
+  if (stores !== null) shareClock(stores);
+  return { view, stores };
 }
 
 /** Moves the player through the run, and yields the number of each frame. */
@@ -70,11 +80,10 @@ function* playback(view: ViewContext): Generator<number> {
     player.advance(FRAME_MS / 1_000);
   }
   if (player.playing.value) goTo(view, Infinity);
-  player.playing.value = false;
   yield frame;
 }
 
-function Slide({ view, stores }: { readonly view: ViewContext; readonly stores: PairView | null }): JSX.Element {
+function Slide({ view, stores }: RecordedStage): JSX.Element {
   return (
     <RunContext.Provider value={view}>
       <div class="slide" style={`width: ${WIDTH}px; height: ${HEIGHT}px`}>

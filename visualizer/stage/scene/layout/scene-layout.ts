@@ -41,6 +41,8 @@ export interface SceneLayout extends Size, Sizing {
 
 type Arrangement = Pick<SceneLayout, 'parts' | 'wires' | 'sites' | 'islands' | 'cracks'> & { readonly placed: Placed };
 
+type SiteMembers = readonly [site: string | undefined, members: readonly string[]];
+
 const MARGIN = 8;
 const COMPACT_RADIUS = 24;
 const SITE_HEADING = 24;
@@ -110,10 +112,7 @@ function arrange(
   const outside = isSplit ? placeOutside(free, box, sizing, areSidesAcross) : placeClients(free, box, sizing, isAcross);
   if (outside === null) return null;
   const groups = isSplit ? sides : [[...nodes, ...clients.filter((client) => inside.has(client))]];
-  // A compact scene has no room for the frames of several sites within one side.
-  const hasSeveralSites = (group: readonly string[]): boolean => new Set(group.map((name) => sites.get(name))).size > 1;
-  const hidesSites = sizing.isCompact === true && sides.some(hasSeveralSites);
-  const bySite = groups.map((group) => [...groupBy(group, (name) => (hidesSites ? undefined : sites.get(name)))]);
+  const bySite = groupsBySite(groups, sites, sizing);
   const weights = bySite.map((all) => all.reduce((total, [, members]) => total + weightOf(members), 0));
   const shared = placeShared(bridges, outside.rest, sizing);
   if (shared === null) return null;
@@ -153,13 +152,24 @@ function placeOutside(
   return placeClients(clients, inset(box, 0, heading), sizing, !areSidesAcross);
 }
 
+/** Divides each side into its sites. A compact scene has no room for several frames within a side of a partition. */
+function groupsBySite(
+  groups: readonly (readonly string[])[],
+  sites: Topology['sites'],
+  sizing: Sizing,
+): SiteMembers[][] {
+  const bySite = groups.map((group) => [...groupBy(group, (name) => sites.get(name))]);
+  const isCrowded = sizing.isCompact === true && groups.length > 1 && bySite.some((side) => side.length > 1);
+  return isCrowded ? groups.map((group) => [[undefined, group]]) : bySite;
+}
+
 function weightOf(members: readonly string[]): number {
   return Math.sqrt(members.length);
 }
 
 /** Places the nodes and clients of one side, with a frame around each site. */
 function placeSites(
-  bySite: readonly (readonly [site: string | undefined, members: readonly string[]])[],
+  bySite: readonly SiteMembers[],
   topology: Topology,
   area: Box,
   sizing: Sizing,

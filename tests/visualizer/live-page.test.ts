@@ -32,6 +32,18 @@ function recordOfRun(seed: string): PageRecord {
   return { ...record, footer: traceFooter(run), ...pageParts(run, {}) };
 }
 
+/** Describes the partition between the nodes and clients that are drawn above and below a horizontal line. */
+async function partitionAt(page: Page, lineY: number): Promise<string> {
+  const above: string[] = [];
+  const below: string[] = [];
+  for (const name of ['n1', 'n2', 'n3', 'c1', 'c2']) {
+    const drawn = page.locator(`.node[aria-label^="${name}"], .client[aria-label^="Client ${name}"]`);
+    const y = await drawn.evaluate((group: SVGGElement) => group.getScreenCTM()!.f);
+    (y < lineY ? above : below).push(name);
+  }
+  return `partition {${above.join(' ')}} | {${below.join(' ')}}`;
+}
+
 describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   let browser: Browser;
   let html: string;
@@ -86,12 +98,13 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   it('partitions the cluster along a drawn line', async () => {
     const { page } = opened;
     const box = (await page.locator('.partition-line rect').boundingBox())!;
+    const expected = await partitionAt(page, box.y + 0.5 * box.height);
     await page.mouse.move(box.x + 0.02 * box.width, box.y + 0.5 * box.height);
     await page.mouse.down();
     await page.mouse.move(box.x + 0.98 * box.width, box.y + 0.5 * box.height, { steps: 4 });
     await page.mouse.up();
     await changed(page, 3);
-    expect((await branches(page))[2]).toContain('partition {n1 n2} | {n3}');
+    expect((await branches(page))[2]).toContain(expected);
   });
 
   it('keeps the original run and compares a branch with its parent', async () => {
@@ -246,9 +259,10 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     };
     const box = (await page.locator('.partition-line rect').boundingBox())!;
     const middle = box.y + 0.5 * box.height;
+    const expected = await partitionAt(page, middle);
     await swipe((share) => ({ x: box.x + (0.05 + 0.9 * share) * box.width, y: middle }));
     await changed(page, 2);
-    expect((await branches(page))[1]).toContain('partition {n1 n2} | {n3}');
+    expect((await branches(page))[1]).toContain(expected);
     await swipe((share) => ({ x: box.x + 0.5 * box.width, y: middle - 200 * share }));
     await expect.poll(() => page.evaluate(() => scrollY)).toBeGreaterThan(50);
     expect(await page.locator('.branch-list button').count()).toBe(2);
@@ -279,7 +293,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     const card = page.getByRole('link', { name: 'Two Generals · Lossy messengers' });
     await card.locator('.thumbnail path').first().waitFor({ state: 'attached' });
     await card.click();
-    await expect.poll(() => page.locator('h1').innerText(), { timeout: 30_000 }).toBe('two-generals/lossy-messengers');
+    await expect.poll(() => page.locator('h1').innerText(), { timeout: 30_000 }).toBe('Two Generals: Lossy messengers');
     await page.keyboard.press('End');
     await expect
       .poll(() => page.url(), { timeout: 30_000 })

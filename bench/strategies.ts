@@ -1,16 +1,12 @@
 // Prints bugs by search strategies, with the median CPU time to the first failure: `npm run bench -- strategies`.
-import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { protocols } from '../harness/built-in-protocols.js';
-import { withSettings, type Scenario, type Settings } from '../harness/index.js';
-import { loadScenario } from '../runner/input/loading/load.js';
-import { loadOnce } from '../runner/input/loading/loaded-scenarios.js';
+import { withSettings, type Settings } from '../harness/index.js';
+import { PLANNER_VERSION } from '../harness/swarm/planner-version.js';
 import { inMacrotask } from '../runtime/index.js';
-import { genericScenario } from '../scenarios/shared/generic-scenarios.js';
 import { timeToFailure, type BenchmarkHost, type RunSeed } from '../search/benchmark/time-to-failure.js';
-import { UNREACHABLE_BUGS } from '../search/benchmark/unreachable-bugs.js';
 import { fuzzSeed } from '../search/fuzz/fuzz-seed.js';
 import { FOLLOW_UPS, STRATEGIES } from '../search/strategies/portfolio.js';
+import { PROTOCOLS_WITH_BUGS, subjectsOf, type Subject } from './bug-subjects.js';
 import { exitWithUsage, print, progress, settingsOrUsage } from './terminal/command-line.js';
 import { cpuClock, descendantsCpuMs } from './timing/cpu-clock.js';
 import { bestOn, PORTFOLIO, strategyTable, type BugTimes } from './terminal/strategy-table.js';
@@ -18,12 +14,6 @@ import { bestOn, PORTFOLIO, strategyTable, type BugTimes } from './terminal/stra
 const USAGE = `usage: npm run bench -- strategies [PROTOCOL[:BUG] | FILE[:BUG] …]
   [--strategies NAME,…] [--seconds 2] [--campaigns 5] [--json]`;
 const WARM_UP_SECONDS = 0.5;
-
-interface Subject {
-  readonly name: string;
-  readonly scenario: Scenario;
-  readonly bug?: string;
-}
 
 const options = settingsOrUsage(USAGE, () => {
   const { values, positionals } = parseArgs({
@@ -43,8 +33,13 @@ const options = settingsOrUsage(USAGE, () => {
   const strategies = values.strategies?.split(',');
   const unknown = strategies?.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`--strategies: expected some of ${known.join(', ')}, got ${unknown}`);
-  const all = protocols.filter(({ bugs }) => Object.keys(bugs).length > 0).map(({ name }) => name);
-  return { seconds, campaigns, strategies, isJson: values.json, targets: positionals.length > 0 ? positionals : all };
+  return {
+    seconds,
+    campaigns,
+    strategies,
+    isJson: values.json,
+    targets: positionals.length > 0 ? positionals : PROTOCOLS_WITH_BUGS,
+  };
 });
 
 const clock = cpuClock();
@@ -54,22 +49,12 @@ const host: BenchmarkHost = {
   stopped: () => false,
 };
 
-/** A scenario stands for each bug that its protocol declares. One that declares none is itself the bug. */
-async function subjectsOf(target: string): Promise<Subject[]> {
-  const [name = '', only] = existsSync(target) ? [target] : target.split(/:(?=[^:]*$)/);
-  const scenario = genericScenario(name) ?? (await loadOnce(name, {}, loadScenario));
-  if (scenario.swarm === undefined) throw new Error(`${name} has no swarm, so no strategy applies`);
-  const declared = Object.keys(scenario.protocol.bugs);
-  if (only !== undefined && !declared.includes(only))
-    throw new Error(`${name} has no bug ${only}; it has ${declared.join(', ') || 'none'}`);
-  const chosen = only ?? scenario.bug;
-  const bugs = chosen === undefined ? declared.filter((bug) => UNREACHABLE_BUGS[name]?.[bug] === undefined) : [chosen];
-  return declared.length === 0 ? [{ name, scenario }] : bugs.map((bug) => ({ name: `${name}:${bug}`, scenario, bug }));
-}
-
 /** Each campaign has its own copy of the scenario, so that it pays for its own probes. */
 async function campaign(subject: Subject, strategy: string, prefix: string, seconds: number): Promise<number> {
-  const settings: Settings = { 'swarm.planner': '5', ...(strategy !== PORTFOLIO && { 'swarm.strategies': strategy }) };
+  const settings: Settings = {
+    'swarm.planner': String(PLANNER_VERSION),
+    ...(strategy !== PORTFOLIO && { 'swarm.strategies': strategy }),
+  };
   const scenario = withSettings(subject.scenario, settings);
   const credited = [strategy, ...FOLLOW_UPS.map(({ name }) => name)];
   const run: RunSeed = (index) => {

@@ -19,6 +19,7 @@ const BENCHMARKS = {
   explore: { measures: 'exploration, beside SPIN' },
   'explore-protocols': { measures: 'the bounds and the bugs that exploration reaches in the built-in protocols' },
   strategies: { measures: 'the time that each search strategy needs to find each bug' },
+  planners: { measures: 'the bugs that each planner finds in the same CPU time' },
   explanations: { measures: 'how often the report of a failure shows the faulty step and line' },
   matrix: { measures: 'the false ✓ for broken systems, in each way of testing them' },
   campaigns: { measures: 'the cost of an event in a fuzzing campaign' },

@@ -281,6 +281,7 @@ const LONG_RUNNING = [
   'tests/scenarios/spectrum.test.ts',
   'tests/search/campaign.test.ts',
   'tests/search/dense-plan.test.ts',
+  'tests/search/doubt-invariants.test.ts',
   'tests/search/explore/built-in-reductions.test.ts',
   'tests/search/explore/confirm.test.ts',
   'tests/search/explore/differential.test.ts',

@@ -17,7 +17,7 @@ import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 import { simulate } from './simulate.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
-import { warnOfLimits } from './warn-of-limits.js';
+import { warnOfDoubts, warnOfLimits } from './warn-of-limits.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
@@ -74,6 +74,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
     const checked = totals.flatMap((total) => (total.runs > 0 ? total.check : []));
     if (first === undefined && scenario.expects === undefined && checksNothing(checked))
       testConsole().warn(`! ${scenario.name}: no run failed, but nothing was checked`);
+    if (typeof options.seeds !== 'object') await warnOfDoubts(scenario, { bug, runs: runs.length }, checked);
     warnOfLimits(scenario, notCheckedIn(totals.filter((total) => total.runs === 0)));
     return;
   }

@@ -229,12 +229,20 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
   if (repro) await rememberRun(repro);
   const totals = concludedTotals(outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []));
-  const isIdle = checksNothing(totals.flatMap(({ check, runs }) => (runs > 0 ? check : [])));
   const idle = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
   const { runGaps } = await import('../../harness/reach/gaps.js');
   const reaches = outcomes.flatMap(({ reach }) => reach ?? []);
   const hasGaps = failures.length === 0 && reaches.length > 0;
-  const notChecked = hasGaps ? [...idle, ...runGaps(reaches.reduce(addedReach), idle)] : idle;
+  const listed = {
+    checked: totals.flatMap(({ check, runs }) => (runs > 0 ? check : [])),
+    notChecked: hasGaps ? [...idle, ...runGaps(reaches.reduce(addedReach), idle)] : idle,
+  };
+  const { tryInvariants } = await import('../../runner/tasks/campaign/try-invariants.js');
+  const { withDoubts } = await import('../../search/invariants/doubted-invariant.js');
+  const task = { executor: context.pool, log: (text: string) => terminal.err(text) };
+  const doubts = hasGaps ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
+  const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
+  const isIdle = checksNothing(checked);
 
   const report: SeedsReport = {
     kind: 'seeds',
@@ -244,6 +252,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     failures: failures.map(publicOutcome),
     undecided,
     ...(notChecked.length > 0 && { notChecked }),
+    ...doubted,
     ...(await writeCoverage(measured.reduce<CodeCoverage | undefined>(addedCoverage, undefined), terminal)),
     outcomes: outcomes.map(publicOutcome),
   };

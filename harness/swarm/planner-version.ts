@@ -1,5 +1,4 @@
 import { getOrInsert } from '../../collections/maps.js';
-import type { Scenario } from '../schema/scenario.js';
 
 /** A version of the planner. */
 export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6;
@@ -68,14 +67,19 @@ const INTRODUCED_IN = {
 /** The rules by which seeds become plans. All of them are true for the default planner. */
 export type PlannerRules = { readonly [Rule in keyof typeof INTRODUCED_IN]: boolean };
 
+/** The part of a scenario that selects its planner. */
+interface HasSwarm {
+  readonly swarm?: { readonly planner?: PlannerVersion | undefined } | undefined;
+}
+
 const RULES = new Map<PlannerVersion, PlannerRules>();
 
 /** Returns the version of the planner that turns a scenario's seeds into fault plans. */
-export function plannerOf({ swarm }: Pick<Scenario, 'swarm'>): PlannerVersion {
+export function plannerOf({ swarm }: HasSwarm): PlannerVersion {
   return swarm?.planner ?? PLANNER_VERSION;
 }
 
-export function plannerRulesOf(scenario: Pick<Scenario, 'swarm'>): PlannerRules {
+export function plannerRulesOf(scenario: HasSwarm): PlannerRules {
   return rulesOfPlanner(plannerOf(scenario));
 }
 

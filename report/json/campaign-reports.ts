@@ -3,6 +3,7 @@ import {
   count,
   coverage,
   marks,
+  doubtedInvariants,
   notChecked,
   objects,
   reach,
@@ -84,6 +85,7 @@ export const fuzzShape = z.object({
   notChecked: notChecked.describe(
     'Checks that were disabled or had no data to examine in any run, followed by the gaps in the reach',
   ),
+  doubtedInvariants,
   reach,
   coverage,
   marks,

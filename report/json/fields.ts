@@ -111,6 +111,15 @@ export const notChecked = objects({ check: z.string(), reason: z.string() }).des
   'Checks that were disabled or had no data to examine',
 );
 
+export const doubtedInvariants = objects({
+  invariant: z.string(),
+  wasSeenToFail: z.boolean().describe('False if it objected to no altered state. It is then not listed as checked'),
+  missingFields: strings.describe('The fields that it read and that no node had'),
+  reads: objects({ field: z.string(), values: strings }).describe('The other fields that it read, with some values'),
+})
+  .optional()
+  .describe('The invariants that passed, but may be unable to fail. They change no verdict. Absent if there are none');
+
 const reachSets = z.partialRecord(z.enum(REACH_DIMENSIONS), strings);
 
 export const reach = z

@@ -9,6 +9,7 @@ import {
   marks,
   micros,
   notChecked,
+  doubtedInvariants,
   objects,
   strings,
   verdict,
@@ -140,6 +141,7 @@ export const runShape = z.object({
   marks,
   checked: strings,
   notChecked,
+  doubtedInvariants,
   coverage,
   warnings,
   errors: objects({ error: z.string(), operations: count })
@@ -318,6 +320,7 @@ export const seedsShape = z.object({
   failures: listOf(outcome).describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
   notChecked: notChecked.optional(),
+  doubtedInvariants,
   coverage,
   outcomes: listOf(outcome),
 });

@@ -1,9 +1,9 @@
 import type { Judgement } from '../../../checkers/index.js';
-import { isEndless } from '../../../engine/faults/fault.js';
 import type { History, Micros, ProcessId, RunResult } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import { busyFraction } from '../load/cpu-load.js';
 import { checkedPart, type HistoryCheck } from './history-check.js';
+import { quietSince } from './quiet-since.js';
 
 /**
  * The search budget for a composed system while fuzzing or shrinking. Each layer adds timeouts, and a history with dozens
@@ -48,18 +48,6 @@ export function checkRunHistory(
   // The checker has taken the last reads as final, although an update may still have been on its way.
   const settledAt = quietSince(history, result, check.reads.names) + QUIET_PERIOD;
   return check.judge(history, { evidence, stepsMax, settledAt });
-}
-
-/** Returns the time after which no update begins and no fault is active; Infinity if a fault has no duration. */
-export function quietSince(history: History, result: RunResult, reads: readonly string[]): Micros {
-  // A final phase ends every fault, whatever its duration.
-  const struckFaults = result.finalPhase === undefined ? result.struckFaults : [];
-  if (struckFaults.some(isEndless)) return Infinity;
-  const lastUpdate = history.findLast(({ type, f }) => type === 'invoke' && !reads.includes(f))?.time ?? 0;
-  return struckFaults.reduce(
-    (last, { at = 0, for: lasts = 0 }) => Math.max(last, at + lasts),
-    Math.max(lastUpdate, result.quietSince),
-  );
 }
 
 /**

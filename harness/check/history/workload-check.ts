@@ -8,7 +8,7 @@ import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
 import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
 import { withBrokenWatch, withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
-import { quietSince } from './run-history.js';
+import { quietSince } from './quiet-since.js';
 
 const schema = z.strictObject({
   workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),

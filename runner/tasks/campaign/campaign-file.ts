@@ -20,6 +20,7 @@ import { namesIn, removeAbandoned, writeDurably } from '../../input/files/files.
 import { changedFiles, ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
+import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
 
 const EXTENSION = '.campaign';
 /** The interval between checkpoints. If the machine crashes, at most this much work is lost. */
@@ -33,6 +34,7 @@ export class CampaignFile {
   readonly readLog = new ReadLog();
   /** The examined failures, beginning with those of the campaign that is being resumed. */
   examined: Examinations = {};
+  doubtedInvariants: readonly DoubtedInvariant[] = [];
   private savedAt = performance.now();
 
   constructor(
@@ -137,7 +139,8 @@ export class CampaignFile {
     const about = { format: CAMPAIGN_FORMAT, version: CAMPAIGN_VERSION, key: this.key } as const;
     const reads = this.key.code === undefined ? {} : { reads: this.readLog.reads };
     const examined = Object.keys(this.examined).length === 0 ? {} : { examined: this.examined };
-    const kept: StoredCampaign = { ...about, ...reads, ...examined, isOver, seconds, tally };
+    const doubts = this.doubtedInvariants.length === 0 ? {} : { doubtedInvariants: this.doubtedInvariants };
+    const kept: StoredCampaign = { ...about, ...reads, ...examined, ...doubts, isOver, seconds, tally };
     if (!isFurther) this.folder.attempt(() => writeDurably(this.path, `${JSON.stringify(kept)}\n`));
     this.savedAt = performance.now();
   }

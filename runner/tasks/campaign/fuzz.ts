@@ -23,6 +23,8 @@ import { seedSeries, type SeedSeries } from './seeds.js';
 import { shrinkFailures } from './shrink-failures.js';
 import type { Repro } from '../../../diagnosis/repro/repro.js';
 import { withTimeLimit } from '../deadline.js';
+import { tryInvariants } from './try-invariants.js';
+import { withDoubts } from '../../../search/invariants/doubted-invariant.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
 export interface FuzzOptions extends TaskOptions {
@@ -147,12 +149,17 @@ export function fuzzKnownFirst(
       file.examined = await examineFailures(state.failures, file.examined, options.shrink === false, task);
       save();
     }
+    if (state.failed === 0 && !task.signal.aborted) {
+      const { settings, bug } = file.key;
+      file.doubtedInvariants = await tryInvariants({ target: scenario, settings, bug, runs: state.runs }, task);
+      if (file.doubtedInvariants.length > 0) save();
+    }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
     const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const { writeErrors } = folder;
     return {
-      ...fuzzReport(failing?.key ?? file.key, state, failures, small),
+      ...withDoubts(fuzzReport(failing?.key ?? file.key, state, failures, small), file.doubtedInvariants),
       ...coverage,
       interrupted: task.signal.aborted,
       campaign: file.path,

@@ -16,6 +16,7 @@ import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { seedSeries } from './seeds.js';
 import type { StoredCampaign } from './stored-campaign.js';
+import { withDoubts } from '../../../search/invariants/doubted-invariant.js';
 
 /** Options for {@link mergeCampaigns}. */
 export interface MergeOptions {
@@ -59,13 +60,16 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const repros = new ReproFiles(folder, campaignName(key), '.json', series);
   const examined = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.examined ?? {})));
   const present = new Set(shards.map((shard) => shard.place.shard));
+  const report = fuzzReport(
+    // The report's commands must repeat the same faults, although the default planner may have changed.
+    key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
+    state,
+    withExaminations(tally.failures, examined).map((failure) => repros.save(failure)),
+  );
+  // All shards try the invariants on the same seeds, and the longest on the most.
+  const [longest] = shards.filter(({ isOver }) => isOver).toSorted((a, b) => b.tally.runs - a.tally.runs);
   return {
-    ...fuzzReport(
-      // The report's commands must repeat the same faults, although the default planner may have changed.
-      key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
-      state,
-      withExaminations(tally.failures, examined).map((failure) => repros.save(failure)),
-    ),
+    ...(state.failed > 0 ? report : withDoubts(report, longest?.doubtedInvariants ?? [])),
     ...coverageOfCampaign(tally, folder),
     interrupted: shards.some(({ isOver }) => !isOver),
     shards: shards.map((shard) => ({

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import {
+  doubtedInvariants,
   reach,
   requestMatrix,
   signature,
@@ -88,6 +89,7 @@ const campaign = z.object({
   }),
   reads: z.record(z.string(), z.string()).optional(),
   examined: z.record(z.string(), z.array(signedFailure.extend({ repro: storedRepro }))).optional(),
+  doubtedInvariants,
   isOver: z.boolean(),
   seconds: z.number().min(0),
   tally: z.object({

@@ -2,6 +2,7 @@ import type { CampaignState } from '../../../search/index.js';
 import type { Examinations } from '../../../search/fuzz/causes.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import type { CampaignKey } from './campaign-key.js';
+import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
 
 export const CAMPAIGN_FORMAT = 'splitbrain-campaign';
 /**
@@ -19,6 +20,8 @@ export interface StoredCampaign extends Pick<CampaignState, 'tally' | 'seconds'>
   readonly reads?: FileReads;
   /** With `--keep-going`, the failures that were examined after the search. */
   readonly examined?: Examinations;
+  /** If no run failed, the invariants that may be unable to fail. */
+  readonly doubtedInvariants?: readonly DoubtedInvariant[];
   /** False if the campaign is still running or was interrupted. */
   readonly isOver: boolean;
 }

@@ -106,9 +106,18 @@ export async function executeRun(
   const notes =
     level === 'states' ? executionModeNote(run, () => runScenario(scenario, { ...given, evidence: false })) : [];
   const plain = await inMacrotask(() => reportOf(run, settings, level, { ...outputs, notes }, lines));
-  const report = shortened ? withTrueScale(plain, run, shortened) : plain;
+  const report = await withTriedInvariants(shortened ? withTrueScale(plain, run, shortened) : plain, run, host);
   const repro = job.withRepro === true ? await reproOf(run, settings) : undefined;
   return repro === undefined ? report : { ...report, repro };
+}
+
+/** The invariants of the catalogue have tests in which they fail, so only a user's scenario pays for another run. */
+async function withTriedInvariants(report: RunReport, run: ScenarioRun, host: HostServices): Promise<RunReport> {
+  const { scenario, verdict, bug, seed } = run;
+  if (verdict !== 'ok' || scenario.file === undefined || !scenario.protocol.invariants?.length) return report;
+  const { doubtSilently } = await import('./invariants-job.js');
+  const { withDoubts } = await import('../../../search/invariants/doubted-invariant.js');
+  return withDoubts(report, await doubtSilently(scenario, { bug, runs: 1, plainSeed: seed }, host));
 }
 
 /** Returns the repro of an unexpected violation, or of the first warning of a run without a violation. */

@@ -90,6 +90,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../../tasks/init/client/derive-job.js')).executeDerive(job, load, host);
     case 'seeds':
       return (await import('../jobs/seeds-job.js')).executeSeeds(job, load, host, progress, post);
+    case 'invariants':
+      return (await import('../jobs/invariants-job.js')).executeInvariants(job, load, host);
     case 'planner':
       return (await import('../jobs/planner-job.js')).executePlanner(job, load);
     case 'load-trial':

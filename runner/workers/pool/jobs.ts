@@ -36,6 +36,8 @@ import type { TimerRule } from '../../tasks/study/mark-timer.js';
 import type { Measurements } from '../../tasks/study/measured.js';
 import type { SeedRules } from '../../../harness/swarm/earlier-rules.js';
 import type { PlannedRun } from '../../../search/strategies/strategy.js';
+import type { PassedRuns } from '../../../search/invariants/doubt-invariants.js';
+import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
 
 /** Wraps a history value, so that an explicit `null` can be distinguished from an omitted option. */
 export interface GivenValue {
@@ -111,6 +113,8 @@ export type Job =
       /** See `FuzzOptions.warnings`. */
       readonly warnings?: boolean;
     }
+  /** Tries a scenario's invariants on altered states. */
+  | ({ readonly kind: 'invariants'; readonly target: string; readonly settings: Settings } & PassedRuns)
   /** Finds out which versions of the swarm planner and of the runtime a scenario uses. */
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
   /** Lists the parts of a scenario. */
@@ -306,6 +310,7 @@ export interface JobResults {
   variation: VariationOutcome | null;
   seeds: readonly SeedOutcome[];
   planner: SeedRules;
+  invariants: readonly DoubtedInvariant[];
   'load-trial': LoadTrial;
   'part-names': readonly string[];
   'program-files': readonly string[];

@@ -1,0 +1,51 @@
+import type { NotChecked } from '../../engine/index.js';
+
+/** An invariant that has passed, but may be unable to fail. This is evidence and not proof, so it changes no verdict. */
+export interface DoubtedInvariant {
+  readonly invariant: string;
+  /** False if it objected to none of the altered states. */
+  readonly wasSeenToFail: boolean;
+  /** The fields that it read and that no node had, such as `volatile.term`. */
+  readonly missingFields: readonly string[];
+  /** The other fields that it read, each with its first few simple values. */
+  readonly reads: readonly { readonly field: string; readonly values: readonly string[] }[];
+}
+
+/** The fields of a report that list its checks. A campaign adds a number of runs to each name. */
+interface ListedChecks {
+  readonly checked: readonly (string | { readonly check: string })[];
+  readonly notChecked: readonly NotChecked[];
+}
+
+const FIELDS_SHOWN_MAX = 4;
+
+/** Adds doubts to a report. An invariant that was never seen to fail moves from `checked` to `notChecked`. */
+export function withDoubts<Report extends ListedChecks>(report: Report, doubts: readonly DoubtedInvariant[]): Report {
+  const names = report.checked.map((entry) => (typeof entry === 'string' ? entry : entry.check));
+  // An invariant that had no input is already listed, but a missing field may be the cause.
+  const doubted = doubts.filter(
+    ({ invariant, missingFields }) => names.includes(invariant) || missingFields.length > 0,
+  );
+  if (doubted.length === 0) return report;
+  const entries = doubted.map(asNotChecked);
+  const isDoubted = (name: string | undefined): boolean => entries.some(({ check }) => check === name);
+  return {
+    ...report,
+    checked: report.checked.filter((_, i) => !isDoubted(names[i])),
+    notChecked: [...entries, ...report.notChecked.filter(({ check }) => !isDoubted(check))],
+    doubtedInvariants: doubted,
+  };
+}
+
+function asNotChecked({ invariant, wasSeenToFail, missingFields, reads }: DoubtedInvariant): NotChecked {
+  const missing = `it reads ${missingFields.join(' and ')}, which no node had`;
+  if (wasSeenToFail) return { check: `part of ${invariant}`, reason: missing };
+  const fields = reads.map(({ field, values }) => (values.length === 0 ? field : `${field} (${values.join(', ')})`));
+  const shown = fields.length > FIELDS_SHOWN_MAX ? [...fields.slice(0, FIELDS_SHOWN_MAX), '…'] : fields;
+  const clauses = [
+    'never seen to fail, even on altered states',
+    ...(missingFields.length > 0 ? [missing] : []),
+    ...(shown.length > 0 ? [`it read ${shown.join(', ')}`] : []),
+  ];
+  return { check: invariant, reason: clauses.join('; ') };
+}

@@ -17,7 +17,7 @@ interface Costs {
  */
 const COSTS: Readonly<Record<RunKind, Costs>> = {
   handlers: { run: 200, event: 1, variationsMax: 200 },
-  programs: { run: 1_500, event: 10, variationsMax: 50 },
+  programs: { run: 800, event: 10, variationsMax: 80 },
   experiments: { run: 20_000, event: 10, variationsMax: 0 },
 };
 

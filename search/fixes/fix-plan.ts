@@ -20,7 +20,7 @@ export interface FixPlan {
   /** The seeds that are most likely to find the failure again, starting with the seed that found it. */
   readonly seeds: readonly string[];
   /** The costly checks that a seed needs in order to show the failure. */
-  readonly seedOptions: Pick<FuzzOptions, 'both'> & { readonly warnings: boolean };
+  readonly seedOptions: Pick<FuzzOptions, 'both' | 'warnings'>;
   /** The property that the scenario expects to be violated. */
   readonly expected: string | undefined;
 }

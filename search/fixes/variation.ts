@@ -126,7 +126,7 @@ function stretchOf(plan: RunPlan, draws: SeededDraws): (time: Micros) => Micros 
   const unevenness = draws.pick('unevenness', [0, 0.5]);
   let to = start;
   const intervals = starts.map((from, i) => {
-    const factor = overall * (draws.chance(`uneven ${i}`, unevenness) ? drawFactor(draws, `interval ${i}`) : 1);
+    const factor = overall * (draws.chance(`uneven ${i}`, unevenness) ? drawIntervalFactor(draws, `interval ${i}`) : 1);
     const interval = { from, to, factor };
     to += ((starts[i + 1] ?? from) - from) * factor;
     return interval;
@@ -140,6 +140,11 @@ function stretchOf(plan: RunPlan, draws: SeededDraws): (time: Micros) => Micros 
 function drawFactor(draws: SeededDraws, label: string): number {
   const factor = 1 + (STRETCH_MAX - 1) * draws.unit(`factor of ${label}`);
   return draws.chance(`${label} is longer`, 0.6) ? factor : 1 / factor;
+}
+
+/** Some intervals almost vanish, because an edit may have narrowed the window in which two events must fall. */
+function drawIntervalFactor(draws: SeededDraws, label: string): number {
+  return drawFactor(draws, label) * draws.pick(`${label} narrows`, [1, 1, 1, 1, 0.3, 0.05]);
 }
 
 function stretchedFault(fault: Fault, stretch: (time: Micros) => Micros, { mayLengthenFaults }: Freedom): Fault {

@@ -92,6 +92,8 @@ export interface FuzzOptions {
   readonly host?: HostServices;
   /** Runs the seed in both execution modes, and reports any difference as a failure. */
   readonly both?: boolean;
+  /** If false, a run that passes is not examined for warnings, which can take longer than the run. Default: true. */
+  readonly warnings?: boolean;
   /** A repro of an earlier failure of this seed. It runs first, because an edit can change the plan of a seed. */
   readonly stored?: Repro | undefined;
   /**

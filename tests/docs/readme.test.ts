@@ -54,7 +54,7 @@ describe('docs/getting-started.md', () => {
     for (const line of linesOf([fence])) it(line, { timeout: 300_000 }, async () => void (await itRuns(line)));
   }
 
-  it('creates, runs, fuzzes, explains and replays', () => expect(fences.flatMap(commandsOf)).toHaveLength(5));
+  it('creates, runs, fuzzes, explains and replays', () => expect(fences.flatMap(commandsOf)).toHaveLength(6));
 
   it('shows the files that `new program` creates', () => {
     const files = newProgramFiles('likes');

@@ -25,8 +25,7 @@ const UNRUNNABLE_MAX = 5;
 const REMOTE_BATCH_MS = 1_000;
 const REMOTE_BATCH_SEEDS_MAX = 2_000;
 
-interface SeedRunnerOptions extends Pick<FuzzOptions, 'both'> {
-  readonly warnings?: boolean;
+interface SeedRunnerOptions extends Pick<FuzzOptions, 'both' | 'warnings'> {
   readonly readLog?: ReadLog;
   /** Repros of earlier failures of the seeds. */
   readonly stored?: readonly Repro[];

@@ -97,7 +97,23 @@ export class HeldRun {
     }
     this.interventions.push({ do: 'deliver', message, afterTime: now });
     this.onStep?.(this.interventions);
-    this.driver.guarded(() => (dispatcher.dispatch(kernel.pending.detach(entry)), true));
+    this.driver.guarded(() => (this.within(() => dispatcher.dispatch(kernel.pending.detach(entry))), true));
     this.wait(0);
+  }
+
+  /** Takes all remaining steps, and then releases any programs. Their globals are replaced once, not for each step. */
+  complete(takeSteps: () => void): void {
+    this.driver.keepsProcesses = true;
+    try {
+      this.within(takeSteps);
+    } finally {
+      this.system.os?.close();
+    }
+  }
+
+  private within(body: () => void): void {
+    const { os } = this.system;
+    if (os === null) body();
+    else os.around(body);
   }
 }

@@ -29,6 +29,7 @@ export type Step =
 const CHECK_STEPS_MAX = 20_000;
 /** A disk that is still busy after this many events is left to finish during later steps. */
 const SYNC_EVENTS_MAX = 8;
+const TICKS_MAX = 40;
 const TOO_SHORT = 'the schedules of phases were too short to decide it';
 
 /**
@@ -76,13 +77,15 @@ export class Schedule {
       if (!this.pass(stage.gap)) return;
       run.act(step.action);
       if ('for' in step.action) this.pass(step.action.for!);
+      if (step.action.do === 'request') this.awaitProgram(run.system.nodes.index(step.action.target ?? ''), isCompletion);
     } else {
-      const timer = run.system.timers
-        .runningOn(step.node)
-        .find(({ name, key }) => name === step.name && key === step.key);
+      const timers = run.system.timers.runningOn(step.node).filter(({ name }) => name === step.name);
+      // The keys of a program's timers are serial numbers, which change when earlier steps are removed.
+      const timer = timers.find(({ key }) => key === step.key) ?? (run.system.os === null ? undefined : timers[0]);
       if (timer === undefined || !this.pass(Math.max(0, timer.left))) return;
       if (stage.script !== undefined)
         for (const node of run.system.nodes.ids) run.act({ do: 'tick', node, by: Math.max(0, timer.left) });
+      else this.awaitProgram(step.node, () => true);
     }
     this.finish(step);
   }
@@ -103,6 +106,7 @@ export class Schedule {
       ? [message]
       : run.sent.filter((one, i) => i <= index && one.from === from && one.to === to && run.isWaiting(one));
     for (const one of due) if (this.pass(stage.gap)) run.deliver(one, keepsCopy);
+    this.awaitProgram(to, isCompletion);
     this.finish({ kind: 'deliver', from, to, type, newer, keepsCopy });
   }
 
@@ -144,6 +148,21 @@ export class Schedule {
     return this.judgement?.breaches[0]?.property;
   }
 
+  /**
+   * Lets a program's timers fire until it sends something, unless it just has. A library may store its vote before it
+   * answers, or count ten ticks before it starts an election. A write that follows the message stays pending.
+   */
+  private awaitProgram(node: number, isAwaited: (timer: { readonly name: string }) => boolean): void {
+    const { run } = this;
+    if (run.system.os === null || node < 0) return;
+    const since = run.now;
+    const hasSent = (): boolean => (run.sent.findLast(({ from }) => from === node)?.sentAt ?? -1) >= since;
+    for (let count = 0; count < TICKS_MAX && !hasSent(); count++) {
+      const timer = run.system.timers.runningOn(node).find(isAwaited);
+      if (timer === undefined || !this.pass(Math.max(this.stage.gap, timer.left))) return;
+    }
+  }
+
   /** A step's messages leave only when its writes have been synced. */
   private finish(step: Step): void {
     const { kernel, nodes, config } = this.run.system;
@@ -157,6 +176,10 @@ export class Schedule {
     this.run.wait(time);
     return true;
   }
+}
+
+function isCompletion({ name }: { readonly name: string }): boolean {
+  return name === 'io' || name === 'setImmediate';
 }
 
 function isAlike(a: WaitingMessage, b: Pick<WaitingMessage, 'from' | 'to' | 'type'>): boolean {

@@ -34,12 +34,12 @@ export interface Stage {
   readonly delayMax: Micros;
 }
 
-/** True for one cluster of handlers whose messages may be delayed and lost without limit on the number of faults. */
+/** True for one cluster of handlers or of a library, whose messages may be delayed and lost without limit on the number of faults. */
 export function allowsPhases(scenario: Scenario): boolean {
   const { protocol, swarm, groupSize, script = [], clients, clocks } = scenario;
   const { length } = nodesOf(scenario);
   if (swarm === undefined || swarm.faultsMax !== undefined || length < 2 || length > NODES_MAX) return false;
-  if (copiesOf(scenario).length > 1 || groupSize !== undefined || !nodeKindOf(protocol).canCopyState) return false;
+  if (copiesOf(scenario).length > 1 || groupSize !== undefined || !nodeKindOf(protocol).canHoldMessages) return false;
   if (script.length > 0 || clients?.warmUp !== undefined || clocks?.byHand === true) return false;
   return Object.keys(protocol.onMessage).length > 0 && allowedEverywhere(scenario).families.includes('link');
 }

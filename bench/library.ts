@@ -19,7 +19,13 @@ const { runOnFakeTimers } = (await import(new URL('fake-timers.js', base).href))
 const scenario = defineScenario({
   name: 'library',
   summary: 'Three nodes without faults.',
-  protocol: definePrograms({ base, programs: './node.js', library: true, consensus: true, requests: ['read', 'write'] }),
+  protocol: definePrograms({
+    base,
+    programs: './node.js',
+    library: true,
+    consensus: true,
+    requests: ['read', 'write'],
+  }),
   nodes: 3,
   until: `${DURATION_MS}ms`,
   clients: { count: 3, think: `${THINK_MS}ms`, operations: [{ request: 'read' }, { request: 'write' }] },

@@ -123,6 +123,7 @@ const LONG_RUNNING = [
   'tests/docs/handlers.test.ts',
   'tests/docs/lessons.test.ts',
   'tests/docs/readme.test.ts',
+  'tests/docs/libraries.test.ts',
   'tests/docs/tutorial.test.ts',
   'tests/engine/control/budgets.test.ts',
   'tests/engine/control/live.test.ts',

@@ -27,6 +27,7 @@ const BENCHMARKS = {
   turnaround: { measures: 'the time from fuzzing to an explanation, beside another checkout' },
   pool: { measures: 'a pool on Redis, beside local threads' },
   programs: { measures: 'simulated Node programs', nodeFlags: ['--expose-gc'] },
+  library: { measures: 'a Raft library through the hooks, beside fake timers' },
   application: { measures: "an application's start, beside Node's", file: 'application-start', runsSource: true },
   postgres: { measures: 'PostgreSQL and its standbys' },
   wasm: { measures: 'Go nodes' },

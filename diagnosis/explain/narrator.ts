@@ -190,7 +190,7 @@ export class Narrator {
       const message = this.message(this.trace.event(id))?.says ?? '';
       const isAll = lost === null && (this.isDetailed(id) || this.options.ownCode !== undefined);
       const words = isAll
-        ? allChangesInWords({ ...step, message, isTimer: kind === 'timer' && id !== this.options.failingStep })
+        ? allChangesInWords({ ...step, message, isTimer: kind === 'timer' && this.hidesCounters(id) })
         : changesInWords(step);
       this.changes.set(
         id,
@@ -207,6 +207,11 @@ export class Narrator {
   /** Returns the call between parts that a reply or a timeout belongs to. The trace is indexed only if it has calls. */
   private callOf(event: TraceEvent): TracedCall | undefined {
     return mayEndCall(event) ? (this.calls ??= new TracedCalls(this.trace)).of(event.id) : undefined;
+  }
+
+  /** The counters that a timer advances are routine, except for the term of a library. */
+  private hidesCounters(id: number): boolean {
+    return id !== this.options.failingStep && this.options.isLibrary !== true;
   }
 
   private isDetailed(id: number): boolean {

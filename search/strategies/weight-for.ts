@@ -14,10 +14,19 @@ interface Weights {
    * so they get few of the long ones.
    */
   readonly peers: number;
+  /** For programs that exchange messages through the hooks. Default: as for handlers. */
+  readonly libraries?: number;
+}
+
+/** True for programs whose messages are the engine's own. */
+export function runsLibrary({ protocol }: Scenario): boolean {
+  const { canHoldMessages = false, hasUserHandlers } = nodeKindOf(protocol);
+  return canHoldMessages && !hasUserHandlers;
 }
 
 /** Selects the weight that applies to a scenario. */
-export function weightFor(scenario: Scenario, { handlers, programs, peers }: Weights): number {
+export function weightFor(scenario: Scenario, { handlers, programs, peers, libraries = handlers }: Weights): number {
+  if (runsLibrary(scenario)) return libraries;
   if (nodeKindOf(scenario.protocol).hasProcesses !== true) return handlers;
   const tiers = tiersOf(scenario);
   const arePeers = tiers.length === 1 && tiers[0]!.nodes.length >= FEW_NODES;

@@ -33,7 +33,11 @@ export class LibraryLines {
     const lines = [...(this.bySteps.get(step)?.values() ?? [])].filter(
       ({ isAdapter }) => !isAdapter || !this.hasLibraryFile,
     );
-    const scoreOf = (line: ProbedLine): number => weightOf(line) / this.counts.get(keyOf(line))!;
+    // A condition with both outcomes is in a loop, such as one that skips the node itself in a broadcast.
+    const isInLoop = (line: ProbedLine): boolean =>
+      line.outcome !== 'write' && this.bySteps.get(step)!.has(keyOf({ ...line, outcome: !line.outcome }));
+    const scoreOf = (line: ProbedLine): number =>
+      (isInLoop(line) ? WEIGHT.notTaken : weightOf(line)) / this.counts.get(keyOf(line))!;
     return lines.reverse().sort((a, b) => scoreOf(b) - scoreOf(a));
   }
 

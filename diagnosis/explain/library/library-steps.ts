@@ -1,4 +1,5 @@
 import { append, groupBy } from '../../../collections/maps.js';
+import { formatPlain } from '../../../engine/content/format-plain.js';
 import type { Role, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { APPLIED_MARK, type AppliedCommand } from '../../../engine/programs/applied-commands.js';
 
@@ -15,6 +16,7 @@ export interface Election {
 export class LibrarySteps {
   /** The starts, deliveries and timers, without the folded completions. */
   readonly all: readonly TraceEvent[];
+  readonly nodeCount: number;
   readonly roleChanges: TraceEvent[] = [];
   readonly elections: Election[] = [];
   /** For each index, the steps that applied it. */
@@ -34,6 +36,7 @@ export class LibrarySteps {
       this.owners.set(step.id, owner);
       if (owner !== step) append(this.completions, owner.id, step);
     }
+    this.nodeCount = new Set(steps.flatMap(({ kind, node }) => (kind === 'start' ? node : []))).size;
     this.all = steps.filter((step) => !isCompletion(step));
     this.sends = groupBy([...trace.events(['send'])], ({ cause }) => cause);
     this.findElections(steps);
@@ -59,6 +62,13 @@ export class LibrarySteps {
   senderOf({ kind, cause, name = '' }: TraceEvent): TraceEvent | undefined {
     if (kind !== 'deliver' || name.startsWith('request:')) return undefined;
     return this.owners.get(this.trace.event(cause).cause);
+  }
+
+  /** True if two delivered messages are equal but for their senders, as two granted votes are, and a refusal is not. */
+  agreesWith(first: TraceEvent, second: TraceEvent): boolean {
+    const contentOf = ({ cause, peer }: TraceEvent): string =>
+      formatPlain({ ...(this.trace.event(cause).body as object), $envelope: null }, Infinity).replaceAll(peer!, '');
+    return contentOf(first) === contentOf(second);
   }
 
   /** Returns a step, and up to `count` steps whose messages led to it. */

@@ -2,6 +2,7 @@ import type { TraceEvent } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
+import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { mergeParallel } from '../fewer-links.js';
 import { linkOf, Narrator, type ChainLink } from '../narrator.js';
 import type { CodePositions } from '../programs/code-positions.js';
@@ -70,7 +71,8 @@ function decisiveCommits(steps: LibrarySteps): TraceEvent[] {
 }
 
 function selectSteps(run: ScenarioRun, steps: LibrarySteps, commits: readonly TraceEvent[]): TraceEvent[] {
-  const [latest, ...earlier] = steps.elections.toReversed().slice(0, ELECTIONS_MAX);
+  const endsWithElection = steps.elections.at(-1)?.won === steps.ownerOf(steps.last);
+  const [latest, ...earlier] = steps.elections.toReversed().slice(0, endsWithElection ? 2 : ELECTIONS_MAX);
   const ofElection = ({ won, candidacy, votes }: Election): TraceEvent[] => [
     won,
     ...votes.slice(-VOTES_MAX).flatMap((vote) => steps.withCauses(vote, 1)),
@@ -135,6 +137,9 @@ function folded(step: TraceEvent, steps: LibrarySteps, narrator: Narrator): Chai
   const later = parts.slice(1).flatMap((part) => narrator.effectsOf(part));
   const statements = parts.flatMap((part) => part.statements ?? []);
   const effects = [link.did, ...new Set(statements.map(({ text }) => text)), ...later];
+  const votes = steps.elections.find(({ won }) => won === step)?.votes ?? [];
+  if (votes.length > 0 && steps.nodeCount > FEW_NODES)
+    effects.push(`of ${steps.nodeCount} nodes, it has heard from ${votes.map(({ peer }) => peer).join(', ')}`);
   // This is no mistake in itself: a leader may send its entries while it stores them.
   const isPending = step.statements?.at(-1)?.result === 'pending';
   const hasty = new Set(isPending ? steps.sentBy(step).map(({ name }) => name) : []);

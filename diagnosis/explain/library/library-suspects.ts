@@ -4,7 +4,7 @@ import type { CodePositions } from '../programs/code-positions.js';
 import { occasionOf } from '../suspects/program-suspects.js';
 import { SUSPECTS_MAX, type Suspect } from '../suspects/suspect.js';
 import type { LibraryLines } from './library-lines.js';
-import type { LibrarySteps } from './library-steps.js';
+import type { Election, LibrarySteps } from './library-steps.js';
 
 interface Evidence {
   readonly steps: LibrarySteps;
@@ -46,17 +46,28 @@ function lostWrites({ steps, code }: Evidence): Suspect[] {
   return losses.findLast((lines) => lines.length > 0) ?? [];
 }
 
+/** True if the deciding vote answers a request of an earlier term, or repeats an earlier vote of the same node. */
+function hasInvalidVote({ won, candidacy, votes }: Election, steps: LibrarySteps): boolean {
+  const [, , request] = steps.withCauses(won, 2);
+  const isStale = request?.node === won.node && candidacy !== undefined && request.id < candidacy.id;
+  return isStale || votes.some((vote) => vote !== won && vote.peer === won.peer && steps.agreesWith(vote, won));
+}
+
 function decisions({ steps, commits, selected }: Evidence): TraceEvent[] {
   const failing = steps.ownerOf(steps.last);
   const [latest, previous] = steps.elections.toReversed();
   if (latest?.won === failing) {
+    const miscounted = [latest, previous].find((election) => election && hasInvalidVote(election, steps))?.won;
+    if (miscounted !== undefined) return [miscounted, miscounted, miscounted];
     // Two majorities share a voter. If these two do not, the winner has miscounted.
     const earlierVoters = new Set([previous?.won.node, ...(previous?.votes ?? []).map(({ peer }) => peer)]);
-    const repeated = latest.votes.findLast(({ peer }) => earlierVoters.has(peer));
+    const repeated = latest.votes.findLast((vote) => earlierVoters.has(vote.peer) && steps.agreesWith(vote, failing));
     const vote = repeated && steps.senderOf(repeated);
     return vote === undefined ? [failing, failing, failing] : [vote, vote, failing, failing];
   }
   const lastStep = selected.findLast(({ kind }) => kind === 'deliver' || kind === 'timer');
+  // The log is sound, and a reply is not.
+  if (failing.kind === 'ok') return steps.withCauses(steps.trace.event(failing.cause), 3).reverse();
   const vote = latest && previous && steps.senderOf(latest.won);
-  return [commits[0], vote, lastStep, ...selected.toReversed()].filter((step) => step !== undefined);
+  return [vote, vote, commits[0], lastStep, ...selected.toReversed()].filter((step) => step !== undefined);
 }

@@ -138,7 +138,14 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
   const candidates = library
     ? { ranked: library.steps, stepsMin: Infinity }
     : { ranked: withFirstAttempts(steps, links, retries) };
-  return { events: last, links, suspects, keySteps: overloadSteps(run) ?? keyStepsAmong(candidates, stops, run, last) };
+  // The line of a restart would be the adapter's.
+  const shownStops = library ? stops.map(({ source: _, ...stop }) => stop) : stops;
+  return {
+    events: last,
+    links,
+    suspects,
+    keySteps: overloadSteps(run) ?? keyStepsAmong(candidates, shownStops, run, last),
+  };
 }
 
 /** Returns the event in which the failure showed and, if something never happened, the last step that recorded a mark. */

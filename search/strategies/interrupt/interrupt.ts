@@ -11,7 +11,8 @@ import type { Point } from '../probes/points.js';
 import { runAimed } from '../probes/run-aimed.js';
 import { crashOf } from '../probes/tiers.js';
 import type { SearchContext, Strategy } from '../strategy.js';
-import { weightFor } from '../weight-for.js';
+import { runsLibrary, weightFor } from '../weight-for.js';
+import { losePendingWrites } from './pending-writes.js';
 
 /** The number of disk calls that get a crash after a mark, and among equal calls in a row. */
 const CALLS_MAX = { afterMark: 12, equal: 8 };
@@ -30,17 +31,21 @@ type Crash = CrashPoint & { readonly scope: CrashScope };
 
 /**
  * Crashes a node just before each disk call of its background work, such as a compaction or a snapshot. Such calls are
- * too rare for a random crash to hit. Every third run is a power failure of several nodes instead.
+ * too rare for a random crash to hit. Every third run is a power failure of several nodes instead. A library's
+ * writes through the hooks are atomic, so three in four of its runs aim at pending writes.
  */
 export const interrupt: Strategy = {
   name: 'interrupt',
   weight: (scenario) =>
-    plannerRulesOf(scenario).interruptSeeds ? weightFor(scenario, { handlers: 0, programs: 1, peers: 6 }) : 0,
+    plannerRulesOf(scenario).interruptSeeds
+      ? weightFor(scenario, { handlers: 0, programs: 1, peers: 6, libraries: 4 })
+      : 0,
   search(context) {
     const { scenario, seed, turn } = context;
     const seen = observe(context);
     const { background, others } = crashPointsOf(seen);
     if (background.length + others.length === 0) return null;
+    if (runsLibrary(scenario) && turn % 4 < 3) return losePendingWrites(context, seen);
     const random = new PlanRandom(seed);
     const { limit, last } = faultPeriodOf(scenario);
     const downtime = Math.max(1, Math.min(Math.floor(last / 4), random.logUniform(seen.roundTrip, limit / 4)));

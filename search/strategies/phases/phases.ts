@@ -51,7 +51,7 @@ export const phases: Strategy = {
       const schedule = new Schedule(stage, { seed, ...definedFields(context, ['bug', 'host']) }, announce);
       const isLong = hasLongSchedule && passed.length === SCHEDULES - 1;
       const habits = isLong ? drawLongHabits(random, rules) : drawHabits(random, scenario.protocol, rules);
-      new PhaseWalk(schedule, random, habits).walk();
+      schedule.run.complete(() => new PhaseWalk(schedule, random, habits).walk());
       const property = schedule.violated();
       context.reach.take(factsOf(schedule));
       if (property !== undefined) {

@@ -77,7 +77,8 @@ export class Schedule {
       if (!this.pass(stage.gap)) return;
       run.act(step.action);
       if ('for' in step.action) this.pass(step.action.for!);
-      if (step.action.do === 'request') this.awaitProgram(run.system.nodes.index(step.action.target ?? ''), isCompletion);
+      if (step.action.do === 'request')
+        this.awaitProgram(run.system.nodes.index(step.action.target ?? ''), isCompletion);
     } else {
       const timers = run.system.timers.runningOn(step.node).filter(({ name }) => name === step.name);
       // The keys of a program's timers are serial numbers, which change when earlier steps are removed.

@@ -11,7 +11,7 @@ export function trimmed(found: Schedule, property: string, isLong: boolean): Sch
   let [best, events] = [found, 0];
   const tryWithout = (from: number, to: number): void => {
     const shorter = new Schedule(found.stage, found.options, found.announce);
-    for (const step of best.steps.toSpliced(from, to - from)) shorter.take(step);
+    shorter.run.complete(() => best.steps.toSpliced(from, to - from).forEach((step) => shorter.take(step)));
     events += shorter.run.system.kernel.events;
     if (shorter.violated() === property) best = shorter;
   };

@@ -333,6 +333,7 @@ export class Simulation {
       quietSince: faults.quietSince,
       hasMajority: hasReachableMajority(kernel),
       ...(faults.quorum && { quorum: faults.quorum.record() }),
+      ...(faults.operator.replacements.begun > 0 && { replacements: { ...faults.operator.replacements } }),
       ...(byzantine.length > 0 && { byzantine }),
       ...(clients.warmUp && { warmUp: { ...clients.warmUp.progress } }),
       ...(finalPhase?.result && { finalPhase: { ...finalPhase.result } }),

@@ -102,6 +102,7 @@ export class System {
       if (to < nodes.count) this.calls!.receive(to, type, body, from, event);
       else if (this.os?.carries(body, from) === true) this.os.receive(to, body, from, event);
       else this.clients.receive(to - nodes.count, type, body, from, event);
+      this.faults.operator.receive(type, body, event);
       this.faults.flush();
     });
     this.dispatcher = new Dispatcher(kernel, this.receiver, timers, this.steps, this.lifecycle);

@@ -9,6 +9,7 @@ import type { NodeSelector } from '../faults/node-selector.js';
 import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 import type { Reader } from './read-round.js';
 import { rulesOf } from '../programs/runtime-version.js';
+import { replacesMembers } from '../faults/fault.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
 interface TargetingState {
@@ -28,6 +29,7 @@ export class ClientTargets {
   private readonly everyNode: readonly (readonly number[])[];
   /** The nodes selected by the policy, or null if the selection can change during the run. */
   private readonly named: readonly number[] | null;
+  private readonly followsMembers: boolean;
 
   constructor(
     private readonly kernel: Kernel,
@@ -45,6 +47,7 @@ export class ClientTargets {
       const programs = all.filter((node) => !isService(nodes.ids[node]!));
       return programs.length > 0 ? programs : all;
     });
+    this.followsMembers = replacesMembers(kernel.config);
     this.named = typeof policy === 'object' ? nodesByName(policy.nodes, nodes) : null;
   }
 
@@ -54,7 +57,8 @@ export class ClientTargets {
     // In a composed system, a script can call any part. The policy describes only the part that clients normally call.
     const policy = group === groups.ofClient(client) ? this.policy : 'leader';
     const leader = this.kernel.boundaries !== null && hint !== NONE && groups.of(hint) !== group ? NONE : hint;
-    const own = this.everyNode[group]!;
+    const all = this.everyNode[group]!;
+    const own = this.followsMembers ? this.membersAmong(all) : all;
     const isPinned = typeof policy === 'object' ? policy.isPinned === true : policy === 'pinned';
     if (leader !== NONE && (policy === 'leader' || (isPinned && attempt > 1))) return leader;
     const among = typeof policy === 'object' ? this.among(policy.nodes, own) : own;
@@ -79,28 +83,37 @@ export class ClientTargets {
    */
   readers(group: number, clients: readonly ClientIndex[], needsEveryClient: boolean): Reader[] {
     const { policy } = this;
-    const { groups, runtimes, status } = this.kernel.nodes;
+    const { groups, runtimes } = this.kernel.nodes;
     const own = this.everyNode[group]!;
     const redirects = nodeKindOf(runtimes[own[0]!]!.protocol).hasUserHandlers;
     // A client program can get stuck, for example on a dead connection, so a second one reads too.
     const clientsMin = Math.min(clients.length, needsEveryClient ? Infinity : redirects ? 1 : 2);
     if (redirects && policy === 'leader') return clients.slice(0, clientsMin).map((client) => ({ client, node: NONE }));
-    const isMember = (node: number): boolean => status[node] !== STATUS.left && status[node] !== STATUS.unborn;
     if (policy === 'sticky' || policy === 'pinned') {
       // Such a client may rely on what its own node has seen, so it must not read from another.
       return clients
         .slice(0, Math.max(own.length, clientsMin))
         .map((client) => ({ client, node: own[Math.floor(client / groups.clientGroups) % own.length]! }))
-        .filter(({ node }) => isMember(node))
+        .filter(({ node }) => this.isMember(node))
         .map(({ client, node }) => ({ client, node: redirects && policy === 'pinned' ? NONE : node }));
     }
     const nobody = (role: string): void =>
       void this.kernel.reportedNotChecked.set(`final reads from ${role}`, 'no node had that name or role');
     const nodes = (
       typeof policy === 'object' ? this.among(policy.nodes, own, { ...this.context, nobody }) : own
-    ).filter(isMember);
+    ).filter((node) => this.isMember(node));
     const length = nodes.length === 0 ? 0 : Math.max(nodes.length, clientsMin);
     return Array.from({ length }, (_, i) => ({ client: clients[i % clients.length]!, node: nodes[i % nodes.length]! }));
+  }
+
+  private isMember(node: number): boolean {
+    const status = this.kernel.nodes.status[node];
+    return status !== STATUS.left && status !== STATUS.unborn;
+  }
+
+  private membersAmong(nodes: readonly number[]): readonly number[] {
+    const members = nodes.filter((node) => this.isMember(node));
+    return members.length > 0 ? members : nodes;
   }
 
   private among(target: NodeSelector, own: readonly number[], context = this.context): readonly number[] {

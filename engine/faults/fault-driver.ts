@@ -18,6 +18,7 @@ import { isEndless, kindOf, type Fault, type FaultDetails, type Trigger } from '
 import { MissingRoles, type IdleFault } from './idle-fault.js';
 import { selectorOf, type NodeSelector } from './node-selector.js';
 import { openConnections } from './open-connections.js';
+import { Operator } from './operator.js';
 import { QuorumLog } from './quorum-log.js';
 import { ascending, resolveTarget, type TargetContext } from './resolve-target.js';
 import { Survival } from './survival.js';
@@ -78,6 +79,7 @@ export class FaultDriver {
   readonly injectedFaults: Fault[] = [];
   readonly periods = new FaultPeriods();
   readonly quorum: QuorumLog | null;
+  readonly operator: Operator;
   private readonly missing = new MissingRoles();
   /** The number of things that each prolonged injection waits for before it ends, by its id. */
   private readonly prolonged = new Map<number, number>();
@@ -100,6 +102,7 @@ export class FaultDriver {
   ) {
     this.survival = new Survival(kernel, world, lifecycle.shutdowns);
     this.quorum = QuorumLog.of(kernel, world);
+    this.operator = new Operator(kernel, lifecycle, sender, this.quorum);
     const { nodes, clocks, network } = kernel;
     this.controls = {
       lifecycle,
@@ -117,6 +120,7 @@ export class FaultDriver {
       },
       releaseHeld: () => sender.releaseHeld(),
       changeRole: (node, change, event) => kernel.os?.changeRole(node, change, event) === true,
+      replaceMember: (member, spares, event) => this.operator.replace(member, spares, event),
       noteDataLoss: (node) => this.survival.lost(node),
     };
     this.injectionCounts = options.faults.map(() => 0);

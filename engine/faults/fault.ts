@@ -136,3 +136,8 @@ export function mayUpgrade<One extends { readonly do: string }>(
 export function isEndless(fault: FaultDetails & { readonly for?: Micros }): boolean {
   return fault.for === undefined && kindOf(fault).lasts?.(fault) === true;
 }
+
+/** True if the plan has a `replace` fault. The members are then the nodes that have started and have not been stopped. */
+export function replacesMembers({ faults = [] }: { readonly faults?: readonly Fault[] }): boolean {
+  return faults.some((fault) => fault.do === 'replace');
+}

@@ -23,17 +23,23 @@ export function hasReachableQuorum(kernel: Kernel): boolean {
   return canReach(kernel, quorumSize);
 }
 
+/** True if one group has its quorum, or a majority if the protocol declares none, without the `excluded` nodes. */
+export function groupHasQuorum(kernel: Kernel, group: number, excluded?: ReadonlySet<Endpoint>): boolean {
+  return hasQuorumIn(kernel, quorumSize, group, excluded);
+}
+
 type QuorumSize = typeof quorumSize;
 
 function canReach(kernel: Kernel, sizeOf: QuorumSize): boolean {
   const { groups } = kernel.nodes;
   const all = Array.from({ length: groups.count }, (_, group) => group);
-  const hasQuorum = (group: number): boolean => hasQuorumIn(kernel, sizeOf, ...groups.range(group));
+  const hasQuorum = (group: number): boolean => hasQuorumIn(kernel, sizeOf, group);
   return kernel.boundaries === null ? all.some(hasQuorum) : all.every(hasQuorum);
 }
 
-function hasQuorumIn(kernel: Kernel, sizeOf: QuorumSize, from: Endpoint, to: Endpoint): boolean {
+function hasQuorumIn(kernel: Kernel, sizeOf: QuorumSize, group: number, excluded?: ReadonlySet<Endpoint>): boolean {
   const { nodes, network, clientNames, config } = kernel;
+  const [from, to] = nodes.groups.range(group);
   const all = Array.from({ length: to - from }, (_, i) => from + i);
   const standby = new Set(config.standby);
   const initialMembers = all.filter((node) => !standby.has(nodes.ids[node]!));
@@ -42,7 +48,8 @@ function hasQuorumIn(kernel: Kernel, sizeOf: QuorumSize, from: Endpoint, to: End
   const members = Math.max(initialMembers.length, present.length);
   const size = sizeOf(nodes.runtimes[from]!.protocol.faultModel, members, nodes.options[from]!);
   // A quorum cannot count on a Byzantine node.
-  const running = present.filter((node) => nodes.byzantine[node] === 0 && isSparedByFaults(kernel, node));
+  const counts = (node: Endpoint): boolean => nodes.byzantine[node] === 0 && excluded?.has(node) !== true;
+  const running = present.filter((node) => counts(node) && isSparedByFaults(kernel, node));
   if (running.length < size) return false;
   const connected = (a: Endpoint, b: Endpoint): boolean => network.links.delivers(a, b) && network.links.delivers(b, a);
   const hasClient = (node: Endpoint): boolean =>

@@ -16,6 +16,7 @@ import { disk } from './disk.js';
 import { failover } from './failover.js';
 import { promote } from './promote.js';
 import { rejoin } from './rejoin.js';
+import { replace } from './replace.js';
 import { reset } from './reset.js';
 import { shutdown } from './shutdown.js';
 import { twin } from './twin.js';
@@ -39,6 +40,7 @@ export const FAULT_KINDS = {
   failover,
   promote,
   rejoin,
+  replace,
   reset,
   shutdown,
   twin,

@@ -13,6 +13,8 @@ export interface FittedDistribution {
   below(time: number): number;
   /** @param log the logarithm of the time, if the caller has it */
   logDensity(time: number, log?: number): number;
+  /** The part of the mean that is due to values above this time. At 0, it is the mean. */
+  meanAbove?(time: number): number;
   /** The quantile function, if it has a closed form. */
   at?(share: number): number;
   /** Draws a value from uniform random numbers, for distributions whose quantiles are slow to compute. */
@@ -61,6 +63,7 @@ export function exponentialWithMean(average: number): FittedDistribution {
     below: (time) => 1 - Math.exp(-time / average),
     logDensity: (time) => -logAverage - time / average,
     at: (share) => -average * Math.log(1 - share),
+    meanAbove: (time) => (time + average) * Math.exp(-time / average),
   };
 }
 
@@ -86,6 +89,10 @@ const weibull: Fit = (times, logs = logsOf(times)) => {
     shape = next;
   }
   const scale = Math.exp(most) * (powers / logs.length) ** (1 / shape);
+  return weibullWith(shape, scale);
+};
+
+function weibullWith(shape: number, scale: number): FittedDistribution {
   const [logFactor, logScale] = [Math.log(shape / scale), Math.log(scale)];
   return {
     name: 'Weibull',
@@ -94,30 +101,41 @@ const weibull: Fit = (times, logs = logsOf(times)) => {
     logDensity: (time, log = Math.log(time)) =>
       logFactor + (shape - 1) * (log - logScale) - Math.exp(shape * (log - logScale)),
     at: (share) => scale * (-Math.log(1 - share)) ** (1 / shape),
+    meanAbove: (time) =>
+      scale * Math.exp(logGamma(1 + 1 / shape)) * incompleteGamma(1 + 1 / shape, (time / scale) ** shape, true),
   };
-};
+}
 
-const logNormal: Fit = (times, logs = logsOf(times)) => {
-  const [centre, deviation] = [mean(logs), deviationOf(logs)];
+const logNormal: Fit = (times, logs = logsOf(times)) => logNormalWith(mean(logs), deviationOf(logs));
+
+function logNormalWith(centre: number, deviation: number): FittedDistribution {
   const logFactor = -Math.log(deviation * Math.sqrt(2 * Math.PI));
   return {
     name: 'log-normal',
     parameters: { median: Math.exp(centre), sigma: deviation },
-    below(time) {
-      const z = (Math.log(time) - centre) / deviation;
-      // The error function is a special case of the incomplete gamma function.
-      return z < 0 ? incompleteGamma(0.5, (z * z) / 2, true) / 2 : 1 - incompleteGamma(0.5, (z * z) / 2, true) / 2;
-    },
+    below: (time) => normalBelow((Math.log(time) - centre) / deviation),
+    meanAbove: (time) =>
+      Math.exp(centre + deviation ** 2 / 2) *
+      (time === 0 ? 1 : normalBelow(deviation - (Math.log(time) - centre) / deviation)),
     logDensity: (time, log = Math.log(time)) => logFactor - log - ((log - centre) / deviation) ** 2 / 2,
     draw: (random) => Math.exp(centre + deviation * drawNormal(random)),
   };
-};
+}
+
+/** The standard normal distribution function. The error function is a special case of the incomplete gamma function. */
+function normalBelow(z: number): number {
+  const tail = incompleteGamma(0.5, (z * z) / 2, true) / 2;
+  return z < 0 ? tail : 1 - tail;
+}
 
 const gamma: Fit = (times, logs = logsOf(times)) => {
   const average = mean(times);
   const spread = Math.log(average) - mean(logs);
   const shape = findRoot((k) => spread - (Math.log(k) - digamma(k)), 0.01, 1e6);
-  const scale = average / shape;
+  return gammaWith(shape, average / shape);
+};
+
+function gammaWith(shape: number, scale: number): FittedDistribution {
   const logFactor = -shape * Math.log(scale) - logGamma(shape);
   return {
     name: 'gamma',
@@ -125,10 +143,42 @@ const gamma: Fit = (times, logs = logsOf(times)) => {
     below: (time) => incompleteGamma(shape, time / scale, false),
     logDensity: (time, log = Math.log(time)) => (shape - 1) * log - time / scale + logFactor,
     draw: (random) => scale * drawGamma(shape, random),
+    meanAbove: (time) => shape * scale * incompleteGamma(shape + 1, time / scale, true),
   };
-};
+}
 
-export const FITS: readonly Fit[] = [exponential, weibull, logNormal, gamma];
+/** A family of distributions, with its fit to complete observations. */
+export interface Family {
+  readonly fit: Fit;
+  /** Returns the member with these parameters. The exponential distribution has no shape. */
+  readonly create: (scale: number, shape: number) => FittedDistribution;
+}
+
+export const FAMILIES: readonly Family[] = [
+  { fit: exponential, create: exponentialWithMean },
+  { fit: weibull, create: (scale, shape) => weibullWith(shape, scale) },
+  { fit: logNormal, create: (median, sigma) => logNormalWith(Math.log(median), sigma) },
+  { fit: gamma, create: (scale, shape) => gammaWith(shape, scale) },
+];
+
+export const FITS: readonly Fit[] = FAMILIES.map(({ fit }) => fit);
+
+/** Returns NaN if the distribution does not state its mean. */
+export function meanOfDistribution(law: FittedDistribution): number {
+  return law.meanAbove?.(0) ?? NaN;
+}
+
+/**
+ * The probability that the period in progress at a random instant continues for more than this time. This is the
+ * forward recurrence time of a renewal process in equilibrium.
+ */
+export function remainderAbove(law: FittedDistribution, time: number): number {
+  return ((law.meanAbove?.(time) ?? NaN) - time * (1 - law.below(time))) / meanOfDistribution(law);
+}
+
+export function remainderQuantile(law: FittedDistribution, share: number): number {
+  return findRoot((time) => 1 - remainderAbove(law, time) - share, 1e-6, 1e12);
+}
 
 /** Returns the sums of e^(kx), x·e^(kx) and x²·e^(kx), where x is each logarithm minus `offset`. */
 function powerSums(logs: Float64Array, offset: number, k: number): readonly [number, number, number] {

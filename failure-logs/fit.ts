@@ -13,13 +13,17 @@ export interface BestFit {
   readonly fitted: number;
   /** The number of values on which the fit was tested. */
   readonly tested: number;
+  /** The number of further periods that were still in progress at the end of the trace. */
+  readonly censored?: number;
+  /** For uptimes: true if the nodes appear to have been running before the trace began, and false if they were new. */
+  readonly isStationary?: boolean;
 }
 
-const SAMPLE_MIN = 10;
+export const SAMPLE_MIN = 10;
 /** Larger inputs are sampled down to this size to estimate the parameters, which keeps their error well below 1%. */
 const FITTED_MAX = 500_000;
 /** The test refits many samples of the same size as its input, so it uses a smaller sample. */
-const TESTED_MAX = 2_000;
+export const TESTED_MAX = 2_000;
 /** The total number of values to generate for the bootstrap test. */
 const WORK = 40_000;
 
@@ -50,7 +54,7 @@ function logLikelihood(law: FittedDistribution, times: Float64Array, logs: Float
   return sum;
 }
 
-function pValue(fit: Fit, times: Float64Array, seed: string): number {
+export function pValue(fit: Fit, times: Float64Array, seed: string): number {
   const law = fit(times);
   const found = ksDistance(law, times.slice().sort());
   const trials = Math.max(40, Math.min(200, Math.floor(WORK / times.length)));
@@ -62,7 +66,7 @@ function pValue(fit: Fit, times: Float64Array, seed: string): number {
   return worseFits / trials;
 }
 
-function positiveValues(times: Float64Array): Float64Array {
+export function positiveValues(times: Float64Array): Float64Array {
   const found = new Float64Array(times.length);
   let count = 0;
   for (let index = 0, { length } = times; index < length; index++)
@@ -71,7 +75,7 @@ function positiveValues(times: Float64Array): Float64Array {
 }
 
 /** Divides the values into `size` equal strata and takes one random value from each. */
-function sampleOf(times: Float64Array, size: number, seed: string): Float64Array {
+export function sampleOf(times: Float64Array, size: number, seed: string): Float64Array {
   if (times.length <= size) return times;
   const random = generator(seed, 'sample');
   const [sample, width] = [new Float64Array(size), times.length / size];

@@ -23,6 +23,8 @@ export interface ReadOptions extends TableOptions, TimeOptions {
    * Backblaze), and otherwise until the end of the trace.
    */
   readonly lastsSeconds?: number;
+  /** The number of machines in the fleet, including those that never failed and so are not in the log. */
+  readonly fleetSize?: number;
   /** The length to which a periodic profile is extended. Default: one period. */
   readonly untilSeconds?: number;
   /**

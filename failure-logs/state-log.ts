@@ -83,6 +83,7 @@ export class StateLog {
   /** Processes the held changes, and returns the nodes that are still down at the end of the trace. */
   finish(end: number): { readonly node: number; readonly since: number; readonly line: number }[] {
     this.release();
+    if (this.latest.length > 0) this.log.applicable.add('unsorted');
     const down = this.downSince.flatMap((since, node) =>
       Number.isNaN(since) ? [] : [{ node, since, line: this.downLine[node]! }],
     );

@@ -1,5 +1,6 @@
 import { mean, median } from '../harness/statistics.js';
-import { fitDistribution, type BestFit } from './fit.js';
+import { fitCensored, type Observations } from './censored-fit.js';
+import { SAMPLE_MIN, type BestFit } from './fit.js';
 import type { FittedDistribution } from './distributions.js';
 import type { Outages } from './outages.js';
 import type { FailureRecord, ListedOutages } from './record.js';
@@ -16,7 +17,10 @@ export interface RecordSummary {
   readonly seconds: number;
   /** The fraction of time that nodes were up, averaged over all nodes. */
   readonly availability: number;
-  /** The time from the end of one outage to the start of the same node's next outage. */
+  /**
+   * The time from the end of one outage to the start of the same node's next outage, or to the first outage if no node
+   * fails twice. Its distribution is also fitted to the time before each node's first outage and after its last.
+   */
   readonly upSeconds: Spread | null;
   /** The length of the outages; null if there are none. */
   readonly downSeconds: Spread | null;
@@ -52,24 +56,24 @@ export function summariseRecord(record: FailureRecord): RecordSummary {
   const { nodes, outages, from, to, readings, beforeMerging } = record;
   const seconds = to - from;
   const downTimes = new Float64Array(outages.length);
-  let [down, together] = [0, 0];
+  let together = 0;
   const causes = new Map<string, number>();
   for (let index = 0; index < outages.length; index++) {
-    const time = (downTimes[index] = outages.to(index) - outages.from(index));
-    down += time * outages.share(index);
+    downTimes[index] = outages.to(index) - outages.from(index);
     if (coincidesWithAnother(outages, index)) together++;
     const cause = outages.cause(index);
     if (cause !== undefined) causes.set(cause, (causes.get(cause) ?? 0) + 1);
   }
+  const up = upObservations(record);
   return {
     format: record.format,
     ...(readings && { readings }),
     nodes: nodes.length,
     outages: outages.length,
     seconds,
-    availability: seconds === 0 ? Number(outages.length === 0) : 1 - down / (seconds * nodes.length),
-    upSeconds: spreadOf(upTimes(outages, nodes.length)),
-    downSeconds: spreadOf(downTimes),
+    availability: availabilityOf(record),
+    upSeconds: spreadOf(up.complete.length > 0 || up.first.length < SAMPLE_MIN ? up.complete : up.first, up),
+    downSeconds: spreadOf(downTimes, downObservations(record, downTimes)),
     ...(beforeMerging && { beforeMerging }),
     together: outages.length === 0 ? 0 : together / outages.length,
     downAtOnce: peakConcurrent(outages),
@@ -78,18 +82,45 @@ export function summariseRecord(record: FailureRecord): RecordSummary {
   };
 }
 
-/** Returns the time from the end of each outage to the start of the same node's next outage. */
-function upTimes(outages: Outages, nodes: number): Float64Array {
-  const ended = new Float64Array(nodes).fill(NaN);
+export function availabilityOf({ nodes, outages, from, to }: FailureRecord): number {
+  let down = 0;
+  for (let index = 0; index < outages.length; index++)
+    down += (outages.to(index) - outages.from(index)) * outages.share(index);
+  return to === from ? Number(outages.length === 0) : 1 - down / ((to - from) * nodes.length);
+}
+
+function upObservations({ outages, nodes, from, to }: FailureRecord): Observations {
+  const ended = new Float64Array(nodes.length).fill(NaN);
+  const first: number[] = [];
   const times = new Float64Array(outages.length);
   let count = 0;
   for (let index = 0; index < outages.length; index++) {
     const node = outages.node(index);
     const before = ended[node]!;
-    if (!Number.isNaN(before)) times[count++] = outages.from(index) - before;
+    if (Number.isNaN(before)) first.push(outages.from(index) - from);
+    else times[count++] = outages.from(index) - before;
     ended[node] = outages.to(index);
   }
-  return times.subarray(0, count);
+  return {
+    complete: times.subarray(0, count),
+    first: Float64Array.from(first),
+    last: ended.filter((time) => !Number.isNaN(time)).map((time) => to - time),
+    throughout: new Float64Array(nodes.length - first.length).fill(to - from),
+  };
+}
+
+function downObservations({ outages, to }: FailureRecord, lengths: Float64Array): Observations {
+  const none = new Float64Array(0);
+  const unfinished: number[] = [];
+  for (let index = 0; index < outages.length; index++) if (outages.to(index) === to) unfinished.push(lengths[index]!);
+  // A list of outages ends with its last repair, so a single outage that ends there is complete.
+  if (unfinished.length <= 1) return { complete: lengths, last: none, first: none, throughout: none };
+  return {
+    complete: lengths.filter((_, index) => outages.to(index) < to),
+    last: Float64Array.from(unfinished),
+    first: none,
+    throughout: none,
+  };
 }
 
 /**
@@ -137,11 +168,13 @@ function firstAfter(outages: Outages, index: number): number {
   return low + 1;
 }
 
-function spreadOf(values: Float64Array): Spread | null {
+function spreadOf(values: Float64Array, observations: Observations): Spread | null {
   if (values.length === 0) return null;
-  const fit = fitDistribution(values);
-  const law = fit && { ...fit.law, p: fit.p, values: fit.values, fitted: fit.fitted, tested: fit.tested };
-  return { mean: mean(values), median: median(values), law };
+  const centre = { mean: mean(values), median: median(values) };
+  const fit = fitCensored(observations);
+  if (fit === null) return { ...centre, law: null };
+  const { law, ...quality } = fit;
+  return { ...centre, law: { ...law, ...quality } };
 }
 
 /**

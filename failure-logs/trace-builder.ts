@@ -1,5 +1,7 @@
+import { countEach } from '../collections/maps.js';
 import { median } from '../harness/statistics.js';
 import { FIRST_CAPACITY, grown } from './growing.js';
+import { noteSimilarNames, noteUnusedOptions } from './input-notes.js';
 import { OutageColumns, Outages, type OutageDetails } from './outages.js';
 import type { ReadOptions } from './read-options.js';
 import type { FailureRecord, ListedOutages } from './record.js';
@@ -14,6 +16,7 @@ import { Calendar } from './time/time-columns.js';
 const CLOCK_CHANGE = 3_600;
 /** The number of outage lengths that are stored for the median before merging. */
 const LENGTHS_MAX = 1_000_000;
+const FLEET_SIZE_MAX = 1_000_000;
 const MERGED = 'merged with an overlapping outage of the same node';
 
 /** An outage that has not ended when the input does. */
@@ -165,6 +168,7 @@ export class TraceBuilder implements TableTarget {
   /** Adds a failure from a format that records no repairs. */
   failure(node: number, from: number, defaultSeconds: number, line: number, details: OutageDetails | null): void {
     const seconds = this.options.lastsSeconds ?? defaultSeconds;
+    this.log.applicable.add('lastsSeconds');
     this.log.remark(`no end time; assumed to last ${seconds} s (see --lasts)`, line);
     this.outage(node, from, from + seconds, line, details);
   }
@@ -243,6 +247,11 @@ export class TraceBuilder implements TableTarget {
       this.outage(node, from, Math.min(this.to, latestEnd), line, details);
     }
     this.calendar.order.finish();
+    if (readings.some(({ columns }) => 'severity' in columns)) log.applicable.add('severities');
+    noteUnusedOptions(this.options, log);
+    noteSimilarNames(names, 'nodes', log);
+    noteSimilarNames(new Set(this.zones.values()), 'zones', log);
+    this.completeFleet();
     const outages = Outages.inOrder(this.outages, names, (line) => log.remark(MERGED, line));
     return {
       format: [...new Set(readings.map(({ format }) => format))].join(' and '),
@@ -257,9 +266,36 @@ export class TraceBuilder implements TableTarget {
     };
   }
 
+  /** Adds the machines that a log omits because they never failed. Their zones are unknown, so they fill the smallest. */
+  private completeFleet(): void {
+    const { names, log } = this;
+    const { fleetSize = names.length } = this.options;
+    const missing = fleetSize - names.length;
+    if (missing === 0) return;
+    if (missing < 0 || fleetSize > FLEET_SIZE_MAX)
+      log.fail(
+        null,
+        `expected a fleet size from ${names.length}, the number of nodes in the log, to ${FLEET_SIZE_MAX}, got ${fleetSize}`,
+      );
+    const zones = smallestFirst(countEach(this.zones.values()));
+    for (let number = 1; names.length < fleetSize; number++) {
+      this.node(`unlisted ${number}`);
+      const zone = zones.next();
+      if (zone.done !== true) this.zone(zone.value, 0);
+    }
+    log.note(`${missing} of the ${fleetSize} machines are not in the log, and are taken never to have failed`);
+    if (this.zones.size > 0) log.note('the machines that are not in the log were added to the smallest zones');
+  }
+
   private listedOutages(): ListedOutages {
     const { listed } = this;
     const medianSeconds = listed > LENGTHS_MAX ? null : median(this.lengths.subarray(0, listed));
     return { outages: listed, meanSeconds: this.listedSeconds / listed, medianSeconds };
   }
+}
+
+/** Yields a zone with the fewest machines, given that each zone yielded so far has gained one. */
+function* smallestFirst(sizes: ReadonlyMap<string, number>): Generator<string, void> {
+  if (sizes.size === 0) return;
+  for (let level = 1; ; level++) for (const [zone, size] of sizes) if (size <= level) yield zone;
 }

@@ -1,6 +1,7 @@
 import { counted } from '../checkers/values.js';
 import { targeted } from '../engine/faults/target-key.js';
 import { ms, seconds, UsageError, type Micros } from '../engine/index.js';
+import type { PartitionShape } from '../engine/network/partition.js';
 import { nearest } from '../harness/nearest.js';
 import { nodeCount } from '../harness/schema/schema-parts.js';
 import type { NormalizedInput } from '../harness/schema/schema.js';
@@ -81,9 +82,9 @@ export interface Relived {
  * The minimum length of an outage that is replayed. Anything shorter would be over in less than a typical message
  * delay.
  */
-const SHORTEST_US = 1_000;
+export const SHORTEST_US = 1_000;
 const RUN_SECONDS = 60;
-const DEFAULT_COUNT = 5;
+export const DEFAULT_COUNT = 5;
 
 /**
  * Converts a window of a failure trace into faults for a scenario.
@@ -96,7 +97,10 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
   const nameOf = (index: number): string => options.simulatedNames?.[index] ?? `n${index + 1}`;
   const simulated = new Map(chosen.map((node, index) => [node, nameOf(index)]));
   const { means = 'crash' } = options;
-  const toFault = faultBuilder(record, simulated, means, options);
+  const toFault = (target: string, node: string, share: number): Faults[number] =>
+    faultOfOutage(target, share, options, () => ({
+      isolate: means === 'zone' ? neighbours(record, simulated, node) : target,
+    }));
   const added = addedNodes(chosen, end - begin, options);
   const replayed = new Map<string | null, (readonly [index: number, shift: number])[]>();
   for (const [index, { node, shift }] of [...chosen.map((name) => ({ node: name, shift: 0 })), ...added].entries())
@@ -141,7 +145,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
 }
 
 /** @throws UsageError if the window is empty */
-function selectedWindow(record: FailureRecord, options: Relive): { begin: number; end: number; speed: number } {
+export function selectedWindow(record: FailureRecord, options: Relive): { begin: number; end: number; speed: number } {
   const begin = record.from + (options.from ?? 0);
   const end = Math.min(record.to, begin + (options.length ?? Infinity));
   if (record.to === record.from)
@@ -151,7 +155,7 @@ function selectedWindow(record: FailureRecord, options: Relive): { begin: number
 }
 
 /** Returns the nodes that `fill` adds. Each replays `node`, `shift` seconds later; a healthy node replays nothing. */
-function addedNodes(
+export function addedNodes(
   chosen: readonly string[],
   windowSeconds: number,
   { nodes, count = DEFAULT_COUNT, fill }: Relive,
@@ -178,7 +182,7 @@ function shortageRemark({ nodes }: FailureRecord, { nodes: named, count, fill }:
 }
 
 /** Returns the phases of an outage in seconds from the start of the window. A shifted phase wraps around at its end. */
-function phasesWithin(outage: Outage, begin: number, end: number, shift: number): OutagePhase[] {
+export function phasesWithin(outage: Outage, begin: number, end: number, shift: number): OutagePhase[] {
   const length = end - begin;
   return (outage.phases ?? [{ from: outage.from, to: outage.to, share: outage.share ?? 1 }]).flatMap((phase) => {
     const [from, to] = [Math.max(phase.from, begin) - begin + shift, Math.min(phase.to, end) - begin + shift];
@@ -191,7 +195,7 @@ function phasesWithin(outage: Outage, begin: number, end: number, shift: number)
 }
 
 /** Yields the outages that overlap the window. */
-function* within({ outages }: FailureRecord, begin: number, end: number): Generator<Outage, void> {
+export function* within({ outages }: FailureRecord, begin: number, end: number): Generator<Outage, void> {
   for (let index = 0; index < outages.length && outages.from(index) < end; index++)
     if (outages.to(index) > begin) yield outages.at(index);
 }
@@ -229,35 +233,23 @@ function choose(
   return { chosen, others: kept.reduce((rest, count) => rest - count, all) };
 }
 
-type FaultBuilder = (target: string, node: string, share: number) => Faults[number];
-
-/** Returns a function that converts an outage to a fault. */
-function faultBuilder(
-  record: FailureRecord,
-  simulated: ReadonlyMap<string, string>,
-  means: Meaning,
-  options: Relive,
-): FaultBuilder {
-  const { partial = 'loss', slowness = ms(100) } = options;
-  const slow = (target: string, share: number): Faults[number] =>
-    targeted({
-      do: 'slow',
-      target,
-      processing: msText(Math.round(slowness * share)),
-    });
-  const completeOutage = (target: string, node: string): Faults[number] => {
-    if (means === 'slow') return slow(target, 1);
-    if (means === 'partition') return { do: 'partition', shape: { isolate: target } };
-    if (means === 'zone') return { do: 'partition', shape: { isolate: neighbours(record, simulated, node) } };
-    return means === 'wipe' ? targeted({ do: 'crash', disk: 'wiped', target }) : targeted({ do: means, target });
-  };
-  return (target, node, share) => {
-    if (share === 1) return completeOutage(target, node);
-    // Loss applies in both directions, to requests and replies.
-    return partial === 'slow'
-      ? slow(target, share)
-      : { do: 'link', from: target, bothWays: true, rule: { loss: share } };
-  };
+/**
+ * Converts an outage of a simulated node to a fault without times.
+ *
+ * @param isolation returns the partition that cuts off the node or its zone
+ */
+export function faultOfOutage(
+  target: string,
+  share: number,
+  { means = 'crash', partial = 'loss', slowness = ms(100) }: Relive,
+  isolation: () => PartitionShape,
+): Faults[number] {
+  const kind = share === 1 ? means : partial;
+  if (kind === 'slow') return targeted({ do: 'slow', target, processing: msText(Math.round(slowness * share)) });
+  // Loss applies in both directions, to requests and replies.
+  if (kind === 'loss') return { do: 'link', from: target, bothWays: true, rule: { loss: share } };
+  if (kind === 'partition' || kind === 'zone') return { do: 'partition', shape: isolation() };
+  return kind === 'wipe' ? targeted({ do: 'crash', disk: 'wiped', target }) : targeted({ do: kind, target });
 }
 
 /** Returns the simulated nodes that are in the same zone as this node of the trace. */
@@ -281,6 +273,20 @@ function countRemark(count: number, says: string): string {
   return count === 0 ? '' : `${counted(count, 'outage')} ${says}`;
 }
 
-function msText(time: Micros): string {
+export function msText(time: Micros): string {
   return `${time / 1_000} ms`;
+}
+
+/** Returns a note for each option of a replay that has no effect on this trace. */
+export function unusedReplayOptions({ nodes, outages }: FailureRecord, options: Relive): string[] {
+  const { fill, count = DEFAULT_COUNT, means, partial, slowness } = options;
+  let hasPartial = false;
+  for (let index = 0; index < outages.length && !hasPartial; index++) hasPartial = outages.share(index) < 1;
+  const lacksNodes = options.nodes === undefined && count > nodes.length;
+  const slows = means === 'slow' || (hasPartial && partial === 'slow');
+  return [
+    fill !== undefined && !lacksNodes && '--fill has no effect: the trace has enough nodes',
+    partial !== undefined && !hasPartial && '--partial has no effect: the trace has no partial outage',
+    slowness !== undefined && !slows && '--slowness has no effect: no outage makes a node slow',
+  ].filter((note) => note !== false);
 }

@@ -1,7 +1,6 @@
 import { Option, type Command } from 'commander';
-import { US_PER_SECOND } from '../../engine/time.js';
 import { checkOutputs } from '../../runner/input/files/files.js';
-import type { ImportOptions } from '../../runner/tasks/import/imported.js';
+import type { ImportLine, ImportOptions } from '../../runner/tasks/import/imported.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -27,7 +26,7 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     )
     .optionsGroup(COMMON_OPTIONS)
     .option('-o, --out <file>', 'write a scenario (.yaml)')
-    .option('--scenario <name>', 'catalogue scenario whose faults are replaced', 'raft/happy-path')
+    .option('--scenario <name>', 'catalogue scenario or file whose faults are replaced (default: raft/happy-path)')
     .option(
       '--nodes <nodes>',
       'how many nodes to use (picks those that failed most often), or a list of names to map to n1, n2, …, e.g. web1,web7 (default: 5)',
@@ -83,6 +82,11 @@ function addReadingOptions(command: Command): void {
     .option('--every <time>', 'sampling interval of a matrix (default: 10min) or of instance counts', instantOption)
     .option('--lasts <time>', 'duration of failures that have no end time', instantOption)
     .option('--zone <columns>', "columns that give a node's location, e.g. rack or rack,enclosure")
+    .option(
+      '--fleet-size <n>',
+      'number of machines, including those that never failed and are not in the log',
+      countOption,
+    )
     .option('--round-trip', 'the latency table holds round-trip times')
     .option('--unsorted', 'sort all rows in memory; needed only for some long inputs from a pipe');
 }
@@ -103,15 +107,13 @@ function addScenarioOptions(command: Command): void {
     )
     .option(
       '--means <fault>',
-      'fault to inject for an outage: crash, wipe (also erases the disk), pause, slow, partition, or zone (isolates the zone)',
-      'crash',
+      'fault to inject for an outage: crash (the default), wipe (also erases the disk), pause, slow, partition, or zone (isolates the zone)',
     )
     .option(
       '--partial <fault>',
-      'fault to inject for a partial outage: loss (drops messages in proportion to the outage) or slow',
-      'loss',
+      'fault to inject for a partial outage: loss (the default; drops messages in proportion to the outage) or slow',
     )
-    .option('--slowness <time>', 'delay per message at a slow node', instantOption, US_PER_SECOND / 10)
+    .option('--slowness <time>', 'delay per message at a slow node (default: 100ms)', instantOption)
     .option(
       '--generate <nodes>',
       'with --out: write a synthetic log for this many nodes, using the fitted distributions',
@@ -122,16 +124,18 @@ function addScenarioOptions(command: Command): void {
 async function runImport(files: readonly string[], flags: ImportFlags, terminal: Terminal): Promise<void> {
   const { importFiles, writeImported } = await import('../../runner/tasks/import/import-files.js');
   const { InputFiles } = await import('../../runner/tasks/import/input-files.js');
-  const { out, json = false } = flags;
-  checkOutputs([out], files);
+  const { baseScenario } = await import('../../runner/tasks/import/base-scenario.js');
+  const { unusedFlags } = await import('../../runner/tasks/import/unused-flags.js');
+  const { out, json = false, ...options } = flags;
+  checkOutputs([out], options.scenario === undefined ? files : [...files, options.scenario]);
+  const base = await baseScenario(options.scenario);
   const input = new InputFiles(files, out !== undefined);
-  const imported = await importFiles(input, flags);
+  const imported = await importFiles(input, options, base);
   terminal.out(json ? JSON.stringify(imported.summary, null, 2) : imported.screen(terminal));
-  if (out === undefined) return;
-  const scenario = writeImported(imported, input, out, flags);
-  if (json) return scenario?.notes.forEach((note) => terminal.err(`note: ${note}`));
-  if (scenario === null) return terminal.out(`  wrote        ${out}`);
-  terminal.out(`  wrote        ${out}: ${scenario.description}`);
-  for (const note of scenario.notes) terminal.out(`  note         ${note}`);
-  terminal.out(`  run it       npx splitbrain run ${out}`);
+  const unused = unusedFlags(imported, options, out !== undefined).map((note): ImportLine => ['note', note]);
+  const written = out === undefined ? [] : writeImported(imported, input, out, options, base);
+  for (const [label, text] of [...unused, ...written]) {
+    if (!json) terminal.out(`  ${label.padEnd(12)} ${text}`);
+    else if (label !== 'wrote' && label !== 'run it') terminal.err(`${label}: ${text}`);
+  }
 }

@@ -62,12 +62,14 @@ export class IntervalRows implements RowParser {
     const { table, times } = this;
     const [column] = this.roles.duration;
     if (column === undefined) return undefined;
+    this.into.log.applicable.add('durationUnit');
     const { durationUnit, unit } = this.into.options;
     const heading = table.headings[column] ?? '';
     const stated = durationUnit ?? (/h:m/i.test(heading) ? 'h' : /m:s/i.test(heading) ? 'min' : unitInHeading(heading));
     if (stated !== undefined) return stated;
     const number = valuesIn(table.sample, column).find((cell) => numberIn(cell) !== null);
     if (number === undefined) return undefined;
+    this.into.log.applicable.add('unit');
     if (times.unit === 's' || unit !== undefined) return unit ?? 's';
     const message = `the durations in ${columnText(table, column)}, such as ${quoted(number)}, have no unit`;
     return this.into.log.fail(null, message, 'pass --duration-unit with ms, s, min, h or d');

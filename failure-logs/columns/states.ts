@@ -73,6 +73,7 @@ export class StateColumn {
   ) {
     const heading = headingOf(table.headings[column] ?? '');
     const values = valuesIn(table.sample, column);
+    log.applicable.add('down');
     this.down = down && new Set(down.map(keyOf));
     this.trueIsUp = !MEANS_DOWN.test(heading);
     this.hasHttpCodes = isMostly(values, (cell) => /^[1-5]\d\d$/.test(cell));
@@ -88,6 +89,11 @@ export class StateColumn {
         'list the values that mean down, as in --down 0 or --down 1,2',
       );
     log.note(`in ${where}, 1 or true was read as up and 0 or false as down (see --down)`);
+  }
+
+  /** True if none of the first rows says that a node is up, as in a list of failures. */
+  get isNeverUp(): boolean {
+    return valuesIn(this.table.sample, this.column).every((cell) => this.parse(cell) !== true);
   }
 
   /**

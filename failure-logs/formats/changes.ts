@@ -1,6 +1,7 @@
 import { NodeNames } from '../columns/node-names.js';
 import { isStateWord, StateColumn } from '../columns/states.js';
 import { numberIn, type Cells } from '../table/cells.js';
+import { ROWS } from '../table/input-log.js';
 import { userNamedColumns, type Roles, type RowParser, type Table } from '../table/table.js';
 import { isUnixTime } from '../time/infer-unit.js';
 import { isDate, isTime, TimeColumns } from '../time/time-columns.js';
@@ -60,14 +61,25 @@ function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNode
   const nodes = new NodeNames(table, roles.node, hostOf(into.log.file), into.log);
   const states = new StateColumn(table, roles.state[0]!, into.options.down, into.log);
   if (isNodeGuessed) nodes.noteAlternatives([...roles.time, ...roles.node, ...roles.state]);
+  // Without a row that says up, the states give no outage an end.
+  const lastsSeconds = states.isNeverUp ? into.options.lastsSeconds : undefined;
+  let hasUp = false;
   return {
     read(row, line) {
       const time = times.at(row, roles.time, line);
       const isUp = states.at(row, line);
       const node = into.node(nodes.at(row, line));
+      hasUp ||= isUp === true;
       if (isUp === null) into.seen(time);
-      else into.state(node, time, isUp, line, times.hasDates);
+      else if (lastsSeconds === undefined) into.state(node, time, isUp, line, times.hasDates);
+      else if (isUp)
+        into.log.remark('says up, but --lasts ends the outages, because the first rows never do', line, ROWS);
+      else into.failure(node, time, lastsSeconds, line, null);
     },
-    end: () => times.describe(),
+    end() {
+      if (!hasUp && lastsSeconds === undefined)
+        into.log.note('no row says that a node is up, so no outage ends; if each row is a failure, pass --lasts 1h');
+      return times.describe();
+    },
   };
 }

@@ -78,6 +78,7 @@ function hostsOf({ headings, sample }: Table, into: TraceBuilder, firstColumn: n
 
 function sampleRows(table: Table, into: TraceBuilder): RowParser {
   const { everySeconds = DEFAULT_EVERY_SECONDS } = into.options;
+  into.log.applicable.add('everySeconds');
   const hosts = hostsOf(table, into, 0);
   const states = hosts.map(() => UP);
   let time = 0;

@@ -35,6 +35,7 @@ function seriesRows(roles: Roles<'node'>, isNamed: boolean, into: TraceBuilder):
       const series = isValueRecord(row.record) ? row.record : {};
       const samples = samplesOf(series, line, into);
       const metric = isValueRecord(series['metric']) ? series['metric'] : {};
+      into.log.applicable.add('down');
       if (into.options.down === undefined) checkMetric(metric['__name__'], into);
       const labels = Object.entries(metric)
         .filter(([name]) => name !== '__name__')

@@ -26,6 +26,7 @@ export const skypilot: TraceFormat = {
       hasHeader: true,
       open(_, into) {
         const { everySeconds } = into.options;
+        into.log.applicable.add('everySeconds');
         let gap = 0;
         return {
           read(row, line) {

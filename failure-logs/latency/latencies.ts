@@ -1,4 +1,4 @@
-import { ms, UsageError } from '../../engine/index.js';
+import { ms, UsageError, type Micros } from '../../engine/index.js';
 import { nearest } from '../../harness/nearest.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { median } from '../../harness/statistics.js';
@@ -97,23 +97,28 @@ export function linksAt(
   latencies: Latencies,
   chosen: readonly string[],
 ): NonNullable<ScenarioInput['network']>['links'] {
-  const rows = chosen.map((place) => {
-    const row = latencies.places.indexOf(place);
-    if (row < 0)
-      throw new UsageError('record', `unknown site ${JSON.stringify(place)}`, nearest(place, latencies.places));
-    return row;
-  });
-  return rows.flatMap((from, a) =>
-    rows.flatMap((to, b) => {
-      if (a === b) return [];
-      if (Number.isNaN(latencies.ms[from]![to]))
-        throw new UsageError(
-          'record',
-          `no latency is given between ${chosen[a]} and ${chosen[b]}`,
-          'choose other sites with --nodes',
-        );
-      const time = ms(latencies.ms[from]![to]!);
-      return [{ from: `n${a + 1}`, to: `n${b + 1}`, latency: { uniform: [time, Math.round(time * 1.1)] as const } }];
-    }),
+  for (const site of chosen) indexOfSite(latencies, site);
+  return chosen.flatMap((from, a) =>
+    chosen.flatMap((to, b) =>
+      a === b ? [] : { from: `n${a + 1}`, to: `n${b + 1}`, latency: siteLatency(latencies, from, to) },
+    ),
   );
+}
+
+/** @throws UsageError if a site is unknown, or the pair was not measured */
+export function siteLatency(
+  latencies: Latencies,
+  from: string,
+  to: string,
+): { readonly uniform: readonly [Micros, Micros] } {
+  const time = ms(latencies.ms[indexOfSite(latencies, from)]![indexOfSite(latencies, to)]!);
+  if (Number.isNaN(time))
+    throw new UsageError('record', `no latency is given between ${from} and ${to}`, 'choose other sites');
+  return { uniform: [time, Math.round(time * 1.1)] };
+}
+
+function indexOfSite({ places }: Latencies, site: string): number {
+  const index = places.indexOf(site);
+  if (index < 0) throw new UsageError('record', `unknown site ${JSON.stringify(site)}`, nearest(site, places));
+  return index;
 }

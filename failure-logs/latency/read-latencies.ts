@@ -1,3 +1,4 @@
+import { noteSimilarNames } from '../input-notes.js';
 import { InputLog } from '../table/input-log.js';
 import { checkHasRows } from '../table/open-table.js';
 import { previewOf, TableReader, type TableOptions } from '../table/table-reader.js';
@@ -69,6 +70,7 @@ export class LatencyReader {
     const headings = [reading.columns['latency'], reading.columns['from']];
     if (!isRoundTrip && /rtt|round|ping/i.test(headings.join()))
       into.log.note('the heading suggests round-trip times; to halve them, pass --round-trip');
+    noteSimilarNames(into.sites, 'sites', into.log);
     return { places: into.sites, ms, readings, remarks: into.log.remarks() };
   }
 }

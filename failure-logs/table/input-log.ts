@@ -18,11 +18,25 @@ export const ROWS: Noun = ['row', 'rows'];
 export const NODES: Noun = ['node', 'nodes'];
 export const OUTAGES: Noun = ['outage', 'outages'];
 
+/** The options that apply only to some inputs. */
+export type ConditionalOption =
+  | 'lastsSeconds'
+  | 'everySeconds'
+  | 'down'
+  | 'severities'
+  | 'unit'
+  | 'durationUnit'
+  | 'timeZone'
+  | 'dayFirst'
+  | 'unsorted';
+
 /**
  * Locates and collects the problems in one or more input files. Line numbers run continuously across the files, so that
  * one number identifies both a file and a line.
  */
 export class InputLog {
+  /** The options that would affect the input that has been read, whether or not they were given. */
+  readonly applicable = new Set<ConditionalOption>();
   private readonly files: { readonly name: string; readonly linesBefore: number }[] = [];
   private readonly counted = new Map<string, { count: number; line: number; readonly noun: Noun }>();
   private readonly notes = new Map<string, string>();

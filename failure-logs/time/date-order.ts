@@ -80,6 +80,7 @@ export class DateOrder {
 
   /** Adds a note if the dates could also have been read in the other order. */
   finish(): void {
+    if (this.isUsed) this.log.applicable.add('dayFirst');
     if (this.proof !== null || this.ambiguousLine === null) return;
     const other = this.isDayFirst ? 'month' : 'day';
     this.log.note(

@@ -95,6 +95,7 @@ export class TimeColumns {
 
   private unitOf(cells: readonly string[], columns: readonly number[], documented: Unit | undefined): InferredUnit {
     if (isMostly(cells.slice(0, 200).filter(isTime), isDate)) return { unit: 'dates', description: 'dates' };
+    this.calendar.log.applicable.add('unit');
     const { unit } = this.calendar.options;
     if (unit !== undefined) return { unit, description: `${unitText(unit)} (--unit)` };
     if (documented !== undefined) return { unit: documented, description: unitText(documented) };
@@ -153,12 +154,13 @@ export class TimeColumns {
     // A number among dates is accepted only if it is a date in another notation.
     const number = numberIn(cell);
     if (number === null) return null;
+    this.calendar.log.applicable.add('unit');
     const unit = this.calendar.options.unit ?? (isSpreadsheetDate(number) ? 'days' : unixUnitOf(number));
     return unit === undefined ? null : this.inSeconds(number, unit);
   }
 
   private fromLocal(shown: number): number {
-    this.counts.local++;
+    if (this.counts.local++ === 0 && !this.isUtc) this.calendar.log.applicable.add('timeZone');
     return this.calendar.zone === null || this.isUtc ? shown : this.calendar.zone.instant(shown);
   }
 

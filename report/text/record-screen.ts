@@ -103,7 +103,8 @@ function spread(times: Spread | null): string {
   const { median, mean, law } = times;
   // A distribution says nothing about lengths that are all the same, such as those assumed with --lasts.
   const isConstant = (law?.parameters['sigma'] ?? 1) < 1e-6;
-  return `median ${lengthText(median)}, mean ${lengthText(mean)}${law === null || isConstant ? '' : distributionText(law)}`;
+  const basis = law?.isStationary === undefined ? '' : ' within the log';
+  return `median ${lengthText(median)}, mean ${lengthText(mean)}${basis}${law === null || isConstant ? '' : distributionText(law)}`;
 }
 
 /** Formats a length of time with at least three significant digits. */
@@ -115,7 +116,15 @@ function lengthText(seconds: number): string {
 /** A fitted distribution is rejected if its p-value is below this threshold. */
 const P_MIN = 0.05;
 
-function distributionText({ name, parameters, p, values: count, fitted, tested }: NonNullable<Spread['law']>): string {
+function distributionText({
+  name,
+  parameters,
+  p,
+  values: count,
+  fitted,
+  tested,
+  censored = 0,
+}: NonNullable<Spread['law']>): string {
   const values = Object.entries(parameters).map(([parameter, value]) =>
     parameter === 'shape' || parameter === 'sigma'
       ? `${parameter} ${value.toFixed(2)}`
@@ -124,7 +133,8 @@ function distributionText({ name, parameters, p, values: count, fitted, tested }
   const law = `${name} with ${values.join(' and ')}`;
   const verdict = p < P_MIN ? `no distribution fits (the closest is ${law})` : `${law} fits (p = ${p.toFixed(2)})`;
   const basis = fitted === count ? `all ${grouped(count)}` : `a sample of ${grouped(fitted)} of the ${grouped(count)}`;
-  return `; ${verdict}; fitted to ${basis} positive values${tested < fitted ? `, tested on a sample of ${grouped(tested)}` : ''}`;
+  const cutOff = censored === 0 ? '' : ` and ${grouped(censored)} that the end of the log cut off`;
+  return `; ${verdict}; fitted to ${basis} positive values${cutOff}${tested < fitted ? `, tested on a sample of ${grouped(tested)}` : ''}`;
 }
 
 function percent(share: number): string {

@@ -62,14 +62,32 @@ it.each([
   ['has only a script', 'two-phase-commit/coordinator-crash'],
   ['has named nodes and must settle', 'sagas/choreographed'],
   ['has a single node', 'transactions/snapshot'],
-])('clients work until the end of a replay if the base %s', (_, name) => {
-  const base = baseScenario(name);
+])('clients work until the end of a replay if the base %s', async (_, name) => {
+  const base = await baseScenario(name);
   const { changes } = adapted(base, base.input.nodes === 1 ? 1 : 3, 7_000_000);
   const run = runScenario(readYamlScenario(scenarioText(base, [], { summary: 'x', ...changes }), 'x.yaml'), {
     seed: '1',
   });
   expect(run.verdict).toBe('ok');
   expect(run.result.history.findLast(({ type }) => type === 'invoke')!.time).toBeGreaterThan(6_500_000);
+});
+
+it('takes a file as the base, and names the flags that have no effect', async () => {
+  place.write('own.ts', "export { abd } from 'splitbrain/protocols/abd';");
+  place.write('base.yaml', 'name: mine\nsummary: x\nprotocol: own.ts\nnodes: 3\nuntil: 1s\n');
+  place.write('sites.csv', 'site,x,y,z\nx,0,40,90\ny,40,0,70\nz,90,70,0\n');
+  const { stdout } = await place.run([
+    'import',
+    'sites.csv',
+    '--scenario',
+    'base.yaml',
+    '--means',
+    'wipe',
+    '--out',
+    'far/far.yaml',
+  ]);
+  expect(stdout).toContain('--means has no effect on a latency table');
+  expect(readFileSync(join(place.folder, 'far/far.yaml'), 'utf8')).toContain('protocol: ../own.ts');
 });
 
 it('each group of nodes gets a client', async () => {

@@ -1,17 +1,53 @@
-import { stringify } from 'yaml';
+import { dirname, relative, resolve, sep } from 'node:path';
+import { parse, stringify } from 'yaml';
 import { UsageError } from '../../../engine/errors.js';
 import { formatDuration, type Micros } from '../../../engine/time.js';
 import { onOneLine } from '../../../report/text/record-screen.js';
 import type { Experiment, Scenario, ScenarioInput } from '../../../harness/index.js';
-import { catalogue, scenarioNamed } from '../../../scenarios/index.js';
+import { catalogue } from '../../../scenarios/index.js';
 import { withTargetKey } from '../../../engine/faults/target-key.js';
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
+import { isYaml, readText } from '../../input/files/files.js';
+import { isCode, loadScenario } from '../../input/loading/load.js';
 
-/** @throws UsageError if there is no such scenario in the catalogue, or it is an experiment */
-export function baseScenario(name: string): Scenario {
-  const scenario = scenarioNamed(name);
+const DEFAULT_BASE = 'raft/happy-path';
+
+/**
+ * Loads a scenario from the catalogue or a file.
+ *
+ * @throws UsageError if there is no such scenario, or it is an experiment
+ */
+export async function baseScenario(name = DEFAULT_BASE): Promise<Scenario> {
+  const scenario = await loadScenario(name);
   if (scenario.kind !== 'experiment') return scenario;
   throw new UsageError('option', `${name} is an experiment, so its faults cannot be replaced`);
+}
+
+/**
+ * Returns the fields by which a scenario in `out` names the protocol of a base scenario.
+ *
+ * @throws UsageError if they would not lead to the same code
+ */
+export function protocolFields(base: Scenario, out: string, name = DEFAULT_BASE): object {
+  const moved = (file: string): string =>
+    relative(dirname(resolve(out)), resolve(name, '..', file)).replaceAll(sep, '/');
+  if (isYaml(name)) {
+    const { protocol, ...fields } = parse(readText(name)) as Record<string, unknown>;
+    if (typeof protocol === 'string') return { protocol: isCode(protocol) ? moved(protocol) : protocol };
+    // Programs and parts name files in many fields, which are copied as they are.
+    if (moved('.') !== '')
+      throw new UsageError('option', `--out must be in the folder of ${name}, to which its paths are relative`);
+    return {
+      protocol: undefined,
+      ...Object.fromEntries(Object.entries(fields).filter(([key]) => key === 'parts' || !(key in base.input))),
+    };
+  }
+  if (!isCode(name) || catalogue.some(({ protocol }) => protocol === base.protocol)) return {};
+  throw new UsageError(
+    'option',
+    `a YAML scenario cannot refer to the protocol within ${name}`,
+    "use a YAML base that names the protocol's file, as in `protocol: ./protocol.ts`",
+  );
 }
 
 function generatesOperations({ clients }: Partial<ScenarioInput>): boolean {
@@ -107,11 +143,11 @@ function highestNode({ faults: _, ...settings }: Partial<ScenarioInput>): number
   return Math.max(0, ...Array.from(JSON.stringify(settings).matchAll(/"n(\d+)"/g), ([, number]) => Number(number)));
 }
 
-/** Returns a catalogue scenario with these changes applied, as standalone YAML. */
+/** Returns a scenario with these changes applied, as standalone YAML. */
 export function scenarioText(base: Scenario, comment: readonly string[], changes: Partial<ScenarioInput>): string {
   const { faults: _, expects: __, name: ___, teaches: ____, published: _____, summary: ______, ...given } = base.input;
   const { summary, importedFrom, faults, ...rest } = changes;
-  const input = { ...given, ...rest };
+  const input = { ...given, ...rest, ...(importedFrom && { importedFrom }) };
   const text = {
     name: 'imported',
     protocol: base.protocol.name,

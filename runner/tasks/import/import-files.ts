@@ -1,19 +1,29 @@
 import { basename } from 'node:path';
+import { definedFields } from '../../../collections/maps.js';
 import { UsageError } from '../../../engine/errors.js';
 import { formatLongDuration, US_PER_SECOND } from '../../../engine/time.js';
 import { counted } from '../../../report/text/layout.js';
 import { latencyScreen, recordScreen } from '../../../report/text/record-screen.js';
-import { generateRecord } from '../../../failure-logs/generate.js';
 import { linksAt, summariseLatencies } from '../../../failure-logs/latency/latencies.js';
 import { isLatencyTable, LatencyReader } from '../../../failure-logs/latency/read-latencies.js';
 import type { FailureRecord } from '../../../failure-logs/record.js';
 import { summariseRecord } from '../../../failure-logs/summary.js';
-import { FILLS, MEANINGS, PARTIAL_MEANINGS, relive, type Relived } from '../../../failure-logs/trace-scenario.js';
-import { shown, withLineEnds, writeAtomically } from '../../input/files/files.js';
+import {
+  FILLS,
+  MEANINGS,
+  PARTIAL_MEANINGS,
+  relive,
+  unusedReplayOptions,
+  type Relive,
+  type Relived,
+} from '../../../failure-logs/trace-scenario.js';
+import type { Scenario } from '../../../harness/index.js';
+import { shown, writeAtomically } from '../../input/files/files.js';
 import { readRecordStreams } from '../../input/files/record-file.js';
-import { adapted, baseScenario, fixedNodes, scenarioText } from './base-scenario.js';
+import { adapted, fixedNodes, protocolFields, scenarioText } from './base-scenario.js';
+import { writeGeneratedLog } from './generated-log.js';
 import { importHistory, isHistory } from './import-history.js';
-import { DEFAULT_NODES, type Imported, type ImportedScenario, type ImportOptions } from './imported.js';
+import { DEFAULT_NODES, type Imported, type ImportLine, type ImportOptions } from './imported.js';
 import type { InputFiles } from './input-files.js';
 import { readOptions } from './read-flags.js';
 
@@ -22,58 +32,57 @@ import { readOptions } from './read-flags.js';
  *
  * @throws UsageError if the input cannot be parsed
  */
-export async function importFiles(files: InputFiles, flags: ImportOptions): Promise<Imported> {
+export async function importFiles(files: InputFiles, flags: ImportOptions, base: Scenario): Promise<Imported> {
   const [file = '', ...more] = files.names;
   const start = await files.preview();
   const isLatencies = (): boolean =>
     flags.as === undefined ? isLatencyTable(start, shown(file), readOptions(flags)) : flags.as === 'latencies';
   const readOne = isHistory(start, flags) ? importHistory : isLatencies() ? latenciesOf : null;
-  if (readOne === null) return failuresOf(files, flags);
-  if (more.length === 0) return readOne(files.open(file), file, flags);
+  if (readOne === null) return failuresOf(files, flags, base);
+  if (more.length === 0) return readOne(files.open(file), file, flags, base);
   throw new UsageError(
     'record',
     'only failure logs can be split across several files; pass a single history or latency table',
   );
 }
 
-/**
- * Writes and returns a scenario that replays the input. If `generate` is set, writes a synthetic log instead and
- * returns null.
- */
+/** Writes a scenario that replays the input, or with `generate` a synthetic log, and describes the result. */
 export function writeImported(
   imported: Imported,
   files: InputFiles,
   out: string,
   flags: ImportOptions,
-): ImportedScenario | null {
+  base: Scenario,
+): readonly ImportLine[] {
   if (flags.generate !== undefined) {
     if (imported.generate === undefined)
       throw new UsageError('option', '--generate needs a failure log to fit distributions to');
-    writeAtomically(out, withLineEnds(imported.generate(flags.generate)));
-    return null;
+    return imported.generate(flags.generate, out);
   }
-  const scenario = imported.toScenario();
-  const changes = { ...scenario.changes, importedFrom: files.sources(out) };
-  writeAtomically(out, [scenarioText(baseScenario(flags.scenario), scenario.comment, changes)]);
-  return scenario;
+  const { comment, changes, description, notes } = imported.toScenario();
+  const fields = { ...protocolFields(base, out, flags.scenario), ...changes, importedFrom: files.sources(out) };
+  writeAtomically(out, [scenarioText(base, comment, fields)]);
+  return [
+    ['wrote', `${out}: ${description}`],
+    ...notes.map((note): ImportLine => ['note', note]),
+    ['run it', `npx splitbrain run ${out}`],
+  ];
 }
 
-async function failuresOf(files: InputFiles, flags: ImportOptions): Promise<Imported> {
+async function failuresOf(files: InputFiles, flags: ImportOptions, base: Scenario): Promise<Imported> {
   const record = await readRecordStreams(files.names, (file) => files.open(file), readOptions(flags));
   const [file = '', ...more] = files.names;
   const others = more.length === 0 ? '' : ` and ${more.length} more`;
   const summary = summariseRecord(record);
   return {
+    kind: 'failure log',
     summary,
     screen: (terminal) => recordScreen(shown(file) + others, record, summary, terminal),
-    generate(nodes) {
-      const [up, down] = [summary.upSeconds?.law, summary.downSeconds?.law];
-      if (!up || !down) throw new UsageError('record', 'too few outages to fit distributions: at least 10 are needed');
+    generate(nodes, out) {
       const seconds = flags.for === undefined ? record.to - record.from : flags.for / US_PER_SECOND;
-      return generateRecord({ up, down }, nodes, seconds, '1');
+      return writeGeneratedLog(summary, nodes, seconds, out, flags);
     },
     toScenario() {
-      const base = baseScenario(flags.scenario);
       const { faults, until, nodes, remarks, distortion } = scenarioOfRecord(record, flags, fixedNodes(base));
       const { changes, notes } = adapted(base, nodes.length, until);
       const summary = `Replays the failures in ${basename(file)}${others}.`;
@@ -101,6 +110,7 @@ async function latenciesOf(text: AsyncIterable<string>, file: string, flags: Imp
   const chosen = isCount ? places.slice(0, Number(nodes)) : nodes.split(',').filter((name) => name !== '');
   const isShort = flags.nodes !== undefined && isCount && chosen.length < Number(nodes);
   return {
+    kind: 'latency table',
     summary,
     screen: (terminal) => latencyScreen(shown(file), latencies, summary, terminal),
     toScenario: () => ({
@@ -122,7 +132,7 @@ async function latenciesOf(text: AsyncIterable<string>, file: string, flags: Imp
 
 /** @param fixed the nodes of the base scenario, if the replay must keep them */
 function scenarioOfRecord(record: FailureRecord, flags: ImportOptions, fixed: readonly string[] | undefined): Relived {
-  const { nodes = fixed && String(fixed.length), fill, from = 0, for: length, speed, slowness } = flags;
+  const { nodes = fixed && String(fixed.length), fill, from = 0, for: length, speed, slowness, means, partial } = flags;
   const named = nodes === undefined || /^\d+$/.test(nodes) ? undefined : nodes.split(',').filter((name) => name !== '');
   const count = named?.length ?? Number(nodes);
   if (
@@ -135,17 +145,18 @@ function scenarioOfRecord(record: FailureRecord, flags: ImportOptions, fixed: re
       `--nodes: expected at most ${fixed.length} nodes, got ${count}`,
       `${flags.scenario} has the nodes ${fixed.join(', ')}`,
     );
-  return relive(record, {
+  const options: Relive = {
     ...(named === undefined ? nodes !== undefined && { count } : { nodes: named }),
     ...(fixed !== undefined && { simulatedNames: fixed }),
     ...(fill !== undefined && { fill: oneOf(FILLS, fill, '--fill') }),
     from: from / US_PER_SECOND,
     ...(length !== undefined && { length: length / US_PER_SECOND }),
-    ...(speed !== undefined && { speed }),
-    means: oneOf(MEANINGS, flags.means, '--means'),
-    partial: oneOf(PARTIAL_MEANINGS, flags.partial, '--partial'),
-    slowness,
-  });
+    ...definedFields({ speed, slowness }),
+    ...(means !== undefined && { means: oneOf(MEANINGS, means, '--means') }),
+    ...(partial !== undefined && { partial: oneOf(PARTIAL_MEANINGS, partial, '--partial') }),
+  };
+  const relived = relive(record, options);
+  return { ...relived, remarks: [...relived.remarks, ...unusedReplayOptions(record, options)] };
 }
 
 function oneOf<T extends string>(known: readonly T[], given: string, option: string): T {

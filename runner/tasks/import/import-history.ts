@@ -4,13 +4,14 @@ import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../.
 import { counted } from '../../../report/text/layout.js';
 import { scenarioOfHistory, type RelivedHistory } from '../../../failure-logs/jepsen/history-scenario.js';
 import { shown } from '../../input/files/files.js';
-import { baseScenario } from './base-scenario.js';
+import type { Scenario } from '../../../harness/index.js';
 import { DEFAULT_NODES, type Imported, type ImportOptions } from './imported.js';
 
 /** Matches the start of a Jepsen history in EDN, JSON or log format. */
 const BEGINNING =
   /^\s*\[?\s*(\{\s*:|#jepsen|\{.*"(process":|type":\s*":?(invoke|ok|fail|info)".*"(f|value)":|(f|value)":.*"type":\s*":?(invoke|ok|fail|info)"))|\bjepsen\.util|^(\d+|:nemesis)\s+:(invoke|ok|fail|info)\b/;
-const OUTAGE_FIELD = /^\s*\[?\s*\{[^{[]*"start\w*":/;
+const OUTAGE_FIELD = /^\s*\[?\s*\{[^{[]*"(start\w*|down\w*|host\w*|state|status)":/;
+const INVOCATION = /"type":\s*":?invoke"/;
 const BEGINNING_CHARS = 2_000;
 
 /** True if the text is the start of a history. A failure log in JSON may also have a field named `type`. */
@@ -19,7 +20,7 @@ export function isHistory(text: string, { as, columns, records }: ImportOptions)
   const lines = text.trimStart().split(/\n\s*/, 2);
   return lines
     .map((line) => line.slice(0, BEGINNING_CHARS))
-    .some((line) => BEGINNING.test(line) && !OUTAGE_FIELD.test(line));
+    .some((line) => BEGINNING.test(line) && (!OUTAGE_FIELD.test(line) || INVOCATION.test(line)));
 }
 
 /** Extra time at the end, so that the last operations can complete. */
@@ -38,6 +39,7 @@ export async function importHistory(
   text: AsyncIterable<string>,
   file: string,
   flags: ImportOptions,
+  { protocol, input }: Scenario,
 ): Promise<Imported> {
   const pieces: string[] = [];
   for await (const piece of text) pieces.push(piece);
@@ -45,7 +47,6 @@ export async function importHistory(
   // The readers give an event without a timestamp its index as the time.
   const hasTimes = read.history.some(({ time }) => time > read.history.length);
   const history = hasTimes ? fromStart(read.history) : evenlySpaced(read.history);
-  const { protocol, input } = baseScenario(flags.scenario);
   const whole = history.reduce((latest, { time }) => Math.max(latest, time), 0);
   const from = flags.from ?? 0;
   if (from > whole) throw new UsageError('option', 'the history ends before --from');
@@ -62,6 +63,7 @@ export async function importHistory(
   const description = `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`;
   const notes = timeNotes(hasTimes, speed);
   return {
+    kind: 'history',
     summary: {
       format: read.format,
       events: history.length,

@@ -36,6 +36,8 @@ const durations = z
         values: count.describe('The number of positive values'),
         fitted: count.describe('The number of values from which the parameters were estimated'),
         tested: count.describe('The number of values from which the p-value was computed'),
+        censored: count.optional().describe('The number of further periods that the end of the log cut off'),
+        isStationary: z.boolean().optional().describe('False if the nodes appear to have been new when the log began'),
       })
       .nullable()
       .describe('The best-fitting distribution; null if there are fewer than ten samples'),

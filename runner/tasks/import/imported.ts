@@ -23,29 +23,31 @@ export interface ImportOptions {
   readonly timeZone?: string;
   readonly lasts?: number;
   readonly zone?: string;
-  readonly scenario: string;
+  readonly fleetSize?: number;
+  readonly scenario?: string;
   readonly nodes?: string;
   readonly fill?: string;
   readonly from?: number;
   readonly for?: number;
   readonly speed?: number;
-  readonly means: string;
-  readonly partial: string;
-  readonly slowness: number;
+  readonly means?: string;
+  readonly partial?: string;
+  readonly slowness?: number;
   readonly roundTrip?: boolean;
   readonly generate?: number;
 }
 
 /** The result of reading a log, a history or a latency matrix. */
 export interface Imported {
+  readonly kind: 'failure log' | 'latency table' | 'history';
   readonly summary: ImportReport;
   screen(terminal: Terminal): string;
   toScenario(): ImportedScenario;
-  /** Generates a synthetic log for this many nodes. */
-  generate?(nodes: number): Iterable<string>;
+  /** Writes a synthetic log for this many nodes. */
+  generate?(nodes: number, out: string): readonly ImportLine[];
 }
 
-/** The changes that make a catalogue scenario replay the input. */
+/** The changes that make the base scenario replay the input. */
 export interface ImportedScenario {
   /** Comment lines for the top of the scenario file. */
   readonly comment: readonly string[];
@@ -54,3 +56,6 @@ export interface ImportedScenario {
   /** Notes about any parts of the input that the scenario omits or alters. */
   readonly notes: readonly string[];
 }
+
+/** A labelled line of the command's output. */
+export type ImportLine = readonly [label: string, text: string];

@@ -26,7 +26,7 @@ export type ReadFlags = Omit<ImportOptions, 'scenario' | 'nodes' | 'means' | 'pa
  */
 export function readOptions(flags: ReadFlags): ReadOptions {
   const { as, every, unit, durationUnit, dayFirst, monthFirst, timeZone, lasts, zone, from = 0, for: length } = flags;
-  const { columns, records, where, skipBadRows, down, severity, unsorted } = flags;
+  const { columns, records, where, skipBadRows, down, severity, unsorted, fleetSize } = flags;
   return {
     ...(as !== undefined && { format: as }),
     ...(columns !== undefined && { columns: namedColumns(columns) }),
@@ -43,6 +43,7 @@ export function readOptions(flags: ReadFlags): ReadOptions {
     ...(lasts !== undefined && { lastsSeconds: lasts / US_PER_SECOND }),
     ...(zone !== undefined && { zone: zone.split(',') }),
     ...(length !== undefined && { untilSeconds: (from + length) / US_PER_SECOND }),
+    ...(fleetSize !== undefined && { fleetSize }),
     ...(unsorted !== undefined && { unsorted }),
   };
 }

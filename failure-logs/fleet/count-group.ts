@@ -1,0 +1,76 @@
+import { groupBy } from '../../collections/maps.js';
+import type { Micros } from '../../engine/index.js';
+import { outagesOf, type Member } from './membership.js';
+
+/** The fate of one group, counted from the trace without a simulation. */
+export interface GroupCount {
+  /** The time without a quorum. */
+  readonly downtime: Micros;
+  /** The number of periods without a quorum. */
+  readonly outages: number;
+  /** The time at which the last copy of the data is gone, if every outage wipes a disk. Null if that never happens. */
+  readonly dataLostAt: Micros | null;
+}
+
+/** Returns the size of the largest set of members that can work together, given the positions that are down. */
+export type Connected = (down: ReadonlySet<number>) => number;
+
+/**
+ * Counts the periods in which a group has no quorum. Partial outages do not count. A wiped member regains the data as
+ * soon as it is up together with a quorum, provided that some member still has a copy.
+ */
+export function countGroup(
+  members: readonly Member[],
+  until: Micros,
+  quorum: number,
+  connected: Connected,
+): GroupCount {
+  const size = new Set(members.map(({ position }) => position)).size;
+  const down = new Set<number>();
+  const blank = new Set<number>();
+  let now = 0;
+  let downtime = 0;
+  let outages = 0;
+  let dataLostAt: Micros | null = null;
+  let hasQuorum = connected(down) >= quorum;
+  for (const [time, changes] of changesOf(members, until)) {
+    if (!hasQuorum) downtime += time - now;
+    now = time;
+    for (const { position, isDown } of changes) {
+      if (isDown) {
+        down.add(position);
+        blank.add(position);
+      } else down.delete(position);
+    }
+    const hasData = downtime < now;
+    if (hasData && blank.size === size) dataLostAt ??= now;
+    const hadQuorum = hasQuorum;
+    hasQuorum = connected(down) >= quorum;
+    if (hadQuorum && !hasQuorum) outages++;
+    if (hasQuorum) for (const position of blank) if (!down.has(position)) blank.delete(position);
+  }
+  return { downtime: hasQuorum ? downtime : downtime + until - now, outages, dataLostAt };
+}
+
+interface Change {
+  readonly time: Micros;
+  readonly position: number;
+  readonly isDown: boolean;
+}
+
+function changesOf(members: readonly Member[], until: Micros): Map<Micros, Change[]> {
+  const changes: Change[] = [];
+  for (const member of members) {
+    const { position } = member;
+    for (const { from, to, share } of outagesOf(member)) {
+      if (share < 1) continue;
+      const end = Math.min(to, member.to);
+      changes.push({ time: from, position, isDown: true });
+      if (end < until) changes.push({ time: end, position, isDown: false });
+    }
+  }
+  return groupBy(
+    changes.sort((a, b) => a.time - b.time),
+    ({ time }) => time,
+  );
+}

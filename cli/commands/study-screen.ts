@@ -1,13 +1,14 @@
 import { dirname, join } from 'node:path';
 import type { StudyResult } from '../../runner/tasks/study/run-study.js';
-import { configurationText } from '../../report/html/configuration-text.js';
-import { estimateLines } from '../../report/html/estimate.js';
-import { failureGroups, outcomeLines } from '../../report/html/failure-groups.js';
+import { failureGroups } from '../../report/html/failure-groups.js';
 import type { FigureTable } from '../../report/html/figure-table.js';
-import { aligned, flowed, paragraph, roundText } from '../../report/text/layout.js';
+import { studyTables, type StudyTable } from '../../report/html/study-tables.js';
+import { aligned, dimParagraph, flowed, roundText } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { traceLines } from '../../report/text/trace-lines.js';
+
+const UNSPLIT_COLUMNS_MAX = 6;
 
 /** Formats a study's results: a table of configurations, any experiment metrics out of tolerance, and warnings. */
 export function studyScreen(result: StudyResult, terminal: Terminal): string {
@@ -18,7 +19,8 @@ export function studyScreen(result: StudyResult, terminal: Terminal): string {
     trace === undefined
       ? []
       : traceLines(legibleReport(trace)).flatMap((line, i) => flowed(i === 0 ? 'trace' : '', line, terminal)),
-    scenarios.length === 0 ? [] : metricLines(result, terminal),
+    ...studyTables(result.metrics, scenarios).map((table) => tableLines(table, terminal)),
+    scenarios.length === 0 ? [] : dimParagraph('Means with 95 % confidence intervals.', 2, terminal),
     experiments.length === 0 ? [] : figureLines(experiments),
     ...failureGroups(failures).map(({ title, first }) => [
       `  ${terminal.paint('red', '✗')} ${title}`,
@@ -32,34 +34,23 @@ export function studyScreen(result: StudyResult, terminal: Terminal): string {
   return [`${name}   ${seeds} seeds each${again}`, ...body, '', end].join('\n');
 }
 
-/** These metrics share the first table, so that the fractions of requests and of time are side by side. */
-const AVAILABILITY_METRICS = ['availability', 'uptime', 'quorum', 'downtime', 'outages', 'recovery'];
-
-function metricLines({ metrics, scenarios }: StudyResult, terminal: Terminal): string[] {
-  const names = metrics.map(({ name }) => name);
-  const others = names.filter((name) => !AVAILABILITY_METRICS.includes(name));
-  const legend = `Means with 95 % confidence intervals. ${metrics.map(({ name, says }) => `${name}: ${says}`).join('; ')}.`;
-  return [
-    ...tableLines(scenarios, AVAILABILITY_METRICS, false),
-    '',
-    ...tableLines(scenarios, others, true),
-    '',
-    ...paragraph(legend, 2, terminal).map((line) => terminal.paint('dim', line)),
-  ];
-}
-
-function tableLines(scenarios: StudyResult['scenarios'], names: readonly string[], hasOutcomes: boolean): string[] {
-  const heading = ['', ...names, ...(hasOutcomes ? ['violations'] : [])];
-  const rows = scenarios.flatMap((row) => {
-    const cells = [
-      [configurationText(row)],
-      ...names.map((name) => estimateLines(row, name)),
-      ...(hasOutcomes ? [outcomeLines(row)] : []),
-    ];
+function tableLines({ title, columns, rows, legend }: StudyTable, terminal: Terminal): string[] {
+  const body = rows.flatMap((row) => {
+    const cells = [row.label, ...row.cells];
     const height = Math.max(...cells.map((lines) => lines.length));
     return Array.from({ length: height }, (_, line) => cells.map((lines) => lines[line] ?? ''));
   });
-  return indented([heading, ...rows]);
+  return [`  ${title}`, ...fitted([['', ...columns], ...body], terminal), ...dimParagraph(legend, 2, terminal)];
+}
+
+/** Aligns a table. If it is too wide for the terminal, its later columns follow below, with the labels repeated. */
+function fitted(rows: readonly (readonly string[])[], terminal: Terminal): string[] {
+  const lines = indented(rows);
+  const columns = rows[0]?.length ?? 0;
+  if (columns <= UNSPLIT_COLUMNS_MAX || lines.every(({ length }) => length <= terminal.columns)) return lines;
+  const half = Math.ceil((columns + 1) / 2);
+  const halves = [rows.map((row) => row.slice(0, half)), rows.map((row) => row.toSpliced(1, half - 1))];
+  return halves.flatMap((part) => indented(part).filter((line) => line !== ''));
 }
 
 function filesText(files: readonly string[]): string {

@@ -22,7 +22,7 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     )
     .argument(
       '<study>',
-      'a YAML file with the keys name, scenarios (or trace, protocols, clients and network), set, experiments, seeds, metrics, timeUntil, outageAfter, skipSteady and warnAboutLoad',
+      'a YAML file with the keys name, scenarios (or trace, protocols, placement, replacement, geography, clients and network), set, experiments, seeds, metrics, timeUntil, outageAfter, skipSteady and warnAboutLoad',
     )
     .option('-o, --out <folder>', 'output folder (default: the file name without its extension)')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
@@ -31,10 +31,13 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     .addHelpText(
       'after',
       `
-Example, week.yaml:
-  name: Two protocols, one week of failures
-  trace: { file: failures.csv, nodes: 5, for: 7d }
-  protocols: [raft, multi-paxos]
+Example, fleet.yaml:
+  name: Three or five replicas, with and without replacement
+  trace: { file: failures.csv, fleetSize: 1000 }
+  protocols: [raft]
+  placement: random
+  replacement: { after: 1h, copy: 30min }
+  set: { nodes: [3, 5], replacement.after: [never, 1h] }
   seeds: 5
 
 Example, loss.yaml:

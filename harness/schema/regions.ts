@@ -20,7 +20,7 @@ const ROUND_TRIPS: readonly (readonly [region: string, city: string, toThoseAbov
 ];
 
 /** The latency within a region. */
-const WITHIN: Distribution = { uniform: [ms(0.25), ms(1)] };
+export const WITHIN_REGION: Distribution = { uniform: [ms(0.25), ms(1)] };
 /** A message takes between 100% and 110% of half the round-trip time. */
 const SPREAD = 1.1;
 
@@ -38,7 +38,7 @@ export function isRegion(name: string): boolean {
 /** Returns the one-way latency between two regions. */
 export function latencyBetween(from: string, to: string): Distribution {
   const [above, below] = [placeOf(from), placeOf(to)].sort((a, b) => a - b) as [number, number];
-  if (above === below) return WITHIN;
+  if (above === below) return WITHIN_REGION;
   const oneWay = ROUND_TRIPS[below]![2][above]! / 2;
   return { uniform: [ms(oneWay), ms(oneWay * SPREAD)] };
 }

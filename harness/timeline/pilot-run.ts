@@ -1,10 +1,14 @@
+import { isServed } from '../../engine/clients/is-served.js';
+import { groupHasQuorum, hasReachableQuorum } from '../../engine/faults/reachable-majority.js';
 import { isEndless } from '../../engine/faults/fault.js';
-import { Simulation, type Fault, type HistoryEvent, type Micros, type ObservedEvent } from '../../engine/index.js';
+import { Simulation, type Fault, type Micros, type ObservedEvent } from '../../engine/index.js';
+import type { Period } from '../check/service-sample.js';
 import { simulationConfig } from '../run/run.js';
 import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
-import { Steadiness, type ServiceState } from './steadiness.js';
-import type { SteadySample } from './time-scale.js';
+import { operationIn } from './requests.js';
+import { Steadiness } from './steadiness.js';
+import type { ServiceState, SteadySample } from './time-scale.js';
 
 export interface SkipOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'> {
   readonly outageAfter?: Micros | undefined;
@@ -26,8 +30,15 @@ export interface SkipLimits {
   catchUps: number;
   /** The skipped time in which the service came and went, so that a sample can only estimate it. */
   sampledTime: Micros;
-  /** The skipped time that counts as an outage, although a quorum was up or the protocol declares none. */
+  /** The skipped time that counts as an outage because state was lost, or no majority was up and no quorum is declared. */
   presumedDownTime: Micros;
+  /**
+   * The time that was skipped while a quorum was up and silent, because the budget for waiting had run out. It counts
+   * as an outage, so the uptime is a lower bound. With several groups, it is their mean.
+   */
+  undecidedTime: Micros;
+  /** The periods in which that time was skipped. */
+  readonly undecidedPeriods: Period[];
   /** True if the network loses messages, which may cause outages that are too rare to occur in the samples. */
   readonly isLossy: boolean;
 }
@@ -36,12 +47,19 @@ export interface SkipLimits {
 const FIRST_LOOK = 2;
 /** The time for which the pilot waits for a state that contradicts the quorum to change, or for more requests. */
 const PATIENCE = 32;
+/** The time for which the pilot waits while a quorum is up and silent, as in a long series of split votes. */
+const SILENCE_BUDGET = 2_048;
+/** Once this many such waits have been in vain, later ones last only for `PATIENCE`. */
+const VAIN_WAITS_MAX = 2;
 /** The time that is shared among all mixed periods, in proportion to their true lengths. */
 const SAMPLING_BUDGET = 8_000;
+/** The time that is shared in the same way among periods of regular service, if links differ: the latency then varies by client, and needs more requests. */
+const LATENCY_BUDGET = 100;
 /** A slow failover also looks mixed, but not in this many consecutive looks. */
 const MIXED_LOOKS_MIN = 3;
 
-const OPERATION_EVENTS: readonly ObservedEvent['kind'][] = ['invoke', 'ok', 'fail', 'info'];
+/** The reason why a group of nodes serves nothing. See `SkipLimits` for the last two. */
+type SilenceCause = 'no-quorum' | 'presumed' | 'undecided';
 
 /** A run that makes each change of a plan as soon as the service has become steady after the previous one. */
 export class PilotRun {
@@ -53,8 +71,12 @@ export class PilotRun {
   private readonly faults: readonly Fault[];
   /** The active faults by index, each with the function that ends it, and `servedSkipped` when it began. */
   private readonly active = new Map<number, { end(at: Micros): void; readonly servedSkipped: Micros }>();
-  /** The sets of active faults under which the system has stayed down for `PATIENCE`, since it last served. */
+  /** The sets of active faults under which the system has stayed down for a whole wait, since it last served. */
   private hopeless: (readonly string[])[] = [];
+  private readonly latencyBudget: number;
+  private vainWaits = 0;
+  /** For each group that has clients, the time of its latest served request. */
+  private readonly lastServed = new Map<number, Micros>();
   /** The skipped time in which requests were served. */
   private servedSkipped: Micros = 0;
   /** Nothing is skipped until the scripted requests and the opening phase are over, so their times stay valid. */
@@ -68,7 +90,8 @@ export class PilotRun {
   ) {
     const { clients, script = [], until, budget, network = {} } = scenario;
     const isLossy = [network, ...(network.links ?? [])].some(({ loss = 0 }) => loss > 0);
-    this.limits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0, isLossy };
+    this.limits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0, undecidedTime: 0, undecidedPeriods: [], isLossy };
+    this.latencyBudget = network.links === undefined ? 0 : LATENCY_BUDGET;
     this.faults = scenario.faults ?? [];
     this.steadiness = new Steadiness(scenario, outageAfter);
     const preludeEnds = [clients?.start ?? 0, clients?.opening?.until ?? 0, ...script.map(({ at }) => at)];
@@ -80,10 +103,19 @@ export class PilotRun {
       budget: { events: Number.MAX_SAFE_INTEGER, ...budget },
       history: 'measured',
       recordsQuorum: true,
-      observer: ({ kind, body }) => {
-        if (OPERATION_EVENTS.includes(kind)) this.steadiness.note(body as unknown as HistoryEvent);
-      },
+      observer: (event) => this.see(event),
+      // The caller's progress is in the time of the plan.
+      host: { ...options.host, reached: (time) => options.host?.reached?.(time + this.skipped) },
     });
+  }
+
+  private see(observed: ObservedEvent): void {
+    const operation = operationIn(observed);
+    if (operation === undefined) return;
+    const { event, client } = operation;
+    const group = this.simulation.system.nodes.groups.ofClient(client);
+    this.steadiness.note(event);
+    if (isServed(event) || !this.lastServed.has(group)) this.lastServed.set(group, event.time);
   }
 
   /** Runs to the end of the load, and returns the time in the run of each change, by its time in the plan. */
@@ -123,10 +155,19 @@ export class PilotRun {
       if (!simulation.goTo({ time: start + elapsed })) return undefined;
       const from = start + elapsed / 2;
       const state = steadiness.stateIn({ from, to: start + elapsed });
+      const units = elapsed / steadiness.unit;
+      const causes = this.causesOfSilence(state, from);
+      if (!this.hasWaitedEnough(causes, units)) {
+        mixedLooks = 0;
+        continue;
+      }
       if (state === 'mixed') mixedLooks++;
-      if (!this.isSteady(state, elapsed / steadiness.unit, length, mixedLooks)) continue;
+      if (!this.isSteady(state, units, length, mixedLooks)) continue;
       // An outage that the next change causes begins with the last reply before it, which must not get the weight.
-      this.skip({ from, to: start + elapsed - Math.floor(steadiness.unit / 4), skipped: length - elapsed }, state);
+      this.skip(
+        { from, to: start + elapsed - Math.floor(steadiness.unit / 4), skipped: length - elapsed, state },
+        causes,
+      );
       return state;
     }
     return undefined;
@@ -136,29 +177,56 @@ export class PilotRun {
     if (state === 'idle' || units < FIRST_LOOK) return false;
     if (state === 'mixed') return mixedLooks >= MIXED_LOOKS_MIN && units >= (SAMPLING_BUDGET * length) / this.loadEnd;
     if (state === 'sparse') return units >= PATIENCE;
-    const { quorum } = this.simulation.system.faults;
-    const hasQuorum = quorum?.hasQuorum ?? true;
-    if (state === 'serving') return (hasQuorum && !quorum?.record().unrecovered.length) || units >= PATIENCE;
+    if (state === 'down') return true;
+    if (units < (this.latencyBudget * length) / this.loadEnd) return false;
+    const { quorum, operator } = this.simulation.system.faults;
+    const isSettled = quorum === null || (quorum.hasQuorum && quorum.record().unrecovered.length === 0);
+    return (isSettled && !operator.isBusy) || units >= PATIENCE;
+  }
+
+  /** Returns one cause for each group that has served nothing since this time. */
+  private causesOfSilence(state: ServiceState, since: Micros): SilenceCause[] {
+    if (state !== 'down' && state !== 'mixed') return [];
+    const { kernel, faults } = this.simulation.system;
+    const silent = [...this.lastServed].filter(([, time]) => time <= since);
+    return silent.map(([group]) => {
+      // A request to a composed system may need any part.
+      const hasQuorum = kernel.boundaries === null ? groupHasQuorum(kernel, group) : hasReachableQuorum(kernel);
+      if (!hasQuorum) return faults.quorum === null ? 'presumed' : 'no-quorum';
+      return faults.quorum?.dependsOnUnrecovered(group) === true ? 'presumed' : 'undecided';
+    });
+  }
+
+  private hasWaitedEnough(causes: readonly SilenceCause[], units: number): boolean {
+    if (causes.every((cause) => cause === 'no-quorum')) return true;
     // More faults will not revive a system that has stayed down under some of them.
     const active = this.activeFaults();
-    const isHopeless = this.hopeless.some((faults) => faults.every((fault) => active.includes(fault)));
-    if (!isHopeless && units >= PATIENCE) this.hopeless.push(active);
-    return !hasQuorum || isHopeless || units >= PATIENCE;
+    if (this.hopeless.some((faults) => faults.every((fault) => active.includes(fault)))) return true;
+    const waitsLong = causes.includes('undecided') && this.vainWaits < VAIN_WAITS_MAX;
+    if (units < (waitsLong ? SILENCE_BUDGET : PATIENCE)) return false;
+    if (waitsLong) this.vainWaits++;
+    this.hopeless.push(active);
+    return true;
   }
 
   private activeFaults(): string[] {
     return Array.from(this.active.keys(), (number) => JSON.stringify({ ...this.faults[number], at: 0, for: 0 }));
   }
 
-  private skip(sample: SteadySample, state: ServiceState): void {
+  private skip(sample: SteadySample, causes: readonly SilenceCause[]): void {
+    const { skipped, state } = sample;
     this.samples.push(sample);
-    this.skipped += sample.skipped;
-    if (state === 'mixed') this.limits.sampledTime += sample.skipped;
-    if (state !== 'down') {
-      this.servedSkipped += sample.skipped;
-      this.hopeless = [];
-    } else if (this.simulation.system.faults.quorum?.hasQuorum !== false)
-      this.limits.presumedDownTime += sample.skipped;
+    if (causes.includes('undecided'))
+      this.limits.undecidedPeriods.push({ from: sample.to + this.skipped, to: sample.to + this.skipped + skipped });
+    this.skipped += skipped;
+    if (state === 'mixed') this.limits.sampledTime += skipped;
+    if (state !== 'down') this.servedSkipped += skipped;
+    if (causes.length === 0) this.hopeless = [];
+    const perGroup = Math.round(skipped / this.lastServed.size);
+    for (const cause of causes) {
+      if (cause === 'presumed') this.limits.presumedDownTime += perGroup;
+      if (cause === 'undecided') this.limits.undecidedTime += perGroup;
+    }
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { Operation } from '../../checkers/index.js';
 import { isServed } from '../../engine/clients/is-served.js';
-import type { History, HistoryEvent, Micros } from '../../engine/index.js';
+import type { History, HistoryEvent, Micros, ObservedEvent } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
 import { weightedQuantiles } from '../statistics.js';
 
@@ -46,4 +46,12 @@ export function totalWeight(requests: readonly TimedRequest[]): number {
 
 export function latencyQuantiles(requests: readonly TimedRequest[]): (q: number) => Micros {
   return weightedQuantiles(requests.map(({ from, to, weight }) => ({ value: to - from, weight })));
+}
+
+const OPERATION_EVENTS: ReadonlySet<ObservedEvent['kind']> = new Set(['invoke', 'ok', 'fail', 'info']);
+
+/** Returns the history entry in an observed event with the zero-based index of its client, if the event has one. */
+export function operationIn({ kind, node, body }: ObservedEvent): { event: HistoryEvent; client: number } | undefined {
+  if (node === null || !OPERATION_EVENTS.has(kind)) return undefined;
+  return { event: body as unknown as HistoryEvent, client: Number(node.slice(1)) - 1 };
 }

@@ -17,6 +17,8 @@ export const STOP_MIN = seconds(2);
 /** The fractions of requests and of time differ if one is this much larger than the other, counting what failed. */
 const FAILURE_RATIO_MAX = 1.25;
 const DIFFERENCE_MIN = 0.01;
+/** A few elections in a year are no reason for a warning. */
+const DOWNTIME_MIN = 1e-6;
 /** Clients notice an outage up to one request late, so it may be slightly shorter than the loss of the quorum. */
 const QUORUM_TOLERANCE = 0.99;
 
@@ -27,7 +29,7 @@ export function fractionsDiffer(servedRequests: number, { from, to, outages }: S
   const servedTime = 1 - later.reduce((sum, outage) => sum + outage.to - outage.from, 0) / (to - from);
   const [less, more] = [1 - Math.max(servedRequests, servedTime), 1 - Math.min(servedRequests, servedTime)];
   // 99.99 % and 99.9 % are close, but the second means ten times as much downtime.
-  const isTenfold = servedTime < servedRequests && more > 10 * less;
+  const isTenfold = servedTime < servedRequests && more > Math.max(10 * less, DOWNTIME_MIN);
   return isTenfold || (more - less > DIFFERENCE_MIN && more > FAILURE_RATIO_MAX * less);
 }
 

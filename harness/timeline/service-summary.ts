@@ -2,10 +2,12 @@ import type { Micros } from '../../engine/index.js';
 import { overlapOf, type Period } from '../check/service-sample.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
-import { requestsOf, totalWeight } from './requests.js';
+import { RequestLog } from './request-log.js';
+import { totalWeight } from './requests.js';
 import { stopOf, type ServiceStop } from './service-stop.js';
 import type { Silence } from './silences.js';
-import { Timeline, type TimelineOptions } from './timeline.js';
+import { TimeScale } from './time-scale.js';
+import type { Timeline, TimelineOptions } from './timeline.js';
 
 /** A silence that lasted longer than `outageAfter`. Times are in microseconds. */
 export interface ServiceOutage {
@@ -44,9 +46,14 @@ export interface ServiceSummary {
 }
 
 /** Returns the timeline of a run's workload, without the final reads. */
-export function timelineOf({ result }: ScenarioRun, options?: TimelineOptions): Timeline {
+export function timelineOf(
+  { result }: ScenarioRun,
+  { scale = new TimeScale(), outageAfter }: Pick<TimelineOptions, 'scale' | 'outageAfter'> = {},
+): Timeline {
   const { history, virtualTime } = beforeFinalReads(result);
-  return new Timeline(requestsOf(history, virtualTime), options);
+  const log = new RequestLog(scale, outageAfter);
+  for (const event of history) log.note(event);
+  return log.timeline(virtualTime);
 }
 
 /**

@@ -48,6 +48,14 @@ export function silencesOf(requests: readonly TimedRequest[], period: Period): S
   return current === undefined ? silences : [...silences, current];
 }
 
+/** Concatenates the silences of two adjacent periods. A silence that spans their border becomes one. */
+export function joinSilences(earlier: readonly Silence[], later: readonly Silence[]): Silence[] {
+  const last = earlier.at(-1);
+  const [first, ...rest] = later;
+  if (last === undefined || last.hasEnded || first === undefined) return [...earlier, ...later];
+  return [...earlier.slice(0, -1), { ...first, from: last.from, waited: last.waited + first.waited }, ...rest];
+}
+
 /** Returns the periods in which at least one request was pending. */
 function busyPeriods(requests: readonly TimedRequest[], period: Period): Period[] {
   const periods: { readonly from: Micros; to: Micros }[] = [];

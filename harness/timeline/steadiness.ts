@@ -4,17 +4,8 @@ import type { Period } from '../check/service-sample.js';
 import type { Scenario } from '../schema/scenario.js';
 import { requestsOf } from './requests.js';
 import { defaultOutageAfter } from './silences.js';
+import type { ServiceState } from './time-scale.js';
 import { Timeline } from './timeline.js';
-
-/**
- * The service in a period:
- * - `serving`: every request was served promptly;
- * - `sparse`: the same, but with so few requests that it may have been a coincidence;
- * - `down`: one outage covered the period;
- * - `idle`: no client sent anything;
- * - `mixed`: anything else, as when only some keys are available.
- */
-export type ServiceState = 'serving' | 'sparse' | 'down' | 'idle' | 'mixed';
 
 /** If one request in ten fails, this many are all served in only 4 % of the cases. */
 const EVIDENCE_REQUESTS = 30;
@@ -22,11 +13,15 @@ const UNIT_MIN = seconds(1);
 const OUTAGES_PER_UNIT = 4;
 /** The number of served requests from which the usual latency and load are estimated. */
 const CALIBRATION_REQUESTS = 20;
+const CALIBRATION_EVENTS_MAX = 10_000;
 
 /** Follows the operations of a run in progress, and tells what the service was like in its recent past. */
 export class Steadiness {
   private recent: HistoryEvent[] = [];
   private readonly timeout: Micros;
+  /** A latency that the scenario's clients expect, even if most requests are much faster, as with one distant site. */
+  private readonly toleratedLatency: Micros;
+  private readonly requestKinds: readonly string[];
 
   /** @param outageAfter by default, an estimate from the first served requests */
   constructor(
@@ -34,6 +29,9 @@ export class Steadiness {
     private outageAfter?: Micros,
   ) {
     this.timeout = clients?.timeout ?? DEFAULT_TIMEOUT;
+    this.toleratedLatency = clients?.attemptTimeout ?? 0;
+    const recurring = clients?.operations.filter(({ times, weight }) => times === undefined && weight !== 0) ?? [];
+    this.requestKinds = recurring.map(({ request }) => request);
   }
 
   /** The shortest period in which an outage is sure to show. */
@@ -47,7 +45,8 @@ export class Steadiness {
 
   /** Discards the operations that can have no effect on the periods after this time. */
   forgetBefore(time: Micros): void {
-    if (this.outageAfter !== undefined) this.recent = this.recent.filter((one) => one.time >= time - this.timeout);
+    const isCalibrating = this.outageAfter === undefined && this.recent.length < CALIBRATION_EVENTS_MAX;
+    if (!isCalibrating) this.recent = this.recent.filter((one) => one.time >= time - this.timeout);
   }
 
   /** @param period must end at the current time */
@@ -60,8 +59,13 @@ export class Steadiness {
     if (inside.length === 0) return 'idle';
     const last = silences.at(-1)!;
     if (!last.hasEnded && last.from <= period.from && outages.at(-1) === last) return 'down';
-    const isPrompt = inside.every((one) => (one.isServed || !one.hasEnded) && one.to - one.from <= outageAfter);
+    const latencyMax = Math.max(outageAfter, this.toleratedLatency);
+    const isPrompt = inside.every((one) => (one.isServed || !one.hasEnded) && one.to - one.from <= latencyMax);
     if (!isPrompt || outages.some(({ to }) => to > period.from)) return 'mixed';
-    return inside.length < EVIDENCE_REQUESTS ? 'sparse' : 'serving';
+    const served = new Set(
+      this.recent.filter(({ type, time }) => type !== 'invoke' && time > period.from).map(({ f }) => f),
+    );
+    const hasEveryKind = this.requestKinds.every((kind) => served.has(kind));
+    return inside.length < EVIDENCE_REQUESTS || !hasEveryKind ? 'sparse' : 'serving';
   }
 }

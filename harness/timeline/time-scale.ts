@@ -1,9 +1,20 @@
 import type { Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
 
+/**
+ * The service in a period:
+ * - `serving`: every request was served promptly;
+ * - `sparse`: the same, but with so few requests that it may have been a coincidence;
+ * - `down`: one outage covered the period;
+ * - `idle`: no client sent anything;
+ * - `mixed`: anything else, as when only some keys are available.
+ */
+export type ServiceState = 'serving' | 'sparse' | 'down' | 'idle' | 'mixed';
+
 /** A steady part of a run that also stands for a longer time, which was not simulated. */
 export interface SteadySample extends Period {
   readonly skipped: Micros;
+  readonly state?: ServiceState;
 }
 
 /**
@@ -27,6 +38,11 @@ export class TimeScale {
     return time + this.skippedBefore[index]! + Math.round(within);
   }
 
+  /** Returns a scale in which only the samples in this state stand for a longer time. */
+  limitedTo(state: ServiceState): TimeScale {
+    return new TimeScale(this.samples.filter((sample) => sample.state === state));
+  }
+
   truePeriod({ from, to }: Period): Period {
     return { from: this.trueTime(from), to: this.trueTime(to) };
   }
@@ -35,6 +51,11 @@ export class TimeScale {
   weightOf({ from, to }: Period): number {
     const end = Math.max(to, from + 1);
     return (this.trueTime(end) - this.trueTime(from)) / (end - from);
+  }
+
+  /** Like `weightOf`. A request that waited through the end of an outage is served once, however long the outage was. */
+  weightOfRequest(request: Period & { readonly isServed: boolean }): number {
+    return request.isServed && this.sampleAround(request.from)?.state === 'down' ? 1 : this.weightOf(request);
   }
 
   /**
@@ -48,7 +69,7 @@ export class TimeScale {
   }
 
   /** Returns the sample that begins before this time and ends after it, if there is one. */
-  sampleAround(time: Micros): Period | undefined {
+  sampleAround(time: Micros): SteadySample | undefined {
     const sample = this.samples[this.countEndedBy(time)];
     return sample !== undefined && sample.from < time ? sample : undefined;
   }

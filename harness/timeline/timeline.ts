@@ -1,7 +1,7 @@
 import type { Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
 import { totalWeight, type TimedRequest } from './requests.js';
-import { defaultOutageAfter, silencesOf, type Silence } from './silences.js';
+import { defaultOutageAfter, joinSilences, silencesOf, type Silence } from './silences.js';
 import { TimeScale } from './time-scale.js';
 
 /** An outage, or the time between two outages. */
@@ -11,7 +11,17 @@ export interface ServiceInterval extends Period {
   readonly weight: number;
 }
 
+/** The first part of a long run, without the details that no metric needs. */
+export interface CondensedPeriod extends Period {
+  /** One request for each outcome and rounded latency, with the weight of all such requests. Each begins at time 0. */
+  readonly requests: readonly TimedRequest[];
+  /** The outages, the longest silence and the last one. */
+  readonly silences: readonly Silence[];
+}
+
 export interface TimelineOptions {
+  /** The part of the run before the given requests ended. `served` and `longestGap` do not support it. */
+  readonly earlier?: CondensedPeriod | undefined;
   /** The length above which a silence is an outage. Default: relative to the load. */
   readonly outageAfter?: Micros | undefined;
   readonly scale?: TimeScale | undefined;
@@ -36,11 +46,16 @@ export class Timeline {
   readonly intervals: readonly ServiceInterval[];
 
   /** @param requests in the order in which they began */
-  constructor(requests: readonly TimedRequest[], { outageAfter, scale, period }: TimelineOptions = {}) {
+  constructor(requests: readonly TimedRequest[], { outageAfter, scale, period, earlier }: TimelineOptions = {}) {
     this.scale = scale ?? new TimeScale();
-    this.requests = scale ? requests.map((one) => ({ ...one, weight: scale.weightOf(one) })) : requests;
-    this.period = period ?? periodUnderLoad(requests, this.scale);
-    this.silences = silencesOf(requests, { from: 0, to: Infinity }).map((one) => throughItsSample(one, this.scale));
+    const weighted = scale ? requests.map((one) => ({ ...one, weight: scale.weightOfRequest(one) })) : requests;
+    this.requests = earlier ? [...earlier.requests, ...weighted] : weighted;
+    this.period = period ?? periodUnderLoad(earlier ? [earlier, ...requests] : requests, this.scale);
+    const silences = joinSilences(
+      earlier?.silences ?? [],
+      silencesOf(requests, { from: earlier?.to ?? 0, to: Infinity }),
+    );
+    this.silences = silences.map((one) => throughItsSample(one, this.scale));
     this.outageAfter = outageAfter ?? defaultOutageAfter(this.requests);
     this.outages = this.silences.filter(({ from, to }) => to - from > this.outageAfter);
     this.intervals = this.intervalsAround(this.outages);
@@ -92,7 +107,7 @@ export class Timeline {
  * Returns the period from the first request to the end of the last one. The requests in a sample recur throughout the
  * time for which it stands, so the period includes all of that sample, even if a light load leaves its edges empty.
  */
-function periodUnderLoad(requests: readonly TimedRequest[], scale: TimeScale): Period {
+function periodUnderLoad(requests: readonly Period[], scale: TimeScale): Period {
   const first = requests[0]?.from ?? 0;
   const last = requests.reduce((latest, { to }) => Math.max(latest, to), 0);
   return { from: scale.sampleAround(first)?.from ?? first, to: scale.sampleAround(last)?.to ?? last };

@@ -3,7 +3,7 @@ import type { CapacityReport } from '../json/capacity-report.js';
 import { limitText } from '../text/capacity-screen.js';
 import { counted } from '../text/layout.js';
 import { INK, Label, Picture, pictureText } from './picture.js';
-import { Marker, Plot, type PlotSeries } from './plots/plot.js';
+import { Plot, SeriesKey, type PlotSeries } from './plots/plot.js';
 
 const TITLE = 'Goodput against load';
 const MARGIN = 12;
@@ -13,22 +13,6 @@ const PANELS = [
   { side: 'withFault', heading: 'After the fault' },
   { side: 'withoutFault', heading: 'Without the fault' },
 ] as const;
-const PENS = [
-  [INK.ok, 'none'],
-  [INK.bad, '7 3'],
-  ['#009e73', '2 3'],
-  ['#cc79a7', '9 3 2 3'],
-];
-
-const STYLE = [
-  `.plot text { fill: ${INK.quiet}; font-size: 11.5px }`,
-  `.plot-grid { stroke: ${INK.faint} }`,
-  `.plot-band { fill-opacity: 0.15 }`,
-  ...PENS.flatMap(([colour, dashes], i) => [
-    `.plot-${i} { fill: ${colour} }`,
-    `.plot-${i} .plot-line { fill: none; stroke: ${colour}; stroke-width: 2; stroke-dasharray: ${dashes} }`,
-  ]),
-].join(' ');
 
 /** Renders the goodput of up to `SERIES_MAX` configurations against their load, as an SVG image. */
 export function capacityPicture({ seeds, configurations }: CapacityReport): string {
@@ -44,7 +28,6 @@ export function capacityPicture({ seeds, configurations }: CapacityReport): stri
   const { width, height, top } = PANEL;
   return pictureText(
     <Picture title={TITLE} width={2 * width + 3 * MARGIN} height={LEGEND.top + configurations.length * LEGEND.row}>
-      <style>{STYLE}</style>
       <Label x={MARGIN} y={20} size={14} bold>
         {TITLE}
       </Label>
@@ -62,10 +45,9 @@ export function capacityPicture({ seeds, configurations }: CapacityReport): stri
         </g>
       ))}
       {configurations.map(({ label, withFault }, i) => (
-        <g class={`plot-${i}`} transform={`translate(${MARGIN} ${LEGEND.top + i * LEGEND.row})`}>
-          <path class="plot-line" d="M0 0h32" />
-          <Marker index={i} x={16} y={0} />
-          <Label x={40} y={4}>{`${shorten(label, LEGEND.charsMax)}: ${limitText(withFault)}`}</Label>
+        <g transform={`translate(${MARGIN} ${LEGEND.top + i * LEGEND.row - 4})`}>
+          <SeriesKey series={{ name: label, points: [], markers: 'shapes' }} index={i} />
+          <Label x={34} y={8}>{`${shorten(label, LEGEND.charsMax)}: ${limitText(withFault)}`}</Label>
         </g>
       ))}
     </Picture>,

@@ -1,3 +1,6 @@
+import type { StudyMetric } from '../json/study-report.js';
+import { shownUnit } from './plots/value-axis.js';
+
 /** A mean over seeds, with its 95% confidence interval. The interval is not symmetric around the mean. */
 export interface Estimate {
   readonly mean: number;
@@ -9,22 +12,45 @@ export interface Estimate {
 /** A study's estimates for one configuration. */
 export interface Estimates {
   readonly runs: number;
+  /** The number of placements that were counted directly. */
+  readonly placements?: number;
   readonly estimates: Readonly<Record<string, Estimate | null>>;
   readonly measuredRuns: Readonly<Record<string, number>>;
 }
 
-/** Formats a table cell as lines: the mean, its interval, and the number of runs with a value unless all have one. */
-export function estimateLines({ runs, estimates, measuredRuns }: Estimates, metric: string): string[] {
-  const estimate = estimates[metric] ?? null;
+/** Returns the bounds of the uptime and the unmeasured time, as percentages, or null if all of the time was measured. */
+export function uptimeBounds({
+  estimates,
+}: Estimates): Readonly<Record<'least' | 'most' | 'unmeasured', number>> | null {
+  const { unmeasured, 'uptime at least': least, 'uptime at most': most } = estimates;
+  if (!unmeasured?.mean || !least || !most) return null;
+  return { least: least.mean, most: most.mean, unmeasured: unmeasured.mean };
+}
+
+/** Formats a table cell as lines: the mean, its interval, and the number of values unless every run or placement has one. */
+export function estimateLines(row: Estimates, { name, unit = '', table }: StudyMetric): string[] {
+  const bounds = name === 'uptime' ? uptimeBounds(row) : null;
+  if (bounds !== null) return [`≥ ${numberText(bounds.least)}`, `≤ ${numberText(bounds.most)}`];
+  const estimate = row.estimates[name] ?? null;
   if (estimate === null) return ['–'];
   const { mean, low, high } = estimate;
-  const count = measuredRuns[metric]!;
-  // An availability of 99.996 % must not read as 100.0.
-  const nines = mean > 99 && mean < 100 ? Math.min(6, -Math.floor(Math.log10(100 - mean))) : 0;
-  const text = (value: number): string => value.toFixed(mean < 10 ? 2 : 1 + nines);
+  const count = row.measuredRuns[name]!;
+  const shown = shownUnit(unit, [mean]);
+  const text = (value: number): string => numberText(value / shown.size, mean / shown.size, unit);
+  const suffix = unit === 'ms' ? ` ${shown.name}` : '';
+  const isCounted = table === 'count';
+  const all = isCounted ? (row.placements ?? 0) : row.runs;
+  if (isCounted && all === 1) return [text(mean) + suffix];
   return [
-    text(mean),
+    text(mean) + suffix,
     count < 2 ? 'no interval' : `${text(low)} to ${text(high)}`,
-    ...(count < runs ? [`${count} of ${runs} runs`] : []),
+    ...(count < all ? [`${count} of ${all}${isCounted ? '' : ' runs'}`] : []),
   ];
+}
+
+/** Formats a number with the decimals that `typical` needs: 99.996 must not read as 100.0, nor 0.002 as 0.00. */
+export function numberText(value: number, typical = value, unit = '%'): string {
+  const zerosIn = (small: number): number => (small > 0 && small < 1 ? Math.min(7, -Math.floor(Math.log10(small))) : 0);
+  const nines = unit === '%' ? zerosIn(100 - typical) : 0;
+  return value.toFixed(typical < 10 ? Math.max(2, 1 + zerosIn(typical)) : 1 + nines);
 }

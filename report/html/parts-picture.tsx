@@ -6,7 +6,7 @@ import { partSummary } from '../model/parts.js';
 import type { RunModel } from '../model/run-model.js';
 import { during, faultPeriods, partPlots } from './plots/part-plots.js';
 import { INK, Label, Picture, pictureText } from './picture.js';
-import { DIGIT, Plot, type PlotProps } from './plots/plot.js';
+import { DIGIT, Plot, SeriesKey, type PlotProps } from './plots/plot.js';
 
 const WIDTH = 960;
 const MARGIN = 12;
@@ -20,19 +20,6 @@ const COLUMNS = [
   { plot: 'latency', x: MARGIN + 701, width: 235 },
 ] as const;
 
-/** The rules of plot.css with fixed colours, because image viewers and the PNG renderer have no CSS variables. */
-const STYLE = [
-  `.plot text { fill: ${INK.quiet}; font-size: 11.5px }`,
-  `.plot-grid { stroke: ${INK.faint} }`,
-  `.plot-line { fill: none; stroke-width: 2 }`,
-  `.plot-0 .plot-line { stroke: ${INK.ok} }`,
-  `.plot-1 .plot-line { stroke: ${INK.bad} }`,
-  `.plot-2 .plot-line { stroke: #009e73; stroke-dasharray: 2 3 }`,
-  `.plot-band { fill: ${INK.ok}; fill-opacity: 0.25 }`,
-  `.plot-period { fill: ${INK.line}; fill-opacity: 0.25 }`,
-  `.plot-mark { stroke: ${INK.quiet}; stroke-dasharray: 4 3 }`,
-].join(' ');
-
 /** Renders the load, queue length and latency of each part over time, as an SVG image. */
 export function partsPicture(model: RunModel, period: Stretch): string {
   const { scenario, seed, settings } = model.record.header;
@@ -40,7 +27,6 @@ export function partsPicture(model: RunModel, period: Stretch): string {
   const faults = during(faultPeriods(model), period);
   return pictureText(
     <Picture title={title} width={WIDTH} height={TOP + model.parts.length * ROW}>
-      <style>{STYLE}</style>
       <Label x={MARGIN} y={20} size={14} bold>
         {title}
       </Label>
@@ -74,16 +60,16 @@ function faultsText(faults: ReturnType<typeof faultPeriods>): string {
 
 /** Draws the names of the series in one line that ends at `right`. */
 function Legend({ series, right }: Pick<PlotProps, 'series'> & { readonly right: number }): JSX.Element {
-  const widths = series.map(({ name }) => 30 + name.length * DIGIT);
+  const widths = series.map(({ name }) => 34 + name.length * DIGIT);
   return (
     <g class="plot">
-      {series.map(({ name }, i) => {
+      {series.map((drawn, i) => {
         const x = Math.round(right - widths.slice(i).reduce((sum, width) => sum + width));
         return (
-          <g class={`plot-${i}`}>
-            <path class="plot-line" d={`M${x + 4} 7h14`} />
-            <text x={x + 22} y={11}>
-              {name}
+          <g transform={`translate(${x} 3)`}>
+            <SeriesKey series={drawn} index={i} />
+            <text x={30} y={8}>
+              {drawn.name}
             </text>
           </g>
         );

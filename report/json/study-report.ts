@@ -42,9 +42,20 @@ const markWarning = z.object({
 
 const serviceWarning = z.object({
   kind: z
-    .enum(['stopped', 'exceeds-quorum', 'fractions-differ', 'shortened', 'skipped-time', 'cut-short', 'unchecked'])
+    .enum([
+      'stopped',
+      'exceeds-quorum',
+      'fractions-differ',
+      'shortened',
+      'skipped-time',
+      'cut-short',
+      'unchecked',
+      'uneven-service',
+      'unreplaced',
+      'unsampled',
+    ])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; or nothing checks the replies',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; or the simulated placements lack the outages of the counted ones',
     ),
   message: z.string(),
   configurations: strings,
@@ -55,6 +66,7 @@ const scenario = z.object({
   scenario: z.string(),
   settings: z.record(z.string(), z.string()),
   runs: count,
+  placements: count.optional().describe('The number of placements that were counted directly from the trace'),
   violations: count,
   undecided: count,
   failed: count.describe('The number of runs that ended without measurements. They are not counted in `runs`'),
@@ -91,10 +103,30 @@ const failure = z.object({
 
 const trace = z.object({
   files: objects({ path: z.string().describe('Relative to the study file'), sha256: z.string() }),
+  latencyFiles: objects({ path: z.string(), sha256: z.string() }).optional(),
+  placements: strings.optional().describe('The ways in which the machines were chosen'),
+  isExample: z
+    .boolean()
+    .optional()
+    .describe('True if `nodes` and `faults` describe only the first seed of the configuration with the most nodes'),
   nodes: strings.describe('The nodes of the trace that n1, n2, … replay'),
   faults: count,
   length: z.number().describe('The length of the replayed window, in microseconds'),
   notes: strings.describe('How the file was read, and which outages were omitted or changed'),
+});
+
+const metric = z.object({
+  name: z.string(),
+  says: z.string(),
+  unit: z.string().optional(),
+  table: z
+    .enum(['service', 'count', 'durability', 'bounds'])
+    .optional()
+    .describe('The table that shows the metric. Those of `count` are means over the counted placements, not over runs'),
+  slice: z
+    .object({ metric: z.string(), by: z.enum(['request', 'group', 'site']), label: z.string() })
+    .optional()
+    .describe('Present if the metric covers one kind of request, one group or one site'),
 });
 
 /** The output of `study --json`. */
@@ -102,7 +134,7 @@ export const studyShape = z.object({
   name: z.string(),
   seeds: count,
   trace: trace.optional().describe('The failure trace that the protocols faced, if the study names one'),
-  metrics: objects({ name: z.string(), says: z.string(), unit: z.string().optional() }),
+  metrics: listOf(metric),
   scenarios: listOf(scenario),
   experiments: listOf(experiment),
   warnings: listOf(z.union([loadWarning, markWarning, serviceWarning])),
@@ -116,6 +148,8 @@ export const studyShape = z.object({
 export type StudyFailure = z.infer<typeof failure>;
 /** The failure trace of a study, and the part of it that was replayed. */
 export type StudyTrace = z.infer<typeof trace>;
+/** The name, the description and the unit of a study's metric. */
+export type StudyMetric = z.infer<typeof metric>;
 export type TimingCounts = z.infer<typeof timingCounts>;
 export type LoadWarning = z.infer<typeof loadWarning>;
 export type MarkWarning = z.infer<typeof markWarning>;

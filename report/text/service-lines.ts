@@ -48,10 +48,13 @@ export function serviceLines({ service }: RunReport, terminal: Terminal): string
 
 /** Describes the ways in which skipping steady periods may have affected a result. */
 export function skipLimitTexts(
-  { catchUps, sampledTime, presumedDownTime, isLossy }: SkipLimits,
+  { catchUps, sampledTime, presumedDownTime, undecidedTime, isLossy }: SkipLimits,
   service: ServiceSummary,
 ): string[] {
+  const uptimeMax = Math.min(1, service.servedTime + undecidedTime / (service.to - service.from));
   const texts = [
+    undecidedTime > 0 &&
+      `a quorum was still silent when the budget for waiting ran out, so ${formatLongDuration(undecidedTime)} are unmeasured, and the uptime is between ${fractionText(service.servedTime)} and ${fractionText(uptimeMax)}`,
     catchUps > 0 &&
       `${counted(catchUps, 'shortened fault')} ended while the service needed the returning nodes, whose time to catch up on skipped updates is left out`,
     sampledTime > 0 &&

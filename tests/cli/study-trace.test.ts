@@ -50,7 +50,81 @@ it('a study replays one trace on several protocols, and repeats the runs if the 
   expect([changed.resumed, Math.round(changed.scenarios[0]!.estimates['uptime']!.mean)]).toEqual([0, 80]);
 });
 
+const meansOf = ({ scenarios }: Awaited<ReturnType<typeof study>>, metric: string) =>
+  scenarios.map(({ estimates }) => estimates[metric]?.mean);
+const near = (...values: number[]): unknown[] => values.map((value) => expect.closeTo(value, 0));
+/** In 10 hours, the rack r1 is down for two. */
+const RACKS = 'node,rack,start_s,end_s\na,r1,3600,10800\nb,r1,3600,10800\nc,r2,0,1\nd,r3,35999,36000\n';
+const fleetStudy = (csv: string, keys: string) => {
+  place.write('fleet.csv', csv);
+  return study(`name: Fleet\nseeds: 2\n${keys}`, /^(The runs of .*\n)*$/);
+};
+
+it('every swept node comes from the trace, and the result names the placement', async () => {
+  const result = await fleetStudy(
+    RACKS,
+    'trace: { file: fleet.csv, nodes: 1 }\nprotocols: [abd]\nset: { nodes: [1, 3] }',
+  );
+  expect(meansOf(result, 'uptime')).toEqual(near(80, 80));
+  expect(result.trace!.placements![0]).toContain('most-failures');
+});
+
+it('all protocols get the same placements, at random or spread over racks', async () => {
+  const result = await fleetStudy(
+    RACKS,
+    `trace: { file: fleet.csv, nodes: 3 }
+protocols: [abd, quorum]
+placement: { over: rack }
+set: { placement: [random, spread] }`,
+  );
+  // Half of all groups of three contain both a and b.
+  expect(meansOf(result, 'counted quorum')).toEqual(near(90, 100, 90, 100));
+  const faultsOf = (name: string): unknown => parse(output(`scenarios/${name}-placement-random.seed-2.yaml`)).faults;
+  expect(faultsOf('abd')).toEqual(faultsOf('quorum'));
+});
+
+it("a user's protocol replaces a member before the next one fails", async () => {
+  place.write(
+    'mine.ts',
+    "import { raft } from 'splitbrain/protocols/raft';\nexport const mine = { ...raft, name: 'mine' };",
+  );
+  const result = await fleetStudy(
+    trace(10_800),
+    `trace: { file: fleet.csv, nodes: [a, b, c], fleetSize: 5 }
+protocols: [mine.ts]
+replacement: { after: 30min }
+set: { replacement.copy: [10min, 1h] }`,
+  );
+  expect([meansOf(result, 'uptime'), meansOf(result, 'counted quorum')]).toEqual([near(100, 90), near(100, 90)]);
+  expect(result.warnings.map(({ kind }) => kind)).not.toContain('unreplaced');
+});
+
+it('a client shares the latencies and the partitions of its site', async () => {
+  place.write('sites.csv', 'site,x,y,z\nx,0,10,40\ny,10,0,30\nz,40,30,0\n');
+  const result = await fleetStudy(
+    'node,start_s,end_s\ny,0,0\nx,0,0\nz,100,200\n',
+    `trace: { file: fleet.csv, means: partition }
+protocols: [viewstamped-replication]
+geography: { file: sites.csv }`,
+  );
+  expect(['x', 'y', 'z'].flatMap((site) => meansOf(result, `uptime at ${site}`))).toEqual(near(100, 100, 50));
+  // A request goes to the primary at y, which needs a round trip to x. Messages take 5% longer on average.
+  expect(meansOf(result, 'p50 at z')[0]).toBeCloseTo(1.05 * (60 + 20), -1);
+});
+
 it.each([
+  ['protocols: [raft, zab]\nreplacement: 1h', 'zab cannot replace a member'],
+  ['protocols: [raft]\nset: { nodes: [3, 5] }', 'has 4 machines, but the study needs 5 nodes'],
+])('a fleet with %j is refused before any run', async (keys, message) => {
+  place.write('fleet.csv', RACKS);
+  place.write('refused.yaml', `name: x\ntrace: { file: fleet.csv, nodes: 3 }\n${keys}`);
+  expect((await place.run(['study', 'refused.yaml'])).stderr).toContain(message);
+});
+
+it.each([
+  ['trace: t.csv\nprotocols: [raft]\nplacement: spread', 'x.yaml:4:12: placement: name the column'],
+  ['trace: t.csv\nprotocols: [raft]\nset: { replacement.after: [soon] }', 'set: replacement.after'],
+  ['trace: { file: t.csv, nodes: [a] }\nprotocols: [raft]\nset: { nodes: 3 }', 'only 1 are listed'],
   ['trace: t.csv', 'x.yaml:2:8: trace: list the protocols that face it'],
   ['protocols: [raft]', 'protocols: this applies only to a `trace`'],
   ['scenarios: [a]\nclients: { count: 1 }', 'clients: this applies only to a `trace`'],

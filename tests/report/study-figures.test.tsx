@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { pictureText } from '../../report/html/picture.js';
-import { textWidth, wrapped } from '../../report/html/study-figures/frame.js';
-import { BIN_COUNT, binOf } from '../../report/html/study-figures/outage-histogram.js';
+import { textWidth, wrapped } from '../../report/html/plots/text-layout.js';
 import { studyFigures, type FigureData } from '../../report/html/study-figures/study-figures.js';
-import { valueAxis, valueText } from '../../report/html/study-figures/value-axis.js';
+import { valueAxis, valueText } from '../../report/html/plots/value-axis.js';
 
 const SECOND = 1_000_000;
 
@@ -65,10 +64,24 @@ describe('the figures of outages', () => {
     { from: 2 * SECOND, to: 8 * SECOND },
     { from: 9 * SECOND, to: 9 * SECOND + 100 },
   ];
-  const bins = Array.from({ length: BIN_COUNT }, (_, bin) => ({ mean: bin === binOf(6 * SECOND) ? 7 : 0 }));
-  const example = { seed: 1, to: 10 * SECOND, outageAfter: 200_000, outages, quorumLosses: [] };
+  const outageLengths = [
+    { value: SECOND, weight: 3 },
+    { value: 10 * SECOND, weight: 1 },
+  ];
+  const unmeasured = [{ from: 10 * SECOND, to: 12 * SECOND }];
+  const example = { seed: 1, to: 10 * SECOND, outageAfter: 200_000, outages, quorumLosses: [], unmeasured };
   const drawn = figures({
-    services: [{ scenario: 'raft', settings: {}, bins, example }],
+    services: [
+      {
+        scenario: 'raft',
+        settings: {},
+        isPartlyUnmeasured: true,
+        outageLengths,
+        latencies: [],
+        sites: [],
+        examples: [example],
+      },
+    ],
     trace: [{ label: 'web1', periods: [{ from: 4 * SECOND, to: 6 * SECOND }] }],
   });
 
@@ -79,9 +92,24 @@ describe('the figures of outages', () => {
     expect(textsOf(svg).join(' ')).toContain('too short to draw to scale');
   });
 
-  it('count an outage between the right edges', () => {
+  it('hatch the unmeasured time', () => {
+    const svg = drawn['timeline']!;
+    expect(svg).toMatch(new RegExp(`d="M${xOfTick(svg, '10')} [\\d.]+H${xOfTick(svg, '12')}v`));
+    expect(textsOf(svg).join(' ')).toContain('Hatched time is unmeasured');
+  });
+
+  it('have a distribution function that rises by the weight of each length', () => {
     const svg = drawn['outage-lengths']!;
-    expect(xOfTick(svg, '7')).toBeCloseTo((xOfTick(svg, '3 s') + xOfTick(svg, '10 s')) / 2, 0);
+    const yOf = (percent: number) => Number(new RegExp(`y="([\\d.]+)"[^>]*end">${percent}<`).exec(svg)![1]) - 4;
+    const corners = [
+      ['1 s', 0],
+      ['1 s', 75],
+      ['10 s', 75],
+      ['10 s', 100],
+    ] as const;
+    expect(svg).toContain(
+      `points="${corners.map(([length, percent]) => `${xOfTick(svg, length)},${yOf(percent)}`).join(' ')}"`,
+    );
   });
 });
 

@@ -6,7 +6,8 @@ import { pageText } from '../page.js';
 import { PARTS_STYLE, PartsSection } from '../parts-section.js';
 import { faultMarks, type FaultPeriod } from '../plots/part-plots.js';
 import { latencyAxis, latencyHeight, timeUnitOf } from '../plots/plot-axes.js';
-import { Plot, PlotLegend, type PlotAxis, type PlotMark, type PlotPoint } from '../plots/plot.js';
+import type { PlotAxis } from '../plots/axes.js';
+import { Plot, PlotLegend, type PlotMark, type PlotPoint } from '../plots/plot.js';
 import { Table, tableRow } from '../table.js';
 
 export interface LatencyPageProps {

@@ -1,24 +1,14 @@
 import type { JSX } from 'preact';
-import type { StudyFailure, StudyTrace } from '../../json/study-report.js';
+import type { StudyFailure, StudyMetric, StudyTrace } from '../../json/study-report.js';
 import { traceLines } from '../../text/trace-lines.js';
-import { configurationText } from '../configuration-text.js';
-import { estimateLines, type Estimates } from '../estimate.js';
-import { failureGroups, outcomeLines } from '../failure-groups.js';
+import { failureGroups } from '../failure-groups.js';
 import type { FigureTable } from '../figure-table.js';
 import { FigureSection, FigureSummary } from '../figures.js';
 import { pageText } from '../page.js';
 import type { StudyFigure } from '../study-figures/study-figures.js';
+import { studyTables, type StudyRow, type StudyTable } from '../study-tables.js';
 import style from './study-page.css?raw';
 import { Table } from '../table.js';
-
-/** A study's results for one configuration. */
-export interface StudyRow extends Estimates {
-  readonly scenario: string;
-  readonly settings: Readonly<Record<string, string>>;
-  readonly violations: number;
-  readonly undecided: number;
-  readonly failed: number;
-}
 
 export interface StudyResults {
   readonly name: string;
@@ -28,7 +18,7 @@ export interface StudyResults {
   readonly build: string;
   /** A combined digest of all runs. */
   readonly digest: string;
-  readonly metrics: readonly { readonly name: string; readonly says: string }[];
+  readonly metrics: readonly StudyMetric[];
   readonly rows: readonly StudyRow[];
   /** The results of the study's experiments. */
   readonly figures: readonly FigureTable[];
@@ -64,8 +54,8 @@ export function studyPage(study: StudyResults): string {
         <Warning key={message} message={message} />
       ))}
       {figures.length === 0 ? null : <FigureSummary tables={figures} />}
-      {(rows.length === 0 ? [] : tablesOf(metrics)).map((some) => (
-        <MetricTable key={some[0]!.name} metrics={some} rows={rows} />
+      {studyTables(metrics, rows).map((table) => (
+        <MetricTable {...table} />
       ))}
       <div class="study-plots">
         {plots.map(({ name: file, caption, svg }) => (
@@ -94,25 +84,21 @@ function Warning({ message }: { readonly message: string }): JSX.Element {
   );
 }
 
-const METRICS_PER_TABLE = 5;
-
-/** Divides the metrics among tables that fit the width of the page. */
-function tablesOf(metrics: StudyResults['metrics']): StudyResults['metrics'][] {
-  const length = Math.ceil(metrics.length / METRICS_PER_TABLE);
-  return Array.from({ length }, (_, i) => metrics.slice(i * METRICS_PER_TABLE, (i + 1) * METRICS_PER_TABLE));
-}
-
-function MetricTable({ metrics, rows }: Pick<StudyResults, 'metrics' | 'rows'>): JSX.Element {
+function MetricTable({ title, columns, rows, legend }: StudyTable): JSX.Element {
   return (
     <>
-      <Table columns={['configuration', 'violations', ...metrics.map(({ name }) => name)]}>
-        {rows.map((row) => (
-          <tr key={configurationText(row)}>
-            <th scope="row">{configurationText(row)}</th>
-            <td class={row.failed === 0 ? undefined : 'bad-text'}>{outcomeLines(row).join(', ')}</td>
-            {metrics.map(({ name: metric }) => (
-              <td key={metric}>
-                {estimateLines(row, metric).map((line, i) => (
+      <h2>{title}</h2>
+      <Table columns={['configuration', ...columns]}>
+        {rows.map(({ label, cells }) => (
+          <tr>
+            <th scope="row">
+              {label.map((line) => (
+                <div>{line}</div>
+              ))}
+            </th>
+            {cells.map((lines) => (
+              <td>
+                {lines.map((line, i) => (
                   <div class={i === 0 ? undefined : 'quiet'}>{line}</div>
                 ))}
               </td>
@@ -120,7 +106,7 @@ function MetricTable({ metrics, rows }: Pick<StudyResults, 'metrics' | 'rows'>):
           </tr>
         ))}
       </Table>
-      <p class="quiet">{metrics.map(({ name, says }) => `${name}: ${says}`).join('; ')}.</p>
+      <p class="quiet">{legend}</p>
     </>
   );
 }

@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
 import { shorten } from '../../../engine/content/format-plain.js';
 import type { BarChart, ChartValue } from '../../../harness/index.js';
-import { axisScale, DIGIT, LINE, Marker, type PlotAxis, ticksOf } from './plot.js';
+import { axisScale, XAxis, type PlotAxis } from './axes.js';
+import { DIGIT, LINE, Marker } from './plot.js';
 import type { Scale } from './scale.js';
+import { textWidth } from './text-layout.js';
 
 interface BarPlotProps extends Pick<BarChart, 'categories' | 'series'> {
   /** A description of the plot for screen readers. */
@@ -13,8 +15,6 @@ interface BarPlotProps extends Pick<BarChart, 'categories' | 'series'> {
 
 const GAP = 8;
 const LABEL_MAX = 48;
-/** The average width of a letter, in pixels. */
-const LETTER = 6.4;
 
 /**
  * Plots one group of horizontal bars per category. Each bar ends in the marker of its series and is labelled with its
@@ -22,7 +22,7 @@ const LETTER = 6.4;
  */
 export function BarPlot({ says, axis, categories, series, width }: BarPlotProps): JSX.Element {
   const labels = categories.map((category) => shorten(category, LABEL_MAX));
-  const left = Math.max(0, ...labels.map(({ length }) => length * LETTER)) + 12;
+  const left = Math.max(0, ...labels.map((label) => textWidth(label))) + 12;
   const right = width - 7 * DIGIT;
   const row = series.length > 3 ? 11 : LINE;
   const group = series.length * row + GAP;
@@ -31,14 +31,7 @@ export function BarPlot({ says, axis, categories, series, width }: BarPlotProps)
   const across = axisScale(axis, left, right);
   return (
     <svg class="plot" viewBox={`0 0 ${width} ${height}`} width={width} role="img" aria-label={says}>
-      {ticksOf(axis, (right - left) / 60).map((tick) => (
-        <>
-          <path class="plot-grid" d={`M${across(tick.at)} 0V${bottom}`} />
-          <text x={across(tick.at)} y={bottom + LINE - 2} text-anchor="middle">
-            {tick.says}
-          </text>
-        </>
-      ))}
+      <XAxis axis={axis} box={{ left, right, top: 0, bottom }} width={width} spacing={60} />
       {labels.map((category, c) => (
         <>
           {c === 0 ? null : <path class="bar-divider" d={`M${left} ${c * group}H${right}`} />}
@@ -54,9 +47,6 @@ export function BarPlot({ says, axis, categories, series, width }: BarPlotProps)
           ))}
         </>
       ))}
-      <text x={right} y={height - 3} text-anchor="end">
-        {axis.says}
-      </text>
     </svg>
   );
 }

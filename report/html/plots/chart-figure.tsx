@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import type { BarChart, Chart, ChartAxis, ChartValue, LineChart } from '../../../harness/index.js';
 import { BarPlot } from './bar-plot.js';
-import { Plot, PlotLegend, SERIES_MAX, type PlotAxis, type PlotSeries } from './plot.js';
+import type { PlotAxis } from './axes.js';
+import { Plot, PlotLegend, SERIES_MAX, type PlotSeries } from './plot.js';
 import { roundNumbersAround, roundStep } from './scale.js';
 
 const WIDTH = 600;

@@ -3,7 +3,8 @@ import type { Stretch } from '../../exports/stretch.js';
 import { amountText, plottedWindows, type MeasuredPart } from '../../model/parts.js';
 import type { RunModel } from '../../model/run-model.js';
 import { latencyAxis, latencyHeight, timeUnitOf } from './plot-axes.js';
-import type { PlotAxis, PlotMark, PlotProps, PlotSeries } from './plot.js';
+import type { PlotAxis } from './axes.js';
+import type { PlotMark, PlotProps, PlotSeries } from './plot.js';
 import { multiplesOf, roundStep } from './scale.js';
 
 /** The time during which a fault was active. */

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../engine/index.js';
 import { formatLongDuration } from '../../../engine/time.js';
-import type { PlotAxis } from './plot.js';
+import type { PlotAxis } from './axes.js';
 
 /**
  * Maps a latency to its y value. The axis is logarithmic, because latency during an outage can be a thousand times

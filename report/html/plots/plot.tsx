@@ -1,5 +1,8 @@
 import type { JSX } from 'preact';
-import { logScaleOf, logTicks, multiplesOf, roundStep, scaleOf, type Scale } from './scale.js';
+import { axisScale, GridLine, ticksOf, XAxis, type PlotAxis } from './axes.js';
+import { penOf, PRINT } from './pens.js';
+import type { Scale } from './scale.js';
+import { FONT } from './text-layout.js';
 
 export interface PlotProps {
   /** A description of the plot for screen readers. */
@@ -14,17 +17,6 @@ export interface PlotProps {
   readonly height?: number;
   /** The space for the labels of the y axis. Give several plots the same value to align them. Default: as needed. */
   readonly left?: number;
-}
-
-export interface PlotAxis {
-  readonly from: number;
-  readonly to: number;
-  /** The axis label, including the unit. */
-  readonly says?: string;
-  /** True for a logarithmic scale, for which `from` must be positive. */
-  readonly log?: boolean;
-  /** The tick marks on the axis. By default, ticks are placed at round numbers. */
-  readonly ticks?: readonly { readonly at: number; readonly says: string }[];
 }
 
 /** A line series or a bar series. Use adjacent bars for a histogram. */
@@ -73,7 +65,17 @@ export const LINE = 15;
 
 /** Plots up to four series. The plot uses the page's colours and remains readable in black and white. */
 export function Plot(props: PlotProps): JSX.Element {
-  const { says, x, y, series, marks = [], width = 420, height = 190 } = props;
+  const { says, width = 420, height = 190 } = props;
+  return (
+    <svg class="plot" viewBox={`0 0 ${width} ${height}`} width={width} role="img" aria-label={says}>
+      <PlotContents {...props} width={width} height={height} />
+    </svg>
+  );
+}
+
+/** Draws a plot into an enclosing SVG element. */
+export function PlotContents(props: PlotProps & { readonly width: number; readonly height: number }): JSX.Element {
+  const { x, y, series, marks = [], width, height } = props;
   const [columns, rows] = [ticksOf(x, width / 90), ticksOf(y, height / 45)];
   const left = props.left ?? Math.max(1, ...rows.map((tick) => tick.says.length * DIGIT + 8));
   const right = width - (rows.length === 0 ? 1 : 14);
@@ -82,36 +84,43 @@ export function Plot(props: PlotProps): JSX.Element {
   const across = axisScale(x, left, right);
   const up = axisScale(y, bottom, top);
   return (
-    <svg class="plot" viewBox={`0 0 ${width} ${height}`} width={width} role="img" aria-label={says}>
+    <>
       {marks.map(({ x: from, to }) =>
         to === undefined ? null : (
-          <path class="plot-period" d={`M${across(from)} ${top}H${across(to)}V${bottom}H${across(from)}Z`} />
+          <path
+            class="plot-period"
+            d={`M${across(from)} ${top}H${across(to)}V${bottom}H${across(from)}Z`}
+            fill={PRINT.grey}
+            fill-opacity="0.2"
+          />
         ),
       )}
       {rows.map((tick) => (
         <>
-          <path class="plot-grid" d={`M${left} ${up(tick.at)}H${right}`} />
-          <text x={left - 6} y={up(tick.at) + 4} text-anchor="end">
+          <GridLine path={`M${left} ${up(tick.at)}H${right}`} />
+          <text x={left - 6} y={up(tick.at) + 4} font-size={FONT.small} text-anchor="end">
             {tick.says}
           </text>
         </>
       ))}
-      {columns.map((tick) => (
-        <>
-          {x.grid === true ? <path class="plot-grid" d={`M${across(tick.at)} ${top}V${bottom}`} /> : null}
-          <text x={across(tick.at)} y={bottom + LINE - 2} text-anchor="middle">
-            {tick.says}
-          </text>
-        </>
-      ))}
+      <XAxis
+        axis={{ ...x, ticks: columns }}
+        box={{ left, right, top: x.grid === true ? top : bottom, bottom }}
+        width={width}
+      />
       {series.map((one, i) => (
-        <g class={`plot-${i}`}>
+        <g class={`plot-${i}`} fill={penOf(i).colour}>
           {'bars' in one ? <Bars {...{ ...one, across, up }} /> : <Curve {...{ ...one, across, up }} index={i} />}
         </g>
       ))}
       {marks.map((mark) => (
         <>
-          <path class="plot-mark" d={`M${across(mark.x)} ${top}V${bottom}`} />
+          <path
+            class="plot-mark"
+            d={`M${across(mark.x)} ${top}V${bottom}`}
+            stroke={PRINT.grey}
+            stroke-dasharray="4 3"
+          />
           {mark.says === undefined ? null : <MarkName name={mark.says} x={across(mark.x)} y={top - 4} width={width} />}
         </>
       ))}
@@ -120,31 +129,45 @@ export function Plot(props: PlotProps): JSX.Element {
           {y.says}
         </text>
       )}
-      {x.says === undefined ? null : (
-        <text x={right} y={height - 3} text-anchor="end">
-          {x.says}
-        </text>
-      )}
-    </svg>
+    </>
   );
 }
 
 export function PlotLegend({ series }: Pick<PlotProps, 'series'>): JSX.Element {
   return (
     <ul class="plot-legend">
-      {series.map(({ name, ...drawn }, i) => (
+      {series.map((drawn, i) => (
         <li>
           <svg class={`plot-${i}`} viewBox="0 0 26 8" width="26" aria-hidden="true">
-            {'line' in drawn && drawn.line.length === 0 ? null : <path class="plot-line" d="M0 4H26" />}
-            {'markers' in drawn && drawn.markers !== 'none' ? (
-              <Marker index={i} x={13} y={4} hollow={drawn.markers === 'hollow'} />
-            ) : null}
+            <SeriesKey series={drawn} index={i} />
           </svg>{' '}
-          {name}
+          {drawn.name}
         </li>
       ))}
     </ul>
   );
+}
+
+/** Draws a sample of a series for a legend, 26 units wide and 8 high. */
+export function SeriesKey({ series, index }: { readonly series: PlotSeries; readonly index: number }): JSX.Element {
+  return (
+    <>
+      {'line' in series && series.line.length === 0 ? null : (
+        <path class="plot-line" d="M0 4H26" {...lineStyle(index)} />
+      )}
+      {'markers' in series && series.markers !== 'none' ? (
+        <Marker index={index} x={13} y={4} hollow={series.markers === 'hollow'} />
+      ) : null}
+    </>
+  );
+}
+
+function outline(index: number): Record<string, string> {
+  return { fill: 'none', stroke: penOf(index).colour };
+}
+
+function lineStyle(index: number): Record<string, string> {
+  return { ...outline(index), 'stroke-width': '1.5', 'stroke-dasharray': penOf(index).dashes };
 }
 
 interface Scales {
@@ -163,9 +186,9 @@ function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Elem
   const errorBars = ranged.map(({ x, low, high }) => `M${place(x, low)}m-3 0h6m-3 0V${up(high)}m-3 0h6`).join('');
   const intervals =
     line === undefined ? (
-      <polygon class="plot-band" points={edge.join(' ')} />
+      <polygon class="plot-band" points={edge.join(' ')} fill-opacity="0.18" />
     ) : (
-      <path class="plot-error" d={errorBars} />
+      <path class="plot-error" d={errorBars} {...outline(index)} />
     );
   return (
     <>
@@ -178,10 +201,11 @@ function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Elem
             ...stretch.map(({ x, y }) => place(x, y)),
             place(stretch.at(-1)!.x, 0),
           ].join(' ')}
+          fill-opacity="0.18"
         />
       ))}
       {segmentsOf(line ?? points).map((stretch) => (
-        <polyline class="plot-line" points={stretch.map(({ x, y }) => place(x, y)).join(' ')} />
+        <polyline class="plot-line" points={stretch.map(({ x, y }) => place(x, y)).join(' ')} {...lineStyle(index)} />
       ))}
       {(markers === 'none' ? [] : segmentsOf(points).flat()).map(({ x, y }) =>
         markers !== undefined ? (
@@ -195,7 +219,7 @@ function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Elem
 }
 
 /** A circle, a square, a triangle and a diamond, each as a path that starts at the marker's centre. */
-export const SHAPES = [
+const SHAPES = [
   'm-3.3 0a3.3 3.3 0 1 0 6.6 0a3.3 3.3 0 1 0-6.6 0',
   'm-3-3h6v6h-6z',
   'm0-4l4 7.3h-8z',
@@ -213,8 +237,10 @@ interface MarkerProps {
 
 export function Marker({ index, x, y, hollow = false }: MarkerProps): JSX.Element {
   const shape = SHAPES[index % SHAPES.length]!;
-  if (!hollow) return <path class="plot-point" d={`M${x} ${y}${shape}`} />;
-  return <path class="plot-error" transform={`translate(${x} ${y}) scale(1.4)`} d={`M0 0${shape}`} />;
+  if (!hollow) return <path class="plot-point" d={`M${x} ${y}${shape}`} fill={penOf(index).colour} />;
+  return (
+    <path class="plot-error" transform={`translate(${x} ${y}) scale(1.4)`} d={`M0 0${shape}`} {...outline(index)} />
+  );
 }
 
 /** Splits a series into segments at its gaps. */
@@ -250,18 +276,4 @@ function MarkName({ name, x, y, width }: { name: string; x: number; y: number; w
       {name}
     </text>
   );
-}
-
-export function axisScale({ from, to, log }: PlotAxis, begin: number, end: number): Scale {
-  return (log === true ? logScaleOf : scaleOf)(from, to, begin, end);
-}
-
-/** Returns the ticks of an axis that has room for about `count` of them. */
-export function ticksOf({ from, to, log, ticks }: PlotAxis, count: number): NonNullable<PlotAxis['ticks']> {
-  if (ticks !== undefined) return ticks;
-  const values = log === true ? logTicks(from, to, count) : multiplesOf(roundStep(to - from, count), from, to);
-  return values.map((at) => ({
-    at,
-    says: String(Number(at.toPrecision(9))),
-  }));
 }

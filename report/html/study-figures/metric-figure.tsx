@@ -2,21 +2,17 @@ import type { JSX } from 'preact';
 import { groupBy } from '../../../collections/maps.js';
 import { parseDuration } from '../../../engine/index.js';
 import { US_PER_MS } from '../../../engine/time.js';
-import type { Estimates } from '../estimate.js';
-import type { PlotAxis } from '../plots/plot.js';
-import { DotPlot, type Mean } from './dot-plot.js';
-import { SWEEP_SERIES_MAX, SweepPlot } from './sweep-plot.js';
-import { shownUnit, withUnit } from './value-axis.js';
+import type { StudyMetric } from '../../json/study-report.js';
+import { uptimeBounds, type Estimates } from '../estimate.js';
+import type { PlotAxis } from '../plots/axes.js';
+import { DotPlot, extentOf, type Mean } from '../plots/dot-plot.js';
+import { LineFigure } from '../plots/line-figure.js';
+import { PEN_COUNT } from '../plots/pens.js';
+import { shownUnit, valueAxis, withUnit } from '../plots/value-axis.js';
 
 export interface Configured {
   readonly scenario: string;
   readonly settings: Readonly<Record<string, string>>;
-}
-
-export interface FigureMetric {
-  readonly name: string;
-  readonly says: string;
-  readonly unit?: string;
 }
 
 /** Axis titles for the built-in metrics. Other metrics are titled with their names. */
@@ -31,12 +27,24 @@ const QUANTITIES: ReadonlyMap<string, string> = new Map([
   ['downtime', 'Time without service'],
   ['outages', 'Outages per run'],
   ['recovery', 'Time to recover'],
+  ['added', 'Downtime added by the protocol'],
+  ['data loss', 'Runs that lost a write'],
+  ['time to loss', 'Time to the first lost write'],
+  ['counted quorum', 'Time with a quorum, counted'],
+  ['counted downtime', 'Time without a quorum, counted'],
+  ['counted outages', 'Losses of the quorum, counted'],
+  ['counted affected', 'Placements that lose their quorum'],
+  ['counted replacements', 'Members replaced, counted'],
+  ['counted data loss', 'Placements that lose every copy'],
+  ['counted time to loss', 'Time to the loss of every copy'],
 ]);
 
 /** Returns a figure's heading. The description of a built-in metric says "in ms", which may not be the axis's unit. */
-export function captionOf({ name, says }: FigureMetric): string {
+export function captionOf({ name, says }: StudyMetric): string {
   return QUANTITIES.get(name) ?? `${name}: ${says}`;
 }
+
+export const UNMEASURED_NOTE = ' * Part of the time is unmeasured.';
 
 /** More rows would not fit on a page. */
 export const ROWS_MAX = 36;
@@ -62,8 +70,12 @@ export function labelsOf(rows: readonly Configured[], leftOut?: string): string[
     /^(?:.*[/\\])?(.+)\.(?:ya?ml|m?[jt]s)$/,
   );
   const titles = shortened(names, /([^.]+)$/);
+  // The name of a placement, such as `random`, explains itself.
+  const prefixes = titles.map((title) => (title === 'placement' ? '' : `${title}=`));
   return rows.map(({ settings }, row) =>
-    [...(showsScenario ? [scenarios[row]] : []), ...names.map((name, i) => `${titles[i]}=${settings[name]}`)].join(' '),
+    [...(showsScenario ? [scenarios[row]] : []), ...names.map((name, i) => `${prefixes[i]}${settings[name]}`)].join(
+      ' ',
+    ),
   );
 }
 
@@ -103,7 +115,9 @@ function sweepAxis({ name, unit, values }: Sweep): PlotAxis {
   const log = from > 0 && to >= LOG_RATIO * from;
   const ticks = distinct.map((at) => ({ at, says: String(Number(at.toPrecision(6))) }));
   const says = withUnit(name, [unit, log ? 'log scale' : ''].filter((part) => part !== '').join(', '));
-  return { from, to, log, says, ...(distinct.length <= LABELLED_VALUES_MAX && { ticks }) };
+  // A margin keeps the first and the last markers inside the plot.
+  const ends = log ? { from: from / 1.3, to: to * 1.3 } : { from: from - (to - from) / 12, to: to + (to - from) / 12 };
+  return { ...ends, log, says, ...(distinct.length <= LABELLED_VALUES_MAX && { ticks }) };
 }
 
 /**
@@ -112,7 +126,7 @@ function sweepAxis({ name, unit, values }: Sweep): PlotAxis {
  * @returns null if no configuration has a value
  */
 export function metricFigure(
-  metric: FigureMetric,
+  metric: StudyMetric,
   rows: readonly (Configured & Estimates)[],
   note: string,
 ): JSX.Element | null {
@@ -120,34 +134,51 @@ export function metricFigure(
   if (means.length === 0) return null;
   const { name: unit, size } = shownUnit(metric.unit ?? '', means);
   const quantity = QUANTITIES.get(metric.name) ?? metric.name;
-  const values = rows.map(({ estimates, measuredRuns }): Mean | null => {
-    const estimate = estimates[metric.name] ?? null;
-    if (estimate === null) return null;
-    const hasInterval = measuredRuns[metric.name]! > 1;
-    return { mean: estimate.mean / size, ...(hasInterval && { range: [estimate.low / size, estimate.high / size] }) };
-  });
+  const values = rows.map((row) => meanOf(row, metric, size));
+  const isPartial = rows.map((row) => metric.table !== 'count' && uptimeBounds(row) !== null);
   const sweep = sweepOf(rows);
   const seriesLabels = labelsOf(rows, sweep?.name);
-  if (sweep !== undefined && new Set(seriesLabels).size <= SWEEP_SERIES_MAX) {
-    const points = sweep.values.map((x, i) => ({ x, value: values[i]!, label: seriesLabels[i]! }));
-    const series = [...groupBy(points, ({ label }) => label)].map(([label, own]) => ({
-      label,
-      points: own.toSorted((a, b) => a.x - b.x),
+  if (sweep !== undefined && new Set(seriesLabels).size <= PEN_COUNT && !isPartial.includes(true)) {
+    const all = values.map((value, i) => ({
+      ...value,
+      x: sweep.values[i]!,
+      y: value?.mean ?? null,
+      label: seriesLabels[i]!,
     }));
-    return <SweepPlot {...{ quantity, unit, series, note }} x={sweepAxis(sweep)} />;
+    const series = Array.from(
+      groupBy(all, ({ label }) => label),
+      ([name, own]) => {
+        const points = own.toSorted((a, b) => a.x - b.x);
+        return { name, points, line: points, markers: 'hollow' as const };
+      },
+    );
+    const y = valueAxis(quantity, unit, values.flatMap(extentOf));
+    return <LineFigure says={`${quantity} by ${sweep.name}`} x={sweepAxis(sweep)} {...{ y, series, note }} />;
   }
   const boundOf = (i: number): number | undefined =>
-    metric.name === 'uptime' ? rows[i]!.estimates['quorum']?.mean : undefined;
+    metric.name === 'uptime' && !isPartial[i] ? rows[i]!.estimates['quorum']?.mean : undefined;
   const dots = labelsOf(rows)
     .slice(0, ROWS_MAX)
-    .map((label, i) => ({ label, value: values[i]!, reference: boundOf(i) }));
+    .map((label, i) => ({ label: isPartial[i] ? `${label} *` : label, value: values[i]!, reference: boundOf(i) }));
   if (dots.every(({ value }) => value === null)) return null;
   const bound = dots.some(({ reference }) => reference !== undefined) ? ' Triangles mark the time with a quorum.' : '';
+  const bars = dots.some(({ value }) => value?.isBound === true) ? ' A pale bar spans the possible values.' : '';
+  const partial = isPartial.includes(true) ? UNMEASURED_NOTE + bars : '';
   return (
     <DotPlot
       {...{ quantity, unit }}
       rows={dots}
-      note={note + bound + omissionNote(ROWS_MAX, rows.length, 'configurations')}
+      note={note + bound + partial + omissionNote(ROWS_MAX, rows.length, 'configurations')}
     />
   );
+}
+
+/** @param size the size of the unit that is shown */
+function meanOf(row: Estimates, { name }: StudyMetric, size: number): Mean | null {
+  const bounds = name === 'uptime' ? uptimeBounds(row) : null;
+  if (bounds !== null) return { mean: bounds.least, range: [bounds.least, bounds.most], isBound: true };
+  const estimate = row.estimates[name] ?? null;
+  if (estimate === null) return null;
+  const hasInterval = row.measuredRuns[name]! > 1;
+  return { mean: estimate.mean / size, ...(hasInterval && { range: [estimate.low / size, estimate.high / size] }) };
 }

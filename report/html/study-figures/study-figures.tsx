@@ -2,9 +2,10 @@ import type { JSX } from 'preact';
 import type { Micros } from '../../../engine/index.js';
 import { formatLongDuration } from '../../../engine/time.js';
 import { fileNamesOf } from '../../file-names.js';
+import type { StudyMetric } from '../../json/study-report.js';
 import type { Estimates } from '../estimate.js';
 import type { FigureTable } from '../figure-table.js';
-import { DotPlot, type Mean } from './dot-plot.js';
+import { DotPlot } from '../plots/dot-plot.js';
 import {
   captionOf,
   labelsOf,
@@ -12,29 +13,33 @@ import {
   omissionNote,
   ROWS_MAX,
   type Configured,
-  type FigureMetric,
+  UNMEASURED_NOTE,
 } from './metric-figure.js';
-import { OutageHistogram } from './outage-histogram.js';
-import { TimelinePlot, type Lane, type LaneGroup, type Period } from './timeline-plot.js';
+import { distributionFigures, type Distribution } from './distribution-figure.js';
+import { TimelinePlot, type Lane, type LaneGroup, type Period } from '../plots/timeline-plot.js';
 
 /** The service that one configuration gave. */
 export interface ServiceOfRuns extends Configured {
-  /** The number of outages per run, in the bins of `binOf`. */
-  readonly bins: readonly Mean[];
-  /** The run that the timeline shows. */
-  readonly example: {
+  readonly isPartlyUnmeasured: boolean;
+  readonly outageLengths: Distribution['samples'];
+  readonly latencies: Distribution['samples'];
+  /** The latencies of the clients at each site. */
+  readonly sites: readonly Distribution[];
+  /** The run that the timeline shows, with one entry for each group. */
+  readonly examples: readonly {
     readonly seed: number;
     readonly to: Micros;
     readonly outageAfter: Micros;
     readonly outages: readonly Period[];
     /** Null if the protocol needs no quorum. */
     readonly quorumLosses: readonly Period[] | null;
-  };
+    readonly unmeasured: readonly Period[];
+  }[];
 }
 
 export interface FigureData {
   readonly seeds: number;
-  readonly metrics: readonly FigureMetric[];
+  readonly metrics: readonly StudyMetric[];
   readonly rows: readonly (Configured & Estimates)[];
   readonly services: readonly ServiceOfRuns[];
   /** The outages of each node, if the study replays a failure trace. */
@@ -50,20 +55,25 @@ export interface StudyFigure {
   readonly svg: JSX.Element;
 }
 
-const HISTOGRAMS_MAX = 12;
 const LANES_MAX = 16;
 
-/** Returns the figures of a study: each metric, the outage lengths, the timeline and each experiment. */
+/** Returns the figures of a study: each metric, the distributions, the timeline and each experiment. */
 export function studyFigures({ seeds, metrics, rows, services, trace, experiments }: FigureData): StudyFigure[] {
   const note = `Means of ${seeds} seeds, with 95% confidence intervals.`;
   const figures = [
     { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, trace) },
-    { name: 'outage-lengths', caption: 'Distribution of outage lengths', svg: histogramFigure(services, note) },
-    ...metrics.map((metric) => ({
-      name: `metric-${metric.name}`,
-      caption: captionOf(metric),
-      svg: metricFigure(metric, rows, note + fewerSeedsNote(metric, rows, seeds)),
-    })),
+    ...distributionsOf(services),
+    ...metrics
+      .filter(({ slice, table }) => slice === undefined && table !== 'bounds')
+      .map((metric) => ({
+        name: `metric-${metric.name}`,
+        caption: captionOf(metric),
+        svg: metricFigure(
+          metric,
+          rows,
+          metric.table === 'count' ? countNote(metric, rows) : note + fewerValuesNote(metric, rows, seeds),
+        ),
+      })),
     ...experiments.map((table) => ({
       name: `experiment-${table.name}`,
       caption: table.name,
@@ -75,49 +85,92 @@ export function studyFigures({ seeds, metrics, rows, services, trace, experiment
 }
 
 /** Says so if some runs have no value, as when they had no outage to recover from. */
-function fewerSeedsNote({ name }: FigureMetric, rows: FigureData['rows'], seeds: number): string {
+function fewerValuesNote({ name }: StudyMetric, rows: FigureData['rows'], seeds: number): string {
   const counts = rows.map(({ measuredRuns }) => measuredRuns[name] ?? 0).filter((count) => count > 0);
   const fewest = counts.reduce((least, count) => Math.min(least, count), seeds);
   return fewest < seeds ? ` Some means have fewer values, down to ${fewest}.` : '';
 }
 
-function histogramFigure(services: readonly ServiceOfRuns[], note: string): JSX.Element | null {
-  if (services.length === 0) return null;
-  const rows = labelsOf(services)
-    .slice(0, HISTOGRAMS_MAX)
-    .map((label, i) => ({ label, bins: services[i]!.bins }));
-  const [threshold, ...others] = new Set(services.map(({ example }) => example.outageAfter));
-  const definition = others.length === 0 ? ` An outage is a silence of over ${formatLongDuration(threshold!)}.` : '';
-  return (
-    <OutageHistogram
-      rows={rows}
-      note={note + definition + omissionNote(HISTOGRAMS_MAX, services.length, 'configurations')}
-    />
+function countNote(metric: StudyMetric, rows: FigureData['rows']): string {
+  const count = rows.reduce((most, { placements = 0 }) => Math.max(most, placements), 0);
+  if (count === 1) return 'Counted from the trace.';
+  return `Means of ${count} placements, with 95% confidence intervals.${fewerValuesNote(metric, rows, count)}`;
+}
+
+function distributionsOf(all: readonly ServiceOfRuns[]): StudyFigure[] {
+  const services = labelsOf(all)
+    .slice(0, ROWS_MAX)
+    .map((label, i) => ({ ...all[i]!, label: all[i]!.isPartlyUnmeasured ? `${label} *` : label }));
+  const partial = services.some(({ isPartlyUnmeasured }) => isPartlyUnmeasured) ? UNMEASURED_NOTE : '';
+  const note = `All seeds.${partial}${omissionNote(ROWS_MAX, all.length, 'configurations')}`;
+  const [threshold, ...others] = new Set(
+    services.flatMap(({ examples }) => examples.map(({ outageAfter }) => outageAfter)),
   );
+  const definition =
+    threshold !== undefined && others.length === 0
+      ? ` An outage is a silence of over ${formatLongDuration(threshold)}.`
+      : '';
+  const outages = services.map(({ label, outageLengths }) => ({ label, samples: outageLengths }));
+  const latencies = services.map(({ label, latencies: samples }) => ({ label, samples }));
+  const named = (name: string, caption: string, svgs: readonly JSX.Element[]): StudyFigure[] =>
+    svgs.map((svg) => ({ name, caption, svg }));
+  return [
+    ...named(
+      'outage-lengths',
+      'Distribution of outage lengths',
+      distributionFigures(outages, 'Outages', 'Outage length', note + definition),
+    ),
+    ...named(
+      'latencies',
+      'Distribution of latencies',
+      distributionFigures(latencies, 'Successful requests', 'Latency', note),
+    ),
+    ...services.flatMap(({ label, sites }) =>
+      named(
+        `latencies-by-site-${label}`,
+        `Latency by site: ${label}`,
+        distributionFigures(sites, 'Successful requests', 'Latency', `${label}. ${note}`),
+      ),
+    ),
+  ];
 }
 
 function timelineFigure(services: readonly ServiceOfRuns[], trace: readonly Lane[]): JSX.Element | null {
   if (services.length === 0) return null;
-  const runs = labelsOf(services)
-    .slice(0, LANES_MAX)
-    .map((label, i) => ({ label, ...services[i]!.example }));
-  const losses = runs.flatMap(({ label, quorumLosses }) =>
-    quorumLosses === null ? [] : [{ label, periods: quorumLosses }],
+  const all = labelsOf(services).flatMap((label, i) =>
+    services[i]!.examples.map((example, group, { length }) => ({
+      ...example,
+      label: length > 1 ? `${label}, group ${group + 1}` : label,
+    })),
+  );
+  const runs = all.slice(0, LANES_MAX);
+  const losses = runs.flatMap(({ label, quorumLosses, unmeasured, to }) =>
+    // The quorum is known for as long as the run lasted.
+    quorumLosses === null
+      ? []
+      : [{ label, periods: quorumLosses, unmeasured: unmeasured.filter(({ from }) => from >= to) }],
   );
   const isShared =
     losses.length > 1 &&
     losses.length === runs.length &&
-    new Set(losses.map(({ periods }) => JSON.stringify(periods))).size === 1;
+    new Set(losses.map(({ periods, unmeasured }) => JSON.stringify([periods, unmeasured]))).size === 1;
   const groups: LaneGroup[] = [
     { heading: 'Outages in the trace', lanes: trace.slice(0, LANES_MAX), isService: false },
     { heading: 'No quorum', lanes: isShared ? [{ ...losses[0]!, label: 'in each run' }] : losses, isService: false },
-    { heading: 'No service', lanes: runs.map(({ label, outages }) => ({ label, periods: outages })), isService: true },
+    {
+      heading: 'No service',
+      lanes: runs.map(({ label, outages, unmeasured }) => ({ label, periods: outages, unmeasured })),
+      isService: true,
+    },
   ];
   const seeds = [...new Set(runs.map(({ seed }) => seed))].join(' or ');
-  const omitted =
-    omissionNote(LANES_MAX, trace.length, 'nodes') + omissionNote(LANES_MAX, services.length, 'configurations');
+  const omitted = omissionNote(LANES_MAX, trace.length, 'nodes') + omissionNote(LANES_MAX, all.length, 'services');
   return (
-    <TimelinePlot groups={groups} until={Math.max(...runs.map(({ to }) => to))} note={`Seed ${seeds}.${omitted}`} />
+    <TimelinePlot
+      groups={groups}
+      until={Math.max(...runs.map(({ to, unmeasured }) => Math.max(to, unmeasured.at(-1)?.to ?? 0)))}
+      note={`Seed ${seeds}.${omitted}`}
+    />
   );
 }
 

@@ -2,7 +2,7 @@ import { UsageError } from '../../../engine/errors.js';
 import type { StudyFailure } from '../../../report/json/study-report.js';
 import { commandLine } from '../../../report/reproduce.js';
 import { FatalJob, isWorkerLost, OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
-import { targetOf, type Study } from './plan.js';
+import { sourceOf, type Study } from './plan.js';
 
 /** The codes of the errors that concern the executor, rather than one run. */
 const EXECUTOR_ERROR = /^(closed$|pool-|queue-)/;
@@ -30,6 +30,7 @@ export function failureOf(study: Study, { configuration, seed, error }: FailedRu
   const one = study.configurations[configuration]!;
   const { scenario, settings } = one;
   const mode = study.measuring.skipsSteady && one.kind === 'scenario' ? ' --skip-steady' : '';
+  const source = sourceOf(study, configuration, seed);
   const hint = error instanceof UsageError ? error.hint : undefined;
   return {
     scenario,
@@ -37,6 +38,6 @@ export function failureOf(study: Study, { configuration, seed, error }: FailedRu
     seed,
     cause: causeOf(error),
     message: hint === undefined ? error.message : `${error.message}; ${hint}`,
-    reproduce: commandLine('run', targetOf(study, one), String(seed), settings) + mode,
+    reproduce: commandLine('run', source.target, String(seed), source.settings) + mode,
   };
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 /** The subfolder for a study's SVG figures. */
 export const FIGURES_FOLDER = 'figures';
 
-const FIGURE_NAME = /^(timeline|outage-lengths|(metric|experiment)(-[a-z\d-]*)?)\.svg$/;
+const FIGURE_NAME =
+  /^(timeline|(outage-lengths|latencies)(-\d+)?|(metric|experiment|latencies-by-site)(-[a-z\d-]*)?)\.svg$/;
 
 /** Returns the figures that a study has written, relative to its folder. Other files there belong to the user. */
 export function figureFiles(folder: string): string[] {

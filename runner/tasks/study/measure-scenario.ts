@@ -1,14 +1,22 @@
+import { definedFields } from '../../../collections/maps.js';
 import type { HostServices, Micros, Observer } from '../../../engine/index.js';
-import { runScenario, summaryOf, type Scenario, type ScenarioRun } from '../../../harness/index.js';
+import { summaryOf, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
 import { totalsOf } from '../../../harness/run/summary.js';
-import { summarizeService, timelineOf } from '../../../harness/timeline/service-summary.js';
+import { runLong } from '../../../harness/timeline/long-run.js';
+import { wipeTimes } from '../../../harness/timeline/lost-writes.js';
+import { hasRegisterWorkload } from '../../../harness/timeline/register-workload.js';
+import { operationIn } from '../../../harness/timeline/requests.js';
+import { summarizeService } from '../../../harness/timeline/service-summary.js';
 import { skipSteady } from '../../../harness/timeline/skip-steady.js';
+import { TimeScale } from '../../../harness/timeline/time-scale.js';
+import { DurabilityMeter } from './durability-meter.js';
 import { MarkTimer, timerKey, type TimerRule } from './mark-timer.js';
 import type { Measurements } from './measured.js';
 import { measure } from './metrics.js';
 import { offeredLoadOf } from './offered-load.js';
 import { measureParts } from './part-metrics.js';
+import { latencyCurve, RunMeters } from './run-meters.js';
 
 export interface MeasureOptions {
   readonly seed: string;
@@ -17,43 +25,69 @@ export interface MeasureOptions {
   readonly outageAfter?: Micros | undefined;
   /** Whether to simulate only a window after each change of the faults, and weight the rest. */
   readonly skipsSteady?: boolean | undefined;
+  /** The site of each client. */
+  readonly clientSites?: readonly string[] | undefined;
 }
 
 /** Runs one seed of one configuration of a study, and returns its measurements. */
 export function measureScenario(scenario: Scenario, options: MeasureOptions, host: HostServices): Measurements {
+  const measurements = measureOnce(scenario, options, host);
+  const { cutShortAt, dataLostAt, verdict } = measurements;
+  const mayHideLoss = verdict === 'violation' && cutShortAt !== undefined && dataLostAt === undefined;
+  if (!mayHideLoss || wipeTimes(scenario.faults).length === 0 || !hasRegisterWorkload(scenario)) return measurements;
+  // A wipe can violate an invariant before any client notices a loss, and even if nothing is lost. So the run is
+  // repeated without the invariants.
+  const unguarded = { ...scenario, protocol: { ...scenario.protocol, invariants: [] } };
+  return { ...measurements, ...definedFields(measureOnce(unguarded, options, host), ['dataLostAt']) };
+}
+
+function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServices): Measurements {
   const { seed, outageAfter } = options;
-  const { reached, ...quietHost } = host;
-  const shortened = options.skipsSteady ? skipSteady(scenario, { seed, outageAfter, host: quietHost }) : undefined;
+  // The pilot run is the first half of the progress.
+  const pilotHost = { ...host, reached: (time: Micros) => host.reached?.(time / 2) };
+  const shortened = options.skipsSteady ? skipSteady(scenario, { seed, outageAfter, host: pilotHost }) : undefined;
+  const { scenario: simulated, scale } = shortened ?? { scenario, scale: new TimeScale() };
+  const trueTime = (time: Micros): Micros => scale.trueTime(time);
+  const hasHistory = scenario.history !== 'measured';
   const timers = options.timers.map((rule) => new MarkTimer(rule));
-  const trueTime = (time: Micros): Micros => shortened?.scale.trueTime(time) ?? time;
-  const observer: Observer = (event) => timers.forEach((timer) => timer.see({ ...event, time: trueTime(event.time) }));
-  const run = runScenario(shortened?.scenario ?? scenario, {
+  const meters = new RunMeters(scenario, scale, outageAfter, options.clientSites);
+  const durability = new DurabilityMeter(simulated);
+  const observer: Observer = (event) => {
+    for (const timer of timers) timer.see({ ...event, time: trueTime(event.time) });
+    const operation = operationIn(event);
+    if (operation === undefined || !hasHistory) return;
+    durability.note(operation.event);
+    // Final reads are not part of the load.
+    if (event.time <= simulated.until) meters.note(operation.event, operation.client);
+  };
+  const run = runLong(simulated, {
     seed,
-    host: { ...host, reached: (time) => reached?.(trueTime(time)) },
+    host: { ...host, reached: (time) => host.reached?.(shortened ? (scenario.until + trueTime(time)) / 2 : time) },
     executionMode: 'direct',
     warnings: scenario.strict !== undefined,
     recordsQuorum: true,
-    ...(timers.length > 0 && { observer }),
+    observer,
   });
-  const timeline = timelineOf(run, { outageAfter, scale: shortened?.scale });
-  const hasHistory = scenario.history !== 'measured';
-  const until = trueTime(beforeFinalReads(run.result).virtualTime);
-  const totals = hasHistory ? totalsOf(timeline.requests, until) : summaryOf(run);
+  const end = beforeFinalReads(run.result).virtualTime;
+  const timeline = meters.all.timeline(end);
+  const totals = hasHistory ? totalsOf(timeline.requests, trueTime(end)) : summaryOf(run);
   const service = summarizeService(run, timeline);
-  return {
+  const measurements = {
     verdict: run.verdict,
     digest: run.result.digest,
     values: { ...measure(totals, hasHistory ? timeline : null), ...measureParts(run.result.parts ?? []) },
     load: offeredLoadOf(scenario),
     operations: Math.round(totals.operations),
-    ...(service && { service }),
+    ...(service && { service, latencies: latencyCurve(timeline.requests), ...meters.breakdown(run, timeline.period) }),
     ...(shortened && { skipLimits: shortened.limits }),
+    ...definedFields(run.result, ['replacements']),
     ...blindSpotsOf(run, trueTime),
     ...(timers.length > 0 && {
       timings: Object.fromEntries(timers.map(({ rule, timing }) => [timerKey(rule), timing])),
       marks: [...run.result.marks.keys()],
     }),
   };
+  return { ...measurements, ...durability.result(measurements, scale) };
 }
 
 /** Returns the reasons why a run's metrics or its verdict cover less than the scenario describes. */

@@ -19,6 +19,15 @@ export interface Measurements {
   readonly operations?: number;
   /** Absent if the run kept no history, or had no operations. */
   readonly service?: ServiceSummary;
+  /** The service of each group that has clients, if there are several groups. */
+  readonly groups?: readonly ServiceSummary[];
+  readonly slices?: readonly Slice[];
+  /** Equally spaced quantiles of the latency. */
+  readonly latencies?: readonly Micros[];
+  /** The true time of the wipe that first lost an acknowledged write, or null if none did. Absent if that is unknown. */
+  readonly dataLostAt?: Micros | null;
+  /** The number of `replace` faults that began, and of those that the protocol completed. */
+  readonly replacements?: { readonly begun: number; readonly completed: number };
   /** Present if steady periods were skipped. */
   readonly skipLimits?: SkipLimits;
   /** The true time that the run passed over in steady periods. Absent if there was none. */
@@ -31,6 +40,15 @@ export interface Measurements {
   readonly timings?: Readonly<Record<string, Timing>>;
   /** The names of the marks that occurred. They are saved only if the study has timers. */
   readonly marks?: readonly string[];
+}
+
+/** The metrics of one kind of request, one group or one site. */
+export interface Slice {
+  readonly by: 'request' | 'group' | 'site';
+  /** The words that follow a metric's name, such as `of write` or `at tokyo`. */
+  readonly label: string;
+  readonly values: Readonly<Record<string, number | null>>;
+  readonly latencies?: readonly Micros[];
 }
 
 /** One run of a study. */

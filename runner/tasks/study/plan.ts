@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { definedFields } from '../../../collections/maps.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { Micros } from '../../../engine/time.js';
 import { LocatedDocument } from '../../../harness/schema/located-document.js';
@@ -8,19 +9,20 @@ import { duration } from '../../../harness/schema/schema-parts.js';
 import type { TimerRule } from './mark-timer.js';
 import { COLUMNS } from './metrics.js';
 import { partMetricProblem, type PartMetric } from './part-metrics.js';
-import { protocolSchema, scenarioFields, traceSchema, type TracePlan } from './trace-plan.js';
+import { fleetSchema, protocolSchema, tracePlanOf, type TracePlan } from './fleet/trace-plan.js';
+import type { Replay } from './fleet/replay.js';
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
-/** A setting of an experiment. Lists and mappings are passed on as JSON, as `--set` would receive them. */
-const experimentSetting = z.union([
+/** The value of a setting. Lists and mappings are passed on as JSON, as `--set` would receive them. */
+const settingValue = z.union([
   scalar,
   z.union([z.array(z.unknown()), z.record(z.string(), z.unknown())]).transform((value) => JSON.stringify(value)),
 ]);
 
 const experiment = z.union([
   z.string().transform((name) => ({ name, set: {} })),
-  z.strictObject({ name: z.string(), set: z.record(z.string(), experimentSetting).default({}) }),
+  z.strictObject({ name: z.string(), set: z.record(z.string(), settingValue).default({}) }),
 ]);
 
 function oneOrMore<T>(item: z.ZodType<T>): z.ZodType<T[]> {
@@ -50,17 +52,18 @@ const timer = z
 const studySchema = z.strictObject({
   name: z.string().min(1),
   scenarios: z.array(z.string()).min(1).optional().describe('Catalogue names or files'),
-  trace: traceSchema.optional().describe('A failure trace, which is replayed on each of the protocols'),
+  ...fleetSchema.partial().shape,
   protocols: z.array(protocolSchema).min(1).optional(),
-  clients: scenarioFields.optional().describe('Changes to the load that all protocols get'),
-  network: scenarioFields.optional().describe('Changes to the network that all protocols get'),
   experiments: z
     .array(experiment)
     .min(1)
     .optional()
     .describe('Experiment names, or { name, set } to override settings'),
   set: z
-    .record(z.string(), oneOrMore(scalar))
+    .record(
+      z.string(),
+      z.preprocess((given) => (Array.isArray(given) ? given : [given]), z.array(settingValue).min(1)),
+    )
     .optional()
     .describe('Values for scenario settings, as with --set; every combination is run'),
   metrics: z.array(z.string()).optional().describe('Further metrics: figures of parts, such as db/goodput'),
@@ -86,10 +89,10 @@ export interface Study {
   readonly warnAboutLoad: boolean;
   /** The settings that affect the measurements of every scenario. */
   readonly measuring: { readonly outageAfter?: Micros; readonly skipsSteady?: true };
-  /** Present if the configurations are protocols that face a failure trace. */
-  readonly tracePlan?: TracePlan;
-  /** The scenario files that were written for those protocols, by name. */
-  readonly traceFiles?: ReadonlyMap<string, string>;
+  /** The plans of the configurations that face a failure trace. Those configurations come first. */
+  readonly tracePlans: readonly TracePlan[];
+  /** The scenario files and the direct counts that were made from those plans. */
+  readonly replays?: readonly Replay[];
 }
 
 /** An entry in `timeUntil`. Its name becomes the name of a metric. */
@@ -105,9 +108,17 @@ export interface Configuration {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/** Returns the catalogue name or the path from which a configuration is loaded. */
-export function targetOf({ traceFiles }: Study, { kind, scenario }: Configuration): string {
-  return (kind === 'scenario' ? traceFiles?.get(scenario) : undefined) ?? scenario;
+/** Returns the catalogue name or the path from which a run is loaded, and the settings to apply to it. */
+export function sourceOf(
+  { configurations, replays }: Study,
+  configuration: number,
+  seed: number,
+): { readonly target: string; readonly settings: Configuration['settings'] } {
+  const replay = replays?.[configuration];
+  if (replay !== undefined)
+    return { target: replay.files[(seed - 1) % replay.files.length]!, settings: replay.settings };
+  const { scenario, settings } = configurations[configuration]!;
+  return { target: scenario, settings };
 }
 
 const SEEDS_DEFAULT = 20;
@@ -151,19 +162,41 @@ export function readStudy(text: string, file: string): Study {
     const { line, column } = document.located({ path: ['metrics', i], message: '' });
     return { name: metric, position: `${file}:${line}:${column}` };
   });
-  return { name, seeds, configurations, partMetrics, timers, warnAboutLoad, ...replayOf(parsed.data) };
+  const tracePlans = tracePlansOf(parsed.data, settings, (found) =>
+    fail(found.map((problem) => document.located(problem))),
+  );
+  return {
+    name,
+    seeds,
+    configurations,
+    partMetrics,
+    timers,
+    warnAboutLoad,
+    tracePlans,
+    measuring: measuringOf(parsed.data),
+  };
 }
 
 function scenarioNames({ scenarios, protocols }: StudyFields): readonly string[] {
   return scenarios ?? protocols?.map(({ name }) => name) ?? [];
 }
 
-function replayOf(fields: StudyFields): Pick<Study, 'measuring' | 'tracePlan'> {
-  const { trace, protocols = [], clients = {}, network = {}, outageAfter, skipSteady = trace !== undefined } = fields;
-  return {
-    measuring: { ...(outageAfter !== undefined && { outageAfter }), ...(skipSteady && { skipsSteady: true }) },
-    ...(trace && { tracePlan: { trace, protocols, clients, network } }),
-  };
+function tracePlansOf(
+  fields: StudyFields,
+  combinations: readonly Configuration['settings'][],
+  fail: (problems: readonly Problem[]) => never,
+): TracePlan[] {
+  const base = definedFields(fields, fleetSchema.keyof().options);
+  return (fields.protocols ?? []).flatMap((protocol) =>
+    combinations.map((settings) => {
+      const plan = tracePlanOf(base, protocol, settings);
+      return 'problems' in plan ? fail(plan.problems) : plan;
+    }),
+  );
+}
+
+function measuringOf({ trace, outageAfter, skipSteady = trace !== undefined }: StudyFields): Study['measuring'] {
+  return { ...(outageAfter !== undefined && { outageAfter }), ...(skipSteady && { skipsSteady: true }) };
 }
 
 /** Reports the first key that is missing, or that does not go with the others. */
@@ -182,6 +215,7 @@ function keyProblems(fields: StudyFields): Problem[] {
       ['protocols', 'clients', 'network'],
       'this applies only to a `trace`; for scenarios, use `set`',
     ),
+    ...onlyIf(has('trace'), ['placement', 'replacement', 'geography'], 'this needs a `trace`'),
     ...onlyIf(!has('trace'), ['scenarios'], 'a study with a `trace` lists `protocols` instead'),
     ...onlyIf(has('protocols'), ['trace'], 'list the protocols that face it, as in `protocols: [raft, multi-paxos]`'),
     ['protocols', repeated !== undefined, `${repeated} is listed twice; give each entry its own \`name\``],

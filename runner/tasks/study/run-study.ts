@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { FigureTable } from '../../../report/html/figure-table.js';
-import type { StudyFailure, StudyTrace, StudyWarning } from '../../../report/json/study-report.js';
+import type { StudyFailure, StudyMetric, StudyTrace, StudyWarning } from '../../../report/json/study-report.js';
 import { VERSION } from '../../../harness/version.js';
 import { checkArgument, rules } from '../check-options.js';
 import { checkFolder, readText, shown, writeAtomically } from '../../input/files/files.js';
@@ -19,12 +19,13 @@ import { figuresCsv, sumUpFigures } from './figures.js';
 import { loadWarnings } from './load-warnings.js';
 import type { Measured } from './measured.js';
 import { checkPartsExist } from './part-metrics.js';
-import { readStudy, targetOf, type Study } from './plan.js';
+import { readStudy, sourceOf, type Study } from './plan.js';
 import { metricsOf, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
 import { SavedRuns, type RunsHeader } from './saved-runs.js';
 import { serviceWarnings } from './service-warnings.js';
+import { StudyProgress } from './study-progress.js';
 import { markWarnings } from './time-until.js';
-import type { TraceScenarios } from './trace-scenarios.js';
+import type { TraceScenarios } from './fleet/trace-scenarios.js';
 
 type Run = Measured | FailedRun;
 
@@ -42,7 +43,7 @@ export interface StudyResult {
   /** The failure trace that the protocols faced, if the study names one. */
   readonly trace?: StudyTrace;
   /** The metrics of the scenarios, including the entries in `timeUntil` and `metrics`, each with a description. */
-  readonly metrics: readonly { readonly name: string; readonly says: string; readonly unit?: string }[];
+  readonly metrics: readonly StudyMetric[];
   /** One entry per scenario and combination of settings, with the mean and 95% confidence interval of each metric. */
   readonly scenarios: readonly Summed[];
   /** One entry per experiment, comparing each of its metrics with the published or predicted value. */
@@ -78,9 +79,10 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const folder = out === file ? `${file}-results` : out;
     checkFolder(folder);
     const replay =
-      planned.tracePlan &&
-      (await (await import('./trace-scenarios.js')).writeTraceScenarios(planned.tracePlan, file, folder));
-    const study = { ...planned, ...(replay && { traceFiles: replay.files }) };
+      planned.tracePlans.length === 0
+        ? undefined
+        : await (await import('./fleet/trace-scenarios.js')).writeTraceScenarios(planned, file, folder, task);
+    const study = { ...planned, ...(replay && { replays: replay.replays }) };
     const parts = study.partMetrics.length > 0 ? await partsOf(study, task) : undefined;
     if (parts !== undefined) checkPartsExist(study.partMetrics, parts);
     const header = await headerOf(study, task);
@@ -95,7 +97,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
 
     const results = {
       ...(replay && { trace: replay.summary }),
-      metrics: metricsOf(study),
+      metrics: metricsOf(study, measured),
       scenarios: sumUp(study, measured, failed),
       // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
       experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
@@ -123,9 +125,11 @@ function leaveToRuns(error: unknown): undefined {
 /** Returns the names of the parts of all configurations, or undefined if one of them cannot be loaded. */
 async function partsOf(study: Study, { executor }: Task): Promise<string[] | undefined> {
   const names = new Set<string>();
-  for (const configuration of study.configurations.filter(({ kind }) => kind === 'scenario')) {
-    const [target, { settings }] = [targetOf(study, configuration), configuration];
-    const found = await executor.submit({ kind: 'part-names', target, settings }).catch(leaveToRuns);
+  for (const [configuration, { kind }] of study.configurations.entries()) {
+    if (kind !== 'scenario') continue;
+    const found = await executor
+      .submit({ kind: 'part-names', ...sourceOf(study, configuration, 1) })
+      .catch(leaveToRuns);
     if (found === undefined) return undefined;
     for (const name of found) names.add(name);
   }
@@ -141,33 +145,25 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
       ({ seed }) => !known.has(`${configuration}/${seed}`),
     ),
   );
-  const total = study.configurations.length * study.seeds;
+  // Configurations differ in cost, so taking turns among them keeps the estimate of the remaining time steady.
+  missing.sort((a, b) => a.seed - b.seed);
   const timers = study.timers.map(({ rule }) => rule);
-  let done = earlier.length;
   const failing = new Set<number>();
-  /** The completed fraction of each run in progress. */
-  const fractions = new Map<number, number>();
-  const reportProgress = (): void => {
-    const percent = (100 * [...fractions.values()].reduce((sum, fraction) => sum + fraction, done)) / total;
-    task.progress({ stage: 'study', done, total, text: `${done} of ${total} runs   ${Math.floor(percent)} %` });
-  };
+  const progress = new StudyProgress(task, earlier.length, study.configurations.length * study.seeds);
 
   return mapInParallel(missing, task, async ({ configuration, seed }, index): Promise<Run | undefined> => {
     const { kind, scenario, settings } = study.configurations[configuration]!;
-    const target = targetOf(study, study.configurations[configuration]!);
+    const { clientSites = [] } = study.replays?.[configuration] ?? {};
     const job = {
       kind: 'measure',
-      target,
+      ...sourceOf(study, configuration, seed),
+      ...(clientSites.length > 0 && { clientSites }),
       listedAs: kind,
-      settings,
       seed: String(seed),
       timers,
       ...study.measuring,
     } as const;
-    const onProgress = (fraction: number | null): void => {
-      fractions.set(index, fraction ?? 0);
-      reportProgress();
-    };
+    const onProgress = (fraction: number | null): void => progress.advance(index, fraction ?? 0);
     const reads: FileReads = {};
     const options = { signal, onProgress, onReads: (more: FileReads) => Object.assign(reads, more) };
     const outcome = await executor
@@ -189,9 +185,7 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
       failing.add(configuration);
       task.log(`${configurationText({ scenario, settings })} failed with seed ${seed}`);
     }
-    fractions.delete(index);
-    done++;
-    reportProgress();
+    progress.finish(index);
     return run;
   });
 }
@@ -202,11 +196,10 @@ interface Inputs extends Omit<RunsHeader, 'scenarios'> {
   readonly checksums: Readonly<Record<string, string>>;
 }
 
-async function headerOf({ configurations, traceFiles }: Study, { executor }: Task): Promise<RunsHeader> {
+async function headerOf({ configurations, tracePlans }: Study, { executor }: Task): Promise<RunsHeader> {
   const scenarios: Record<string, string> = {};
-  for (const scenario of new Set(configurations.map(({ scenario }) => scenario))) {
-    // Each saved run has the version of such a scenario, so that a changed trace repeats the runs.
-    if (traceFiles?.has(scenario)) continue;
+  // Each saved run of a trace has the version of its scenario, so that a changed trace repeats the runs.
+  for (const scenario of new Set(configurations.slice(tracePlans.length).map(({ scenario }) => scenario))) {
     const programs = await programFiles(scenario, executor).catch(leaveToRuns);
     const version = programs && codeVersion(scenario, programs);
     if (version !== undefined) scenarios[shown(scenario)] = version;
@@ -250,7 +243,7 @@ async function writeResults(
     failures,
   };
   const parts: Readonly<Record<string, Iterable<string>>> = {
-    ...(summed.length === 0 ? {} : { 'table.csv': tableCsv(study, summed) }),
+    ...(summed.length === 0 ? {} : { 'table.csv': tableCsv(study, summed, measured) }),
     ...(figures.length === 0 ? {} : { 'figures.csv': figuresCsv(figures) }),
     'runs.csv': runsCsv(study, runs),
     'manifest.json': [`${JSON.stringify(manifest, null, 2)}\n`],

@@ -7,7 +7,7 @@ import { readText, shown, writeAtomically } from '../../input/files/files.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import { changedFiles, ReadLog, type FileReads } from '../../input/loading/file-reads.js';
 import { someOf, type Measured } from './measured.js';
-import type { Configuration, Study } from './plan.js';
+import { sourceOf, type Study } from './plan.js';
 import { FIGURES_FOLDER, figureFiles } from './figure-files.js';
 import { timingOf } from './time-until.js';
 
@@ -37,7 +37,6 @@ interface Line extends Omit<Measured, 'configuration'> {
 export class SavedRuns {
   private readonly file: string;
   private readonly logs = new Map<string, ReadLog>();
-  private readonly traceVersions: ReadonlyMap<string, string | undefined>;
 
   constructor(
     private readonly folder: string,
@@ -45,7 +44,6 @@ export class SavedRuns {
     private readonly log: (text: string) => void,
   ) {
     this.file = join(folder, 'runs.jsonl');
-    this.traceVersions = new Map([...(study.traceFiles ?? [])].map(([name, file]) => [name, codeVersion(file)]));
   }
 
   /**
@@ -69,7 +67,7 @@ export class SavedRuns {
     for (const { of: text, scenario: _, reads: __, variant, ...saved } of lines) {
       const configuration = indices.get(text);
       if (configuration === undefined || saved.seed > study.seeds) continue;
-      if (variant !== this.variantOf(study.configurations[configuration]!)) continue;
+      if (variant !== this.variantOf(configuration, saved.seed)) continue;
       const run = { configuration, ...saved };
       if (run.experiment !== undefined || study.timers.every((timer) => timingOf(run, timer) !== undefined))
         runs.set(`${configuration}/${run.seed}`, run);
@@ -81,13 +79,16 @@ export class SavedRuns {
     const one = this.study.configurations[configuration]!;
     const scenario = shown(one.scenario);
     const added = this.logOf(scenario).add(reads, this.log);
-    const variant = this.variantOf(one);
+    const variant = this.variantOf(configuration, rest.seed);
     const line: Line = { of: configurationText(one), scenario, ...(variant !== undefined && { variant }), ...rest };
     appendFileSync(this.file, `${JSON.stringify(Object.keys(added).length > 0 ? { ...line, reads: added } : line)}\n`);
   }
 
-  private variantOf({ kind, scenario }: Configuration): string | undefined {
-    const variant = JSON.stringify({ ...this.study.measuring, trace: this.traceVersions.get(scenario) });
+  private variantOf(configuration: number, seed: number): string | undefined {
+    const { study } = this;
+    const { kind } = study.configurations[configuration]!;
+    const trace = study.replays?.[configuration] && codeVersion(sourceOf(study, configuration, seed).target);
+    const variant = JSON.stringify({ ...study.measuring, trace });
     return kind === 'experiment' || variant === '{}' ? undefined : variant;
   }
 

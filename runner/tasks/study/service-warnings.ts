@@ -1,3 +1,4 @@
+import { groupBy } from '../../../collections/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { formatLongDuration } from '../../../engine/time.js';
 import { mean } from '../../../harness/statistics.js';
@@ -6,21 +7,31 @@ import type { ServiceSummary } from '../../../harness/timeline/service-summary.j
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { ServiceWarning } from '../../../report/json/study-report.js';
 import { fractionText, SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';
+import type { PlacementCount } from './fleet/replay.js';
 import { groupsOf, someOf, type Measured } from './measured.js';
 import type { Study } from './plan.js';
+import { servicesOf } from './service-metrics.js';
 
 type ServiceRun = Measured & { readonly service: ServiceSummary };
 
 interface WarningRule {
   readonly kind: ServiceWarning['kind'];
   /** Describes the problem in the runs of one configuration, or returns null. */
-  find(runs: readonly ServiceRun[]): string | null;
+  find(runs: readonly ServiceRun[], counts: readonly PlacementCount[]): string | null;
   readonly advice: string;
 }
 
 const RULES: readonly WarningRule[] = [
   { kind: 'cut-short', find: findCutShort, advice: 'The metrics of such a run cover only the time until then.' },
   { kind: 'stopped', find: findStop, advice: 'A verdict of ok does not rule this out.' },
+  { kind: 'uneven-service', find: findUnevenService, advice: 'The overall uptime hides this difference.' },
+  { kind: 'unreplaced', find: findUnreplaced, advice: 'The direct count assumes that every replacement succeeds.' },
+  {
+    kind: 'unsampled',
+    find: findUnsampled,
+    advice:
+      'Take the time without a quorum from the direct count, or raise `seeds` to see how the protocol recovers from it.',
+  },
   { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
   { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
   { kind: 'shortened', find: findSkipLimits, advice: 'Set skipSteady: false to simulate all of the time.' },
@@ -34,14 +45,22 @@ const RULES: readonly WarningRule[] = [
 
 /** Returns the reasons why the availability or the verdicts of some configurations may mislead. */
 export function serviceWarnings(study: Study, measured: readonly Measured[]): ServiceWarning[] {
-  const groups = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {
+  const groups = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }, index) => {
     const runs = group.filter((run): run is ServiceRun => run.service !== undefined);
-    return runs.length === 0 ? [] : { name: configurationText(configuration), runs };
+    return runs.length === 0
+      ? []
+      : { name: configurationText(configuration), runs, counts: study.replays?.[index]?.counts ?? [] };
   });
   return RULES.flatMap(({ kind, find, advice }) => {
-    const found = groups.map(({ name, runs }) => ({ name, text: find(runs) })).filter(({ text }) => text !== null);
+    const found = groups
+      .map(({ name, runs, counts }) => ({ name, text: find(runs, counts) }))
+      .filter(({ text }) => text !== null);
     if (found.length === 0) return [];
-    const texts = found.map(({ name, text }) => `${name}: ${text}`);
+    const isGeneral =
+      found.length > 1 && found.length === groups.length && new Set(found.map(({ text }) => text)).size === 1;
+    const texts = isGeneral
+      ? [`In every configuration, ${found[0]!.text}`]
+      : found.map(({ name, text }) => `${name}: ${text}`);
     return { kind, message: `${someOf(texts, '. ')}. ${advice}`, configurations: found.map(({ name }) => name) };
   });
 }
@@ -56,15 +75,52 @@ function findCutShort(runs: readonly ServiceRun[]): string | null {
 }
 
 function findStop(runs: readonly ServiceRun[]): string | null {
-  const stopped = runs.filter(({ service, cutShortAt }) => service.stopped !== null && cutShortAt === undefined);
+  // Nothing is known about the time after a violation, or after the budget for waiting has run out.
+  const decided = runs.filter(({ cutShortAt, skipLimits }) => cutShortAt === undefined && !skipLimits?.undecidedTime);
+  const stopped = decided.flatMap((run) => {
+    const stop = servicesOf(run).find((service) => service.stopped !== null)?.stopped;
+    return stop ? { seed: run.seed, message: `${run.groups ? 'in one group, ' : ''}${stop.message}` } : [];
+  });
   const [first] = stopped;
   if (first === undefined) return null;
   const count = `${stopped.length} of ${counted(runs.length, 'run')}`;
-  return `service stopped until the end in ${count}; with seed ${first.seed}, ${first.service.stopped!.message}`;
+  return `service stopped until the end in ${count}; with seed ${first.seed}, ${first.message}`;
+}
+
+/** Smaller differences between the uptimes of two slices, as fractions of the time, get no warning. */
+const UNEVEN_MIN = 0.1;
+
+function findUnevenService(runs: readonly ServiceRun[]): string | null {
+  const slices = runs.flatMap((run) => run.slices ?? []);
+  const texts = [...groupBy(slices, ({ by }) => by).values()].flatMap((comparable) => {
+    const means = Array.from(
+      groupBy(comparable, ({ label }) => label),
+      ([label, own]) => ({ label, uptime: mean(own.map(({ values }) => values['uptime'] ?? 0)) / 100 }),
+    );
+    const worst = means.reduce((a, b) => (b.uptime < a.uptime ? b : a));
+    const best = means.reduce((a, b) => (b.uptime > a.uptime ? b : a));
+    if (best.uptime - worst.uptime < UNEVEN_MIN) return [];
+    return `the uptime ${worst.label} was ${fractionText(worst.uptime)}, and that ${best.label} ${fractionText(best.uptime)}`;
+  });
+  return texts.length === 0 ? null : texts.join('; ');
+}
+
+function findUnreplaced(runs: readonly ServiceRun[]): string | null {
+  for (const { seed, replacements } of runs) {
+    if (replacements !== undefined && replacements.completed < replacements.begun)
+      return `with seed ${seed}, the protocol completed ${replacements.completed} of ${counted(replacements.begun, 'replacement')}`;
+  }
+  return null;
+}
+
+function findUnsampled(runs: readonly ServiceRun[], counts: readonly PlacementCount[]): string | null {
+  const affected = counts.filter(({ outages }) => outages > 0).length;
+  if (affected === 0 || runs.some(({ seed }) => counts[seed - 1]?.outages !== 0)) return null;
+  return `the quorum is lost in ${affected} of ${counts.length} placements, but in none of the ${runs.length} that were simulated`;
 }
 
 function findExcess(runs: readonly ServiceRun[]): string | null {
-  const exceeding = runs.map(({ service }) => service).filter(exceedsQuorum);
+  const exceeding = runs.flatMap((run) => servicesOf(run).find(exceedsQuorum) ?? []);
   if (exceeding.length === 0) return null;
   const uptime = fractionText(mean(exceeding.map(({ servedTime }) => servedTime)));
   const quorum = fractionText(mean(exceeding.map(({ quorumTime }) => quorumTime!)));
@@ -72,7 +128,9 @@ function findExcess(runs: readonly ServiceRun[]): string | null {
 }
 
 function findDifference(runs: readonly ServiceRun[]): string | null {
-  const fractions = runs.map(({ values, service }) => ({ requests: (values['availability'] ?? 0) / 100, service }));
+  const fractions = runs
+    .filter(({ groups }) => groups === undefined)
+    .map(({ values, service }) => ({ requests: (values['availability'] ?? 0) / 100, service }));
   const differing = fractions.filter(({ requests, service }) => fractionsDiffer(requests, service));
   if (2 * differing.length < runs.length) return null;
   const requests = fractionText(mean(fractions.map((one) => one.requests)));
@@ -82,7 +140,8 @@ function findDifference(runs: readonly ServiceRun[]): string | null {
 
 function findSkipLimits(runs: readonly ServiceRun[]): string | null {
   const texts = runs.map(({ skipLimits, service }) => (skipLimits ? skipLimitTexts(skipLimits, service) : []));
-  const index = texts.findIndex(({ length }) => length > 0);
+  const undecided = runs.findIndex(({ skipLimits }) => (skipLimits?.undecidedTime ?? 0) > 0);
+  const index = undecided >= 0 ? undecided : texts.findIndex(({ length }) => length > 0);
   return index < 0 ? null : `with seed ${runs[index]!.seed}, ${texts[index]!.join('; ')}`;
 }
 

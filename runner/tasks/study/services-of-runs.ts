@@ -1,29 +1,42 @@
-import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
-import type { Mean } from '../../../report/html/study-figures/dot-plot.js';
-import { BIN_COUNT, binOf } from '../../../report/html/study-figures/outage-histogram.js';
+import { groupBy } from '../../../collections/maps.js';
+import type { Period } from '../../../harness/check/service-sample.js';
 import type { ServiceOfRuns } from '../../../report/html/study-figures/study-figures.js';
 import { groupsOf, type Measured } from './measured.js';
 import type { Study } from './plan.js';
-import { estimateOf } from './results.js';
+import { plannedEnd, servicesOf } from './service-metrics.js';
 
-/** Prepares the outages of each configuration for the figures. The timeline shows the first seed that has a history. */
+/** Prepares the service of each configuration for the figures. The timeline shows the first seed that has a history. */
 export function servicesOfRuns(study: Study, measured: readonly Measured[]): ServiceOfRuns[] {
   return groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {
-    const runs = group.flatMap(({ seed, service }) => (service === undefined ? [] : [{ seed, ...service }]));
-    const [first] = runs;
+    const first = group.find(({ service }) => service !== undefined);
     if (first === undefined) return [];
-    const counts = runs.map(countsByBin);
-    const bins = Array.from({ length: BIN_COUNT }, (_, bin): Mean => {
-      const { mean, low, high } = estimateOf(counts.map((ofRun) => ofRun[bin]!))!;
-      return { mean, ...(runs.length > 1 && { range: [low, high] }) };
-    });
-    const example = { ...first, quorumLosses: first.quorumTime === null ? null : first.quorumLosses };
-    return [{ ...configuration, bins, example }];
+    const outages = group.flatMap(servicesOf).flatMap((service) => service.outages);
+    const sites = group.flatMap(({ slices = [] }) => slices.filter(({ by }) => by === 'site'));
+    return {
+      ...configuration,
+      isPartlyUnmeasured: group.some((run) => unmeasuredPeriods(run).length > 0),
+      outageLengths: outages.map(({ length, count }) => ({ value: length, weight: count })),
+      latencies: pooledLatencies(group),
+      sites: Array.from(
+        groupBy(sites, ({ label }) => label),
+        ([label, own]) => ({ label, samples: pooledLatencies(own) }),
+      ),
+      examples: servicesOf(first).map((service) => ({
+        ...service,
+        seed: first.seed,
+        quorumLosses: service.quorumTime === null ? null : service.quorumLosses,
+        unmeasured: unmeasuredPeriods(first),
+      })),
+    };
   });
 }
 
-function countsByBin({ outages }: ServiceSummary): number[] {
-  const counts = Array.from({ length: BIN_COUNT }, () => 0);
-  for (const { length, count } of outages) counts[binOf(length)]! += count;
-  return counts;
+function pooledLatencies(sources: readonly Pick<Measured, 'latencies'>[]): ServiceOfRuns['latencies'] {
+  return sources.flatMap(({ latencies = [] }) => latencies.map((value) => ({ value, weight: 1 })));
+}
+
+function unmeasuredPeriods(run: Measured): Period[] {
+  const { cutShortAt = Infinity, skipLimits } = run;
+  const afterEnd = cutShortAt < plannedEnd(run) ? [{ from: cutShortAt, to: plannedEnd(run) }] : [];
+  return [...(skipLimits?.undecidedPeriods ?? []), ...afterEnd];
 }

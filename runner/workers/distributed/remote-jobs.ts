@@ -40,6 +40,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
       z.strictObject({ marks: patterns, after: patterns, from: z.enum(['first', 'last']), sameNode: z.boolean() }),
     ),
     outageAfter: z.number().min(0).optional(),
+    clientSites: z.array(name).optional(),
     skipsSteady: z.boolean().optional(),
   }),
   z.strictObject({

@@ -2,11 +2,13 @@ import { UsageError, type HostServices, type Micros } from '../../../engine/inde
 import type { ExperimentRunReport } from '../../../report/json/reports.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { loadTrial, type LoadTrial } from '../../../harness/experiment/load-trial.js';
-import { withSettings } from '../../../harness/index.js';
+import { withSettings, type Scenario } from '../../../harness/index.js';
+import { nodesOf } from '../../../harness/schema/scenario.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
 import { figuresOf } from '../../tasks/study/figures.js';
+import { traitsOf, type ProtocolTraits } from '../../tasks/study/fleet/protocol-traits.js';
 import type { Measurements } from '../../tasks/study/measured.js';
 import { measureScenario } from '../../tasks/study/measure-scenario.js';
 import { executeRun } from './run-job.js';
@@ -32,6 +34,10 @@ export async function executeMeasure(
     return { verdict: report.verdict, digest: report.digest, values: {}, experiment: figuresOf(report) };
   }
   const scenario = withSettings(loaded, settings);
+  if (loaded.importedFrom !== undefined && nodesOf(scenario).length > nodesOf(loaded).length) {
+    const message = `${target} was imported for ${nodesOf(loaded).length} nodes, so its input says nothing about further ones`;
+    throw new UsageError('study', message, 'to sweep `nodes`, name the input under `trace` or `geography`');
+  }
   // Report only whole percentages, because a message between threads takes as long as dozens of simulation steps.
   let reported = 0;
   const reached = (time: Micros): void => {
@@ -57,11 +63,14 @@ export async function executeLoadTrial(
   return inMacrotask(() => loadTrial(withSettings(loaded, settings), { seed, host }));
 }
 
-/** Returns the names of the parts of one configuration of a study. */
-export async function partNamesOf(
-  { target, settings }: Extract<Job, { kind: 'part-names' }>,
+/** Returns the traits of the protocol, or the names of the parts, of one configuration of a study. */
+export async function inspectConfiguration(
+  job: Extract<Job, { kind: 'protocol-traits' | 'part-names' }>,
   load: LoadScenario,
-): Promise<string[]> {
+): Promise<ProtocolTraits | string[]> {
+  const { target, settings } = job;
+  if (job.kind === 'protocol-traits')
+    return traitsOf(withSettings((await load(target, job.source)) as Scenario, settings));
   const loaded = await load(target);
   return loaded.kind === 'experiment' ? [] : Object.keys(withSettings(loaded, settings).parts ?? {});
 }

@@ -9,8 +9,10 @@ import { SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lin
 export function withTrueScale(report: RunReport, run: ScenarioRun, { scale, limits }: ShortenedScenario): RunReport {
   const service = summarizeService(run, timelineOf(run, { scale }));
   const { until } = run.scenario;
+  const end = Math.min(until, run.result.virtualTime);
+  const unmeasured = scale.trueTime(until) - scale.trueTime(end);
   const shortening =
-    `${formatLongDuration(until)} of ${formatLongDuration(scale.trueTime(until))} were simulated; ` +
+    `${formatLongDuration(end)} of ${formatLongDuration(scale.trueTime(until))} were simulated; ` +
     'only the uptime, its outages and a stop are in true time';
   const mayMissViolations = run.verdict !== 'violation' && scale.trueTime(until) > until;
   const reproduce = `${report.reproduce} --skip-steady`;
@@ -21,6 +23,7 @@ export function withTrueScale(report: RunReport, run: ScenarioRun, { scale, limi
     look: `${reproduce} --html run.html`,
     notes: [
       shortening,
+      ...(unmeasured > 0 ? [`the run ended early, so the last ${formatLongDuration(unmeasured)} are unmeasured`] : []),
       ...(mayMissViolations ? [SERVICE_ADVICE.skippedTime] : []),
       ...(service ? skipLimitTexts(limits, service) : []),
       ...report.notes,

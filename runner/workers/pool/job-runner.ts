@@ -96,8 +96,9 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/planner-job.js')).executePlanner(job, load);
     case 'load-trial':
       return (await import('../jobs/measure-job.js')).executeLoadTrial(job, load, host);
+    case 'protocol-traits':
     case 'part-names':
-      return (await import('../jobs/measure-job.js')).partNamesOf(job, load);
+      return (await import('../jobs/measure-job.js')).inspectConfiguration(job, load);
     case 'program-files':
       return nodeKindOf((await load(job.target)).protocol).files ?? [];
     case 'repros':
@@ -112,11 +113,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/fix-job.js')).executeFixJob(job, load, host);
     case 'counterexample':
       return (await import('../jobs/counterexample-job.js')).executeCounterexample(job, load);
-    case 'cap': {
-      const { capStores, measureCap } = await import('../../../scenarios/index.js');
-      // No host services are passed here. This job runs only built-in protocols, so it does not need hang detection.
-      return measureCap(capStores[job.store]!, job.seeds, onProgress);
-    }
+    case 'cap':
+      return executeCapStore(job, onProgress);
     case 'cap-scenario':
       return (await import('../jobs/cap-job.js')).executeCap(job, load, host);
     case 'zoo':
@@ -154,4 +152,13 @@ async function executeMutation(
   const { executeTrials, listOf, mutableOf } = await import('../../tasks/mutate/mutant-job.js');
   const mutable = await underWatch(() => mutableOf(job.targets));
   return job.kind === 'trials' ? executeTrials(job, mutable, host, progress) : listOf(mutable);
+}
+
+/** This job runs only built-in protocols, so it needs no host services for detecting hangs. */
+async function executeCapStore(
+  { store, seeds }: Extract<RunningJob, { kind: 'cap' }>,
+  onProgress: (done: number) => void,
+): Promise<unknown> {
+  const { capStores, measureCap } = await import('../../../scenarios/index.js');
+  return measureCap(capStores[store]!, seeds, onProgress);
 }

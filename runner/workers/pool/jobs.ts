@@ -32,6 +32,7 @@ import type { TrialStart } from '../../tasks/init/trial-start.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import type { MaelstromOptions } from '../../real/maelstrom/options.js';
 import type { LogFlags } from '../../real/maelstrom/trace-log.js';
+import type { ProtocolTraits } from '../../tasks/study/fleet/protocol-traits.js';
 import type { TimerRule } from '../../tasks/study/mark-timer.js';
 import type { Measurements } from '../../tasks/study/measured.js';
 import type { SeedRules } from '../../../harness/swarm/earlier-rules.js';
@@ -120,6 +121,7 @@ export type Job =
   /** Lists the parts of a scenario. */
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
   | { readonly kind: 'part-names'; readonly target: string; readonly settings: Settings }
+  | { readonly kind: 'protocol-traits'; readonly target: string; readonly source: string; readonly settings: Settings }
   /** Starts an application for `init`. The `excused` modules and executables get substitutes if they are missing. */
   | {
       readonly kind: 'trial-start';
@@ -227,6 +229,8 @@ export type Job =
       readonly timers: readonly TimerRule[];
       /** In microseconds. */
       readonly outageAfter?: number;
+      /** The site of each client. */
+      readonly clientSites?: readonly string[];
       readonly skipsSteady?: boolean;
     }
   /** Checks that a student's file loads. */
@@ -312,6 +316,7 @@ export interface JobResults {
   planner: SeedRules;
   invariants: readonly DoubtedInvariant[];
   'load-trial': LoadTrial;
+  'protocol-traits': ProtocolTraits;
   'part-names': readonly string[];
   'program-files': readonly string[];
   repros: readonly ShrinkOutcome[];

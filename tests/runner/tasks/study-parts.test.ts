@@ -33,7 +33,7 @@ it('sweeps the settings of a part, and reports its figures', async () => {
   expect(many!['app/queueMax']!.mean).toBe(0);
   expect(few!['cache/goodput']).toBeNull();
   expect([...tableCsv(study, summed)][0]).toContain('"db/p99","db/p99 low","db/p99 high"');
-  expect([...runsCsv(study, measured)][2]).toMatch(/,0,[\d.]+,\r\n$/);
+  expect([...runsCsv(study, measured)][2]).toMatch(/"[\da-f]{16}",0,[\d.]+,,/);
 });
 
 it.each([

@@ -46,6 +46,51 @@ it.each([
   expect(serviceWarnings(studyOf(), measured(scenario, options)).map(({ kind }) => kind)).toEqual(kinds);
 });
 
+function meansOf(scenario: Scenario): Record<string, number | undefined> {
+  const [summed] = sumUp(studyOf(), measured(scenario, { skipsSteady: true }));
+  return Object.fromEntries(Object.entries(summed!.estimates).map(([name, estimate]) => [name, estimate?.mean]));
+}
+
+const electionAfter = (timeoutMs: number) => ({
+  options: { electionTimeoutMsMin: timeoutMs, electionTimeoutMsMax: 1.01 * timeoutMs },
+  clients: { count: 1, operations: [{ request: 'read' }], target: 'sticky', think: '500ms' },
+});
+
+it('waits for an election of 100 s', () => {
+  const { options } = electionAfter(100_000);
+  expect(meansOf(store('raft', '1000s', [], { options }))['uptime']).toBeCloseTo(90, 0);
+});
+
+it('gives bounds if a quorum is still silent after the budget of 2,048 s', () => {
+  expect(meansOf(store('raft', '20480s', [], electionAfter(5_000_000)))).toMatchObject({
+    'uptime at least': 0,
+    'uptime at most': expect.closeTo(90, 0),
+  });
+});
+
+it('counts lost state as down, and the time after a violation as unmeasured', () => {
+  const loss = { 'data loss': 100, 'time to loss': expect.closeTo(2_000, -2) };
+  expect(meansOf(store('raft', '100s', allWiped))).toMatchObject({ ...loss, unmeasured: expect.closeTo(95, 0) });
+  const diskless = meansOf(store('viewstamped-replication', '100s', allWiped));
+  expect(diskless).toMatchObject({ ...loss, uptime: expect.closeTo(2, 0) });
+  expect(diskless).not.toHaveProperty('unmeasured');
+});
+
+it('reports each kind of request', () => {
+  const writeAll = store('quorum', '60s', [crash('n1', 30_000, 30_000)], { options: { n: 3, r: 1, w: 3 } });
+  expect(meansOf(writeAll)).toMatchObject({ 'uptime of read': 100, 'uptime of write': expect.closeTo(50, 0) });
+});
+
+it('reports each group, and their mean', () => {
+  expect(meansOf(store('abd', '15s', majorityDown, { nodes: 6, groupSize: 3 }))).toMatchObject({
+    'quorum of group 1': expect.closeTo(60, 0),
+    'quorum of group 2': 100,
+    quorum: expect.closeTo(80, 0),
+    uptime: expect.closeTo(80, -0.5),
+    'uptime of write': expect.closeTo(80, -0.7),
+  });
+});
+
 it('gives a timer the true time, and lets it keep the name of a built-in metric', () => {
   const study = studyOf({ timeUntil: { downtime: { mark: 'became-leader', after: { event: 'crash', node: 'n2' } } } });
   const timers = study.timers.map(({ rule }) => rule);

@@ -1,24 +1,16 @@
 import type { JSX } from 'preact';
-import {
-  acrossOf,
-  AXIS_HEIGHT,
-  FONT,
-  Frame,
-  LEADING,
-  PRINT,
-  RowLabel,
-  rowLabels,
-  stacked,
-  textWidth,
-  WIDTH,
-  XAxis,
-} from './frame.js';
+import { AXIS_HEIGHT, axisScale, XAxis } from './axes.js';
+import { Frame, RowLabel, rowLabels, stacked, WIDTH } from './frame.js';
+import { PRINT } from './pens.js';
+import { FONT, LEADING, textWidth } from './text-layout.js';
 import { valueAxis, valueText } from './value-axis.js';
 
 /** A mean, with its interval unless it comes from a single run. */
 export interface Mean {
   readonly mean: number;
   readonly range?: readonly [low: number, high: number];
+  /** True if only `range` is known. It is drawn as a pale bar, without a dot. */
+  readonly isBound?: boolean;
 }
 
 export interface DotRow {
@@ -41,6 +33,12 @@ export function extentOf(value: Mean | null): number[] {
   return value === null ? [] : [value.mean, ...(value.range ?? [])];
 }
 
+function meanText(value: Mean | null, unit: string): string {
+  if (value === null) return 'no data';
+  const numbers = value.isBound === true ? (value.range ?? []) : [value.mean];
+  return numbers.map((number) => valueText(number, unit)).join('–');
+}
+
 /** Plots one mean and its interval per row, and prints the means at the right. */
 export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps): JSX.Element {
   const { left, lines } = rowLabels(
@@ -51,7 +49,7 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
     lines.map(({ length }) => length * LEADING + 8),
     4,
   );
-  const texts = rows.map(({ value }) => (value === null ? 'no data' : valueText(value.mean, unit)));
+  const texts = rows.map(({ value }) => meanText(value, unit));
   const right = WIDTH - 12 - Math.max(...texts.map((text) => textWidth(text, FONT.small)));
   const box = { left: left + 4, right, top: 4, bottom };
   const axis = valueAxis(
@@ -59,10 +57,10 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
     unit,
     rows.flatMap(({ value, reference }) => extentOf(value).concat(reference ?? [])),
   );
-  const across = acrossOf(axis, box);
+  const across = axisScale(axis, box.left, box.right);
   return (
     <Frame title={axis.says!} height={bottom + AXIS_HEIGHT} note={note}>
-      <XAxis axis={axis} box={box} />
+      <XAxis axis={axis} box={box} width={WIDTH} />
       {rows.map(({ value, reference }, i) => {
         const y = middles[i]!;
         return (
@@ -77,6 +75,13 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
                 stroke-width="0.9"
               />
             )}
+            {value?.isBound === true && value.range !== undefined ? (
+              <path
+                d={`M${across(value.range[0])} ${y}H${across(value.range[1])}`}
+                stroke={PRINT.pale}
+                stroke-width="8"
+              />
+            ) : null}
             {value?.range === undefined ? null : (
               <path
                 d={`M${across(value.range[0])} ${y}m0-4v8m0-4H${across(value.range[1])}m0-4v8`}
@@ -84,7 +89,9 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
                 stroke={PRINT.black}
               />
             )}
-            {value === null ? null : <circle cx={across(value.mean)} cy={y} r="2.8" fill={PRINT.blue} />}
+            {value === null || value.isBound === true ? null : (
+              <circle cx={across(value.mean)} cy={y} r="2.8" fill={PRINT.blue} />
+            )}
             <text x={WIDTH - 2} y={y + 3.5} font-size={FONT.small} text-anchor="end">
               {texts[i]}
             </text>

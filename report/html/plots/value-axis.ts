@@ -1,6 +1,6 @@
 import { US_PER_MS } from '../../../engine/time.js';
-import type { PlotAxis } from '../plots/plot.js';
-import { roundNumbersAround, roundStep } from '../plots/scale.js';
+import type { PlotAxis } from './axes.js';
+import { roundNumbersAround, roundStep } from './scale.js';
 
 /** Values that span more than this factor get a logarithmic axis. */
 const LOG_RATIO = 100;

@@ -1,20 +1,11 @@
 import type { JSX } from 'preact';
 import type { Micros } from '../../../engine/index.js';
-import { timeUnitOf } from '../plots/plot-axes.js';
-import type { Scale } from '../plots/scale.js';
-import {
-  acrossOf,
-  AXIS_HEIGHT,
-  FONT,
-  Frame,
-  LEADING,
-  PRINT,
-  RowLabel,
-  rowLabels,
-  stacked,
-  WIDTH,
-  XAxis,
-} from './frame.js';
+import { timeUnitOf } from './plot-axes.js';
+import type { Scale } from './scale.js';
+import { AXIS_HEIGHT, axisScale, XAxis } from './axes.js';
+import { Frame, RowLabel, rowLabels, stacked, WIDTH } from './frame.js';
+import { PRINT } from './pens.js';
+import { FONT, LEADING } from './text-layout.js';
 
 export interface Period {
   readonly from: Micros;
@@ -24,6 +15,8 @@ export interface Period {
 export interface Lane {
   readonly label: string;
   readonly periods: readonly Period[];
+  /** The periods about which nothing is known. They are hatched. */
+  readonly unmeasured?: readonly Period[];
 }
 
 /** Lanes that show the same thing, such as the times at which each node is down. */
@@ -58,19 +51,21 @@ export function TimelinePlot({ groups, until, note }: TimelinePlotProps): JSX.El
   const box = { left, right: WIDTH - 9, top: bottom + 3, bottom: bottom + 3 };
   const unit = timeUnitOf(until);
   const axis = { from: 0, to: until / unit.us, says: `Time (${unit.name})` };
-  const across = acrossOf(axis, box);
+  const across = axisScale(axis, box.left, box.right);
   const hairlineUs = (until * HAIRLINE) / (box.right - left);
   const isShort = ({ from, to }: Period): boolean => to - from < hairlineUs;
   const x: Scale = (time) => across(time / unit.us);
   const hasShort = rows.some(({ periods }) => periods.some(isShort));
+  const hasUnmeasured = rows.some(({ unmeasured = [] }) => unmeasured.length > 0);
+  const notes = [
+    note,
+    hasShort && 'Ticks are periods too short to draw to scale.',
+    hasUnmeasured && 'Hatched time is unmeasured.',
+  ];
   return (
-    <Frame
-      title="Timeline of service"
-      height={box.bottom + AXIS_HEIGHT}
-      note={hasShort ? `${note} Ticks are periods too short to draw to scale.` : note}
-    >
-      <XAxis axis={axis} box={box} />
-      {rows.map(({ periods, group, isFirst }, i) => {
+    <Frame title="Timeline of service" height={box.bottom + AXIS_HEIGHT} note={notes.filter(Boolean).join(' ')}>
+      <XAxis axis={axis} box={box} width={WIDTH} />
+      {rows.map(({ periods, unmeasured = [], group, isFirst }, i) => {
         const y = middles[i]! + above[i]! / 2;
         const [top, base] = [y - BAR_HEIGHT / 2, y + BAR_HEIGHT / 2];
         const bars = periods
@@ -89,9 +84,26 @@ export function TimelinePlot({ groups, until, note }: TimelinePlotProps): JSX.El
             <rect x={left} y={top} width={box.right - left} height={BAR_HEIGHT} fill="#eeeeee" />
             {bars.length === 0 ? null : <path d={bars.join('')} fill={colour} />}
             {ticks.size === 0 ? null : <path d={[...ticks].join('')} stroke={colour} stroke-width={HAIRLINE} />}
+            {unmeasured.map(({ from, to }) => (
+              <Hatching left={x(from)} right={x(to)} top={top} />
+            ))}
           </>
         );
       })}
     </Frame>
+  );
+}
+
+const HATCH_WIDTH = 4;
+
+function Hatching({ left, right, top }: Readonly<Record<'left' | 'right' | 'top', number>>): JSX.Element {
+  const strokes = `l${HATCH_WIDTH} ${-BAR_HEIGHT}m0 ${BAR_HEIGHT}`.repeat(Math.floor((right - left) / HATCH_WIDTH));
+  return (
+    <path
+      d={`M${left} ${top}H${right}v${BAR_HEIGHT}H${left}zm0 ${BAR_HEIGHT}${strokes}`}
+      fill="#ffffff"
+      stroke={PRINT.orange}
+      stroke-width={HAIRLINE}
+    />
   );
 }

@@ -1,0 +1,42 @@
+import { HistoryError } from '../../checkers/index.js';
+import { Simulation, type Observer } from '../../engine/index.js';
+import { withFields } from '../../engine/run-result.js';
+import { checksOf } from '../check/checks.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
+import { finalReadsOf } from '../run/final-reads.js';
+import { inapplicableCheckError, judge, runScenario, simulationConfig } from '../run/run.js';
+import type { RunOptions, ScenarioRun } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import { hasRegisterWorkload } from './register-workload.js';
+import { operationIn } from './requests.js';
+import { ROLLING_LEVELS, RollingHistory } from './rolling-history.js';
+
+/**
+ * Like `runScenario`, but discards the operations that have been checked, if the scenario's checks allow it. The result
+ * may thus have only a part of the history, and the caller measures through `observer`.
+ */
+export function runLong(scenario: Scenario, options: RunOptions): ScenarioRun {
+  if (!canDiscardOperations(scenario)) return runScenario(scenario, options);
+  const rolling = new RollingHistory(historyCheckOf(scenario));
+  const observer: Observer = (event) => {
+    const operation = operationIn(event);
+    if (operation !== undefined) rolling.note(operation.event);
+    return options.observer?.(event);
+  };
+  try {
+    const result = new Simulation({ ...simulationConfig(scenario, options), history: 'measured', observer }).run();
+    return judge(scenario, options, withFields(result, { history: rolling.history }));
+  } catch (error) {
+    throw error instanceof HistoryError ? inapplicableCheckError(scenario, error) : error;
+  }
+}
+
+function canDiscardOperations(scenario: Scenario): boolean {
+  if (scenario.history === 'measured' || scenario.strict !== undefined || finalReadsOf(scenario) !== undefined)
+    return false;
+  const check = historyCheckOf(scenario);
+  const hasOtherChecks = checksOf(scenario).length > (check === undefined ? 0 : 1);
+  if (hasOtherChecks) return false;
+  if (check === undefined) return true;
+  return ROLLING_LEVELS.includes(check.name) && check.isOnline !== true && hasRegisterWorkload(scenario);
+}

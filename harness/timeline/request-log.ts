@@ -1,0 +1,57 @@
+import type { HistoryEvent, Micros } from '../../engine/index.js';
+import { RequestTally } from './request-tally.js';
+import { requestsOf } from './requests.js';
+import { defaultOutageAfter, joinSilences, silencesOf } from './silences.js';
+import type { TimeScale } from './time-scale.js';
+import { Timeline, type CondensedPeriod } from './timeline.js';
+
+const EVENTS_MAX = 50_000;
+
+/**
+ * Builds the timeline of a run from its operations as they happen. It condenses them in batches, so its memory grows
+ * only with the outages. In a run with several batches, the first one determines the default `outageAfter`.
+ */
+export class RequestLog {
+  private events: HistoryEvent[] = [];
+  private count = 0;
+  private readonly open = new Map<HistoryEvent['process'], HistoryEvent>();
+  private readonly tally = new RequestTally();
+  private earlier: Omit<CondensedPeriod, 'requests'> | undefined;
+
+  constructor(
+    private readonly scale: TimeScale,
+    private outageAfter: Micros | undefined,
+    private readonly eventsMax = EVENTS_MAX,
+  ) {}
+
+  note(event: HistoryEvent): void {
+    this.events.push(event);
+    if (event.type === 'invoke') this.open.set(event.process, event);
+    else this.open.delete(event.process);
+    if (++this.count % this.eventsMax === 0) this.condense(event.time);
+  }
+
+  /** @param until the end of the run */
+  timeline(until: Micros): Timeline {
+    const earlier = this.earlier && { ...this.earlier, requests: this.tally.requests };
+    return new Timeline(requestsOf(this.events, until), { scale: this.scale, outageAfter: this.outageAfter, earlier });
+  }
+
+  private condense(now: Micros): void {
+    const { earlier, scale } = this;
+    const requests = requestsOf(this.events, now).map((request) => ({
+      ...request,
+      weight: scale.weightOfRequest(request),
+    }));
+    if (requests.some(({ isServed }) => isServed)) this.outageAfter ??= defaultOutageAfter(requests);
+    for (const request of requests) if (request.hasEnded) this.tally.add(request);
+    const all = joinSilences(earlier?.silences ?? [], silencesOf(requests, { from: earlier?.to ?? 0, to: now }));
+    const longest = all.reduce((most, silence) => (silence.waited > most.waited ? silence : most));
+    const { outageAfter = 0 } = this;
+    const silences = all.filter(
+      (silence) => silence.to - silence.from > outageAfter || silence === longest || !silence.hasEnded,
+    );
+    this.earlier = { from: earlier?.from ?? requests[0]!.from, to: now, silences };
+    this.events = [...this.open.values()];
+  }
+}

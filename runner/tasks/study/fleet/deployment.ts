@@ -1,0 +1,118 @@
+import { definedFields } from '../../../../collections/maps.js';
+import { UsageError } from '../../../../engine/errors.js';
+import { seededStream } from '../../../../engine/random/single-draw.js';
+import { US_PER_SECOND } from '../../../../engine/time.js';
+import { fleetOf, type Fleet, type Machine } from '../../../../failure-logs/fleet/fleet.js';
+import { MachinePicker } from '../../../../failure-logs/fleet/machine-picker.js';
+import { Membership, type Member } from '../../../../failure-logs/fleet/membership.js';
+import type { FailureRecord } from '../../../../failure-logs/record.js';
+import { DEFAULT_COUNT, relive, unusedReplayOptions, type Relive } from '../../../../failure-logs/trace-scenario.js';
+import { grouped, many } from '../../../../report/text/layout.js';
+import { Geography } from './geography.js';
+import type { StudyInputs } from './study-inputs.js';
+import { replacementOf, type FleetPlan } from './trace-plan.js';
+
+/** A fleet with the rules by which one configuration places its nodes on it. */
+export interface Deployment {
+  readonly plan: FleetPlan;
+  readonly fleet: Fleet;
+  readonly options: Relive;
+  readonly nodes: number;
+  readonly groupSize: number;
+  readonly geography: Geography | undefined;
+  /** Names the way in which the machines are chosen. */
+  readonly description: string;
+  /** Notes on the outages of fixed machines that are omitted or changed. */
+  readonly remarks: readonly string[];
+  /** Returns the members of a placement. They depend only on its number, which is also the seed that simulates it. */
+  membersOf(placement: number): readonly Member[];
+}
+
+/** @throws UsageError if an input cannot be read, or the trace lacks the machines or the zones that the plan needs */
+export async function deploymentOf(plan: FleetPlan, inputs: StudyInputs): Promise<Deployment> {
+  const { trace, placement } = plan;
+  const { policy = 'most-failures', over = trace.zone } = placement ?? {};
+  const record = await inputs.record(trace);
+  const domains = policy === 'spread' ? (await inputs.record({ ...trace, zone: over })).zones : undefined;
+  const options = replayOptions(trace);
+  const fleet = fleetOf(record, options);
+  const nodes = options.nodes?.length ?? options.count ?? Math.min(DEFAULT_COUNT, fleet.machines.length);
+  const fixed = policy === 'most-failures' ? fixedMachines(record, fleet, options, plan) : undefined;
+  checkFleet(plan, fleet, nodes);
+  for (const note of unusedReplayOptions(record, options)) inputs.notes.add(note);
+  const replacement = replacementOf(plan);
+  const groupSize = Math.min(nodes, plan.groupSize ?? nodes);
+  const candidates = fixed === undefined || replacement !== undefined ? fleet.machines : fixed.machines;
+  return {
+    plan,
+    fleet,
+    options,
+    nodes,
+    groupSize,
+    geography: plan.geography && new Geography(plan.geography, await inputs.latencies(plan.geography), candidates),
+    description: describePlacement(plan, fleet, nodes, domains),
+    remarks: fixed?.remarks ?? [],
+    membersOf(number) {
+      const picker = new MachinePicker(fleet.machines, domains, seededStream(String(number), 'placement', ''));
+      return new Membership(fleet, fixed?.machines ?? picker.place(nodes, groupSize), picker).follow(replacement);
+    },
+  };
+}
+
+/** Returns the zone that an outage of this member isolates with `means: zone`. */
+export function zoneOf({ geography }: Deployment, member: Member): string | undefined {
+  return geography?.siteOf(member) ?? member.machine.zone;
+}
+
+function replayOptions(trace: FleetPlan['trace']): Relive {
+  const { nodes, from = 0, for: length } = trace;
+  return {
+    ...definedFields(trace, ['means', 'partial', 'fill', 'slowness']),
+    ...(nodes !== undefined && (typeof nodes === 'number' ? { count: nodes } : { nodes })),
+    ...(length !== undefined && { length: length / US_PER_SECOND }),
+    from: from / US_PER_SECOND,
+    speed: 1,
+  };
+}
+
+/** Returns the machines that `import` would choose. */
+function fixedMachines(
+  record: FailureRecord,
+  fleet: Fleet,
+  options: Relive,
+  { geography }: FleetPlan,
+): { readonly machines: readonly Machine[]; readonly remarks: readonly string[] } {
+  // With a geography, the sites are the zones, so the trace needs none.
+  const { nodes, remarks } = relive(record, geography === undefined ? options : { ...options, means: 'crash' });
+  const isFilled = fleet.machines.length > record.nodes.length;
+  const named = nodes.flatMap(([, recorded]) => fleet.machines.find(({ name }) => name === recorded) ?? []);
+  return { machines: isFilled ? fleet.machines : named, remarks };
+}
+
+function checkFleet(plan: FleetPlan, { machines }: Fleet, nodes: number): void {
+  const { trace, geography } = plan;
+  const spares = replacementOf(plan) === undefined ? 0 : 1;
+  if (machines.length < nodes + spares)
+    throw new UsageError(
+      'study',
+      `${trace.file[0]} has ${many(machines.length, 'machine')}, but the study needs ${nodes} nodes${spares > 0 ? ' and a spare' : ''}`,
+      'use fewer nodes, or state the number of machines in trace.fleetSize if the others never failed',
+    );
+  if (trace.means === 'zone' && geography === undefined && machines.every(({ zone }) => zone === undefined))
+    throw new UsageError('study', 'with `means: zone`, the machines need zones', 'name their column in trace.zone');
+}
+
+function describePlacement(
+  { trace, placement }: FleetPlan,
+  { machines }: Fleet,
+  nodes: number,
+  domains: ReadonlyMap<string, string> | undefined,
+): string {
+  const all = `${grouped(machines.length)} machines`;
+  if (Array.isArray(trace.nodes)) return 'the listed machines';
+  if (domains !== undefined)
+    return `spread over ${many(new Set(domains.values()).size, 'value')} of ${placement?.over ?? trace.zone}, among ${all}`;
+  if (placement?.policy === 'random') return `random, among ${all}`;
+  if (nodes === machines.length) return 'all machines of the trace';
+  return `most-failures, those of ${all} that failed most often (for a typical group, set \`placement: random\`)`;
+}

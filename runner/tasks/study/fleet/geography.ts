@@ -1,0 +1,71 @@
+import { groupBy } from '../../../../collections/maps.js';
+import type { LinkException } from '../../../../engine/config.js';
+import { UsageError, type Micros } from '../../../../engine/index.js';
+import type { Machine } from '../../../../failure-logs/fleet/fleet.js';
+import type { Member } from '../../../../failure-logs/fleet/membership.js';
+import { siteLatency, type Latencies } from '../../../../failure-logs/latency/latencies.js';
+import { WITHIN_REGION } from '../../../../harness/schema/regions.js';
+import type { FleetPlan } from './trace-plan.js';
+
+/** A node or a client of a scenario, with its site. */
+export interface Located {
+  readonly name: string;
+  readonly site: string;
+}
+
+/** The sites of a study's nodes and clients, and the latencies between them. */
+export class Geography {
+  readonly clientSites: readonly string[];
+  /** The longest one-way latency to or from a node. */
+  readonly latencyMax: Micros;
+
+  /**
+   * @param candidates the machines that may become members
+   * @throws UsageError if a site is unknown, or a needed pair of sites was not measured
+   */
+  constructor(
+    private readonly plan: NonNullable<FleetPlan['geography']>,
+    private readonly latencies: Latencies,
+    candidates: readonly Machine[],
+  ) {
+    const nodeSites = [...new Set(plan.nodes ?? candidates.map((machine) => this.siteOfMachine(machine)))];
+    this.clientSites = plan.clients ?? nodeSites;
+    const pairs = [...nodeSites, ...this.clientSites].flatMap((from) =>
+      nodeSites.map((to) => siteLatency(latencies, from, to)),
+    );
+    this.latencyMax = pairs.reduce((most, { uniform }) => Math.max(most, uniform[1]), 0);
+  }
+
+  siteOf({ machine, position }: Member): string {
+    const { nodes } = this.plan;
+    return nodes?.[position % nodes.length] ?? this.siteOfMachine(machine);
+  }
+
+  /** Returns one rule for each pair of sites between which messages travel. */
+  links(nodes: readonly Located[], clients: readonly Located[]): LinkException[] {
+    const sites = [...groupBy([...nodes, ...clients], ({ site }) => site)];
+    const names = (located: readonly Located[]): string[] => located.map(({ name }) => name);
+    return sites.flatMap(([from, senders]) =>
+      sites.flatMap(([to, receivers]) => {
+        if (!nodes.some(({ site }) => site === from || site === to)) return [];
+        const latency = siteLatency(this.latencies, from, to);
+        // Most tables have zeros on the diagonal, but no message is instantaneous.
+        return {
+          from: names(senders),
+          to: names(receivers),
+          latency: latency.uniform[1] === 0 ? WITHIN_REGION : latency,
+        };
+      }),
+    );
+  }
+
+  private siteOfMachine({ name, zone }: Machine): string {
+    const site = zone ?? name;
+    if (this.latencies.places.includes(site)) return site;
+    throw new UsageError(
+      'study',
+      `geography: ${this.plan.file} has no site ${JSON.stringify(site)} for the machine ${name}`,
+      "list the nodes' sites in geography.nodes, or name the trace's column of sites in trace.zone",
+    );
+  }
+}

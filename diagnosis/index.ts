@@ -1,6 +1,5 @@
 // Repros: a failure saved as a single file.
-export { makeRepro, readRepro, type Repro } from './repro/repro.js';
-export type { ReproOrigin } from './repro/origin.js';
+export { makeRepro, readRepro, type Repro, type ReproOrigin } from './repro/repro.js';
 export { runRepro } from './repro/run-repro.js';
 
 // Shrinking and explaining failures.

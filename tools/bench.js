@@ -21,6 +21,7 @@ const BENCHMARKS = {
   strategies: { measures: 'the time that each search strategy needs to find each bug' },
   planners: { measures: 'the bugs that each planner finds in the same CPU time' },
   explanations: { measures: 'how often the report of a failure shows the faulty step and line' },
+  fixes: { measures: 'how often replay rejects an edit that fixes nothing, and accepts a true fix' },
   matrix: { measures: 'the false ✓ for broken systems, in each way of testing them' },
   campaigns: { measures: 'the cost of an event in a fuzzing campaign' },
   floor: { measures: "a call of Raft's handlers, beside a minimal engine and simjs" },

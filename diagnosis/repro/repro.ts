@@ -5,7 +5,6 @@ import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
 import type { ChoiceOverride, DEFAULT } from '../../engine/random/choice-override.js';
-import type { ReproOrigin } from './origin.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the
@@ -45,6 +44,18 @@ export interface Repro extends Added {
   readonly digest?: string;
   /** The search that found the failure. `replay` repeats it to confirm a fix. */
   readonly origin?: ReproOrigin;
+}
+
+/** The search that found a repro's failure. It does not affect the repro's run. */
+export interface ReproOrigin {
+  /** The seed of the campaign. Shrinking may give the repro's own run another seed. */
+  readonly seed: string;
+  /** The search strategy of that seed. */
+  readonly strategy?: string;
+  /** The number of seeds that the campaign had run, including this one. */
+  readonly runs?: number;
+  /** Set if the run is this variation of an earlier repro, so that the seed does not repeat it. */
+  readonly variation?: number;
 }
 
 /** The details of a failed run that a repro records. */

@@ -1,6 +1,6 @@
 import { definedFields } from '../../collections/maps.js';
-import { originOf, type ReproOrigin } from '../../diagnosis/repro/origin.js';
-import type { Repro } from '../../diagnosis/repro/repro.js';
+import { originOf } from '../../diagnosis/repro/origin.js';
+import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { UsageError, type NotChecked } from '../../engine/index.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import { isAboutService } from '../../harness/check/progress.js';

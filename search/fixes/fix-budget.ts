@@ -1,4 +1,4 @@
-import type { ReproOrigin } from '../../diagnosis/repro/origin.js';
+import type { ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { seedIndex } from '../fuzz/seed-index.js';
 
 /** The things that a scenario's seeds run. `experiments` are those of `model: self`. */

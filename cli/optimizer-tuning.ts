@@ -35,7 +35,7 @@ const PHASE_BY_JOB: Readonly<Partial<Record<Job['kind'], Phase>>> = {
   run: 'starting',
   replay: 'starting',
   seeds: 'searching',
-  variation: 'shrinking',
+  'fix-plan': 'shrinking',
   repros: 'shrinking',
   'write-out': 'shrinking',
   chain: 'shrinking',
@@ -50,6 +50,8 @@ const PHASE_BY_JOB: Readonly<Partial<Record<Job['kind'], Phase>>> = {
  */
 export class OptimizerTuning implements JobObserver {
   private phase: Phase | undefined;
+  /** The search that confirms a fix takes seconds, so its seeds would not repay the flags of a campaign. */
+  private isPhaseFinal = false;
   /** A user who passes flags to Node keeps control of them. */
   private readonly flags = process.execArgv.length === 0 ? FLAGS_BY_NODE[parseInt(process.versions.node)] : undefined;
 
@@ -64,10 +66,11 @@ export class OptimizerTuning implements JobObserver {
 
   started(job: Job): void {
     if (this.phase !== undefined) this.enter(PHASE_BY_JOB[job.kind] === 'shrinking' ? 'shrinking' : 'searching');
+    if (job.kind === 'fix-plan') this.isPhaseFinal = true;
   }
 
   private enter(phase: Phase): void {
-    if (phase === this.phase) return;
+    if (phase === this.phase || this.isPhaseFinal) return;
     this.phase = phase;
     for (const flag of this.flags?.[phase] ?? []) setFlagsFromString(flag);
   }

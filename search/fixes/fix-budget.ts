@@ -17,8 +17,8 @@ interface Costs {
  */
 const COSTS: Readonly<Record<RunKind, Costs>> = {
   handlers: { run: 200, event: 1, variationsMax: 200 },
-  programs: { run: 800, event: 10, variationsMax: 80 },
-  experiments: { run: 20_000, event: 10, variationsMax: 0 },
+  programs: { run: 800, event: 16, variationsMax: 80 },
+  experiments: { run: 20_000, event: 16, variationsMax: 0 },
 };
 
 const VARIATIONS_WORK_MAX = 80_000;

@@ -20,6 +20,7 @@ const NEED_A_BROWSER = [
   'tests/visualizer/stage-controls.test.ts',
   'tests/visualizer/stage-page.test.ts',
   'tests/visualizer/teaching-page.test.ts',
+  'tests/visualizer/two-stores-page.test.ts',
 ];
 
 /** Each of these takes more than about two seconds. */
@@ -315,6 +316,7 @@ const LONG_RUNNING = [
   'tests/types/package-names.test.ts',
   'tests/types/protocol-shape.test.ts',
   'tests/visualizer/endings/endings.test.ts',
+  'tests/visualizer/partition-geometry.test.ts',
   'tests/visualizer/scene-layout.test.ts',
 ];
 

@@ -5,6 +5,7 @@ import type { MessageLeg } from '../../report/model/messages.js';
 import { nodeTimeout } from '../../report/model/node-summary.js';
 import type { PageAction } from '../../report/model/page-action.js';
 import type { RunModel } from '../../report/model/run-model.js';
+import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import type { ViewContext } from '../app/view-context.js';
 import { isTwin } from '../../engine/byzantine/twin-names.js';
 import { groupOf } from '../../report/model/protocol-views.js';
@@ -48,8 +49,9 @@ export function nodeActions(view: ViewContext, node: string): readonly ManualAct
 
 /** Returns the action that cuts a node off, together with the clients that stay with it. */
 export function isolation({ model, sideBySide }: ViewContext, node: string): PageAction {
-  if (sideBySide === undefined) return { do: 'partition', shape: { isolate: node } };
-  const isolated = [node, ...model.clients.filter((client) => sideBySide.homes[client] === node)];
+  const homes = (sideBySide ?? storePairOf(model.record.header))?.homes;
+  if (homes === undefined) return { do: 'partition', shape: { isolate: node } };
+  const isolated = [node, ...model.clients.filter((client) => homes[client] === node)];
   const others = [...model.nodes, ...model.clients].filter((name) => !isolated.includes(name));
   return { do: 'partition', shape: { groups: [isolated, others] } };
 }

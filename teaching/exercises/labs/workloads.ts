@@ -14,9 +14,9 @@ const onKey = <T extends { readonly args: object }>(key: string, operation: T): 
   args: { ...operation.args, key },
 });
 /** An answer may treat each kind of update differently. These have a key of their own, so they disturb no toggle. */
-export const otherUpdates = [onKey('other', write), onKey('other', append), onKey('other', read)];
+export const otherUpdates = [onKey('v', write), onKey('v', append), onKey('v', read)];
 /** Every kind of update. The compare-and-set always succeeds, so only its executions matter, and not its result. */
-export const everyUpdate = [append, read, ...otherUpdates, onKey('empty', cas(null, null))];
+export const everyUpdate = [append, read, ...otherUpdates, onKey('u', cas(null, null))];
 
 export const linearizable = { consistency: 'linearizable', model: 'kv' } as const;
 /** Unlike `availability`, this accepts a compare-and-set that returns false. */

@@ -9,6 +9,8 @@ const FLIGHT_SECONDS = 0.5;
 const FOLLOWED_FLIGHTS = 7;
 /** The rest of a wait passes at this multiple of the usual rate. */
 const FAST_FORWARD = 10;
+/** Playback pauses this long after the last caption, so that the user's next action gets a caption of its own. */
+const REST_AFTER_US = 1_000;
 
 /**
  * Sets the speed of two runs on one clock. It waits at each caption, and pauses at the last one, so that the rest of
@@ -31,6 +33,11 @@ export class PairPacer implements Pacer {
     this.secondsToRead -= seconds;
     if (this.secondsToRead > 0 || this.isHeld()) return now;
     const next = captions.find(({ time }) => time > now);
+    const restUs = captions.at(-1)!.time + REST_AFTER_US;
+    if (next === undefined && now < restUs && player.stopsAt.peek() === null) {
+      player.playing.value = false;
+      return restUs;
+    }
     const approach = (next?.time ?? Infinity) - flightUs;
     const followsRequest = captions.some(
       ({ time, kind }) => kind === 'client' && time <= now && now < time + FOLLOWED_FLIGHTS * flightUs,
@@ -39,8 +46,8 @@ export class PairPacer implements Pacer {
     const stepUs = (seconds * flightUs) / FLIGHT_SECONDS;
     if (isIdle) return Math.min(approach, now + FAST_FORWARD * stepUs);
     if (next === undefined || now + stepUs < next.time) return now + stepUs;
-    this.secondsToRead = next.kind === 'client' ? 0 : readingSeconds(next);
-    if (next === captions.at(-1) && player.stopsAt.peek() === null) player.playing.value = false;
+    const needsPause = next.kind !== 'client' && next !== captions.at(-1);
+    this.secondsToRead = needsPause ? readingSeconds(next) : 0;
     return next.time;
   }
 }

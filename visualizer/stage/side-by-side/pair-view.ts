@@ -8,7 +8,7 @@ import { createView } from '../../app/create-view.js';
 import type { SideBySide, ViewContext } from '../../app/view-context.js';
 import type { LiveRun } from '../../interactive/live-run.js';
 import { otherRepro, type PairedRun } from '../../live/paired-run.js';
-import { isHeld } from '../../playback/keep-playing.js';
+import { clearSelection, isHeld } from '../../playback/keep-playing.js';
 import { loadProtocolViews } from '../../source/protocol-views.js';
 import { PairPacer } from './pair-pacer.js';
 
@@ -56,6 +56,7 @@ export function shareClock({ main, other, captions }: PairView): () => void {
   player.ownPacer.value = () => new PairPacer(model, player, captions, () => isHeld(other));
   return effect(() => {
     const now = player.now.value;
+    if (player.playing.value && !other.player.playing.peek()) clearSelection(other);
     other.player.playing.value = player.playing.value;
     untracked(() => other.player.seek(now));
   });

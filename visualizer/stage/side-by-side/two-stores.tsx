@@ -2,8 +2,9 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { StorePair } from '../../../scenarios/cap/store-pair.js';
 import { Alert } from '../../app/controls.js';
-import { useRun } from '../../app/view-context.js';
+import { useRun, type ViewContext } from '../../app/view-context.js';
 import type { LiveRun } from '../../interactive/live-run.js';
+import { clearSelection } from '../../playback/keep-playing.js';
 import { CaptionText } from '../stage-caption.js';
 import { PairTools, QuorumOptions } from './pair-controls.js';
 import { loadPairView, shareClock, type PairView } from './pair-view.js';
@@ -31,9 +32,20 @@ export function TwoStores(props: {
       view.player.ownPacer.value = null;
     };
   }, [view]);
-  useLayoutEffect(() => (loaded === null || loaded instanceof Error ? undefined : shareClock(loaded)), [loaded]);
+  const stores = loaded instanceof Error ? null : loaded;
+  useLayoutEffect(() => (stores === null ? undefined : shareClock(stores)), [stores]);
+  useLayoutEffect(() => (stores === null ? undefined : deselectOnEscape(stores.other)), [stores]);
   if (loaded instanceof Error) return <Alert text={`${pair.other} cannot repeat this run: ${loaded.message}`} />;
   return loaded && <PairPicture view={loaded} isAsking={isAsking} />;
+}
+
+/** The page's keyboard shortcuts reach only the main store. */
+function deselectOnEscape(other: ViewContext): () => void {
+  const listener = ({ key }: KeyboardEvent): void => {
+    if (key === 'Escape') clearSelection(other);
+  };
+  addEventListener('keydown', listener);
+  return () => removeEventListener('keydown', listener);
 }
 
 export function PairPicture({ view, isAsking }: { readonly view: PairView; readonly isAsking: boolean }): JSX.Element {

@@ -81,7 +81,7 @@ function takeaway(sites: readonly SiteProgress[], coordinator: SiteProgress | un
   if (uncertain.length > 0) {
     const waiting = `${listed(uncertain)} voted Yes, and may neither commit nor abort alone`;
     return coordinator.isDown
-      ? `${waiting}. The coordinator ${coordinator.id} is down, which blocks them unless a peer knows the decision`
+      ? `${waiting}. The coordinator ${coordinator.id} is down, which blocks them until they hear the decision`
       : `${waiting}. The decision belongs to the coordinator ${coordinator.id}`;
   }
   if (coordinator.waitsFor.length === 0) return 'No running node is waiting for a vote or a decision';

@@ -2,6 +2,7 @@ import { makeProgram } from '../../cli/main.js';
 import { WorkerPool } from '../../runner/workers/pool/pool.js';
 import { terminalOf } from '../../cli/terminal.js';
 import { withSettings } from '../../harness/index.js';
+import { CAP_LESSON } from '../../runner/input/files/page-for.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';
 
@@ -49,7 +50,8 @@ export async function problemWith({ words, named }: ShownCommand): Promise<strin
   for (const command of program.commands) {
     command.action((target: unknown, flags: Flags) => {
       const runs = ['run', 'fuzz', 'verify', 'open'].includes(command.name());
-      if (runs && typeof target === 'string') complaint = wrongName(target, flags);
+      const isLesson = command.name() === 'open' && target === CAP_LESSON;
+      if (runs && !isLesson && typeof target === 'string') complaint = wrongName(target, flags);
     });
   }
   try {

@@ -8,6 +8,7 @@ import { taskProgress, type TaskProgress } from '../../teaching/reader/task-prog
 import { RichText } from '../app/rich-text.js';
 import { useRun } from '../app/view-context.js';
 import { placeOfEvent } from '../interactive/manual-actions.js';
+import { goTo } from '../playback/go-to.js';
 import { autoplay } from '../playback/keep-playing.js';
 import { revealInLesson } from './reveal-in-lesson.js';
 
@@ -66,16 +67,31 @@ export function TaskBox({ task, until }: { readonly task: Task } & Pick<LessonSt
         <strong>{isDone ? '✓ Done.' : 'Try it:'}</strong> {isDone ? null : <RichText words={says} />}
       </p>
       <p role="status">{isDone ? <RichText words={done} /> : FEEDBACK[progress.state] || null}</p>
-      {isPending ? (
-        <button type="button" disabled={player.playing.value} onClick={() => player.togglePlay()}>
-          ▶ watch
-        </button>
-      ) : null}
+      {isPending ? <WatchButtons outcomeAt={outcomeAt} /> : null}
       {progress.state === 'done' || solution.length === 0 || live === null ? null : (
         <button type="button" onClick={showSolution}>
           show solution
         </button>
       )}
+    </div>
+  );
+}
+
+function WatchButtons({ outcomeAt }: { readonly outcomeAt: number }): JSX.Element {
+  const view = useRun();
+  const { player } = view;
+  const skip = (): void => {
+    player.stopsAt.value = null;
+    goTo(view, outcomeAt);
+  };
+  return (
+    <div>
+      <button type="button" disabled={player.playing.value} onClick={() => player.togglePlay()}>
+        ▶ watch
+      </button>{' '}
+      <button type="button" onClick={skip}>
+        skip to the outcome
+      </button>
     </div>
   );
 }

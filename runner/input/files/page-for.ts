@@ -17,7 +17,8 @@ export interface PageOptions {
   readonly onNote?: (note: string) => void;
 }
 
-const CAP_LESSON = 'cap';
+/** The built-in lesson that `open` accepts by its name. */
+export const CAP_LESSON = 'cap';
 const TRACES = new Set(['.jsonl', '.json', '.trace']);
 
 /**

@@ -4,7 +4,7 @@ import { HEAL, intervene, isPartitioned } from '../../interactive/manual-actions
 import { EngineStatus } from '../../interactive/manual-controls.js';
 import { portableRepro } from '../../live/paired-run.js';
 import { autoplay } from '../../playback/keep-playing.js';
-import { quorumTitle, type PairView } from './pair-view.js';
+import { quorumTitle, unusedValue, type PairView } from './pair-view.js';
 
 /** The buttons that act on both stores: each client's requests, and the partition between the sites. */
 export function PairTools({ pair, main }: PairView): JSX.Element | null {
@@ -16,8 +16,7 @@ export function PairTools({ pair, main }: PairView): JSX.Element | null {
     intervene(main, action);
     autoplay(main);
   };
-  // A new value shows which write a read has seen.
-  const value = 1 + Math.max(0, ...model.operations.map(({ asked }) => (typeof asked === 'number' ? asked : 0)));
+  const value = unusedValue(main);
   const [first, ...others] = Object.keys(homes).map((client) => (
     <span key={client}>
       <button type="button" onClick={() => act({ do: 'request', client, request: 'write', args: { key, value } })}>

@@ -8,6 +8,7 @@ import { createView } from '../../app/create-view.js';
 import type { SideBySide, ViewContext } from '../../app/view-context.js';
 import type { LiveRun } from '../../interactive/live-run.js';
 import { otherRepro, type PairedRun } from '../../live/paired-run.js';
+import type { DeclaredRequest } from '../../live/run-setup.js';
 import { clearSelection, isHeld } from '../../playback/keep-playing.js';
 import { loadProtocolViews } from '../../source/protocol-views.js';
 import { PairPacer } from './pair-pacer.js';
@@ -23,14 +24,11 @@ export interface PairView {
   readonly captions: readonly TimedCaption[];
 }
 
-/** The requests that both stores accept. */
-const SHARED_REQUESTS = ['read', 'write'];
-
 /** Runs the other store with the actions of the branch that `live` shows, and combines it with a view of that branch. */
 export async function loadPairView(view: ViewContext, live: LiveRun, pair: StorePair): Promise<PairView> {
   const { record, options } = await live.pairedRun(JSON.stringify(otherRepro(view.model.record, pair)));
   await loadProtocolViews(record);
-  const shared = view.live && sharedControls(view.live, view);
+  const shared = view.live && sharedControls(view.live, view, pair);
   const storeView = (title: string, own: ViewContext): StoreView => ({
     ...own,
     title,
@@ -50,6 +48,11 @@ export function quorumTitle(options: PairedRun['options']): string {
   return options['sloppy'] === true ? 'Sloppy quorum' : 'Strict quorum';
 }
 
+/** Returns a value that the run never writes, so that a read shows which write it has seen. */
+export function unusedValue({ model }: ViewContext): number {
+  return 1 + Math.max(0, ...model.operations.map(({ asked }) => (typeof asked === 'number' ? asked : 0)));
+}
+
 /** Makes the main store's player drive both stores, until the returned function is called. */
 export function shareClock({ main, other, captions }: PairView): () => void {
   const { model, player } = main;
@@ -63,11 +66,14 @@ export function shareClock({ main, other, captions }: PairView): () => void {
 }
 
 /** An action in either scene changes the main run at the current time, and the other run is derived from that. */
-function sharedControls(live: LiveRun, { player }: ViewContext): LiveRun {
-  const setup = computed(() => {
-    const all = live.setup.value;
-    return all && { ...all, requests: all.requests.filter(({ name }) => SHARED_REQUESTS.includes(name)) };
-  });
+function sharedControls(live: LiveRun, view: ViewContext, { key }: StorePair): LiveRun {
+  const { player } = view;
+  // The request form offers only what both stores accept.
+  const requests: DeclaredRequest[] = [
+    { name: 'read', kinds: { key: 'string' }, usual: { key } },
+    { name: 'write', kinds: { key: 'string', value: 'number' }, usual: { key, value: unusedValue(view) } },
+  ];
+  const setup = computed(() => live.setup.value && { ...live.setup.value, requests });
   return { ...live, setup, change: (_, actions) => live.change({ time: Math.floor(player.now.peek()) }, actions) };
 }
 

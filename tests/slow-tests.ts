@@ -135,6 +135,7 @@ const LONG_RUNNING = [
   'tests/engine/laws.test.ts',
   'tests/engine/nodes/invariant-changes.test.ts',
   'tests/engine/reworded-violations.test.ts',
+  'tests/failure-logs/censored-fit.test.ts',
   'tests/failure-logs/fit.test.ts',
   'tests/failure-logs/tables.test.ts',
   'tests/harness/bad-scenarios.test.ts',

@@ -5,7 +5,7 @@ import { median } from '../harness/statistics.js';
 import { definePrograms, inMacrotask } from '../runtime/index.js';
 import { processCpuNs } from './timing/cpu-clock.js';
 
-const DURATION_MS = 30_000;
+const DURATION_MS = 20_000;
 const THINK_MS = 20;
 const WARM_UP_ROUNDS = 2;
 const ROUNDS = 5;

@@ -48,7 +48,8 @@ function packageEntries() {
 }
 
 function benchEntries() {
-  return samePaths(filesIn('bench').flatMap((file) => (file.endsWith('.ts') ? `bench/${file}` : [])));
+  const sources = filesIn('bench').filter((file) => file.endsWith('.ts') && !file.includes('node_modules'));
+  return samePaths(sources.map((file) => `bench/${file}`));
 }
 
 function samePaths(/** @type {string[]} */ files) {

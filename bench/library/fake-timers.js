@@ -1,6 +1,11 @@
 // The test that a user would write without splitbrain: three nodes in one process, with no faults, copies or checks.
+import { createRequire } from 'node:module';
 import FakeTimers from '@sinonjs/fake-timers';
-import { startStore } from './store.js';
+
+// The package loads a native addon for a store that this benchmark does not use, and that need not be built.
+const require = createRequire(import.meta.url);
+require.cache[require.resolve('sqlite3')] = { loaded: true, exports: {} };
+const { startStore } = await import('./store.js');
 
 const MEMBERS = ['n1', 'n2', 'n3'];
 const ignore = () => {};

@@ -20,7 +20,9 @@ export async function subjectsOf(target: string): Promise<Subject[]> {
   const [name = '', only] = existsSync(target) ? [target] : target.split(/:(?=[^:]*$)/);
   const scenario = genericScenario(name) ?? (await loadOnce(name, {}, loadScenario));
   if (scenario.swarm === undefined) throw new Error(`${name} has no swarm, so no strategy applies`);
-  const declared = Object.keys(scenario.protocol.bugs);
+  // The generic scenario of a component also has the bugs of the store behind it.
+  const owner = protocols.find((protocol) => protocol.name === name) ?? scenario.protocol;
+  const declared = Object.keys(owner.bugs);
   if (only !== undefined && !declared.includes(only))
     throw new Error(`${name} has no bug ${only}; it has ${declared.join(', ') || 'none'}`);
   const chosen = only ?? scenario.bug;

@@ -2,6 +2,7 @@ import { formatDuration, type Fault, type ScriptedOperation } from '../../engine
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { unansweredRequests } from '../check/progress.js';
 import { LOST_DATA } from '../../engine/programs/stored-state.js';
+import { faultModelNotes } from './fault-model-notes.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './scenario-run.js';
 import type { ScenarioInput } from '../schema/schema.js';
@@ -31,6 +32,7 @@ export function planNotes(run: ScenarioRun): string[] {
     ...lateScript(scenario.script ?? [], scenario.until),
     ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
     ...byzantineNotes(run),
+    ...faultModelNotes(run),
   ];
   const { start = 0, stop = scenario.until } = scenario.clients ?? {};
   if (start > scenario.until)

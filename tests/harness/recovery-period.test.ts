@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { fuzzSeed, runSwarm } from '../../search/fuzz/fuzz-seed.js';
+import { runSwarm } from '../../search/fuzz/fuzz-seed.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { defineScenario, protocolNamed, runScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
+import { fuzzKeptSeed } from '../search/kept-seed.js';
 
 /** Returns a scenario with a `progress` check, whose time limit starts with the recovery period. */
 
@@ -47,7 +48,7 @@ describe('the recovery period', () => {
   });
 
   it('prevents a false alarm in zab/late-followers, where a swarm loses 17% of messages', () => {
-    expect(fuzzSeed(named('zab/late-followers'), '500012', { settings: {} })).toMatchObject({ verdict: 'ok' });
+    expect(fuzzKeptSeed(named('zab/late-followers'), '500012')).toMatchObject({ verdict: 'ok' });
   });
 
   it('does not stop swarms from finding a system that stalls forever', () => {

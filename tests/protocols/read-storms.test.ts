@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { fuzzSeed } from '../../search/index.js';
 import { runScenario, withSettings } from '../../harness/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
+import { fuzzKeptSeed } from '../search/kept-seed.js';
 
 type Change = { readonly bug: string } | { readonly settings: Readonly<Record<string, string>> };
 
@@ -46,6 +46,6 @@ describe('storms for the read modes', () => {
     // With this seed, no read happened long enough after the last fault for convergence to be checked.
     ['5001434'],
   ])('raft/stormy-local, campaign seed %s: convergence is not required while faults continue', (seed) => {
-    expect(fuzzSeed(named('raft/stormy-local'), seed, { settings: {} }).verdict).toBe('ok');
+    expect(fuzzKeptSeed(named('raft/stormy-local'), seed).verdict).toBe('ok');
   });
 });

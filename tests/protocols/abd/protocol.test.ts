@@ -13,6 +13,7 @@ import { roundTrips } from '../../../scenarios/abd/experiments/round-trips.js';
 import { simulationConfig } from '../../../harness/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
+import { fuzzKeptSeed } from '../../search/kept-seed.js';
 
 describe('under faults', () => {
   it.each([
@@ -28,7 +29,7 @@ describe('under faults', () => {
   });
 
   it('a slow writer that crashes before receiving its own update keeps its highest tag', () => {
-    const outcome = fuzzSeed(named('abd/single-writer'), '1792', { settings: {} });
+    const outcome = fuzzKeptSeed(named('abd/single-writer'), '1792');
     expect(outcome.verdict, `${outcome.property} ${outcome.message}`).toBe('ok');
   });
 

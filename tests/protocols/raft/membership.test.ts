@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../engine/index.js';
-import { fuzzSeed } from '../../../search/index.js';
 import type { RaftVolatile } from '../../../protocols/raft/protocol.js';
 import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { drawSwarm } from '../../../harness/swarm/swarm.js';
+import { fuzzKeptSeed } from '../../search/kept-seed.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
 
@@ -39,7 +39,7 @@ describe('membership changes in a simulation', () => {
   it('a crash may lose a sole voter’s vote for itself, and another server may then lead that term', () => {
     const scenario = named('raft/stormy-membership');
     // n1 votes for itself and crashes before the vote is synced. After restarting, it votes for n3 in the same term.
-    expect(fuzzSeed(scenario, '6001544', { settings: {} }).verdict).toBe('ok');
+    expect(fuzzKeptSeed(scenario, '6001544').verdict).toBe('ok');
   });
 
   it('a learner becomes a voter and replaces another server', () => {

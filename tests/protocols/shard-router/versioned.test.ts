@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KeyRecord, ShardRouter } from '../../../protocols/shard-router/shape.js';
 import { runScenario, simulationConfig } from '../../../harness/index.js';
-import { fuzzSeed } from '../../../search/fuzz/fuzz-seed.js';
 import { inPart } from '../../laws/fails-without-guarantee.js';
 import {
   assertFailsWithoutGuarantee,
@@ -12,6 +11,7 @@ import {
 } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { callsByShard, outcomes, scripted } from './scripted.js';
+import { fuzzKeptSeed } from '../../search/kept-seed.js';
 
 const versioned = { versioned: true, spare: 1 };
 const append = (value: number, key = 'y') => ({ request: 'append', args: { key, value } });
@@ -135,7 +135,7 @@ describe('a transaction', () => {
 
 describe('the storms', () => {
   it.each(['21', '880'])('recover from the abandoned locks of seed %s', (seed) => {
-    expect(fuzzSeed(named('shard-router/stormy-transactions'), seed, { settings: {} }).message).toBeNull();
+    expect(fuzzKeptSeed(named('shard-router/stormy-transactions'), seed).message).toBeNull();
   });
 
   it('see a duplicated append if records forget their sessions when they move', () => {

@@ -8,6 +8,7 @@ import {
 import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
+import { fuzzKeptSeed } from '../../search/kept-seed.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(`viewstamped-replication/${name}`);
@@ -110,7 +111,7 @@ describe('under random faults', () => {
   });
 
   it('an epoch started by one replica that then crashed is continued by the replicas that prepared it', () => {
-    expect(fuzzSeed(named('stormy-reconfiguration'), '75', { settings: {}, both: false }).verdict).toBe('ok');
+    expect(fuzzKeptSeed(named('stormy-reconfiguration'), '75').verdict).toBe('ok');
   });
 
   it('state stays bounded', () => {

@@ -282,6 +282,7 @@ const LONG_RUNNING = [
   'tests/scenarios/outages.test.ts',
   'tests/scenarios/scripts/scripts.test.ts',
   'tests/scenarios/spectrum.test.ts',
+  'tests/search/fixes.test.ts',
   'tests/search/campaign.test.ts',
   'tests/search/dense-plan.test.ts',
   'tests/search/doubt-invariants.test.ts',

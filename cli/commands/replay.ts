@@ -10,7 +10,8 @@ import type { ReplayReport } from '../../report/json/reports.js';
 import { fileLines, settingWords } from '../../report/reproduce.js';
 import { fixSearchLines, verdictLines, type ReplayVerdict } from '../../report/text/fix-search-lines.js';
 import { grouped, widthOf } from '../../report/text/layout.js';
-import { runScreen } from '../../report/text/run-screen.js';
+import { legibleReport } from '../../report/text/legible-report.js';
+import { noteLines, runScreen } from '../../report/text/run-screen.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -120,7 +121,6 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   }
   terminal.settle();
   const { searchFrom, ...exact } = replayed;
-  if (flags.json !== true) terminal.out(runScreen(exact.run, terminal, flags.logs));
   const { report, lines } =
     searchFrom === undefined
       ? withoutSearch(exact, flags, context)
@@ -132,18 +132,22 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   return status === EXIT.ok && report.run.notWritten !== undefined ? EXIT.usage : status;
 }
 
-/** The final report, and the last lines of its text. */
+/** The final report, and the lines of its text. */
 interface ReplayEnding {
   readonly report: ReplayReport;
   readonly lines: readonly string[];
 }
 
-function withoutSearch(report: ReplayReport, { runs = 1 }: ReplayFlags, { terminal }: CommandContext): ReplayEnding {
+function withoutSearch(
+  report: ReplayReport,
+  { runs = 1, logs }: ReplayFlags,
+  { terminal }: CommandContext,
+): ReplayEnding {
   if (runs > 1 && (report.of === 'trace' || report.failure === 'gone'))
     terminal.err(
       'splitbrain: warning: --runs has no effect on a trace, on the repro of a passing run, or with --break-at',
     );
-  return { report, lines: verdictLines(verdictOf(report), terminal) };
+  return { report, lines: [runScreen(report.run, terminal, logs), ...verdictLines(verdictOf(report), terminal)] };
 }
 
 const FAILURE_AFTER_SEARCH = { found: 'there', unchecked: null, 'too-short': 'gone', gone: 'gone' } as const;
@@ -162,9 +166,15 @@ async function withSearch(
   });
   terminal.settle();
   const command = [fileLines(exact.file).reproduce, ...settingWords(flags.set ?? {})].join(' ');
+  const failure = FAILURE_AFTER_SEARCH[search.result];
+  const verdict = fixSearchLines(search, repro.property ?? '', command, terminal);
+  // A report that began with the saved run's ✓ would look like a success.
+  const showsRun = failure === 'gone' || flags.logs === true;
   return {
-    report: { ...exact, failure: FAILURE_AFTER_SEARCH[search.result], search },
-    lines: fixSearchLines(search, repro.property ?? '', command, terminal),
+    report: { ...exact, failure, search },
+    lines: showsRun
+      ? [runScreen(exact.run, terminal, flags.logs), ...verdict]
+      : [...verdict, ...noteLines(legibleReport(exact.run), terminal)],
   };
 }
 

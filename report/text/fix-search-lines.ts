@@ -36,6 +36,7 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
   const notFound = `no violation of ${property} in the saved run or in ${triedText(search)}`;
   if (failures.length > 0)
     return ['!', `${notFound}, but other runs violate ${failures.map((failure) => failure.property).join(', ')}`];
+  if (result === 'gone' && search.notChecked.length > 0) return ['!', `${notFound}, but a gap could hide the failure`];
   if (result === 'gone') return ['✓', `the failure is gone: ${notFound}`];
   const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
   return ['!', `${notFound}, but that is too little to confirm a fix: ${passed}`];
@@ -74,7 +75,11 @@ function effortText({ origin: { seed, runs, strategy } }: Counts): string {
 function failureLines(failure: FixSearchReport['failures'][number], terminal: Terminal): string[] {
   const { origin, property, message, repro, unwritten } = failure;
   const named = message.includes(property) ? message : `${property}: ${message}`;
-  const description = prose('fails', `${originText(origin)}: ${named}`, terminal);
+  const description = prose(
+    'fails',
+    `${origin.variation === undefined ? 'fuzzing with ' : ''}${originText(origin)}: ${named}`,
+    terminal,
+  );
   if (unwritten !== undefined) return [...description, ...prose('not written', `${repro}: ${unwritten}`, terminal)];
   return [
     ...description,

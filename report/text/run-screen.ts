@@ -281,10 +281,17 @@ function figures(report: RunReport, terminal: Terminal): string {
   return `${counted(report.nodes, 'node')}, ${time}, ${counted(report.events, 'event')}      digest ${terminal.paint('bold', report.digest)}`;
 }
 
+/** Lists the files that a run wrote, and its notes. */
+export function noteLines({ files, notes }: RunReport, terminal: Terminal): string[] {
+  return [
+    ...files.map((file) => label('wrote', file, terminal)),
+    ...notes.flatMap((note) => prose('note', note, terminal)),
+  ];
+}
+
 function closing(report: RunReport, terminal: Terminal): string[] {
   const lines = [...addedLines(report.added, terminal), ...codeCoverageLines(report.coverage, 1, terminal)];
-  for (const file of report.files) lines.push(label('wrote', file, terminal));
-  for (const note of report.notes) lines.push(...prose('note', note, terminal));
+  lines.push(...noteLines(report, terminal));
   if ('repro' in report && report.verdict !== 'violation') lines.push(...warningAdvice(terminal));
   return [...lines, ...copyLines(report.reproduce, report.look, terminal)];
 }

@@ -5,9 +5,10 @@ import { UsageError, type NotChecked } from '../../engine/index.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import { isAboutService } from '../../harness/check/progress.js';
 import { isRequestCoverage } from '../../harness/check/request-coverage.js';
+import { addedReach, type Reach } from '../../harness/reach/reach.js';
 import { addedTotals, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';
 import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
-import { FixBudget } from './fix-budget.js';
+import { FixBudget, SEEDS_MIN } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
 import { variationOf } from './variation.js';
@@ -68,6 +69,7 @@ class FixSearch {
   private readonly tried = { variations: 0, seeds: 0, seedsPassed: 0, events: 0 };
   private readonly failures = new Map<string | undefined, MetFailure>();
   private checks: readonly CheckTotal[] = [];
+  private reach: Reach | undefined;
   /** The first reason why a seed had no verdict. */
   private obstacle: NotChecked | undefined;
 
@@ -82,8 +84,10 @@ class FixSearch {
   }
 
   async tryVariations(): Promise<void> {
+    const { freedom } = this.plan;
+    if (freedom === null) return;
     for (let number = 1; !this.isOver && this.budget.allowsVariation; number++) {
-      const outcome = await this.host.tryVariation(variationOf(this.repro, this.plan.freedom, number));
+      const outcome = await this.host.tryVariation(variationOf(this.repro, freedom, number));
       this.budget.spend('variations', outcome?.events ?? 0);
       if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
     }
@@ -109,17 +113,25 @@ class FixSearch {
     const others = [...this.failures.values()].filter((failure) => failure !== own);
     const counts = { ...this.tried, seedsNeeded, longerRuns };
     if (own !== undefined) return { ...counts, result: 'found', failures: [own, ...others], notChecked: [] };
-    const idle = concludedTotals(this.checks).filter((total) => total.runs === 0 && this.mayHideFailure(total));
+    const totals = [...concludedTotals(this.checks), ...this.refusedRequests()];
+    const idle = totals.filter((total) => total.runs === 0 && this.mayHideFailure(total));
     const notChecked = [...notCheckedIn(idle), ...(this.obstacle ? [this.obstacle] : [])];
     return { ...counts, result: this.conclusion(idle), failures: others, notChecked };
+  }
+
+  private refusedRequests(): CheckTotal[] {
+    const { sent = [], succeeded = [] } = this.reach?.done ?? {};
+    const refused = sent.filter((name) => this.plan.neededRequests.includes(name) && !succeeded.includes(name));
+    const reason = 'it never succeeded; if that is intended, set check.requireInput: false';
+    return refused.map((check) => ({ check, reason, runs: 0, isRequired: true }));
   }
 
   private conclusion(idle: readonly CheckTotal[]): FixResult['result'] {
     const required = idle.filter(({ isRequired }) => isRequired);
     if (required.some(isRequestCoverage)) return 'unchecked';
     // A few seeds may leave a check without input by bad luck.
-    if (this.tried.seedsPassed < this.budget.seedsNeeded) return 'too-short';
-    return required.length > 0 ? 'unchecked' : 'gone';
+    if (required.length > 0 && this.tried.seeds >= SEEDS_MIN) return 'unchecked';
+    return this.tried.seedsPassed < this.budget.seedsNeeded ? 'too-short' : 'gone';
   }
 
   private mayHideFailure(total: CheckTotal): boolean {
@@ -136,6 +148,7 @@ class FixSearch {
     const { seed, verdict, property, message, events, checks = [] } = outcome;
     this.budget.spend('seeds', events);
     this.checks = addedTotals(this.checks, checks);
+    if (outcome.reach !== undefined) this.reach = addedReach(this.reach, outcome.reach);
     if (verdict === 'ok' || property === this.plan.expected) this.tried.seedsPassed++;
     if (verdict === 'undecided') this.obstacle ??= { check: `seed ${seed}`, reason: message ?? verdict };
     this.count('seeds', events, this.failureIn(outcome));

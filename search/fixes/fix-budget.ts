@@ -30,7 +30,7 @@ const SEEDS_WORK_MAX = 6_000_000;
 const EFFORT_AIMED = 6;
 /** A failure is not called gone after less than this multiple, or after fewer than `SEEDS_MIN` seeds. */
 const EFFORT_NEEDED = 3;
-const SEEDS_MIN = 20;
+export const SEEDS_MIN = 20;
 /** A larger seed is probably a date or the number of a build, and not a position in a campaign. */
 const COUNTED_SEED_MAX = 10_000;
 

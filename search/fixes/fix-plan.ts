@@ -1,6 +1,7 @@
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
+import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
 import type { HostServices } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../harness/index.js';
@@ -11,16 +12,20 @@ import { seedIndex } from '../fuzz/seed-index.js';
 import { seedsOfSameRequests } from '../self/same-requests.js';
 import { strategyOf } from '../strategies/portfolio.js';
 import type { RunKind } from './fix-budget.js';
+import { dependsOnRecordedReplies } from './recorded-replies.js';
 import { freedomOf, type Freedom } from './variation.js';
 
 /** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
 export interface FixPlan {
   readonly kind: RunKind;
-  readonly freedom: Freedom;
+  /** Null if the repro must not be varied. */
+  readonly freedom: Freedom | null;
   /** The seeds that are most likely to find the failure again, starting with the seed that found it. */
   readonly seeds: readonly string[];
   /** The costly checks that a seed needs in order to show the failure. */
   readonly seedOptions: Pick<FuzzOptions, 'both' | 'warnings'>;
+  /** The requests that must succeed in some seed. Otherwise, an edit may have hidden the failure by refusing them. */
+  readonly neededRequests: readonly string[];
   /** The property that the scenario expects to be violated. */
   readonly expected: string | undefined;
 }
@@ -35,14 +40,24 @@ export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices):
     kind === 'experiments' ? seedsOfSameRequests(scenario, repro, host) : seedsOfStrategy(scenario, repro);
   return {
     kind,
-    freedom: freedomOf(scenario, repro),
+    freedom: dependsOnRecordedReplies(scenario, repro) ? null : freedomOf(scenario, repro),
     seeds: [originOf(repro).seed, ...related],
     seedOptions: {
       both: repro.property === DETERMINISM,
       warnings: strict !== false || warningKindOf(repro.property) !== undefined,
     },
+    neededRequests: kind === 'experiments' ? [] : neededRequests(scenario, repro),
     expected: typeof expects === 'object' ? expects.violation : undefined,
   };
+}
+
+/** Only the random workload counts, because a script may consist of requests that a correct system refuses. */
+function neededRequests({ clients, check }: Scenario, { plan, interventions = [] }: Repro): string[] {
+  if (clients === undefined || check?.requireInput === false) return [];
+  const workload = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
+  if (plan === undefined || hasRandomWorkload(plan)) return workload;
+  const sent = [...(plan.script ?? []), ...interventions.filter((action) => action.do === 'request')];
+  return workload.filter((name) => sent.some(({ request }) => request === name));
 }
 
 function runKindOf(scenario: Scenario): RunKind {

@@ -8,7 +8,7 @@ import { defineScenario } from 'splitbrain/scenarios';
 
 const protocol = defineProtocol({
   name: 'register',
-  options: { saveAfterMs: 20, refuses: false, throwsAfter: 1e9 },
+  options: { saveAfterMs: 20, refuses: false, refusesWrites: false, throwsAfter: 1e9 },
   durable: () => ({ value: null }),
   volatile: () => ({ writes: 0 }),
   onMessage: { Renamed() {} },
@@ -17,7 +17,7 @@ const protocol = defineProtocol({
     read: (node, { ref }) => (node.options.refuses ? node.fail(ref, 'closed') : node.reply(ref, node.durable.value)),
     write(node, { ref, args }) {
       const { saveAfterMs, refuses, throwsAfter } = node.options;
-      if (refuses) return node.fail(ref, 'closed');
+      if (refuses || node.options.refusesWrites) return node.fail(ref, 'closed');
       if (++node.volatile.writes > throwsAfter) throw new Error('full');
       if (saveAfterMs === 0) node.durable.value = args.value;
       else node.setTimer('save', ms(saveAfterMs), args.value);
@@ -83,13 +83,19 @@ describe('after an edit that fixes nothing', () => {
   it('a fault on a renamed message is left out, unless there is no search', async () => {
     writeRepro({}, { faults: [{ do: 'pause', target: 'n1', for: '1ms', when: { sent: 'Old' } }] });
     const { status, text } = await textOf(`replay repro.json ${NARROWER}`);
-    expect([status, text]).toEqual([1, expect.stringMatching(/left out.* "Old".* another run violates/)]);
+    expect([status, text]).toEqual([1, expect.stringMatching(/another run violates.* left out.* "Old"/)]);
     expect(await place.refusal(['replay', 'repro.json', '--runs', '1'])).toContain('unknown message type "Old"');
   });
 
   it('a trigger on a renamed mark starts a search', async () => {
     writeRepro({}, { faults: [{ do: 'pause', target: 'n1', for: '1ms', when: { mark: 'old' } }] });
     expect(await reportOf(`replay repro.json ${NARROWER}`)).toMatchObject({ search: { result: 'found' } });
+  });
+
+  it('refusing only the writes is undecided', async () => {
+    writeRepro();
+    const { status, text } = await textOf('replay repro.json --set options.refusesWrites=true --runs 41');
+    expect([status, text]).toEqual([3, expect.stringMatching(/^ \? undecided: .*write: it never succeeded/)]);
   });
 
   it('refusing every request is undecided', async () => {
@@ -126,7 +132,7 @@ describe('after a fix', () => {
   it('the search shows its progress', async () => {
     writeRepro();
     const { stderr } = await place.run(`replay repro.json ${FIX} --runs 5`.split(' '), { columns: 120 });
-    expect(stderr).toContain('searching for its failure   2 variations and 1 seed');
+    expect(stderr).toContain('searching for its failure   tried 2 variations and 1 seed');
   });
 
   it('the repro of a passing run starts no search', async () => {

@@ -10,6 +10,7 @@ import { withSettings, type Scenario } from '../../harness/index.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { FixBudget } from '../../search/fixes/fix-budget.js';
+import { fixPlanOf } from '../../search/fixes/fix-plan.js';
 import { freedomOf, variationOf } from '../../search/fixes/variation.js';
 import { fuzzSeed } from '../../search/index.js';
 
@@ -82,6 +83,12 @@ describe('a variation', () => {
       expect(until - second.at - second.for).toBeGreaterThanOrEqual(times[4]);
     });
     fc.assert(property, { seed: 1 });
+  });
+
+  it('is not made of requests whose contexts came from replies', () => {
+    const repro = { ...ABOUT, plan: { nodes: 3, until: ms(100) } };
+    expect(fixPlanOf(named('quorum/generic'), repro, {}).freedom).toBeNull();
+    expect(fixPlanOf(named('raft/leader-crash'), repro, {}).freedom).toMatchObject({ times: 'moved' });
   });
 
   it('keeps the times of a fault that the model does not allow', () => {

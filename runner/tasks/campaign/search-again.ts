@@ -49,7 +49,7 @@ async function hostOnWorker(repro: Repro, key: CampaignKey, task: Task): Promise
       return outcome;
     },
     progress(tried) {
-      const text = `the saved run passes; searching for its failure   ${triedText(tried)}`;
+      const text = `the saved run passes; searching for its failure   tried ${triedText(tried)}`;
       task.progress({ stage: 'fuzz', done: tried.variations + tried.seeds, total: null, text });
     },
   };

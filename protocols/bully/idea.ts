@@ -25,7 +25,7 @@ export function isCoordinator({ id, volatile }: PicturedNode<Bully>): boolean {
 function stateOf(node: PicturedNode<Bully>, higher: Ranked): IdeaCell {
   const { volatile } = node;
   if (volatile === null) return cell('down', 'bad');
-  if (isCoordinator(node)) return cell('coordinator', 'key');
+  if (isCoordinator(node)) return cell('leader (coordinator)', 'key');
   const phase = volatile.calls?.phase;
   if (higher.length > 0 && (phase === 'Election' || phase === 'AreYouThere'))
     return cell(`↑ challenges ${listed(higher.map(({ id }) => id))}`, 'member');

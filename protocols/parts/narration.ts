@@ -37,6 +37,8 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
   readonly idea?: Idea<P>;
   /** For a key-value store, the value of a key in a node's copy of the data, or undefined if it has none. */
   storedValue?(node: PicturedNode<P>, key: string): Plain;
+  /** True if a node is not among the first `replicas` nodes for a key, so that it stores the key only for another. */
+  isStandIn?(node: PicturedNode<P>, key: string, replicas: number): boolean;
   /** True if the facts make the rows of the figure unnecessary on the Stage. */
   readonly hidesRows?: boolean;
   /**

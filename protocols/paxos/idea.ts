@@ -24,7 +24,8 @@ export const paxosIdea: Idea<Paxos> = {
     const columns = nodes.map(({ id }) => id);
     const ballots = ballotsIn(steps);
     const chosen = ballots.filter(({ voters }) => 2 * voters.size > nodes.length);
-    const latest = ballots.at(-1);
+    // Once a second ballot has succeeded, further attempts add nothing to the argument.
+    const latest = (chosen.length > 1 ? chosen : ballots).at(-1);
     const earlier = chosen.find((ballot) => ballot !== latest) ?? ballots.at(-2);
     const rows = [earlier, latest].flatMap((ballot) =>
       ballot ? rowsOf(ballot, columns, chosen.includes(ballot)) : [],
@@ -80,9 +81,9 @@ function rowsOf(ballot: BallotRecord, acceptors: readonly string[], isChosen: bo
   };
   const vote = isChosen ? cell(`✓ ${value}`, 'good') : cell(value, 'member');
   return [
-    { name: `${name} promises`, note: `${ballot.proposer} wants ${wanted}`, cells: acceptors.map(promiseOf) },
+    { name: `promised ${name}`, note: `${ballot.proposer} wants ${wanted}`, cells: acceptors.map(promiseOf) },
     {
-      name: `${name} accepts`,
+      name: `accepted ${name}`,
       note: isChosen ? `${value} is chosen` : 'no majority',
       cells: acceptors.map((acceptor) => (voters.has(acceptor) ? vote : null)),
     },

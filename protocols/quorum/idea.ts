@@ -32,7 +32,7 @@ export const quorumIdea: Idea<Quorum> = {
     });
     const overlap = { name: 'in both', cells: columns.map((id) => (shared.includes(id) ? cell(id, 'key') : null)) };
     return {
-      title: 'Do the quorums overlap?',
+      title: 'Strict quorums overlap if R + W > N',
       columns,
       rows: [row('write set', 'W', write), row('read set', 'R', read), overlap],
       takeaway: read === undefined ? writeTakeaway(write) : readTakeaway(read, write, shared),

@@ -1,3 +1,4 @@
+import { nodesFrom, positionOf } from '../parts/hash-ring.js';
 import {
   listed,
   receiversOf,
@@ -59,6 +60,8 @@ export const quorumNarration: Narration<Quorum> = {
     const copies = [store, ...hints.values()].flatMap((data) => data.get(key) ?? []);
     return copies.toSorted((a, b) => a.timestamp - b.timestamp).at(-1)?.value;
   },
+  isStandIn: ({ id, volatile }, key, replicas) =>
+    volatile !== null && !nodesFrom(volatile.ring, positionOf(key), replicas).includes(id),
   timeouts: { request: { name: 'request timeout' } },
   tally({ volatile: { operations } }) {
     const operation = [...operations.values()].at(-1);

@@ -84,6 +84,9 @@ function takeaway(sites: readonly SiteProgress[], coordinator: SiteProgress | un
       ? `${waiting}. The coordinator ${coordinator.id} is down, which blocks them until they hear the decision`
       : `${waiting}. The decision belongs to the coordinator ${coordinator.id}`;
   }
+  const isUnanimous = sites.every((site) => site === coordinator || site.vote === 'Yes');
+  if (isUnanimous && coordinator.decision === 'abort')
+    return `All participants voted Yes, but ${coordinator.id} crashed or timed out with no commit in its log, so it aborted`;
   if (coordinator.waitsFor.length === 0) return 'No running node is waiting for a vote or a decision';
   return `The coordinator ${coordinator.id} waits until ${subject(coordinator.waitsFor, 'has', 'have')} voted`;
 }

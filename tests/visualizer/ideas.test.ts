@@ -38,8 +38,9 @@ it('leaves the sender of the last messenger in doubt, whether or not it arrives'
 });
 
 it('calls a value chosen from the second of three votes, and explains its adoption', () => {
-  expect(tableAt('paxos', 79)).toContain('1.n1 accepts | A | - | -\nNothing is chosen');
+  expect(tableAt('paxos', 79)).toContain('accepted 1.n1 | A | - | -\nNothing is chosen');
   expect(tableAt('paxos', 85)).toContain('A is chosen: a majority has accepted it in ballot 1.n1');
+  expect(tableAt('paxos', 2000)).toContain('n2 must propose A, not B');
   expect(tableAt('paxos', 155)).toContain('n2 must propose A, not B');
   expect(tableAt('paxos', 200, { 'faults.0.at': '50ms' })).toContain('B is chosen');
 });
@@ -47,6 +48,7 @@ it('calls a value chosen from the second of three votes, and explains its adopti
 it('shows who waits for whom in two-phase commit', () => {
   expect(tableAt('two-phase-commit', 30)).toContain('waits for | n2 n3 n4 | - | - | -');
   expect(tableAt('two-phase-commit', 280)).toContain('waits for | is down | n1 | n1 | n1');
+  expect(tableAt('two-phase-commit', 900)).toContain('no commit in its log');
   expect(tableAt('two-phase-commit', 900)).toContain('abort | abort | abort\nwaits for | - | - | - | -');
 });
 

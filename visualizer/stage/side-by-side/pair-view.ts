@@ -1,5 +1,6 @@
 import { computed, effect, untracked } from '@preact/signals';
 import { showValue } from '../../../protocols/parts/values.js';
+import { attempt, narrationOf, picturedNode, type AnyShape } from '../../../report/model/protocol-views.js';
 import { pairCaptions, type TimedCaption, type TitledRun } from '../../../report/model/stores/pair-captions.js';
 import { staleReadsOf, storedValue } from '../../../report/model/stores/store-score.js';
 import type { StorePair } from '../../../scenarios/cap/store-pair.js';
@@ -33,7 +34,7 @@ export async function loadPairView(view: ViewContext, live: LiveRun, pair: Store
     ...own,
     title,
     live: shared,
-    sideBySide: sideBySideOf(own, pair),
+    sideBySide: sideBySideOf(own, pair, options['n'] as number),
   });
   const main = storeView(quorumTitle(options), view);
   const other = storeView(
@@ -77,7 +78,7 @@ function sharedControls(live: LiveRun, view: ViewContext, { key }: StorePair): L
   return { ...live, setup, change: (_, actions) => live.change({ time: Math.floor(player.now.peek()) }, actions) };
 }
 
-function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair): SideBySide {
+function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair, replicas: number): SideBySide {
   return {
     sites: new Map(
       Object.entries(sites).flatMap(([site, members]) => members.map((member) => [member, site] as const)),
@@ -86,7 +87,12 @@ function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair):
     staleReads: staleReadsOf(model),
     valueText(node, cursor) {
       const value = storedValue(model, node, key, cursor);
-      return value === undefined ? '' : `${key}=${showValue(value)}`;
+      const text = value === undefined ? '' : `${key}=${showValue(value)}`;
+      const pictured = picturedNode<AnyShape>(node, model.states.at(cursor).get(node));
+      const isStandIn =
+        pictured !== null && attempt(() => narrationOf(model, node).isStandIn?.(pictured, key, replicas));
+      if (isStandIn !== true) return text;
+      return text === '' ? 'spare' : `(${text})`;
     },
   };
 }

@@ -42,8 +42,9 @@ export function studyTables(metrics: readonly StudyMetric[], rows: readonly Stud
   const tablesOf = (title: string, table: StudyMetric['table']): StudyTable[] =>
     inChunks(byTable.get(table) ?? []).map((chunk) => tableOf(title, chunk, rows));
   const placements = [...new Set(rows.flatMap((row) => row.placements ?? []))].map(grouped).join(' or ');
+  const isSample = rows.some((row) => (row.placements ?? 1) > 1);
   return [
-    ...tablesOf('Time in service', 'service'),
+    ...tablesOf(isSample ? 'Time in service, on one placement for each seed' : 'Time in service', 'service'),
     ...tablesOf('Durability', 'durability'),
     ...tablesOf(`Counted from the trace${placements === '1' ? '' : `, over ${placements} placements`}`, 'count'),
     ...tablesOf('Requests', undefined).map((table) => ({

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { ms } from '../../../../engine/time.js';
 import { FILLS, MEANINGS, PARTIAL_MEANINGS } from '../../../../failure-logs/trace-scenario.js';
 import { duration, nodeCount } from '../../../../harness/schema/schema-parts.js';
 import type { ReplacementPolicy } from '../../../../failure-logs/fleet/membership.js';
@@ -86,14 +87,19 @@ const placementSchema = z.preprocess(
     })),
 );
 
+/** A bare number is in microseconds, so `60` or `3600` is almost certainly a mistake. */
+const replacementTime = duration.refine((us) => us === 0 || us >= ms(100), {
+  message: 'expected 0 or at least 100ms, with a unit as in 60min',
+});
+
 const replacementSchema = z.preprocess(
   (given) => (typeof given === 'string' ? { after: given } : given),
   z.strictObject({
     after: z
-      .union([z.literal('never'), duration])
+      .union([z.literal('never'), replacementTime])
       .optional()
       .describe('The time for which a member must have been down'),
-    copy: duration.default(0).describe('The time that a spare needs to copy the data'),
+    copy: replacementTime.default(0).describe('The time that a spare needs to copy the data'),
   }),
 );
 

@@ -22,6 +22,7 @@ import { locatedClients, nodeName, placedScenario } from './placed-scenario.js';
 import type { ProtocolTraits } from './protocol-traits.js';
 import type { PlacementCount, Replay } from './replay.js';
 import { StudyInputs } from './study-inputs.js';
+import { scenarioSchema } from '../../../../harness/schema/schema.js';
 import { placementCount, replacementOf, type TracePlan } from './trace-plan.js';
 import { unusedKeys } from './unused-keys.js';
 
@@ -91,10 +92,7 @@ async function checkedTraits(
   outline: Outline,
   { executor }: Task,
 ): Promise<ProtocolTraits | undefined> {
-  // The outline has no faults for a setting to change.
-  const settings: Settings = Object.fromEntries(
-    Object.entries(runSettings).filter(([path]) => path.startsWith('options')),
-  );
+  const settings: Settings = Object.fromEntries(Object.entries(runSettings).filter(([path]) => appliesToOutline(path)));
   const traits = await executor.submit({ kind: 'protocol-traits', ...outline, settings }).catch((error: unknown) => {
     if (!isRunError(error)) throw error;
     return undefined;
@@ -106,6 +104,15 @@ async function checkedTraits(
       `remove ${protocol.name} from \`protocols\`, or study it without replacement`,
     );
   return traits;
+}
+
+/**
+ * The outline has no faults or clients for a setting to change. It does get an unknown setting such as `replicas`, so that
+ * it fails to load, and no count appears under that label.
+ */
+function appliesToOutline(path: string): boolean {
+  const [field = ''] = path.split('.');
+  return field === 'options' || !Object.hasOwn(scenarioSchema.shape, field);
 }
 
 /** Describes the first placement of the configuration with the most nodes. */

@@ -34,6 +34,12 @@ const clientLoad = z.object({
   operationsMax: number.nullable(),
   times: number.nullable(),
 });
+const slice = z.object({
+  by: z.enum(['request', 'group', 'site']),
+  label: text,
+  values: z.record(text, number.nullable()),
+  latencies: z.array(number).optional(),
+});
 
 const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
   seeds: z.array(failureShape.extend({ verdict, repro: repro.nullable(), code: codeCoverageShape.optional() })).min(1),
@@ -45,6 +51,11 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     load: z.object({ until: number, scripted: count, clients: clientLoad.nullable() }).optional(),
     operations: count.optional(),
     service: serviceShape.optional(),
+    groups: z.array(serviceShape).optional(),
+    slices: z.array(slice).optional(),
+    latencies: z.array(number).optional(),
+    dataLostAt: number.nullable().optional(),
+    replacements: z.object({ begun: count, completed: count }).optional(),
     skipLimits: z
       .object({ catchUps: count, sampledTime: number, presumedDownTime: number, isLossy: z.boolean() })
       .optional(),
@@ -55,7 +66,7 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
       .record(text, z.object({ starts: count, intervals: count, unfinished: count, totalUs: number }))
       .optional(),
     marks: z.array(text).optional(),
-  }),
+  } satisfies Record<keyof JobResults['measure'], z.ZodType>),
   zoo: zooRowShape.pick({ campaigns: true, undecided: true }).extend({
     failure: zooRowShape
       .pick({ scenario: true, seed: true, property: true, says: true })

@@ -113,6 +113,8 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
   it.each([
     `name: Loss\nscenarios: [abd/happy-path]\nset: ${set}\ntimeUntil: ${timeUntil}\nseeds: 3\n`,
     'name: Trace\ntrace: { file: outages.csv, unit: s, means: crash }\nprotocols: [raft]\nseeds: 2\n',
+    'name: Fleet\ntrace: { file: outages.csv, unit: s, means: wipe, nodes: 3, fleetSize: 6 }\nprotocols: [raft]\n' +
+      'placement: { count: 10 }\nreplacement: 1min\nseeds: 2\n',
   ])('gives study %$ the same files', async (study) => {
     place.write('outages.csv', 'node,start,end\na,100,900\nb,300,700\nc,1000,1100\n');
     place.write('study.yaml', study);

@@ -37,6 +37,7 @@ interface LogRule extends Pick<Check, 'name' | 'says' | 'isRequired'> {
 function logCheck({ violationIn, isExercised, idleReason, ...fields }: LogRule): Check {
   return invariant({
     ...fields,
+    isCheckedByRuntime: true,
     whileDown: false,
     memory: (): { log?: ReplicatedLog } => ({}),
     afterStep: (memory, { id }) => violationIn((memory.log ??= ProgramSystem.entered.replicatedLog(id))),

@@ -25,3 +25,23 @@ for (const fence of fencesOf(page, text)) {
       place.write('my-raft/raft.js', library.replace(before!, after!));
     });
 }
+
+const reportOf = async (line: string) => JSON.parse((await place.run(`${line} --json`.split(' '))).stdout);
+
+it('lists the ready-made checks as checked for the fixed library', async () => {
+  const { checked } = await reportOf('fuzz my-raft/scenario.yaml --runs 2');
+  expect(checked.map(({ check }) => check)).toEqual(
+    expect.arrayContaining(['Election Safety', 'State Machine Safety', 'Apply Order', 'Acknowledged Writes']),
+  );
+});
+
+it('classifies the fixed library as CP', async () => {
+  const { stdout } = await place.run(['cap', 'my-raft/scenario.yaml', '--seeds', '1']);
+  expect(stdout).toMatch(/my-raft.* CP\b/);
+});
+
+it('studies the fixed library beside the built-in Raft', async () => {
+  place.write('both.yaml', 'name: Two Rafts\nscenarios: [my-raft/scenario.yaml, raft/happy-path]\nseeds: 2\n');
+  const { status, stdout } = await place.run(['study', 'both.yaml', '--out', 'both']);
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/my-raft.* 0 of 2[^]*raft\/happy-path.* 0 of 2/)]);
+});

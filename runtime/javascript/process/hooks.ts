@@ -40,7 +40,8 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
     storage: storageOf(process, () => ownProcess('storage')),
     applied: (index, command) => ownProcess('applied').local(exposedReplica).applied(index, command),
     installedSnapshot: (index) => ownProcess('installedSnapshot').local(exposedReplica).installedSnapshot(index),
-    redirect,
+    // A shared function would carry the properties that a program adds to it into later runs.
+    redirect: (to) => redirect(to),
     mark(name, detail) {
       if (typeof name !== 'string') throw new TypeError(`splitbrain.mark: expected a name, got ${typeof name}`);
       trackCode(process, 'mark');

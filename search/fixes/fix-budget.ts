@@ -24,7 +24,7 @@ const COSTS: Readonly<Record<RunKind, Costs>> = {
 const VARIATIONS_WORK_MAX = 80_000;
 /** A failure that was found early may have been lucky, so seeds get this much work however soon it was found. */
 const SEEDS_WORK_MIN = 300_000;
-const SEEDS_WORK_MAX = 6_000_000;
+const SEEDS_WORK_MAX = 20_000_000;
 
 /** The default search aims at this multiple of the seeds that first found the failure. */
 const EFFORT_AIMED = 6;

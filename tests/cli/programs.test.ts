@@ -71,7 +71,7 @@ describe('a failure that fuzz finds', () => {
     const fixed = script
       .slice(script.indexOf('\ntest('))
       .replace('linearizable', 'fixed')
-      .replace('plan: {', 'plan: { options: { RACE: false },');
+      .replace('plan: {', "settings: { 'options.RACE': 'false' }, plan: { options: { RACE: false },");
     const file = place.path(place.write('project/lost.mjs', script + fixed));
     const { stdout } = spawnSync(process.execPath, ['--test-reporter=tap', file], { encoding: 'utf8' });
     expect(stdout).toMatch(/^not ok 1 - .*linearizable[^]*count is 1[^]*^ok 2 - .*fixed/m);

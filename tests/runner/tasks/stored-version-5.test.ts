@@ -17,8 +17,8 @@ it('a stored repro of runtime version 5 fails as it did', async () => {
   expect([status, stdout]).toEqual([1, expect.stringContaining('no recovery')]);
 });
 
-it('a stored campaign of planner 5 is resumed with its reach', async () => {
-  place.write('saved/abd-generic.campaign', textOf('../../golden/abd-generic-planner-5.campaign'));
+it.each([5, 6])('a stored campaign of planner %i is resumed with its reach', async (planner) => {
+  place.write('saved/abd-generic.campaign', textOf(`../../golden/abd-generic-planner-${planner}.campaign`));
   const { stdout } = await place.run(['fuzz', 'abd/generic', '--runs', '3', '--resume', '--out', 'saved', '--json']);
   expect(JSON.parse(stdout)).toMatchObject({ runs: 3, reach: { runs: 3 } });
 });

@@ -20,7 +20,6 @@ const resolve = { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } };
 const COMMAND_CHUNKS = [
   { name: 'init', test: /[\\/]runner[\\/]tasks[\\/]init[\\/](?!client)/ },
   { name: 'grade', test: /[\\/]runner[\\/]tasks[\\/]grade[\\/](?!student-process)/ },
-  { name: 'study', test: /[\\/]runner[\\/]tasks[\\/]study[\\/]/ },
 ];
 
 /** The entry points of the package, the command and the workers: the source file for each path in `dist`. */

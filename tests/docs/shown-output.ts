@@ -39,7 +39,7 @@ export function itMatchesShownOutput(fence: Fence, place: Workplace): void {
       const shown = fence.text.split('\n').slice(1);
       const { output, status } = await splitbrain(prompt.slice(PROMPT.length), place);
       expect(missing(shown, output), output).toEqual([]);
-      expect(status).toBe(shown.some((line) => line.startsWith('✗')) ? 1 : 0);
+      expect(status).toBe(shown.some((line) => line.trimStart().startsWith('✗')) ? 1 : 0);
     });
   }
 }

@@ -202,7 +202,7 @@ describe('replay --real', () => {
     expect(await replayReal()).toMatchObject({ verdict: 'confirmed' });
     const fix = ['--set', 'options.FIXED=true'];
     expect(await replayReal(...fix)).toMatchObject({ verdict: 'not-reproduced', failsInSimulation: false });
-    expect((await place.run(['replay', 'repro.json', ...fix, '--trace', 'fixed.jsonl'])).status).toBe(0);
+    expect((await place.run(['replay', 'repro.json', ...fix, '-n', '1', '--trace', 'fixed.jsonl'])).status).toBe(0);
     expect((await place.run(['replay', 'fixed.jsonl'])).status).toBe(0);
   });
 

@@ -12,3 +12,8 @@ test.skipIf(lacksPackages).for(STACKS)('%s has its stored digest in every run', 
   expect((await run({ executionMode: 'recorded', trace: 'events' })).result.digest).toBe(first.result.digest);
   expect(first.result.digest, 'if the change is intended, run `npm run golden:stacks`').toBe(storedDigests()[stack]);
 });
+
+test('udp keeps the digest of runtime version 5, which ignores nested types', async () => {
+  const { result } = await stackRunner('udp')({ runtimeVersion: 5 });
+  expect(result.digest).toBe('adba84696f207d1f');
+});

@@ -191,7 +191,7 @@ void test('`open` serves the site, and old links reach the visualizer', async (c
   const [line] = (await Promise.race([once(child.stdout, 'data'), once(child, 'exit')])) as unknown[];
   const root = /^the site is at (\S+)/.exec(String(line))![1]!;
   await page.goto(`${root}?lesson=cap&embed=1`, { waitUntil: 'commit' });
-  await page.getByText('Choosing consistency').first().waitFor();
+  await page.getByText('Two stores, one cut').first().waitFor();
   await page.goto(`${root}#scenario=paxos/intro`, { waitUntil: 'commit' });
   await page.getByRole('heading', { level: 1, name: 'Paxos: Introduction' }).waitFor();
 });

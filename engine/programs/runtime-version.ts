@@ -74,6 +74,10 @@ const INTRODUCED_IN = {
   nestedTypeLabels: 6,
   /** Convergence is judged only after a quiet period, which final reads provide by default for handlers too. */
   quietConvergence: 6,
+  /** A crash that undoes a step also undoes the step's marks. Otherwise, checks still count them. */
+  crashesUndoMarks: 6,
+  /** Programs get the same results from `Math` and `**` everywhere. Otherwise, they get those of the host's Node. */
+  portableMath: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -29,6 +29,18 @@ const localeMethods = [
   'toLocaleUpperCase',
 ];
 
+/** The members of Node's modules whose values depend on the platform. */
+const platformNumbers = {
+  fs: ['constants'],
+  'fs/promises': ['constants'],
+  os: ['constants'],
+  constants: ['default'],
+  dns: ['ADDRCONFIG', 'ALL', 'V4MAPPED'],
+  util: ['getSystemErrorMap', 'getSystemErrorName', 'getSystemErrorMessage'],
+};
+const platformMessage =
+  'These numbers differ between platforms: use runtime/system/linux-constants.ts or linux-errors.ts.';
+
 const sandboxSyntax = [
   {
     selector: ':matches(BinaryExpression[operator="**"], AssignmentExpression[operator="**="])',
@@ -124,6 +136,29 @@ const overrides = [
   {
     files: ['engine/**/*.ts', 'protocols/**/*.ts'],
     rules: syntax(...sandboxSyntax, ...noAsync),
+  },
+  {
+    // A simulated host runs Linux, whatever the real machine runs.
+    files: ['runtime/**/*.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          paths: Object.entries(platformNumbers).map(([module, importNames]) => ({
+            name: `node:${module}`,
+            importNames,
+            allowTypeImports: true,
+            message: platformMessage,
+          })),
+        },
+      ],
+      'no-restricted-properties': [
+        'error',
+        ...Object.entries(platformNumbers).flatMap(([object, names]) =>
+          names.map((property) => ({ object, property, message: platformMessage })),
+        ),
+      ],
+    },
   },
   {
     // These modules run both in Node and in browsers.

@@ -11,13 +11,14 @@ import { signalCalls } from './sockets/signal-calls.js';
 import { SocketCalls } from './sockets/socket-calls.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
 import { FileCalls } from './wasi/file-calls.js';
-import { LINUX_ERRNO, WASI_ERRNO, type ErrorNumbers } from './wasi/errno.js';
+import { WASI_ERRNO, type ErrorNumbers } from './wasi/errno.js';
 import { LinearMemory, MEMORY_MB_MAX } from './wasi/linear-memory.js';
 import { processCalls } from './wasi/process-calls.js';
 import { StreamCalls } from './wasi/stream-calls.js';
 import { TimeCalls } from './wasi/time-calls.js';
 import { wasmFrames } from './wasm-frames.js';
 import type { LoadedProgram, WasmProgram } from './wasm-program.js';
+import { ERROR_NUMBERS } from '../system/linux-constants.js';
 
 const PANIC_CHARS_MAX = 500;
 /** The calls that have an effect outside the process. A fault may kill the process in one of them. */
@@ -70,7 +71,7 @@ export class WasmProcess implements GuestHost {
     private readonly launch: WasmLaunch,
   ) {
     const program = (this.program = process.host.cluster.rules.linuxFiles ? loaded : outsideProcess(loaded.former));
-    this.errno = program.build.isLinux === true ? LINUX_ERRNO : WASI_ERRNO;
+    this.errno = program.build.isLinux === true ? ERROR_NUMBERS : WASI_ERRNO;
     for (const [what, reason] of program.build.limits ?? []) process.host.machine.reportNotChecked(what, reason);
     this.guest = program.attach(this);
     this.time = new TimeCalls(

@@ -107,6 +107,14 @@ const determinism: Case[] = [
   ['no-restricted-syntax', 'engine/x.ts', 'export const x = import.meta.url;', 'export const x = file;'],
 ];
 
+const ownTable = `import { FS_CONSTANTS } from './linux-constants.js';`;
+const platforms: Case[] = [
+  ['no-restricted-imports', 'runtime/system/x.ts', `import { constants } from 'node:fs';`, ownTable],
+  ['no-restricted-imports', 'runtime/wasm/x.ts', `import { constants as numbers } from 'node:os';`, ownTable],
+  ['no-restricted-imports', 'runtime/x.ts', `import { getSystemErrorMap } from 'node:util';`, ownTable],
+  ['no-restricted-properties', 'runtime/x.ts', 'export const x = fs.constants.O_SYNC;', 'export const x = fs.open;'],
+];
+
 const waiting: Case[] = ['engine/x.ts', 'protocols/raft/x.ts'].flatMap((path): Case[] => [
   ['no-restricted-syntax', path, 'export async function f() {}', 'export function f() {}'],
   ['no-restricted-syntax', path, 'export const f = async () => {};', 'export const f = () => {};'],
@@ -252,7 +260,14 @@ const typed: Case[] = [
 
 const UNRESTRICTED = `import fs from 'node:fs'; import { x } from '../engine/kernel.js'; export const y = [fs, x, Date.now(), 2 ** 3];`;
 const unrestricted = ['tests/x.test.ts', 'bench/x.ts'].map((path): Snippet => [path, UNRESTRICTED]);
-const groups = Object.entries({ determinism, waiting, 'named exports': named, 'import rules': imports, types: typed });
+const groups = Object.entries({
+  determinism,
+  platforms,
+  waiting,
+  'named exports': named,
+  'import rules': imports,
+  types: typed,
+});
 
 let broken: Map<string, string[]>;
 const rulesBroken = (...snippet: Snippet): string[] | undefined => broken.get(snippet.join());

@@ -42,7 +42,7 @@ const SHARED = [
 /** Real modules of which each process gets a shallow copy. */
 // oxfmt-ignore
 const COPIED = [
-  'buffer', 'constants', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types', 'zlib',
+  'buffer', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types', 'zlib',
   'stream/consumers', 'stream/promises', 'stream/web',
   '_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server',
 ];

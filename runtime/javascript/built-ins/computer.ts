@@ -1,8 +1,10 @@
+import { constants as cryptoConstants } from 'node:crypto';
 import { COMPUTER, hostUptime } from '../globals/process-globals.js';
 import type { BuiltInModules } from './built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy, refusedMembers } from './module-copy.js';
 import { constantUsage } from '../process/limits.js';
+import { FS_CONSTANTS, OS_CONSTANTS } from '../../system/linux-constants.js';
 
 const LOOPBACK_MAC = '00:00:00:00:00:00';
 const IPV6_LOOPBACK = {
@@ -16,7 +18,12 @@ const IPV6_LOOPBACK = {
 };
 
 /** The modules that describe the computer. Every host looks the same, apart from its name and its address. */
-export const computerModules: BuiltInModules = { os: osModule, v8: v8Module, tty: ttyModule };
+export const computerModules: BuiltInModules = {
+  os: osModule,
+  constants: constantsModule,
+  v8: v8Module,
+  tty: ttyModule,
+};
 
 function osModule(process: SimulatedProcess): object {
   const { name, address } = process.host;
@@ -43,6 +50,7 @@ function osModule(process: SimulatedProcess): object {
   const constant = (value: unknown): object => Object.assign(() => value, { [Symbol.toPrimitive]: () => value });
   return moduleCopy('os', {
     ...Object.fromEntries(Object.entries(answers).map(([key, value]) => [key, constant(value)])),
+    constants: OS_CONSTANTS,
     EOL: '\n',
     devNull: '/dev/null',
     uptime: () => hostUptime(process) / 1_000_000,
@@ -55,6 +63,12 @@ function osModule(process: SimulatedProcess): object {
       eth0: [networkAddress(address, 16, mac)],
     }),
   });
+}
+
+/** The deprecated `node:constants`, which has those of `os`, `fs` and `crypto` in one object. */
+function constantsModule(): object {
+  const { dlopen, errno, priority, signals } = OS_CONSTANTS;
+  return { ...dlopen, ...errno, ...priority, ...signals, ...FS_CONSTANTS, ...cryptoConstants };
 }
 
 function networkAddress(address: string, prefixBits: 8 | 16, mac: string): object {

@@ -7,6 +7,7 @@ import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { realModule, type BuiltInModules } from './built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy } from './module-copy.js';
+import { linuxErrorMap } from '../../system/linux-errors.js';
 
 /** The modules that are real, apart from a few functions that would read the real process or the real clock. */
 export const utilityModules: BuiltInModules = {
@@ -57,10 +58,20 @@ function utilModule(process: SimulatedProcess): object {
     debuglog,
     debug: debuglog,
     log: (...args: unknown[]) => process.local(consoleObject).log(...args),
+    getSystemErrorMap: linuxErrorMap,
+    getSystemErrorName: (errno: number) => linuxErrorMap().get(errno)?.[0] ?? unknownError(errno),
+    getSystemErrorMessage: (errno: number) => linuxErrorMap().get(errno)?.[1] ?? unknownError(errno),
     styleText: (_format: unknown, text: string) => text,
     parseArgs: (config?: util.ParseArgsConfig) =>
       util.parseArgs({ ...config, args: config?.args ?? process.local(processObject).argv.slice(2) }),
   });
+}
+
+function unknownError(errno: number): string {
+  // Node's own function rejects anything but a negative integer.
+  // oxlint-disable-next-line no-restricted-properties -- its result is not used
+  util.getSystemErrorName(errno);
+  return `Unknown system error ${errno}`;
 }
 
 /** `NODE_DEBUG` lists sections, separated by commas, in which `*` matches anything. */

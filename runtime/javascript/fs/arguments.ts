@@ -1,13 +1,13 @@
 import { isUtf8 } from 'node:buffer';
-import { constants } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { posixPath } from './native-paths.js';
 import { types } from 'node:util';
 import { abortError, invalidType, invalidValue, outOfRange } from '../globals/node-error.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 // These functions check the arguments of `node:fs`, and throw the errors that Node throws.
 
-const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC } = constants;
+const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC } = FS_CONSTANTS;
 const FLAGS = /^(?:r|w|a|[rwa]\+|(?:rs|sr|wx|xw|ax|xa|as|sa)\+?)$/;
 export const INT32_MAX = 0x7fff_ffff;
 export const UINT32_MAX = 0xffff_ffff;

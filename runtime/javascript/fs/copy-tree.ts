@@ -1,4 +1,3 @@
-import { constants as osConstants } from 'node:os';
 import { posix } from 'node:path';
 import { types } from 'node:util';
 import { Directory, SocketFile, Symlink, type Inode } from '../../system/fs/inodes.js';
@@ -10,6 +9,7 @@ import type { Descriptors } from './descriptors.js';
 import { DIRECTORY_OPERATIONS } from './directory-operations.js';
 import { FILE_OPERATIONS } from './file-operations.js';
 import type { Task } from './task.js';
+import { ERROR_NUMBERS } from '../../system/linux-constants.js';
 
 const { chmod, utimes } = ATTRIBUTE_OPERATIONS;
 const { mkdir, symlink, unlink } = DIRECTORY_OPERATIONS;
@@ -112,5 +112,5 @@ function* copyLink(
 function problem(name: keyof typeof PROBLEMS, detail: string, path: string): Error {
   const [description, code] = PROBLEMS[name];
   const error = nodeError(Error, `ERR_FS_${name}`, `${description}: cp returned ${code} (${detail}) ${path}`);
-  return Object.assign(error, { errno: osConstants.errno[code], syscall: 'cp', path });
+  return Object.assign(error, { errno: ERROR_NUMBERS[code], syscall: 'cp', path });
 }

@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { outputOf } from '../globals/standard-streams.js';
 import { noteIgnoredOptions } from '../process/ignored-options.js';
@@ -9,12 +8,13 @@ import { PAGE_BYTES, RegularFile, type ByteRange } from '../../system/fs/regular
 import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
 import { stdioOf } from '../children/stdio.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 const MEGABYTE = 1024 * 1024;
 /** Files are held in memory, so each host's files are limited to this total. */
 const DISK_BYTES_MAX = 256 * MEGABYTE;
 const DESCRIPTORS_MAX = 65_536;
-const { O_RDONLY, O_WRONLY, O_RDWR, R_OK, W_OK } = constants;
+const { O_RDONLY, O_WRONLY, O_RDWR, R_OK, W_OK } = FS_CONSTANTS;
 const ACCESS_MODE = O_WRONLY | O_RDWR;
 const ACCESS_OF_MODE = { [O_RDONLY]: R_OK, [O_WRONLY]: W_OK };
 
@@ -47,14 +47,14 @@ export class Descriptors {
 
   open(path: string, flags: number, mode: number): number {
     const fd = this.lowestFree();
-    noteIgnoredOptions(this.process, 'open', { O_DIRECT: (flags & constants.O_DIRECT) !== 0 });
+    noteIgnoredOptions(this.process, 'open', { O_DIRECT: (flags & FS_CONSTANTS.O_DIRECT) !== 0 });
     const { inode, isNew } = this.paths.open(path, flags, mode);
     if (inode instanceof Directory) {
-      if (flags & (ACCESS_MODE | constants.O_CREAT | constants.O_TRUNC)) throw new Errno('EISDIR');
-    } else if (flags & constants.O_DIRECTORY) throw new Errno('ENOTDIR');
+      if (flags & (ACCESS_MODE | FS_CONSTANTS.O_CREAT | FS_CONSTANTS.O_TRUNC)) throw new Errno('EISDIR');
+    } else if (flags & FS_CONSTANTS.O_DIRECTORY) throw new Errno('ENOTDIR');
     if (inode instanceof Symlink) throw new Errno('ELOOP');
     if (!isNew) inode.requireAccess(ACCESS_OF_MODE[flags & ACCESS_MODE] ?? R_OK | W_OK);
-    if (inode instanceof RegularFile && flags & constants.O_TRUNC && !isNew) this.resize(inode, 0);
+    if (inode instanceof RegularFile && flags & FS_CONSTANTS.O_TRUNC && !isNew) this.resize(inode, 0);
     else if (inode instanceof RegularFile && flags & ACCESS_MODE && inode.usage === null && inode.size > 0)
       this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
     this.table[fd] = { inode, path, flags, position: 0 };
@@ -103,7 +103,7 @@ export class Descriptors {
 
   /** True if the file was opened with `O_SYNC` or `O_DSYNC`. */
   syncsWrites(fd: number): boolean {
-    return ((this.table[fd]?.flags ?? 0) & (constants.O_SYNC | constants.O_DSYNC)) !== 0;
+    return ((this.table[fd]?.flags ?? 0) & (FS_CONSTANTS.O_SYNC | FS_CONSTANTS.O_DSYNC)) !== 0;
   }
 
   /** Returns the range of the write that has just been made. `O_SYNC` covers only that range. */
@@ -144,9 +144,9 @@ export class Descriptors {
     if (inode instanceof CharacterDevice && (inode.name === 'stdout' || inode.name === 'stderr'))
       outputOf(process.main.end === null ? process.main : process, inode.name === 'stdout' ? 1 : 2).write(bytes);
     if (!(inode instanceof RegularFile)) return;
-    trackAccess(process, inode, flags & constants.O_APPEND ? 'append' : 'write');
+    trackAccess(process, inode, flags & FS_CONSTANTS.O_APPEND ? 'append' : 'write');
     // On Linux, a file in append mode ignores the position.
-    const start = flags & constants.O_APPEND ? inode.size : (position ?? open.position);
+    const start = flags & FS_CONSTANTS.O_APPEND ? inode.size : (position ?? open.position);
     this.requireSpace(inode, start + bytes.length);
     const length = this.beginCall('write', inode) ? bytes.length : this.lengthBeforeKill(start, bytes.length);
     if (length === 0) return;

@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { invalidValue, nodeError, outOfRange } from '../globals/node-error.js';
 import {
   INT32_MAX,
@@ -24,6 +23,7 @@ import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno, systemCall } from '../../system/fs/system-error.js';
 import type { Task, Wait } from './task.js';
 import { warnOnce } from './warnings.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 // The operations of `node:fs` on the content of files. Each has the name and the arguments of Node's function.
 
@@ -166,14 +166,14 @@ function fileWriter(defaultFlag: string, chunkBytes: number) {
 function* copyFile(files: Descriptors, src: unknown, dest: unknown, mode?: unknown): Task {
   const [from, to] = [toPath(src, 'src'), toPath(dest, 'dest')];
   const flags = toInteger(mode ?? 0, 'mode', 0, 7);
-  const isExclusive = (flags & constants.COPYFILE_EXCL) !== 0;
+  const isExclusive = (flags & FS_CONSTANTS.COPYFILE_EXCL) !== 0;
   yield 'other';
   const copy = (): void => {
     const { inode } = files.paths.find(from);
     // ext4 cannot share blocks between files.
-    if (flags & constants.COPYFILE_FICLONE_FORCE) throw new Errno('ENOTSUP');
+    if (flags & FS_CONSTANTS.COPYFILE_FICLONE_FORCE) throw new Errno('ENOTSUP');
     if (files.paths.probe(to) === inode && inode instanceof RegularFile && !isExclusive) return;
-    const fds = [files.open(from, constants.O_RDONLY, 0)];
+    const fds = [files.open(from, FS_CONSTANTS.O_RDONLY, 0)];
     try {
       fds.push(files.open(to, toFlags(isExclusive ? 'wx' : 'w'), inode.permissions));
       files.write(fds[1]!, files.read(fds[0]!, Infinity, null), null);

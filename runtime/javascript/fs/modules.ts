@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { promisify } from 'node:util';
 import type { BuiltInModules } from '../built-ins/built-in-module.js';
 import { refusedMembers } from '../built-ins/module-copy.js';
@@ -12,6 +11,7 @@ import { descriptors, OPERATIONS, perform, promised, start, TRANSFERS } from './
 import { Dirent, Stats } from './stats.js';
 import { fileStreams, type FileStreams } from './streams.js';
 import { watchEvents, watchFunctions } from './watchers.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -41,7 +41,7 @@ function fsModule(process: SimulatedProcess): object {
   }
   for (const name of ['realpath', 'realpathSync']) Object.assign(fs[name] as object, { native: fs[name] });
   const streams = fileStreams(process, fs);
-  const { F_OK, R_OK, W_OK, X_OK } = constants;
+  const { F_OK, R_OK, W_OK, X_OK } = FS_CONSTANTS;
   return Object.assign(
     fs,
     existenceChecks(process),
@@ -52,7 +52,7 @@ function fsModule(process: SimulatedProcess): object {
       FileReadStream: streams.ReadStream,
       FileWriteStream: streams.WriteStream,
       promises: process.local(promisesModule),
-      constants,
+      constants: FS_CONSTANTS,
       _toUnixTimestamp: (time: unknown) => toTimeMs(time) / 1000,
       Stats,
       Dirent,
@@ -109,7 +109,10 @@ function existenceChecks(process: SimulatedProcess): object {
 }
 
 function promisesModule(process: SimulatedProcess): object {
-  const promises: Record<string, unknown> = { constants, ...refusals(process, 'fs.promises', REFUSED_PROMISES) };
+  const promises: Record<string, unknown> = {
+    constants: FS_CONSTANTS,
+    ...refusals(process, 'fs.promises', REFUSED_PROMISES),
+  };
   for (const name of Object.keys(OPERATIONS))
     if (!ON_DESCRIPTOR.test(name)) promises[name] = (...args: unknown[]) => promised(process, name, args);
 

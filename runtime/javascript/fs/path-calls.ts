@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
@@ -13,6 +12,7 @@ import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
 import { imageOf } from './workspace.js';
 import { hidesEnvFiles, withoutEnvFiles } from './private-env.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 /** The system calls of one process that work on paths. They fail with an `Errno`, in the same cases as on Linux. */
 export class PathCalls {
@@ -59,9 +59,9 @@ export class PathCalls {
 
   /** Returns the inode that `open` refers to, which it may have to create. */
   open(path: string, flags: number, mode: number): { readonly inode: Inode; readonly isNew?: true } {
-    const followsLast = (flags & constants.O_NOFOLLOW) === 0;
-    if ((flags & constants.O_CREAT) === 0) return this.find(path, followsLast);
-    const isExclusive = (flags & constants.O_EXCL) !== 0;
+    const followsLast = (flags & FS_CONSTANTS.O_NOFOLLOW) === 0;
+    if ((flags & FS_CONSTANTS.O_CREAT) === 0) return this.find(path, followsLast);
+    const isExclusive = (flags & FS_CONSTANTS.O_EXCL) !== 0;
     const location = this.locate(path, followsLast && !isExclusive && !path.endsWith('/'));
     if (path.endsWith('/')) throw new Errno('EISDIR');
     if (location.inode !== undefined && !isExclusive) return { inode: location.inode };
@@ -123,7 +123,7 @@ export class PathCalls {
   readdir(path: string): [name: string, inode: Inode][] {
     const { inode } = this.find(path);
     if (!(inode instanceof Directory)) throw new Errno('ENOTDIR');
-    inode.requireAccess(constants.R_OK);
+    inode.requireAccess(FS_CONSTANTS.R_OK);
     return this.tree.list(inode);
   }
 
@@ -144,7 +144,7 @@ export class PathCalls {
 
   private change(call: SystemCall, description: string, ...updates: EntryUpdate[]): void {
     const { process } = this;
-    for (const [{ parent }] of updates) parent.requireAccess(constants.W_OK);
+    for (const [{ parent }] of updates) parent.requireAccess(FS_CONSTANTS.W_OK);
     for (const [{ path }] of updates) trackAccess(process, path, 'write');
     const names = updates.map(([{ name }]) => name).reverse();
     if (process.beginCall(call, names.join(' → '), names.at(-1)))

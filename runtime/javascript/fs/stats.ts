@@ -1,6 +1,7 @@
-import { constants, type BigIntStats } from 'node:fs';
+import type { BigIntStats } from 'node:fs';
 import { Directory, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 export const BLOCK_BYTES = 4096;
 /** The unit of `Stats.blocks`. */
@@ -13,23 +14,23 @@ class FileType {
   readonly #type: number;
 
   constructor(mode: number | bigint) {
-    this.#type = Number(mode) & constants.S_IFMT;
+    this.#type = Number(mode) & FS_CONSTANTS.S_IFMT;
   }
 
   isFile(): boolean {
-    return this.#type === constants.S_IFREG;
+    return this.#type === FS_CONSTANTS.S_IFREG;
   }
 
   isDirectory(): boolean {
-    return this.#type === constants.S_IFDIR;
+    return this.#type === FS_CONSTANTS.S_IFDIR;
   }
 
   isSymbolicLink(): boolean {
-    return this.#type === constants.S_IFLNK;
+    return this.#type === FS_CONSTANTS.S_IFLNK;
   }
 
   isCharacterDevice(): boolean {
-    return this.#type === constants.S_IFCHR;
+    return this.#type === FS_CONSTANTS.S_IFCHR;
   }
 
   isBlockDevice(): boolean {
@@ -41,7 +42,7 @@ class FileType {
   }
 
   isSocket(): boolean {
-    return this.#type === constants.S_IFSOCK;
+    return this.#type === FS_CONSTANTS.S_IFSOCK;
   }
 }
 

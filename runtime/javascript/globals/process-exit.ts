@@ -1,14 +1,14 @@
 import type { EventEmitter } from 'node:events';
-import { constants } from 'node:os';
 import { inspect } from 'node:util';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { nodeError } from './node-error.js';
+import { SIGNALS } from '../../system/linux-constants.js';
 
 /** The signals that do not end a Node process that has no listener for them. */
 const IGNORED_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH'];
 /** A shell reports a process that a signal has ended with this status plus the signal's number. */
 const SIGNAL_STATUS = 128;
-export const SIGTERM_STATUS = SIGNAL_STATUS + constants.signals.SIGTERM;
+export const SIGTERM_STATUS = SIGNAL_STATUS + SIGNALS.SIGTERM;
 
 type Status = number | string | null | undefined;
 type ProcessEmitter = EventEmitter & { exitCode?: Status; _exiting?: boolean; pid: number };
@@ -38,7 +38,7 @@ export function exitMembers(process: SimulatedProcess, self: ProcessEmitter): ob
     _exiting: false,
     exit: (...given: [Status?]) => endProcess(process, self, given.length === 0 ? self.exitCode : given[0]),
     reallyExit: (code = 0) => terminate(process, code),
-    abort: () => terminate(process, SIGNAL_STATUS + constants.signals.SIGABRT),
+    abort: () => terminate(process, SIGNAL_STATUS + SIGNALS.SIGABRT),
     kill: (pid: number, signal: string | number = 'SIGTERM') => kill(process, pid, signal),
     setUncaughtExceptionCaptureCallback: (callback: typeof capture) => void (capture = callback),
     hasUncaughtExceptionCaptureCallback: () => capture !== null,
@@ -117,13 +117,13 @@ function kill(process: SimulatedProcess, pid: number, signal: string | number): 
 
 /** Returns undefined for signal 0, which only tests whether a process exists. */
 export function signalName(signal: string | number): NodeJS.Signals | undefined {
-  const [name] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? [];
+  const [name] = Object.entries(SIGNALS).find((entry) => entry.includes(signal)) ?? [];
   if (name === undefined && signal !== 0) throw nodeError(TypeError, 'ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`);
   return name as NodeJS.Signals | undefined;
 }
 
 export function signalExit(signal: NodeJS.Signals) {
-  return { kind: 'exit', code: SIGNAL_STATUS + constants.signals[signal], signal } as const;
+  return { kind: 'exit', code: SIGNAL_STATUS + SIGNALS[signal], signal } as const;
 }
 
 export function sendSignal(sender: SimulatedProcess, target: SimulatedProcess, name: NodeJS.Signals | undefined): void {
@@ -134,9 +134,8 @@ function raise(process: SimulatedProcess, name: NodeJS.Signals | undefined): voi
   if (name === undefined) return;
   if (name === 'SIGSTOP') throw process.refuse('process.kill with SIGSTOP', 'add a pause fault to the scenario');
   const { self, offer } = process.local(signalReceiver);
-  if (offer?.(constants.signals[name]) === true) return;
-  if (name !== 'SIGKILL' && self?.listenerCount(name))
-    process.soon(() => self.emit(name, name, constants.signals[name]));
+  if (offer?.(SIGNALS[name]) === true) return;
+  if (name !== 'SIGKILL' && self?.listenerCount(name)) process.soon(() => self.emit(name, name, SIGNALS[name]));
   else if (!IGNORED_SIGNALS.includes(name)) {
     process.end ??= signalExit(name);
     terminate(process, signalExit(name).code);

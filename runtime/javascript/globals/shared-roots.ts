@@ -32,6 +32,7 @@ import { realGlobal } from './patch.js';
 import { ProcessObject } from './process-globals.js';
 import { sharedObjects } from './shared-objects.js';
 import { OutputStream } from './standard-streams.js';
+import { FS_CONSTANTS, OS_CONSTANTS } from '../../system/linux-constants.js';
 
 /**
  * Starts to watch the shared values that a program can reach without importing a real module. Call it while the patches are in
@@ -48,7 +49,8 @@ export function watchGlobals(): void {
     stream.promises,
     Reflect.get(Buffer, Symbol.species),
     realProcess.nextTick,
-    fs.constants,
+    FS_CONSTANTS,
+    OS_CONSTANTS,
     Console,
     // The simulated classes that are the same for all processes.
     simulatedDate(),

@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
-import { constants } from 'node:fs';
 import { mapBytes } from '../../../engine/content/bytes.js';
 import { fromJson, toJson } from '../../../engine/content/plain.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 import type { Descriptors } from '../fs/descriptors.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 const FOLDER = '/data';
 const FILE = `${FOLDER}/splitbrain.storage`;
@@ -15,8 +15,8 @@ export class Journal {
   private readonly fd: number;
 
   constructor(private readonly files: Descriptors) {
-    this.fd = files.open(FILE, constants.O_RDWR | constants.O_CREAT | constants.O_APPEND, 0o644);
-    const folder = files.open(FOLDER, constants.O_RDONLY, 0);
+    this.fd = files.open(FILE, FS_CONSTANTS.O_RDWR | FS_CONSTANTS.O_CREAT | FS_CONSTANTS.O_APPEND, 0o644);
+    const folder = files.open(FOLDER, FS_CONSTANTS.O_RDONLY, 0);
     files.beginSync(folder)();
     files.close(folder);
   }

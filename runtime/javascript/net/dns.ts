@@ -7,6 +7,7 @@ import { isKnownType, type DnsRecord } from './dns-message.js';
 import { addressOf, answer, checkedString, lookup, nameOf, queryError, type QueryCallback } from './lookup.js';
 import { NameServers, type ResolverOptions } from './name-servers.js';
 import { systemError } from './system-errors.js';
+import { LOOKUP_HINTS } from '../../system/linux-constants.js';
 
 /** The record types that have a method such as `resolveMx`. A host has an A record, and no other. */
 const RECORD_TYPES = ['A', 'Aaaa', 'Any', 'Caa', 'Cname', 'Mx', 'Naptr', 'Ns', 'Ptr', 'Soa', 'Srv', 'Tlsa', 'Txt'];
@@ -48,6 +49,7 @@ export function dnsModule(process: SimulatedProcess): {
   };
   return {
     ...constantsOf('dns'),
+    ...LOOKUP_HINTS,
     ...shared,
     ...queries,
     ...lookups,

@@ -1,4 +1,4 @@
-import { ADDRCONFIG, ALL, V4MAPPED, type LookupAddress, type LookupOptions } from 'node:dns';
+import type { LookupAddress, LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import realProcess from 'node:process';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
@@ -10,6 +10,7 @@ import { captureScope } from '../process/timers.js';
 import { canonical, isLoopback } from '../../system/net/addresses.js';
 import { errnoOf } from './system-errors.js';
 import { survey } from '../../system/survey.js';
+import { LOOKUP_HINTS } from '../../system/linux-constants.js';
 
 /** A failed query takes this long, so that a loop of retries lets time pass. A successful one takes no time. */
 const FAILURE_TIME: Micros = US_PER_MS;
@@ -60,6 +61,7 @@ export function lookup(process: SimulatedProcess, hostname: unknown, ...rest: un
     hints = 0,
   } = (typeof given === 'number' ? { family: given } : (given ?? {})) as LookupOptions;
   if (!FAMILIES.includes(wanted ?? 0)) throw invalidValue('family', 'is invalid', wanted);
+  const { ADDRCONFIG, ALL, V4MAPPED } = LOOKUP_HINTS;
   if ((hints & ~(ADDRCONFIG | ALL | V4MAPPED)) !== 0) throw invalidValue('hints', 'is invalid', hints);
   const results = (found: LookupAddress): unknown[] => (all === true ? [[found]] : [found.address, found.family]);
   const family = wanted === 6 || wanted === 'IPv6' ? 6 : 4;

@@ -17,7 +17,7 @@ import { familySelection } from './family-selection.js';
 import { hiddenKey } from './hidden-key.js';
 import { listenSites, ServerHandle } from './server-handle.js';
 import { SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
-import { listenError } from './system-errors.js';
+import { errorNumberPatches, listenError } from './system-errors.js';
 import { clusterMembership } from './shared-ports.js';
 import { survey } from '../../system/survey.js';
 
@@ -51,6 +51,7 @@ export function netPatches(): Patch[] {
     patchFunction(realModule('dns'), 'lookup', ({ process }, ...args) => process.local(dnsModule).lookup(...args)),
     ...datagramGuards(),
     ...resolverGuards(),
+    ...errorNumberPatches(),
   ];
 }
 

@@ -1,9 +1,9 @@
 // A Unix socket is a file, which outlives a process that dies. Its path is only a way to find the file.
-import { constants } from 'node:fs';
 import { SocketFile, type Inode } from '../../system/fs/inodes.js';
 import { Errno } from '../../system/fs/system-error.js';
 import { descriptors } from '../fs/operations.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 /** The result of a lookup or a creation. A name in Linux's abstract namespace, which starts with NUL, has no file. */
 export interface UnixSocketName {
@@ -18,7 +18,7 @@ export function createSocketFile(process: SimulatedProcess, path: string): UnixS
   const result = orCode(() => {
     const location = paths.locate(path, false);
     if (location.inode !== undefined) return 'EADDRINUSE';
-    location.parent.requireAccess(constants.W_OK);
+    location.parent.requireAccess(FS_CONSTANTS.W_OK);
     const inode = new SocketFile(paths.tree.nextInodeNumber(), 0o755, process.wallMs());
     const description = `the creation of ${location.path}`;
     paths.tree.change(description, [[location, inode]], process.host.cluster.now(), process.wallMs());
@@ -33,7 +33,7 @@ export function findSocketFile(process: SimulatedProcess, path: string): UnixSoc
   if (path.startsWith('\0')) return { address: path };
   return orCode(() => {
     const { inode } = process.local(descriptors).paths.find(path);
-    inode.requireAccess(constants.W_OK);
+    inode.requireAccess(FS_CONSTANTS.W_OK);
     return inode instanceof SocketFile ? { address: inode.address } : 'ECONNREFUSED';
   });
 }

@@ -15,6 +15,8 @@ import { connectionWaits, type OpenSocket } from '../../system/net/connection-wa
 import { trackQuery } from '../process/code-tracker.js';
 
 const READ_BYTES_MAX = 64 * 1024;
+/** The result of a `shutdown` that has nothing to wait for. */
+const FINISHED_AT_ONCE = 1;
 /** Linux's `tcp_keepalive_time`. */
 const KEEP_ALIVE_DEFAULT_S = 7200;
 /** A connect that fails without any packet takes this long, so that a loop of retries lets time pass. */
@@ -149,7 +151,8 @@ export class SocketHandle extends Referenced {
   }
 
   shutdown(request: { oncomplete(status: number): void }): number {
-    if (this.#connection === null) return errnoOf('ENOTCONN');
+    // Node treats `ENOTCONN` in the same way, but only under the number that it has on the real platform.
+    if (this.#connection === null) return FINISHED_AT_ONCE;
     if (this.#beginCall('close')) this.#connection.shutdown();
     this.#complete(() => request.oncomplete(0));
     return 0;

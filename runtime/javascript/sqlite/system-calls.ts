@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { Errno } from '../../system/fs/system-error.js';
 import { Symlink, USER_IDS, type Inode } from '../../system/fs/inodes.js';
 import { descriptors } from '../fs/operations.js';
@@ -6,6 +5,7 @@ import type { Descriptors } from '../fs/descriptors.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { HEAP_BYTES_MAX, type Heap } from './heap.js';
 import { noteInstantSync } from '../fs/task.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 // The WebAssembly build contains SQLite's ordinary VFS for Unix (os_unix.c), above Emscripten's C library. This file is
 // the kernel below them. SQLite itself therefore decides what to write and sync, and which errors to report.
@@ -198,7 +198,7 @@ function memoryCalls(files: Descriptors, heap: Heap, allocatePages: (length: num
 
 /** Emscripten has Linux's flags, and `Descriptors` has those of the real platform. */
 function toHostFlags(flags: number): number {
-  const { O_CREAT, O_EXCL, O_NOFOLLOW } = constants;
+  const { O_CREAT, O_EXCL, O_NOFOLLOW } = FS_CONSTANTS;
   return (flags & 3) | (flags & 0o100 && O_CREAT) | (flags & 0o200 && O_EXCL) | (flags & 0o400000 && O_NOFOLLOW);
 }
 

@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { CharacterDevice, Directory, Symlink, type BaseEntry, type BaseImage, type Inode } from './inodes.js';
@@ -6,6 +5,7 @@ import { RegularFile, type DiskUsage } from './regular-file.js';
 import { Errno } from './system-error.js';
 import { UnsyncedLog } from './unsynced-log.js';
 import { Watches } from './watches.js';
+import { FS_CONSTANTS } from '../linux-constants.js';
 
 /** ext4 commits its journal at this interval (the mount option `commit`). */
 const COMMIT_INTERVAL: Micros = 5_000 * US_PER_MS;
@@ -70,7 +70,7 @@ export class FileTree {
       if (name === '.' || name === '..') continue;
       if (name.length > NAME_LENGTH_MAX) throw new Errno('ENAMETOOLONG');
       const parent = directories.at(-1)!;
-      parent.requireAccess(constants.X_OK);
+      parent.requireAccess(FS_CONSTANTS.X_OK);
       const inode = this.child(parent, name);
       if (inode instanceof Symlink && (followsLast || remaining.length > 0)) {
         if (++symlinks > SYMLINKS_MAX) throw new Errno('ELOOP');

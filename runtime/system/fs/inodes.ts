@@ -1,5 +1,5 @@
-import { constants } from 'node:fs';
 import { Errno } from './system-error.js';
+import { FS_CONSTANTS } from '../linux-constants.js';
 
 /** The user who runs every process and owns every file. */
 export const USER_IDS = { uid: 1000, gid: 1000 } as const;
@@ -44,7 +44,7 @@ export abstract class Inode {
 }
 
 export class Directory extends Inode {
-  readonly type = constants.S_IFDIR;
+  readonly type = FS_CONSTANTS.S_IFDIR;
   readonly size = 4096;
   /** The entries that have been created or looked up. Null hides an entry of the base image. */
   readonly entries = new Map<string, Inode | null>();
@@ -59,7 +59,7 @@ export class Directory extends Inode {
 }
 
 export class Symlink extends Inode {
-  readonly type = constants.S_IFLNK;
+  readonly type = FS_CONSTANTS.S_IFLNK;
   target = '';
 
   get size(): number {
@@ -68,7 +68,7 @@ export class Symlink extends Inode {
 }
 
 export class SocketFile extends Inode {
-  readonly type = constants.S_IFSOCK;
+  readonly type = FS_CONSTANTS.S_IFSOCK;
   readonly size = 0;
 
   /** The address under which the TCP stack knows the Unix socket. */
@@ -81,7 +81,7 @@ export const DEVICE_NAMES = ['null', 'zero', 'random', 'urandom', 'stdout', 'std
 export type DeviceName = (typeof DEVICE_NAMES)[number];
 
 export class CharacterDevice extends Inode {
-  readonly type = constants.S_IFCHR;
+  readonly type = FS_CONSTANTS.S_IFCHR;
   readonly size = 0;
 
   constructor(readonly name: DeviceName) {

@@ -1,8 +1,8 @@
-import { constants } from 'node:fs';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { Inode, type ReadInto } from './inodes.js';
 import { Errno } from './system-error.js';
 import { UnsyncedLog } from './unsynced-log.js';
+import { FS_CONSTANTS } from '../linux-constants.js';
 
 /** The unit that a disk writes atomically. */
 export const SECTOR_BYTES = 512;
@@ -36,7 +36,7 @@ export interface FileChange extends ByteRange {
 
 /** A file's content as programs see it, with the undo records that lead back to its content on the disk. */
 export class RegularFile extends Inode {
-  readonly type = constants.S_IFREG;
+  readonly type = FS_CONSTANTS.S_IFREG;
   size = 0;
   /** The length of the part that is held in memory. The rest is a hole, left by a truncation that extended the file. */
   storedBytes = 0;

@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { fileSystemStatus } from '../../javascript/fs/attribute-operations.js';
 import type { Descriptors } from '../../javascript/fs/descriptors.js';
 import { PAGE_BYTES, RegularFile } from '../../system/fs/regular-file.js';
@@ -6,6 +5,7 @@ import type { GuestHost } from '../guest.js';
 import type { ErrorName } from '../wasi/errno.js';
 import { FileLocks, type FileLock } from './file-locks.js';
 import { MAPPING_ADVICE, MappedFiles, type Mapping } from './mapped-files.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
 // The numbers of linux/amd64, whatever the machine that runs the simulation.
 const LOCK = { shared: 1, exclusive: 2, unlock: 8 };
@@ -82,7 +82,7 @@ export class LinuxCalls {
 
   private flags(fd: number, result: number): Result {
     const { flags } = this.files().get(fd);
-    const set = Object.entries(OPEN_FLAGS).filter(([name]) => flags & constants[name as keyof typeof OPEN_FLAGS]);
+    const set = Object.entries(OPEN_FLAGS).filter(([name]) => flags & FS_CONSTANTS[name as keyof typeof OPEN_FLAGS]);
     this.host.memory.setU32(
       result,
       set.reduce((all, [, bits]) => all | bits, 0),

@@ -1,15 +1,15 @@
-import { constants } from 'node:os';
 import { signalReceiver } from '../../javascript/globals/process-exit.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { Imports } from '../guest.js';
 import { HostPipe } from './host-pipe.js';
 import type { SocketCalls } from './socket-calls.js';
+import { SIGNALS } from '../../system/linux-constants.js';
 
 /** Delivers the signals that a program handles, as bytes on a pipe. */
 export function signalCalls(process: SimulatedProcess, sockets: SocketCalls): Imports {
   const [handled, pipe] = [new Set<number>(), new HostPipe()];
   const offer = (signal: number): boolean => {
-    if (signal === constants.signals.SIGKILL || !handled.has(signal)) return false;
+    if (signal === SIGNALS.SIGKILL || !handled.has(signal)) return false;
     pipe.input.push(Buffer.of(signal));
     sockets.wake();
     return true;

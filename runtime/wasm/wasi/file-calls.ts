@@ -1,4 +1,3 @@
-import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { Descriptors } from '../../javascript/fs/descriptors.js';
 import { descriptors } from '../../javascript/fs/operations.js';
@@ -8,8 +7,9 @@ import { Errno } from '../../system/fs/system-error.js';
 import type { GuestHost, Imports, PendingSync } from '../guest.js';
 import { LinuxCalls } from '../linux/linux-calls.js';
 import type { ErrorName, ErrorNumbers } from './errno.js';
+import { FS_CONSTANTS } from '../../system/linux-constants.js';
 
-const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC, O_SYNC } = constants;
+const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC, O_SYNC } = FS_CONSTANTS;
 /** The flags of `open` for each bit of WASI's `oflags` and `fdflags`. */
 const OPEN_FLAGS = [O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC];
 const DESCRIPTOR_FLAGS = [O_APPEND, O_DSYNC, 0, 0, O_SYNC];
@@ -17,11 +17,11 @@ const RIGHTS = { read: 2n, write: 64n, all: 2 ** 30 - 1 };
 const FOLLOWS_SYMLINKS = 1;
 const SET_TIME = { access: 1, accessNow: 2, modification: 4, modificationNow: 8 };
 const FILE_TYPES = {
-  [constants.S_IFCHR]: 2,
-  [constants.S_IFDIR]: 3,
-  [constants.S_IFREG]: 4,
-  [constants.S_IFSOCK]: 6,
-  [constants.S_IFLNK]: 7,
+  [FS_CONSTANTS.S_IFCHR]: 2,
+  [FS_CONSTANTS.S_IFDIR]: 3,
+  [FS_CONSTANTS.S_IFREG]: 4,
+  [FS_CONSTANTS.S_IFSOCK]: 6,
+  [FS_CONSTANTS.S_IFLNK]: 7,
 };
 const NS_PER_MS = 1_000_000n;
 /** The one preopened directory. */
@@ -118,7 +118,7 @@ export class FileCalls {
       path_open: (fd: number, lookup: number, address: number, length: number, ...rest: OpenArguments) => {
         const [openFlags, rights, , descriptorFlags, result] = rest;
         const access = rights & RIGHTS.write ? (rights & RIGHTS.read ? O_RDWR : O_WRONLY) : O_RDONLY;
-        const follow = lookup === FOLLOWS_SYMLINKS ? 0 : constants.O_NOFOLLOW;
+        const follow = lookup === FOLLOWS_SYMLINKS ? 0 : FS_CONSTANTS.O_NOFOLLOW;
         const flags = access | follow | flagsOf(openFlags, OPEN_FLAGS) | flagsOf(descriptorFlags, DESCRIPTOR_FLAGS);
         return host.memory.setU32(result, this.files.open(path(fd, address, length), flags, 0o666));
       },

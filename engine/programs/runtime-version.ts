@@ -78,6 +78,12 @@ const INTRODUCED_IN = {
   crashesUndoMarks: 6,
   /** Programs get the same results from `Math` and `**` everywhere. Otherwise, they get those of the host's Node. */
   portableMath: 6,
+  /** A Go program has pipes, file modes and `$HOME`, and its monotonic clock never repeats a reading. */
+  completeGoHost: 6,
+  /** Go's detector of spinning ignores only actual readings of the clock. Otherwise, it guesses them from their bits. */
+  exactClockReadings: 6,
+  /** Under `go test`, goroutines settle after the tests, and every test gets its own verdict. */
+  settledGoTests: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

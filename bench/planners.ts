@@ -3,12 +3,13 @@ import { parseArgs } from 'node:util';
 import { withSettings, type Scenario } from '../harness/index.js';
 import { finalReadsOf } from '../harness/run/final-reads.js';
 import { PlanRandom } from '../harness/swarm/plan-random.js';
-import { PLANNER_VERSIONS, rulesOfPlanner } from '../harness/swarm/planner-version.js';
+import { PLANNER_VERSIONS, plannerOf, rulesOfPlanner } from '../harness/swarm/planner-version.js';
 import { inMacrotask } from '../runtime/index.js';
 import { genericScenario } from '../scenarios/shared/generic-scenarios.js';
 import { fuzzSeed } from '../search/fuzz/fuzz-seed.js';
 import { NONE, SEEN } from '../search/mutate/switches.js';
-import { strategyOf } from '../search/strategies/portfolio.js';
+import { strategyOf, type Assignment } from '../search/strategies/portfolio.js';
+import type { PlannedRun, Strategy } from '../search/strategies/strategy.js';
 import { PROTOCOLS_WITH_BUGS, subjectsOf, type Subject } from './bug-subjects.js';
 import { exitWithUsage, print, settingsOrUsage } from './terminal/command-line.js';
 import { cpuClock, descendantsCpuMs } from './timing/cpu-clock.js';
@@ -29,6 +30,9 @@ interface TimedSeed {
   readonly hasFailed: boolean;
   readonly seconds: number;
 }
+
+/** The results of a bug's seeds, by seed and plan. */
+type KnownSeeds = Map<string, TimedSeed>;
 
 const options = settingsOrUsage(USAGE, () => {
   const { values, positionals } = parseArgs({
@@ -63,66 +67,105 @@ async function mutantsOf(name: string): Promise<Contender[]> {
   }));
 }
 
-function timeSeed({ bug, beforeSeed }: Contender, scenario: Scenario, seed: string): Promise<TimedSeed> {
-  return inMacrotask(() => {
+/** Ends a seed whose result is known, because another planner gave it the same plan. */
+class KnownResult extends Error {
+  constructor(readonly timed: TimedSeed) {
+    super('another planner has run this plan');
+  }
+}
+
+/**
+ * Runs a seed, or returns the result of an earlier run of its plan. The clock starts when the plan is known, so the
+ * probes, which all planners make once, are not charged.
+ */
+function timeSeed(subject: Contender, scenario: Scenario, seed: string, assignment: Assignment, known: KnownSeeds) {
+  const { bug, beforeSeed } = subject;
+  let started: { readonly key: string; readonly at: number } | undefined;
+  const begin = (plan: unknown): void => {
+    const key = JSON.stringify([seed, plan, finalReadsOf(scenario)]);
+    if (known.has(key)) throw new KnownResult(known.get(key)!);
+    started = { key, at: cpuSeconds() };
+  };
+  const onRun = (run: PlannedRun): void => {
+    // The plan of a run that is decided step by step is not known in advance.
+    if (started === undefined && run.seed === seed) begin(run.isPartial === true ? plannerOf(scenario) : run);
+  };
+  return inMacrotask((): TimedSeed => {
     beforeSeed?.();
-    const start = cpuSeconds();
-    const { verdict } = fuzzSeed(scenario, seed, { settings: {}, ...(bug && { bug }) });
-    return { hasFailed: verdict === 'violation', seconds: cpuSeconds() - start };
+    try {
+      if (assignment.strategy.plan !== undefined) begin(assignment.strategy.plan(scenario, seed));
+      const { verdict } = fuzzSeed(scenario, seed, { settings: {}, assignment, onRun, ...(bug && { bug }) });
+      const timed = { hasFailed: verdict === 'violation', seconds: cpuSeconds() - started!.at };
+      known.set(started!.key, timed);
+      return timed;
+    } catch (error) {
+      if (error instanceof KnownResult) return error.timed;
+      throw error;
+    }
   });
 }
 
 /**
- * Runs a campaign until its first failure or the time limit.
- *
- * @param shared a run that several planners have in common is made once, and each of them is charged its time
+ * Runs a campaign, and returns the seconds until its first failure, or null if the time limit comes first. The planner
+ * decides the order of the strategies, but the nth seed of a strategy has the same name in all planners. They thus have
+ * many runs in common, which saves time and takes luck out of their differences.
  */
-async function isFound(subject: Contender, planner: number, series: string, shared: Map<string, TimedSeed>) {
-  const scenario = withSettings(subject.scenario, { 'swarm.planner': String(planner) });
+async function timeToFailure(subject: Contender, scenario: Scenario, repetition: number, known: KnownSeeds) {
+  const turns = new Map<Strategy, number>();
   for (let index = 1, seconds = 0; seconds < options.seconds; index++) {
-    const seed = `${series}-${index}`;
-    const plan = strategyOf(scenario, seed).strategy.plan?.(scenario, seed);
-    const key = JSON.stringify([seed, plan ?? planner, finalReadsOf(scenario)]);
-    const timed = shared.get(key) ?? (await timeSeed(subject, scenario, seed));
-    shared.set(key, timed);
+    const { strategy } = strategyOf(scenario, String(index));
+    const turn = turns.get(strategy) ?? 0;
+    turns.set(strategy, turn + 1);
+    const seed = `${strategy.name}${repetition}-${turn + 1}`;
+    const timed = await timeSeed(subject, scenario, seed, { strategy, turn }, known);
     seconds += timed.seconds;
-    if (timed.hasFailed) return seconds <= options.seconds;
+    if (timed.hasFailed) return seconds <= options.seconds ? seconds : null;
   }
-  return false;
+  return null;
 }
 
 async function warmUp({ name, scenario }: Subject): Promise<void> {
-  for (let seed = WARM_UP_SEEDS, seconds = 0; seed > 0 && seconds < 0.5; seed--)
-    seconds += (await timeSeed({ name, scenario }, scenario, String(seed))).seconds;
+  for (let index = WARM_UP_SEEDS, seconds = 0; index > 0 && seconds < 0.5; index--) {
+    const seed = String(index);
+    seconds += (await timeSeed({ name, scenario }, scenario, seed, strategyOf(scenario, seed), new Map())).seconds;
+  }
 }
 
-/** Returns, for each planner and repetition, 1 if the bug was found and otherwise 0. */
-async function measure(subject: Contender): Promise<number[][]> {
-  const found = PLANNERS.map((): number[] => []);
-  const shared = new Map<string, TimedSeed>();
+/** Returns the time to the first failure for each planner and repetition. */
+async function measure(subject: Contender): Promise<(number | null)[][]> {
+  const scenarios = PLANNERS.map((planner) => withSettings(subject.scenario, { 'swarm.planner': String(planner) }));
+  const times = PLANNERS.map((): (number | null)[] => []);
+  const known: KnownSeeds = new Map();
   for (const repetition of REPETITIONS)
     for (const turn of PLANNERS.keys()) {
       // Each repetition begins with another planner, because the first one also pays for compilation.
       const column = (turn + repetition) % PLANNERS.length;
-      found[column]!.push(Number(await isFound(subject, PLANNERS[column]!, `campaign${repetition}`, shared)));
+      times[column]!.push(await timeToFailure(subject, scenarios[column]!, repetition, known));
     }
-  return found;
+  return times;
 }
 
-const rowText = (counts: number[][], name: string): string =>
-  `${counts.map((ofPlanner) => ofPlanner.join(' ').padEnd(14)).join('')}${name}`;
+function printRow(columns: readonly (readonly string[])[], name: string): void {
+  print(columns.map((cells) => cells.join(' ').padEnd(20)).join('') + name);
+}
 
-print(PLANNERS.map((planner) => `planner ${planner}`.padEnd(14)).join(''));
-const rows: number[][][] = [];
+print(PLANNERS.map((planner) => `planner ${planner}`.padEnd(20)).join(''));
+const rows: (number | null)[][][] = [];
 const warmed = new Set<string>();
 for (const target of options.targets) {
   const load = options.mutants > 0 ? mutantsOf : subjectsOf;
   for (const subject of await load(target).catch((error: Error) => exitWithUsage(`${error.message}\n${USAGE}`))) {
     if (!warmed.has(subject.scenario.name)) await warmUp(subject);
     warmed.add(subject.scenario.name);
-    rows.push(await measure(subject));
-    print(rowText(rows.at(-1)!, subject.name));
+    const row = await measure(subject);
+    rows.push(row);
+    printRow(
+      row.map((times) => times.map((seconds) => seconds?.toFixed(2) ?? '-')),
+      subject.name,
+    );
   }
 }
-const totals = PLANNERS.map((_, column) => REPETITIONS.map((i) => rows.filter((row) => row[column]![i] === 1).length));
-print(rowText(totals, `found in each repetition, of ${rows.length}`));
+const countFound = (column: number, repetition: number): string =>
+  String(rows.filter((row) => row[column]![repetition] !== null).length);
+const totals = PLANNERS.map((_, column) => REPETITIONS.map((repetition) => countFound(column, repetition)));
+printRow(totals, `found in each repetition, of ${rows.length}`);

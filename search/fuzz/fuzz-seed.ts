@@ -21,7 +21,7 @@ import { diagnosed } from '../../harness/warnings/warning-text.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
 import { definedFields } from '../../collections/maps.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
-import { FOLLOW_UPS, omitsTwins, strategyOf } from '../strategies/portfolio.js';
+import { FOLLOW_UPS, omitsTwins, strategyOf, type Assignment } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
 import type {
   Attempt,
@@ -108,6 +108,12 @@ export interface FuzzOptions {
    * @internal
    */
   readonly announcesSteps?: boolean | undefined;
+  /**
+   * Replaces the strategy that the portfolio gives the seed, so that two portfolios can be compared on the same runs.
+   *
+   * @internal
+   */
+  readonly assignment?: Assignment;
 }
 
 const PROBE_SEED = 'probe';
@@ -175,7 +181,7 @@ function search(
   online: boolean,
   probeHost: HostServices | undefined,
 ): readonly [Strategy, Attempt | Conclusion] {
-  const { strategy, turn } = strategyOf(scenario, seed);
+  const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
   const announce = strategy.plan === undefined ? options.onRun : undefined;
   const attempt: SearchContext['run'] = (plan, more) => {
     const planned = { ...plan.added, seed };

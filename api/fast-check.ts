@@ -5,6 +5,7 @@
  */
 import * as fc from 'fast-check';
 import { KeptResults } from '../engine/clients/kept-results.js';
+import { requestsOf } from '../engine/clients/requests-of.js';
 import { filledIn } from '../engine/clients/template.js';
 import { keyName, usualArguments } from '../engine/clients/workload.js';
 import type { FaultFamily, Micros, NodeSelector } from '../engine/index.js';
@@ -101,7 +102,7 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
     })
     .map(({ at, client, kind, key }) =>
       // If several requests of a client have the same time, the client sends them one after another.
-      [kind, ...(kind.then ?? [])].map(
+      requestsOf([kind]).map(
         ({ request, args = usualArguments(request, kindsOf(entryProtocol(scenario, protocol), request)), keep }) => {
           // In a script, `$key` always expands to the first key, so any other key must be named explicitly.
           const filled = filledIn(args, (variable) => (variable === '$key' && key > 0 ? keyName(key) : variable));

@@ -1,6 +1,7 @@
 import type { SimulationConfig } from '../config.js';
 import { kindsOf } from '../protocol/request-kinds.js';
 import { keyOf } from './operation-value.js';
+import { requestsOf } from './requests-of.js';
 import { mentions } from './template.js';
 import { usualArguments } from './workload.js';
 
@@ -10,7 +11,7 @@ export function hasKeylessSeen({
   clients,
   script = [],
 }: Pick<SimulationConfig, 'protocol' | 'clients' | 'script'>): boolean {
-  const generated = clients?.operations.flatMap((first) => [first, ...(first.then ?? [])]) ?? [];
+  const generated = requestsOf(clients?.operations);
   const templates = [...generated, ...script].map(
     ({ request, args }) => args ?? usualArguments(request, kindsOf(protocol, request)),
   );

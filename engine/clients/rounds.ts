@@ -1,6 +1,7 @@
 import { compileDistribution, type Sampler } from '../random/distribution.js';
 import type { NextRequest, OperationSpec } from '../config.js';
 import type { Plain } from '../protocol/shape.js';
+import { requestsOf } from './requests-of.js';
 
 interface RequestTemplate {
   readonly request: string;
@@ -30,10 +31,11 @@ export interface Round {
 
 /** @param defaultArgs returns the default arguments for a request */
 export function compileOperation(
-  { then = [], weight = 1, times = Infinity, ...first }: OperationSpec,
+  operation: OperationSpec,
   defaultArgs: (request: string) => Plain,
 ): OperationTemplate {
-  const requests = [first, ...then].map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
+  const { weight = 1, times = Infinity } = operation;
+  const requests = requestsOf([operation]).map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
     request,
     args: args ?? defaultArgs(request),
     keep,

@@ -1,5 +1,6 @@
 import { countEach } from '../../collections/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -26,7 +27,7 @@ export function requestCoverage(scenario: Scenario, history: History): RequestCo
   if (isScripted(scenario) && script.length === 0) return [];
   if (clients === undefined || isScripted(scenario) || nodeKindOf(protocol).hasUserHandlers)
     return anyRequestCoverage(scenario, history);
-  const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
+  const requests = requestsOf(clients.operations).map(({ request }) => request);
   const servesAny = history.some(isServed);
   return [...new Set(requests)].flatMap((request): RequestCoverage[] => {
     const check = PREFIX + request;

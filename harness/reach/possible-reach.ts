@@ -1,3 +1,4 @@
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
@@ -20,7 +21,7 @@ import { TRANSACTION_PATTERNS } from './transaction-patterns.js';
  */
 export function possibleReach(scenario: Scenario, offered: Iterable<string> = []): ReachSets {
   const { protocol, clients, script = [], swarm } = scenario;
-  const workload = clients?.operations.flatMap((first) => [first, ...(first.then ?? [])]) ?? [];
+  const workload = requestsOf(clients?.operations);
   const requests = [...workload, ...script, ...(swarm?.requests ?? [])].map(({ request }) => request);
   const declared = [...Object.keys(entryProtocol(scenario, protocol).onRequest), ...offered];
   const faults = possibleFaults(scenario);

@@ -1,5 +1,6 @@
 import type { FinalPhaseConfig, FinalRead, FinalReads } from '../../engine/clients/final-reads-config.js';
 import { isPlainRecord } from '../../engine/clients/operation-value.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { Micros, Plain, RunResult } from '../../engine/index.js';
 import { rulesOf, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -47,7 +48,7 @@ export function needsQuietPeriod(scenario: Scenario, runtimeVersion = scenario.r
 function readsOf(check: HistoryCheck, scenario: Scenario): FinalRead[] {
   const { names, removals } = check.reads;
   if (names.length === 0) return [];
-  const workload = scenario.clients?.operations.flatMap((first) => [first, ...(first.then ?? [])]) ?? [];
+  const workload = requestsOf(scenario.clients?.operations);
   const sent: FinalRead[] = [...workload, ...(scenario.script ?? [])].filter(
     ({ request }) => !check.leaveOut.includes(request),
   );

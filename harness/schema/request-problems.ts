@@ -1,3 +1,4 @@
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { DEFAULT_WARM_UP } from '../../engine/clients/warm-up.js';
 import { ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
@@ -30,7 +31,7 @@ export function requestProblems(
   const entry = entryProtocol(clients === undefined ? {} : { clients }, protocol);
   const operations = (clients?.operations ?? []).flatMap((first, i) => {
     const path = ['clients', 'operations', i];
-    const steps = [first, ...(first.then ?? [])];
+    const steps = requestsOf([first]);
     const problems = steps.flatMap((step, at) =>
       inRequest(step, at === 0 ? path : [...path, 'then', at - 1], namesKept(steps.slice(0, at)), entry),
     );

@@ -1,3 +1,4 @@
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { unknownName } from './unknown-name.js';
@@ -25,7 +26,7 @@ export function selfCheckProblems(data: ScenarioData, protocol: AnyProtocol, nod
   const { consistency } = selfCheck as { readonly consistency?: string };
   if (consistency !== 'linearizable')
     return [at('consistency', `expected linearizable with model: self, got ${consistency}`)];
-  const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
+  const requests = requestsOf(clients.operations).map(({ request }) => request);
   const unknown = (
     field: 'idempotent' | 'twoUsers' | 'exactlyOnce',
     what: string,

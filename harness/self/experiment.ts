@@ -1,5 +1,6 @@
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
 import { isPlainRecord } from '../../engine/clients/operation-value.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import { filledIn } from '../../engine/clients/template.js';
 import { usualArguments } from '../../engine/clients/workload.js';
 import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
@@ -40,7 +41,7 @@ export function hasExperiments({ selfCheck, clients, script = [] }: Scenario): b
 export function requestKinds({ clients, selfCheck }: Scenario): RequestKind[] {
   const twoUsers = selfCheck?.twoUsers ?? [];
   return clients!.operations.flatMap((first, index) => {
-    const course = [first, ...(first.then ?? [])];
+    const course = requestsOf([first]);
     return course.map(({ request: name }, position) => ({
       name,
       hasTwoUsers: twoUsers.includes(name),

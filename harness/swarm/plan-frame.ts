@@ -1,3 +1,4 @@
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { FaultFamily, Micros } from '../../engine/index.js';
 import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
@@ -70,7 +71,7 @@ export function trafficOf({
   const operations = sendsRequests ? (clients?.operations ?? []) : [];
   return {
     types: Object.keys(protocol.onMessage),
-    requests: operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request),
+    requests: requestsOf(operations).map(({ request }) => request),
     isDatagram: (network?.transport ?? protocol.transport) !== 'connection',
   };
 }

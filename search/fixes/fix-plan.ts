@@ -2,6 +2,7 @@ import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { hasRandomWorkload } from '../../diagnosis/shrink/plan-entries.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { HostServices } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../harness/index.js';
@@ -54,7 +55,7 @@ export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices):
 /** Only the random workload counts, because a script may consist of requests that a correct system refuses. */
 function neededRequests({ clients, check }: Scenario, { plan, interventions = [] }: Repro): string[] {
   if (clients === undefined || check?.requireInput === false) return [];
-  const workload = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
+  const workload = requestsOf(clients.operations).map(({ request }) => request);
   if (plan === undefined || hasRandomWorkload(plan)) return workload;
   const sent = [...(plan.script ?? []), ...interventions.filter((action) => action.do === 'request')];
   return workload.filter((name) => sent.some(({ request }) => request === name));

@@ -307,7 +307,13 @@ export interface HostServices {
 }
 
 /** An event passed to an `Observer`: a mark, a change in a node's status, a fault or a client operation. */
-export type ObservedEvent = Pick<TraceEvent, 'id' | 'time' | 'kind' | 'node' | 'name' | 'body'>;
+export type ObservedEvent = Pick<TraceEvent, 'id' | 'time' | 'kind' | 'node' | 'name' | 'body'> & {
+  /**
+   * For a crash that has undone the node's latest steps, the event of the first of them. Their writes were lost, and
+   * their messages were still waiting for the disk.
+   */
+  readonly undoesFrom?: number;
+};
 
 /**
  * Called for each `ObservedEvent` during a run. It must not modify anything, but can return `'stop'` to end the run

@@ -69,6 +69,12 @@ export interface RunResult {
   readonly finalPhase?: FinalPhaseResult;
   /** The number of times that each mark was recorded, by name. */
   readonly marks: ReadonlyMap<string, number>;
+  /**
+   * The `undoesFrom` of each `ObservedEvent` that has one, by the event's id. Absent if there is none.
+   *
+   * @internal
+   */
+  readonly undoneSteps?: ReadonlyMap<number, number>;
   readonly statistics: Readonly<Statistics>;
   /** The number of messages, by type, that reached a node with no handler for them. */
   readonly notUnderstood: ReadonlyMap<string, number>;

@@ -338,6 +338,7 @@ export class Simulation {
       ...(clients.warmUp && { warmUp: { ...clients.warmUp.progress } }),
       ...(finalPhase?.result && { finalPhase: { ...finalPhase.result } }),
       marks: kernel.recorder.marks,
+      ...(kernel.recorder.undoneSteps.size > 0 && { undoneSteps: new Map(kernel.recorder.undoneSteps) }),
       statistics: kernel.statistics,
       notUnderstood: kernel.notUnderstood,
       ...(!nodeKindOf(kernel.config.protocol).declaresMessages && { labels: new Set(kernel.labels) }),

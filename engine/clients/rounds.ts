@@ -30,10 +30,7 @@ export interface Round {
 }
 
 /** @param defaultArgs returns the default arguments for a request */
-export function compileOperation(
-  operation: OperationSpec,
-  defaultArgs: (request: string) => Plain,
-): OperationTemplate {
+export function compileOperation(operation: OperationSpec, defaultArgs: (request: string) => Plain): OperationTemplate {
   const { weight = 1, times = Infinity } = operation;
   const requests = requestsOf([operation]).map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
     request,

@@ -54,6 +54,8 @@ export class Recorder {
   readonly violations: Violation[] = [];
   /** The number of times that each mark was recorded, by name. */
   readonly marks = new Map<string, number>();
+  /** For each crash that has undone steps, the event of the first of them. */
+  readonly undoneSteps = new Map<EventId, EventId>();
   /** True if the run must end after the current event. */
   stopping = false;
   /** True if the run is ending because an observer returned `'stop'`. */
@@ -110,6 +112,11 @@ export class Recorder {
    */
   recordHalt(node: Endpoint, cause: EventId, lost: number, reason: string | undefined): EventId {
     return this.add(KIND.halt, node, cause, this.ending(lost, reason));
+  }
+
+  /** Declares that the next event, which is a crash or a halt, undoes its node's steps from this one on. */
+  undoStepsFrom(step: EventId): void {
+    this.undoneSteps.set(this.events + 1, step);
   }
 
   private ending(lost: number, reason: string | undefined): Columns {
@@ -312,6 +319,7 @@ export class Recorder {
     };
     if (name !== NONE) seen.name = this.types.text(name);
     if (body !== undefined) seen.body = body;
+    if (this.undoneSteps.size > 0 && this.undoneSteps.has(id)) seen.undoesFrom = this.undoneSteps.get(id)!;
     if (this.observer!(seen) === 'stop') this.stopping = this.stopped = true;
   }
 }

@@ -47,6 +47,8 @@ export class Disk {
   lostSynced = false;
   /** True if the last write that reached the disk was torn. */
   isTorn = false;
+  /** True if the latest crash tore a write, and some of that write reached the disk. */
+  keptPartOfWrite = false;
   private writes: Durable[] = [];
   /**
    * True while a sync is running. This is separate from `covered`, because the protocol can request a sync when there
@@ -125,6 +127,7 @@ export class Disk {
     this.active = false;
     this.covered = 0;
     this.lied = 0;
+    this.keptPartOfWrite = false;
     if (pending.length === 0) return 0;
     const survivors =
       config.loseUnsynced === false
@@ -134,7 +137,9 @@ export class Disk {
     for (let i = 0; i < survivors; i++) this.persist(pending[i]!);
     const lost = pending[survivors];
     if (lost !== undefined && config.torn !== undefined && draw('disk.torn', DEFAULT_CHOICE.last) < config.torn) {
-      this.persist(this.tear(this.image, lost, draw));
+      const torn = this.tear(this.image, lost, draw);
+      this.keptPartOfWrite = !plainEquals(torn, this.image);
+      this.persist(torn);
       this.isTorn = true;
     }
     return pending.length - survivors;

@@ -1,4 +1,5 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
+import { rulesOf } from '../programs/runtime-version.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { DiskSyncs } from './disk-syncs.js';
 import type { DiskConfig, Durable } from './disk.js';
@@ -158,6 +159,7 @@ export class Lifecycle {
     this.dropInbox(node);
     for (const entry of kernel.held.takeAll(node)) this.dispatch(entry);
     const { recorder } = kernel;
+    if (lost > 0) this.undoSteps(state!, lost);
     const event =
       kind === 'crash' ? recorder.recordCrash(node, cause, lost, why) : recorder.recordHalt(node, cause, lost, why);
     if (lost > 0) this.traceDisk(node, event);
@@ -179,6 +181,14 @@ export class Lifecycle {
     nodes.disks[node] = idleState(disk);
     nodes.durables[node] = disk.content;
     return lost;
+  }
+
+  /** A step is undone if it depends on a write that was lost entirely, and its messages have not left the node. */
+  private undoSteps({ disk, held, written }: DiskState, lost: number): void {
+    const { config, recorder } = this.kernel;
+    const lastKept = written - lost + Number(disk.keptPartOfWrite);
+    const first = held.find(({ write }) => write > lastKept);
+    if (first !== undefined && rulesOf(config.runtimeVersion).crashesUndoMarks) recorder.undoStepsFrom(first.event);
   }
 
   private osOn(node: Endpoint): Kernel['os'] {

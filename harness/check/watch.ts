@@ -4,7 +4,7 @@ import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
 import { Recovery } from './recovery.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import { HonestEvents } from './properties/honest-events.js';
+import { CountedEvents } from './properties/counted-events.js';
 
 /** The results of the checks made during a run. */
 export interface OnlineFindings {
@@ -27,11 +27,11 @@ export interface OnlineFindings {
  * from its faults.
  */
 export class Watch {
-  readonly events: ObservedEvent[] = [];
+  private readonly counted = new CountedEvents();
+  readonly events: readonly ObservedEvent[] = this.counted.events;
   private readonly keeps: boolean;
-  private readonly honest = new HonestEvents();
   private readonly check: { readonly level: string; readonly online: OnlineChecker } | null;
-  private readonly properties: OnlineProperties | null;
+  private properties: OnlineProperties | null;
   private readonly leftOut: ReadonlySet<string>;
   private refuted: OnlineFindings['refuted'] = null;
   private gaveUp = false;
@@ -97,11 +97,15 @@ export class Watch {
 
   /** Returns the name of a property that the event violates. */
   private seeProperties(event: ObservedEvent): string | undefined {
+    const { events, scenario } = this;
+    const seenBefore = events.length;
+    const changed = this.counted.add(event);
+    if (this.properties === null) return undefined;
+    // A checker cannot forget an event, so new ones start over if a crash has undone marks.
+    const startsOver = changed < seenBefore;
+    if (startsOver) this.properties = new OnlineProperties(scenario.properties!, nodesOf(scenario));
     let broken: string | undefined;
-    for (const seen of this.honest.of(event)) {
-      this.events.push(seen);
-      broken ??= this.properties?.see(seen);
-    }
+    for (let i = startsOver ? 0 : changed; i < events.length; i++) broken ??= this.properties.see(events[i]!);
     return broken;
   }
 

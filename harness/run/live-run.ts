@@ -1,10 +1,10 @@
-import { Simulation, type ObservedEvent, type RunResult, type TraceLog } from '../../engine/index.js';
+import { Simulation, type ObservedEvent, type RunResult } from '../../engine/index.js';
 import { OBSERVED_KINDS } from '../../engine/trace/record.js';
 import { checkExplored } from '../check/explored-run.js';
 import { finishRun, simulationConfig } from './run.js';
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
-import { HonestEvents } from '../check/properties/honest-events.js';
+import { CountedEvents } from '../check/properties/counted-events.js';
 
 /** An interactive run of a scenario. It can be paused at any event, inspected, modified and rewound. */
 export interface LiveRun {
@@ -33,7 +33,7 @@ export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' |
       const again = (): Simulation => new Simulation(simulationConfig(scenario, { ...options, interventions }));
       const explored = options.explored && checkExplored(again(), options.explored);
       const all = { ...options, interventions, live: true, online: false };
-      const watchOf = (result: RunResult) => ({ events: observed(result.trace), findings: () => null });
+      const watchOf = (result: RunResult) => ({ events: observed(result), findings: () => null });
       return finishRun(simulation, scenario, all, watchOf, explored);
     },
   };
@@ -41,7 +41,11 @@ export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' |
 
 const OBSERVED: ReadonlySet<string> = new Set(OBSERVED_KINDS);
 
-function observed(trace: TraceLog | null): ObservedEvent[] {
-  const honest = new HonestEvents();
-  return [...(trace?.events() ?? [])].filter(({ kind }) => OBSERVED.has(kind)).flatMap((event) => honest.of(event));
+function observed({ trace, undoneSteps }: RunResult): ObservedEvent[] {
+  const counted = new CountedEvents();
+  for (const event of trace?.events() ?? []) {
+    const undoesFrom = undoneSteps?.get(event.id);
+    if (OBSERVED.has(event.kind)) counted.add(undoesFrom === undefined ? event : { ...event, undoesFrom });
+  }
+  return counted.events;
 }

@@ -137,6 +137,10 @@ export function isEndless(fault: FaultDetails & { readonly for?: Micros }): bool
   return fault.for === undefined && kindOf(fault).lasts?.(fault) === true;
 }
 
+export function isPermanentCrash(fault: Fault): boolean {
+  return fault.do === 'crash' && isEndless(fault);
+}
+
 /** True if the plan has a `replace` fault. The members are then the nodes that have started and have not been stopped. */
 export function replacesMembers({ faults = [] }: { readonly faults?: readonly Fault[] }): boolean {
   return faults.some((fault) => fault.do === 'replace');

@@ -62,6 +62,8 @@ const INTRODUCED_IN = {
   deeperPortfolio: 6,
   /** A check that needs convergence has final reads by default, on every kind of node. */
   convergenceReads: 6,
+  /** Unless a scenario asks for permanent outages, a system without code for a failover may need its only server. */
+  sparedSoleServer: 6,
 } satisfies Record<string, PlannerVersion>;
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */

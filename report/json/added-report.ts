@@ -1,5 +1,5 @@
 import { countEach, definedFields } from '../../collections/maps.js';
-import { familyOf, isEndless } from '../../engine/faults/fault.js';
+import { familyOf, isPermanentCrash } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { isLateMessages } from '../../harness/swarm/late-messages.js';
 import type { Added } from '../../harness/index.js';
@@ -22,7 +22,7 @@ export function addedReport(added: Added): AddedReport | undefined {
     ...(network === undefined ? {} : { network: { ...network } }),
     ...(disk === undefined ? {} : { disk: { ...disk } }),
     ...(script.length === 0 ? {} : { requests: Object.fromEntries(countEach(script.map(({ request }) => request))) }),
-    ...(faults.some((fault) => fault.do === 'crash' && isEndless(fault)) && { permanentOutage: true as const }),
+    ...(faults.some(isPermanentCrash) && { permanentOutage: true as const }),
     ...(clocks?.resetOnRestart === true && { clocksReset: true as const }),
     ...(clients?.opening !== undefined && { openingUntilUs: clients.opening.until }),
   };

@@ -242,6 +242,7 @@ export const runShape = z.object({
   files: strings.describe('The files that were written'),
   notWritten: strings.optional().describe('The reasons why requested files were not written'),
   notes: strings,
+  settingNotes: strings.optional().describe('The notes that name a default which may explain the violation'),
 });
 
 const comparison = z.object({
@@ -293,6 +294,7 @@ export const runawayShape = z.object({
   kind: z.literal('stray'),
   scenario: z.string(),
   seed: z.string(),
+  origin: reproOriginSchema.optional(),
   bug: z.string().optional(),
   verdict: z.literal('violation'),
   expected: z.literal(false),

@@ -1,6 +1,6 @@
 import type { RunReport } from '../json/reports.js';
 import { briefStoryLines, type BriefStory } from './explain-screen.js';
-import { copyLines, label } from './layout.js';
+import { copyLines, label, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { violationLines } from './run-screen.js';
 import type { Terminal } from './terminal.js';
@@ -9,7 +9,8 @@ import type { Terminal } from './terminal.js';
 const VIOLATION_LINES_MAX = 16;
 
 /**
- * Formats the default report of a minimized failure: the violation, the story, the suspect lines and the commands.
+ * Formats the default report of a minimized failure: the violation, the story, the suspect lines, the settings that
+ * may explain it, and the commands.
  *
  * @param details lines to show before the commands
  */
@@ -26,6 +27,7 @@ export function failureReport(
   return [
     ...violation,
     ...briefStoryLines(explanation, terminal),
+    ...(shown.settingNotes ?? []).flatMap((note) => prose('note', note, terminal)),
     ...details,
     ...shown.files.map((file) => label('wrote', file, terminal)),
     ...copyLines(shown.reproduce, shown.look, terminal),

@@ -19,6 +19,19 @@ describe('fuzz', () => {
     }
     expect(outputs[0]).toEqual(outputs[1]);
   });
+  it('names the default that may explain a violation in its short report', async () => {
+    const file = place.write(
+      'primary.mjs',
+      `import { defineProtocol } from 'splitbrain';
+      import { defineScenario } from 'splitbrain/scenarios';
+      const read = (node, { ref }) => (node.id === 'n1' ? node.reply(ref, null) : node.redirect(ref, 'n1'));
+      const protocol = defineProtocol({ name: 'primary', onRequest: { read }, onTimer: { elect() {} } });
+      export const scenario = defineScenario({ protocol, name: 'primary', summary: 'Only n1 serves.', nodes: 3, swarm: {},
+        until: '2s', progress: '500ms', clients: { count: 2, timeout: '100ms', operations: [{ request: 'read' }] } });`,
+    );
+    const { status, stdout } = await place.run(['fuzz', file]);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(/key steps.*\n +note .* set swarm.permanent: false/s)]);
+  });
   it('is undecided if the time runs out before the first run', async () => {
     const { status, stdout } = await place.run('fuzz raft/leader-crash --time 1us --junit none.xml'.split(' '));
     expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .* 0 runs .*undecided: no run finished/)]);

@@ -3,6 +3,7 @@ import { evidenceData, type EvidenceData } from '../../../checkers/index.js';
 import { isFault } from '../../../engine/control/intervention.js';
 import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { faultModelNotes } from '../../../harness/run/fault-model-notes.js';
 import { embedLongRun, type PageRecord } from '../../../report/embed/embed-run.js';
 import type { LatencyPageProps } from '../../../report/html/pages/latency-page.js';
 import { addedReport } from '../../../report/json/added-report.js';
@@ -300,7 +301,13 @@ export function reportOf(
       ...planNotes(run),
       ...notesOf(result, scenario.faults?.length ?? 0),
     ],
+    ...settingNotesOf(run),
   };
+}
+
+function settingNotesOf(run: ScenarioRun): Pick<RunReport, 'settingNotes'> {
+  const settingNotes = faultModelNotes(run);
+  return settingNotes.length === 0 ? {} : { settingNotes };
 }
 
 /** The number of events leading up to a violation that are shown in the report. */

@@ -1,11 +1,12 @@
 import { densePlan } from '../../../harness/swarm/dense-plan.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
+import { sparingSoleServer } from './sole-server.js';
 
 /** The plans of planners 2 and 3: many random faults in a short window. */
 export const dense = {
   name: 'dense',
   plan: densePlan,
   weight: (scenario) => weightFor(scenario, { handlers: 6, programs: 3, peers: 6 }),
-  search: ({ scenario, seed, run }) => run(densePlan(scenario, seed)),
+  search: (context) => sparingSoleServer(context, context.run(densePlan(context.scenario, context.seed))),
 } satisfies Strategy;

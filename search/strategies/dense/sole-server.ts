@@ -1,0 +1,90 @@
+import { getOrInsert } from '../../../collections/maps.js';
+import { isServed } from '../../../engine/clients/is-served.js';
+import { isPermanentCrash } from '../../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
+import type { AnyProtocol, Fault, HostServices, NodeId } from '../../../engine/index.js';
+import { isComposed } from '../../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { isLivenessViolation } from '../../../harness/check/liveness.js';
+import type { Scenario, ScenarioRun } from '../../../harness/index.js';
+import { hasDefaultOutage } from '../../../harness/run/fault-model-notes.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
+import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import { planOf } from '../plan-of.js';
+import { withLimits } from '../probes/run-aimed.js';
+import type { Attempt, SearchContext } from '../strategy.js';
+
+/** The members of `node` with which a handler can notice that another node is silent. */
+const TIME_MEMBERS: ReadonlySet<unknown> = new Set(['setTimer', 'monotonic', 'wall']);
+
+const soleServers = new WeakMap<Scenario, Map<string | undefined, NodeId | null>>();
+
+/**
+ * Repeats an attempt without its permanent outage, if that took away the only server of a system that has no code
+ * for a failover. Such an outage is a default of the fuzzer, and not a fault that the author claims to tolerate.
+ */
+export function sparingSoleServer(context: SearchContext, attempt: Attempt): Attempt {
+  const { scenario } = context;
+  const { run, plan } = attempt;
+  if (!plannerRulesOf(scenario).sparedSoleServer || !hasDefaultOutage(run) || !lacksService(run)) return attempt;
+  const server = soleServerOf(context);
+  const isServerLost = (fault: Fault): boolean =>
+    isPermanentCrash(fault) && hasTarget(fault) && [targetOf(fault)].flat().includes(server!);
+  if (server === null || !run.result.struckFaults.some(isServerLost)) return attempt;
+  if (run.result.history.some((event) => isServed(event) && event.node !== server)) return attempt;
+  const reason =
+    `only ${server} serves requests, and the other nodes use no timer or clock to notice that it is down; ` +
+    'to require a failover, set swarm.permanent: true';
+  return withLimits(context.run(withoutOutage(plan)), [{ check: `service while ${server} stays down`, reason }]);
+}
+
+function lacksService(run: ScenarioRun): boolean {
+  const [violation] = run.violations;
+  return violation === undefined ? run.warnings.length > 0 : isLivenessViolation(run, violation);
+}
+
+function withoutOutage(plan: SwarmPlan): SwarmPlan {
+  const { faults = [] } = plan.added;
+  const isKept = (fault: Fault): boolean => !isPermanentCrash(fault);
+  const drawn = plan.drawn.filter((_, i) => isKept(faults[i]!));
+  const families = plan.families.filter((family) => drawn.includes(family));
+  return { ...plan, drawn, families, added: { ...plan.added, faults: faults.filter(isKept) } };
+}
+
+function soleServerOf(context: SearchContext): NodeId | null {
+  const ofScenario = getOrInsert(soleServers, context.scenario, () => new Map());
+  return getOrInsert(ofScenario, context.bug, () => probeSoleServer(context));
+}
+
+/**
+ * Returns the node that alone serves requests and uses time in a run without faults. A failover that is merely broken
+ * must not qualify. For example, if followers forget to set their election timer, its handler is left unused.
+ */
+function probeSoleServer({ scenario, probe }: SearchContext): NodeId | null {
+  if (!showsUseOfTime(scenario.protocol)) return null;
+  const active = new Set<NodeId>();
+  const unusedTimers = new Set(Object.keys(scenario.protocol.onTimer));
+  const hooks: HostServices = {
+    onTimerSet: (_node, name) => void unusedTimers.delete(name),
+    intercept: (_event, handler) => (node, first, second) =>
+      handler(reportingUseOfTime(node as { id: NodeId }, active), first, second),
+  };
+  const trace = probe(planOf(scenario, { clients: { target: 'random' } }), hooks);
+  const servers = new Set(Array.from(trace.events(['ok']), ({ peer }) => peer as NodeId));
+  const [server = null] = servers;
+  return new Set([...servers, ...active]).size === 1 && unusedTimers.size === 0 ? server : null;
+}
+
+/** False if nodes can learn of a failure in a way that the probe does not see. */
+function showsUseOfTime(protocol: AnyProtocol): boolean {
+  return nodeKindOf(protocol).hasUserHandlers && !isComposed(protocol) && protocol.onConnection === undefined;
+}
+
+function reportingUseOfTime(node: { readonly id: NodeId }, users: Set<NodeId>): object {
+  return new Proxy(node, {
+    get(_, member): unknown {
+      if (TIME_MEMBERS.has(member)) users.add(node.id);
+      return Reflect.get(node, member);
+    },
+  });
+}

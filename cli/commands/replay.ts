@@ -219,9 +219,10 @@ async function replayRunaway(
   { terminal }: CommandContext,
 ): Promise<ExitCode> {
   const repro = await reproIn(file);
-  const seed = repro === undefined ? '?' : originOf(repro).seed;
+  const origin = repro && originOf(repro);
   const shown = repro?.property;
-  const run = runawayReport(error, { scenario: file, seed, settings: {} }, fileLines(file).reproduce);
+  const about = { scenario: file, seed: origin?.seed ?? '?', settings: {} };
+  const run = { ...runawayReport(error, about, fileLines(file).reproduce), ...(origin && { origin }) };
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
   const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };
   terminal.settle();

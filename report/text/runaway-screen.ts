@@ -1,3 +1,4 @@
+import { originText } from '../../diagnosis/repro/origin.js';
 import type { RunawayReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { copyLines, paragraph } from './layout.js';
@@ -9,7 +10,7 @@ export function runawayScreen(stray: RunawayReport, terminal: Terminal): string 
   const report = legibleReport(stray);
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const lines = [
-    `${paint('red', '✗')} ${paint('bold', report.scenario)}   seed ${report.seed}${bug}   ${paint('red', `violation: ${report.violations[0]!.property}`)}`,
+    `${paint('red', '✗')} ${paint('bold', report.scenario)}   ${originText(report.origin ?? report)}${bug}   ${paint('red', `violation: ${report.violations[0]!.property}`)}`,
   ];
   for (const { message } of report.violations) lines.push(...paragraph(message, 4, terminal));
   return [...lines, '', ...copyLines(report.reproduce, null, terminal)].join('\n');

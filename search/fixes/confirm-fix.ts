@@ -8,6 +8,8 @@ import { isRequestCoverage } from '../../harness/check/request-coverage.js';
 import { addedReach, type Reach } from '../../harness/reach/reach.js';
 import { addedTotals, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';
 import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
+import type { PassedRuns } from '../invariants/doubt-invariants.js';
+import { asNotChecked, type DoubtedInvariant } from '../invariants/doubted-invariant.js';
 import { FixBudget, SEEDS_MIN } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
@@ -20,6 +22,8 @@ export interface FixHost {
   tryVariation(variation: Repro): Promise<VariationOutcome | null>;
   /** See `fuzzSeed`. */
   fuzzSeed(seed: string): Promise<SeedOutcome>;
+  /** See `doubtInvariants`. */
+  doubtInvariants(passed: PassedRuns): Promise<readonly DoubtedInvariant[]>;
   progress?(tried: Tried): void;
 }
 
@@ -59,6 +63,7 @@ export async function confirmFix(repro: Repro, host: FixHost, runsMax?: number):
   const search = new FixSearch(repro, host, runsMax);
   await search.tryVariations();
   await search.trySeeds();
+  await search.tryInvariant();
   return search.result();
 }
 
@@ -72,6 +77,7 @@ class FixSearch {
   private reach: Reach | undefined;
   /** The first reason why a seed had no verdict. */
   private obstacle: NotChecked | undefined;
+  private doubts: readonly NotChecked[] = [];
 
   constructor(
     private readonly repro: Repro,
@@ -107,6 +113,14 @@ class FixSearch {
     }
   }
 
+  /** An edit may have disarmed the invariant that failed, for example by renaming the field that it reads. */
+  async tryInvariant(): Promise<void> {
+    const { property: only, bug } = this.repro;
+    if (this.isOver || this.tried.seeds === 0 || only === undefined) return;
+    const doubted = await this.host.doubtInvariants({ bug, only, runs: this.tried.seeds });
+    this.doubts = doubted.map(asNotChecked);
+  }
+
   result(): FixResult {
     const { seedsNeeded, longerRuns } = this.budget;
     const own = this.failures.get(this.repro.property);
@@ -115,7 +129,7 @@ class FixSearch {
     if (own !== undefined) return { ...counts, result: 'found', failures: [own, ...others], notChecked: [] };
     const totals = [...concludedTotals(this.checks), ...this.refusedRequests()];
     const idle = totals.filter((total) => total.runs === 0 && this.mayHideFailure(total));
-    const notChecked = [...notCheckedIn(idle), ...(this.obstacle ? [this.obstacle] : [])];
+    const notChecked = [...this.doubts, ...notCheckedIn(idle), ...(this.obstacle ? [this.obstacle] : [])];
     return { ...counts, result: this.conclusion(idle), failures: others, notChecked };
   }
 

@@ -2,6 +2,7 @@ import { definedFields } from '../../collections/maps.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import type { Scenario } from '../../harness/index.js';
 import { fuzzSeed } from '../fuzz/fuzz-seed.js';
+import { doubtInvariants } from '../invariants/doubt-invariants.js';
 import type { FixHost } from './confirm-fix.js';
 import { fixPlanOf } from './fix-plan.js';
 import { tryVariation } from './try-variation.js';
@@ -22,5 +23,6 @@ export async function localFixHost(
     plan,
     tryVariation: (variation) => simulate(() => tryVariation(scenario, variation, {})),
     fuzzSeed: (seed) => simulate(() => fuzzSeed(scenario, seed, options)),
+    doubtInvariants: (passed) => simulate(() => doubtInvariants(scenario, passed)),
   };
 }

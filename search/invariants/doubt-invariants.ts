@@ -17,6 +17,8 @@ export interface PassedRuns {
   readonly runs: number;
   /** The seed of a run without added faults. Absent for a campaign, whose sample has the first seeds of `dense`. */
   readonly plainSeed?: string | undefined;
+  /** The name of the only invariant to try. Default: all. */
+  readonly only?: string | undefined;
 }
 
 type Trials = ReadonlyMap<string, InvariantTrial>;
@@ -27,15 +29,15 @@ type Trials = ReadonlyMap<string, InvariantTrial>;
  */
 export function doubtInvariants(
   scenario: Scenario,
-  { bug, runs, plainSeed }: PassedRuns,
+  { bug, runs, plainSeed, only }: PassedRuns,
   host?: RunOptions['host'],
 ): DoubtedInvariant[] {
   const { isCostly, isRealTime } = nodeKindOf(scenario.protocol);
   if (isRealTime === true) return [];
   // One calm run is weak evidence, so it does not overrule an invariant that itself reports whether it had any input.
   const tried = (scenario.protocol.invariants ?? []).filter(
-    ({ isCheckedByRuntime, vacuous }) =>
-      isCheckedByRuntime !== true && (plainSeed === undefined || vacuous === undefined),
+    ({ name, isCheckedByRuntime, vacuous }) =>
+      name === (only ?? name) && isCheckedByRuntime !== true && (plainSeed === undefined || vacuous === undefined),
   );
   const trials: Trials = new Map(tried.map(({ name }) => [name, new InvariantTrial()]));
   const runsMax = Math.min(runs, RUNS_MAX[isCostly === true ? 'costly' : 'cheap']);

@@ -37,7 +37,7 @@ export function withDoubts<Report extends ListedChecks>(report: Report, doubts: 
   };
 }
 
-function asNotChecked({ invariant, wasSeenToFail, missingFields, reads }: DoubtedInvariant): NotChecked {
+export function asNotChecked({ invariant, wasSeenToFail, missingFields, reads }: DoubtedInvariant): NotChecked {
   const missing = `it reads ${missingFields.join(' and ')}, which no node had`;
   if (wasSeenToFail) return { check: `part of ${invariant}`, reason: missing };
   const fields = reads.map(({ field, values }) => (values.length === 0 ? field : `${field} (${values.join(', ')})`));

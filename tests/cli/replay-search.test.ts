@@ -141,7 +141,53 @@ describe('after a fix', () => {
   });
 });
 
+describe('an invariant whose field', () => {
+  /** The count exceeds its limit unless it is capped. `field` stands for its name in the code. */
+  const COUNTER = `import { defineProtocol, ms } from 'splitbrain';
+import { defineScenario } from 'splitbrain/scenarios';
+
+const protocol = defineProtocol({
+  name: 'counter',
+  options: { field: 'count', cap: 9 },
+  volatile: () => ({}),
+  onStart: (node) => node.setTimer('tick', ms(10)),
+  onTimer: {
+    tick({ volatile, options: { field, cap } }) {
+      volatile[field] = Math.min(cap, (volatile[field] ?? 0) + 1);
+    },
+  },
+  invariants: [{ name: 'Bound', says: 'The count stays 0.', memory: () => null,
+    afterStep: (_, { volatile }) => (volatile.count > 0 ? 'too many' : null) }],
+});
+
+export const scenario = defineScenario({ protocol, name: 'counter', summary: 'A counter.', nodes: 1, until: '50ms', swarm: {} });
+`;
+
+  it.each([
+    [
+      'was renamed leaves a gap',
+      'field=total',
+      /! no violation .* Bound: never seen to fail.* volatile.count, which no node/,
+    ],
+    ['now has right values confirms the fix', 'cap=0', /✓ the failure is gone/],
+  ])('%s', async (_, edit, verdict) => {
+    place.write('counter.mjs', COUNTER);
+    writeRepro({ scenario: 'counter', file: 'counter.mjs', property: 'Bound', plan: { nodes: 1, until: '50ms' } });
+    expect(await textOf(`replay repro.json --set options.${edit} --runs 41`)).toEqual({
+      status: 0,
+      text: expect.stringMatching(verdict),
+    });
+  });
+});
+
 describe('the seed in a report', () => {
+  it('is not named for a variation that hangs, because it need not repeat that', () => {
+    place.write('hangs.mjs', SOURCE.replace('onMessage:', 'onStart() { for (;;); },\n  onMessage:'));
+    writeRepro({ file: 'hangs.mjs', origin: { seed: '2', variation: 3 } });
+    const { stdout } = place.spawn(['replay', 'repro.json'], { env: { SPLITBRAIN_HANG_MS: '500' } });
+    expect(stdout).toMatch(/^✗ repro.json +variation 3 +violation/);
+  });
+
   it('is that of the campaign, and not one that the shrinker derived', async () => {
     writeRepro();
     expect((await textOf('replay repro.json')).text).toMatch(/^✗ register seed 2 violation/);

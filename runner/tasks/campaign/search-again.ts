@@ -13,6 +13,7 @@ import { CampaignFolder } from './campaign-folder.js';
 import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
 import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
+import { tryInvariants } from './try-invariants.js';
 
 /** Runs `confirmFix` on a worker, and writes a new repro for each failure that it meets. */
 export function searchAgain(repro: Repro, runsMax: number | undefined, options: TaskOptions): Promise<FixSearchReport> {
@@ -48,6 +49,7 @@ async function hostOnWorker(repro: Repro, key: CampaignKey, task: Task): Promise
       if (outcome === undefined) throw new UsageError('interrupted', 'the search was interrupted');
       return outcome;
     },
+    doubtInvariants: (passed) => tryInvariants({ ...passed, target: key.scenario, settings: key.settings }, task),
     progress(tried) {
       const text = `the saved run passes; searching for its failure   tried ${triedText(tried)}`;
       task.progress({ stage: 'fuzz', done: tried.variations + tried.seeds, total: null, text });

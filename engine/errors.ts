@@ -15,6 +15,9 @@ export class UsageError extends Error {
   }
 }
 
+/** The code of a `UsageError` for a resource of the real machine, which may suffice if fewer jobs run at once. */
+export const MACHINE_LIMIT = 'machine-limit';
+
 /**
  * Thrown when protocol code breaks one of the engine's rules. It is reported as a violation by the protocol, not as a
  * crash.

@@ -13,6 +13,7 @@ import { JobWatchdog, POLL_MS } from './job-watchdog.js';
 import { budgetOf, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { smallHeapError, startThread } from './start-thread.js';
 import { coverageIdOf } from '../code-coverage/measured-job.js';
+import { ConcurrencyLimit, isMachineLimit } from './concurrency-limit.js';
 
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const TERMINATE_MS = 500;
@@ -223,6 +224,7 @@ export class WorkerPool implements Executor {
   private readonly outputs = new Set<string>();
   private readonly closing = new AbortController();
   private readonly state: PoolState;
+  private readonly limit = new ConcurrencyLimit((text) => this.state.warn(text));
   private inThread: Promise<InThreadRunner> | undefined;
 
   constructor({ onLog = () => {}, observer }: WorkerPoolOptions = {}) {
@@ -255,6 +257,10 @@ export class WorkerPool implements Executor {
     }
     if (job.kind !== 'check' && (isDebugged() || 'breakAt' in job))
       return (await this.runInThread(job as RunningJob, options)) as ResultOf<J>;
+    return this.limit.run(() => this.runInWorker(job, options));
+  }
+
+  private async runInWorker<J extends Job>(job: J, options: SubmitOptions): Promise<ResultOf<J>> {
     // The bundler can put this module in any subfolder of dist.
     const file = job.kind === 'check' ? '../workers/check-worker.js' : '../workers/worker.js';
     const idle = this.idle.findLastIndex((one) => one.file === file);
@@ -269,8 +275,8 @@ export class WorkerPool implements Executor {
     try {
       return await worker.run(job, options);
     } catch (error) {
-      // After a `UsageError`, the thread is still healthy and can be reused.
-      if (!(error instanceof UsageError)) await worker.end();
+      // After a `UsageError`, the thread is still healthy and can be reused, but it may hold what other threads lack.
+      if (!(error instanceof UsageError) || isMachineLimit(error)) await worker.end();
       throw error;
     } finally {
       this.idle.push(worker);

@@ -3,7 +3,7 @@ import { chownSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import realProcess from 'node:process';
-import { UsageError } from '../../../../engine/errors.js';
+import { MACHINE_LIMIT, UsageError } from '../../../../engine/errors.js';
 import { outsideProcess } from '../../../javascript/process/simulated-process.js';
 import type { ServerBinaries } from './binaries.js';
 import { RealConnection } from './connection.js';
@@ -15,6 +15,11 @@ const FOLDER_PREFIX = 'splitbrain-postgres-';
 /** The path of a Unix socket can have about 100 bytes, of which the folder and the socket take 41. */
 const PARENT_LENGTH_MAX = 55;
 const SLOW_START_MS = 100;
+/** Each server takes one System V segment, of which macOS allows 32, and there also several sets of semaphores. */
+const SYSTEM_LIMIT =
+  /could not create (shared memory segment|semaphores): (No space left on device|Cannot allocate memory)/;
+const SYSTEM_LIMIT_HINT =
+  'stop other PostgreSQL servers, use fewer postgres nodes, or raise the limits shmmni, shmall and semmni with sysctl';
 
 /**
  * The shell script that owns the server. It reads one command per line, and answers with an exit status. Its input
@@ -121,6 +126,8 @@ export class RealCluster {
   /** Returns an error that quotes the end of the server's log. */
   failure(what: string): UsageError {
     const lines = this.log().trim().split('\n').slice(-3).join('; ');
+    const [limit] = SYSTEM_LIMIT.exec(this.log()) ?? [];
+    if (limit !== undefined) return new UsageError(MACHINE_LIMIT, `PostgreSQL did not start: ${limit}`, SYSTEM_LIMIT_HINT);
     return new UsageError('postgres', `${what}: ${lines || 'its log is empty'}`, ownerHint(serverOwner()));
   }
 

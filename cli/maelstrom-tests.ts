@@ -5,7 +5,7 @@ import { settingsOf, type MaelstromOptions } from '../runner/real/maelstrom/opti
 import type { LogFlags } from '../runner/real/maelstrom/trace-log.js';
 import type { JobResults, MaelstromTest } from '../runner/workers/pool/jobs.js';
 import type { RunawayReport } from '../report/json/reports.js';
-import { shellWord } from '../report/reproduce.js';
+import { shellWord } from '../report/shell-words.js';
 import { widthOf } from '../report/text/layout.js';
 import { maelstromScreen } from '../report/text/maelstrom-screen.js';
 import { runawayScreen } from '../report/text/runaway-screen.js';

@@ -234,8 +234,16 @@ export interface Budget {
   readonly wallMs?: number;
 }
 
+/**
+ * The real platform on which a run was made, and the versions of the real software that it used, as in
+ * `{ platform: 'linux-x64', node: '24.16.0', postgres: '15.18' }`. It is not part of the digest.
+ */
+export type HostEnvironment = Readonly<Record<string, string>>;
+
 /** Services provided by the program that hosts the engine. They can end a run early but cannot otherwise affect it. */
 export interface HostServices {
+  /** The platform and the version of Node, which the run's result repeats. */
+  readonly environment?: HostEnvironment;
   /** Returns the real time in milliseconds. */
   now?(): number;
   /** Called every few thousand events with the current virtual time. */

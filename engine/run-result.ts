@@ -13,6 +13,7 @@ import type { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
 import type { Ending, NotChecked, Violation } from './trace/record.js';
+import { type HostEnvironment } from './config.js';
 
 /** The result of a run. */
 export interface RunResult {
@@ -39,6 +40,8 @@ export interface RunResult {
   readonly invariantsNotChecked: readonly NotChecked[];
   /** Other properties that were not checked, such as one that depends on a feature that is not fully simulated. */
   readonly reportedNotChecked?: readonly NotChecked[];
+  /** Present if `HostServices.environment` is. It adds the software that programs have used. */
+  readonly hostEnvironment?: HostEnvironment;
   /** The history of client operations. Empty with `history: 'measured'`. */
   readonly history: readonly HistoryEvent[];
   /** Outcome counts and latency percentiles over time. */

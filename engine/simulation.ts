@@ -305,6 +305,7 @@ export class Simulation {
     if (hasFinalChecks && finalPhase === null) invariants.atEnd();
     const invariantsNotChecked = invariants.notChecked(hasFinalChecks);
     const reportedNotChecked = [...kernel.reportedNotChecked].map(([check, reason]) => ({ check, reason }));
+    const { environment } = kernel.config.host ?? {};
     this.hashFinalStates();
     kernel.choices.finish();
     const all = this.travel?.present.interventions ?? planned;
@@ -324,6 +325,7 @@ export class Simulation {
       violations: kernel.recorder.violations,
       invariantsNotChecked,
       ...(reportedNotChecked.length > 0 && { reportedNotChecked }),
+      ...(environment && { hostEnvironment: { ...environment, ...Object.fromEntries(kernel.versions) } }),
       history,
       get latencies() {
         return latencies();

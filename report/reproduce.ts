@@ -1,15 +1,6 @@
-import { legible } from '../checkers/report/legible.js';
 import type { Settings } from '../harness/index.js';
 import { bugFlagValue } from './planted-bug.js';
-
-/**
- * Quotes a string as one POSIX shell word. A string with control characters uses `$'…'` quoting, which needs bash, zsh
- * or ksh.
- */
-export function shellWord(text: string): string {
-  if (legible(text) !== text) return `$'${legible(text.replaceAll(/[\\']/g, String.raw`\$&`))}'`;
-  return /^[\w@%+=:,./-]+$/.test(text) && !text.startsWith('-') ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}
+import { shellWord } from './shell-words.js';
 
 export function settingWords(settings: Settings): string[] {
   return Object.entries(settings).flatMap(([key, value]) => ['--set', shellWord(`${key}=${value}`)]);

@@ -30,6 +30,7 @@ import { importedProgram, type GoCommand } from './wasm/go/go-command.js';
 import { goProgram, usesOnlySockets } from './wasm/go/go-program.js';
 import { goTestProgram } from './wasm/go/test/go-test-program.js';
 import { loadWasmProgram, type LoadedProgram } from './wasm/wasm-program.js';
+import { posixPath } from './javascript/fs/native-paths.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -186,7 +187,7 @@ export class ProgramTable {
   private addReplacement(name: string, file: string): void {
     const problem = whyNoReplacement(name, file);
     if (problem !== null) throw new UsageError('programs', `replace: ${name}: ${problem}`);
-    this.replacements.set(name, realPath(file));
+    this.replacements.set(name, posixPath(realPath(file)));
     this.files.push(file);
   }
 

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { writeAtomically } from '../../runner/input/files/files.js';
@@ -11,6 +10,7 @@ import { newLibraryFiles } from '../templates/new-library.js';
 import { newPostgresFiles } from '../templates/new-postgres.js';
 import { newProgramFiles } from '../templates/new-program.js';
 import { newProtocolFiles } from '../templates/new-protocol.js';
+import { joinPath } from '../../runtime/javascript/fs/native-paths.js';
 
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 const EXAMPLES = `
@@ -85,8 +85,8 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
 
   function writeFolder(name: string, files: Readonly<Record<string, string>>): void {
     for (const [file, content] of Object.entries(files)) {
-      writeAtomically(join(name, file), [content]);
-      terminal.out(`wrote ${join(name, file)}`);
+      writeAtomically(joinPath(name, file), [content]);
+      terminal.out(`wrote ${joinPath(name, file)}`);
     }
   }
 
@@ -129,9 +129,9 @@ async function newExercise(asked: string | undefined, language: Language | undef
     );
   checkFree(name);
   const main = MAIN_FILES[language];
-  writeAtomically(join(name, main), [`/*\n${program.task}\n*/\n\n${program.starters[main]}`]);
-  if (language === 'go') writeAtomically(join(name, 'go.mod'), ['module store\n\ngo 1.25\n']);
-  return `wrote ${join(name, main)}\n\nWrite the program, then see which goals it meets:\n  npx splitbrain grade ${name}`;
+  writeAtomically(joinPath(name, main), [`/*\n${program.task}\n*/\n\n${program.starters[main]}`]);
+  if (language === 'go') writeAtomically(joinPath(name, 'go.mod'), ['module store\n\ngo 1.25\n']);
+  return `wrote ${joinPath(name, main)}\n\nWrite the program, then see which goals it meets:\n  npx splitbrain grade ${name}`;
 }
 
 function checkName(name: string, file: string, what: string): void {

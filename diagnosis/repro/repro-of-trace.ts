@@ -9,11 +9,15 @@ import { reproOf, type Repro } from './repro.js';
  * seed, with no overrides.
  */
 export function reproOfTrace({ header, footer }: Pick<TraceFrame, 'header' | 'footer'>): Repro {
-  const { scenario, file, seed, bug, settings, plan, added = {}, runtimeVersion } = header;
+  const { scenario, file, seed, bug, settings, plan, added = {}, runtimeVersion, recordedWith } = header;
   const [violation] = footer.violations;
   const named = { name: scenario, file, plan: plan as RunPlan | undefined };
   const shown = { property: violation?.property, digest: footer.digest, online: footer.ending === 'stopped' };
-  return reproOf({ scenario: named, seed, bug, runtimeVersion, ...shown }, settings, addedBy(added as Added));
+  return reproOf(
+    { scenario: named, seed, bug, runtimeVersion, recordedWith, ...shown },
+    settings,
+    addedBy(added as Added),
+  );
 }
 
 /** Converts a choice log to the form that `overrides` takes. */

@@ -23,7 +23,7 @@ const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interve
 // oxfmt-ignore
 const FIRST: readonly string[] = [
   'format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'online', 'explored', 'digest',
-  'runtimeVersion', 'origin', 'at',
+  'runtimeVersion', 'recordedWith', 'origin', 'at',
 ];
 const LAST: readonly string[] = ['others', 'overrides', 'for'];
 

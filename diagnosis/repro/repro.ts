@@ -5,6 +5,7 @@ import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
 import type { ChoiceOverride, DEFAULT } from '../../engine/random/choice-override.js';
+import { type HostEnvironment } from '../../engine/config.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the
@@ -22,6 +23,8 @@ export interface Repro extends Added {
   readonly settings?: Settings;
   /** The version of the rules by which programs run. Default: 1, the rules of repros that lack this field. */
   readonly runtimeVersion?: RuntimeVersion;
+  /** The platform and the software with which the failure was recorded. */
+  readonly recordedWith?: HostEnvironment;
   /** An explicit plan that replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: RunPlan;
   /**
@@ -68,18 +71,23 @@ export interface FailedRun {
   readonly digest: string | null;
   readonly online?: boolean;
   readonly runtimeVersion?: RuntimeVersion | undefined;
+  readonly recordedWith?: HostEnvironment | undefined;
 }
 
 /** Creates a repro of a run. `settings` are the settings that were applied to its scenario. */
 export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
   const { scenario, seed, bug, violations, result, added, runtimeVersion } = run;
   const shown = { property: violations[0]?.property, digest: result.digest, online: result.ending === 'stopped' };
-  return reproOf({ scenario, seed, bug, runtimeVersion, ...shown }, settings, added);
+  return reproOf(
+    { scenario, seed, bug, runtimeVersion, recordedWith: result.hostEnvironment, ...shown },
+    settings,
+    added,
+  );
 }
 
 /** Creates a repro from the details of a run, its settings and anything that was added to its scenario. */
 export function reproOf(
-  { scenario, seed, bug, property, digest, online, runtimeVersion }: FailedRun,
+  { scenario, seed, bug, property, digest, online, runtimeVersion, recordedWith }: FailedRun,
   settings: Settings,
   added: Added,
 ): Repro {
@@ -92,6 +100,7 @@ export function reproOf(
     ...(bug === undefined ? {} : { bug }),
     ...(Object.keys(settings).length === 0 ? {} : { settings }),
     ...(runtimeVersion === undefined ? {} : { runtimeVersion }),
+    ...(recordedWith === undefined ? {} : { recordedWith }),
     ...(scenario.plan === undefined ? {} : { plan: scenario.plan }),
     ...added,
     ...(online === true ? { online } : {}),

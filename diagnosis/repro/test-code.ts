@@ -34,7 +34,7 @@ export function testRuns(hasPrograms: boolean): number {
 
 /** Generates a vitest regression test from a repro. The test fails until the bug is fixed. */
 export function testCode(repro: Repro, code: ScenarioCode = fromCatalogue(repro.scenario, true)): string {
-  const { format: _, version: __, scenario, file: ___, digest: ____, ...run } = repro;
+  const { format: _, version: __, scenario, file: ___, digest: ____, recordedWith: _____, ...run } = repro;
   const hasPrograms = code.needsMacrotask === true;
   const call = repro.property === undefined ? singleRunCall(run, hasPrograms) : searchCall(run, hasPrograms);
   const fromScenarios = [...code.named, ...call.named].join(', ');

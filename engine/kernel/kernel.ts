@@ -54,6 +54,8 @@ export class Kernel {
   readonly labels = new Set<string>();
   /** The reason for each property that a machine or a client has reported as not checked. */
   readonly reportedNotChecked = new Map<string, string>();
+  /** The versions of the real software that programs have used, by name. */
+  readonly versions = new Map<string, string>();
   readonly statistics: Statistics = { steps: 0, sent: 0, delivered: 0, dropped: 0, bytes: 0, syncs: 0 };
   /** True in recorded mode, in which every value that leaves a node is frozen. */
   readonly recorded: boolean;

@@ -156,6 +156,10 @@ export class EngineMachine implements Machine {
     this.kernel.reportedNotChecked.set(check, reason);
   }
 
+  reportVersion(software: string, version: string): void {
+    this.kernel.versions.set(software, version);
+  }
+
   stall(duration: Micros): void {
     const { kernel, index } = this;
     const { paused, incarnation } = kernel.nodes;

@@ -106,6 +106,8 @@ export interface Machine {
   mark(name: string, detail: Plain): void;
   /** Lists a property as not checked in the run's result, because the run used something that is not fully simulated. */
   reportNotChecked(check: string, reason: string): void;
+  /** Records that the run depends on real software, so that a replay which diverges can name another version. */
+  reportVersion(software: string, version: string): void;
   /**
    * Lets time pass within a step of a node, on the node's clock. The clocks run ahead of the simulation, and the node is
    * busy until the simulation has caught up. Packets, marks and timers are delayed accordingly.

@@ -193,6 +193,17 @@ function lnDoubleDouble(x: number): void {
 }
 
 /**
+ * Returns ln x times a factor, which is the sum of two doubles. The product is rounded only once, so the logarithm of a
+ * power of ten to the base 10 is an integer.
+ */
+export function scaledLn(x: number, factor: number, factorLow: number): number {
+  if (!(x > 0 && x < Infinity)) return ln(x);
+  lnDoubleDouble(x);
+  multiply(logarithm, factor);
+  return product + (productLow + logarithmLow * factor + logarithm * factorLow);
+}
+
+/**
  * A deterministic `Math.pow`: x^y, with the same result in every JavaScript engine. The error is below 1.5 ulp for
  * normal results, and below 1.6 times the smallest double for subnormal ones.
  *

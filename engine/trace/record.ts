@@ -7,6 +7,7 @@ import type { StackFrame } from '../stack-frames.js';
 import type { Micros } from '../time.js';
 import type { DecodedMessage } from './decoded-message.js';
 import type { ProgramEffects } from './program-effects.js';
+import { type HostEnvironment } from '../config.js';
 
 /** The value of `format` in the first line of a trace file. */
 export const TRACE_FORMAT = 'splitbrain-trace';
@@ -169,6 +170,8 @@ export interface TraceHeader {
   readonly realTime?: true;
   /** The version of the rules by which programs ran. A trace of programs without it has version 1. */
   readonly runtimeVersion?: RuntimeVersion;
+  /** The platform and the software with which the run was made. */
+  readonly recordedWith?: HostEnvironment;
   readonly level: TraceLevel;
   readonly nodes: readonly string[];
   readonly clients: readonly string[];

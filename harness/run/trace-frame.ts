@@ -26,6 +26,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     ...(scenario.plan === undefined ? {} : { plan: scenario.plan }),
     ...(Object.keys(run.added).length === 0 ? {} : { added: run.added }),
     ...(run.runtimeVersion !== undefined && { runtimeVersion: run.runtimeVersion }),
+    ...(run.result.hostEnvironment && { recordedWith: run.result.hostEnvironment }),
     ...(nodeKindOf(scenario.protocol).isRealTime === true && { realTime: true }),
     level,
     nodes: withTwins(nodesOf(scenario), run.result.byzantine),

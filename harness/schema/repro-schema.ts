@@ -82,6 +82,12 @@ export const reproSchema = z.strictObject({
   online: z.boolean().optional().describe('Stop the run as soon as its history shows a violation'),
   property: name.optional().describe('The property that the run is expected to violate'),
   digest: z.string().optional().describe('The digest of the run from which the repro was made'),
+  recordedWith: z
+    .record(name, z.string())
+    .optional()
+    .describe(
+      'The platform and the versions of the software with which the failure was recorded. It does not affect the run',
+    ),
   origin: reproOriginSchema.optional(),
 });
 

@@ -13,7 +13,7 @@ import type {
 import { sourceText } from '../../diagnosis/explain/data-flow/source-position.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../diagnosis/explain/explanation.js';
 import { intervalOf, type FailingShare } from '../../diagnosis/explain/turning-point.js';
-import { shellWord } from '../reproduce.js';
+import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
 import { linesOf, paragraph, proseWidth, widthOf } from './layout.js';
 

@@ -1,7 +1,8 @@
 import { legible } from '../../checkers/report/legible.js';
 import { originText } from '../../diagnosis/repro/origin.js';
 import type { FixSearchReport } from '../json/fix-search-report.js';
-import { fileLines, shellWord } from '../reproduce.js';
+import { fileLines } from '../reproduce.js';
+import { shellWord } from '../shell-words.js';
 import { grouped, label, many, paragraph, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';

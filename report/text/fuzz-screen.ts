@@ -3,7 +3,7 @@ import { shorten } from '../../engine/content/format-plain.js';
 import { partsText } from '../../diagnosis/explain/explanation.js';
 import type { WarnedRuns } from '../../search/index.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
-import { shellWord } from '../reproduce.js';
+import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
 import { codeCoverageLines } from './code-coverage-lines.js';
 import { coverageLines, warningAdvice } from './coverage-lines.js';

@@ -1,5 +1,5 @@
 import type { InitReport } from '../json/init-report.js';
-import { shellWord } from '../reproduce.js';
+import { shellWord } from '../shell-words.js';
 import { label, many, prose, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';

@@ -1,5 +1,5 @@
 import type { MaelstromReport } from '../json/maelstrom-report.js';
-import { shellWord } from '../reproduce.js';
+import { shellWord } from '../shell-words.js';
 import { durationText, flowed, grouped, label } from './layout.js';
 import { runScreen } from './run-screen.js';
 import type { Terminal } from './terminal.js';

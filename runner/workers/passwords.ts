@@ -1,6 +1,6 @@
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
-import { shellWord } from '../../report/reproduce.js';
+import { shellWord } from '../../report/shell-words.js';
 
 /** The environment variable that holds the password of a pool's Redis. */
 export const PASSWORD_VARIABLE = 'SPLITBRAIN_REDIS_PASSWORD';
@@ -83,7 +83,7 @@ export function withoutPasswords(message: string, words: readonly string[] = [])
 /** Output may show a value as a normalized path or in a shell command, and either of these as JSON. */
 function spellingsOf(value: string | undefined): string[] {
   if (value === undefined) return [];
-  const plain = [value, legible(value), value.replace(/\/+/g, '/'), shellWord(value).replace(/^\$?'|'$/g, '')];
+  const plain = [value, legible(value), value.replace(/\/+/g, '/'), shellWord(value).replace(/^\$?['"]|['"]$/g, '')];
   return [...new Set(plain.flatMap((one) => [JSON.stringify(one).slice(1, -1), one]))];
 }
 

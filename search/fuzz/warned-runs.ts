@@ -15,7 +15,8 @@ export function reproOfWarning(run: ScenarioRun, { kind }: Warning, settings: Se
   const { scenario, seed, bug, runtimeVersion, result, added } = run;
   // A repro runs at full length.
   const digest = result.ending === 'finished' ? result.digest : null;
-  return reproOf({ scenario, seed, bug, runtimeVersion, property: strictProperty(kind), digest }, settings, added);
+  const shown = { property: strictProperty(kind), digest, recordedWith: result.hostEnvironment };
+  return reproOf({ scenario, seed, bug, runtimeVersion, ...shown }, settings, added);
 }
 
 /** Returns the fields of a seed's outcome that describe its warnings. */

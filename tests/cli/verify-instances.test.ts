@@ -31,6 +31,19 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 it.each([
+  ['1.3 ** 5', 1, /\*\* is not deterministic: the last digits of 1\.3 \*\* 5 .* at power-0\.ts:6\n/],
+  ['2 ** -3 + 10 ** 6', 0, /identical in all three runs\n$/],
+])('verify reports %s in a handler only if engines may round it differently', async (power, status, output) => {
+  const name = `power-${1 - status}`;
+  place.write(`${name}.ts`, `${protocol(`node.durable.starts + ${power}`)}export const atStart = 1.7 ** 3;\n`);
+  const file = place.write(`${name}-scenario.ts`, scenarioOf(name));
+  expect(await place.run(['verify', file, '--seeds', '1'])).toMatchObject({
+    status,
+    stdout: expect.stringMatching(output) as string,
+  });
+});
+
+it.each([
   ['bad.ts', 1, /state is kept outside the nodes: .*started 2.* versus .*started 1/],
   ['bad.yaml', 1, /state is kept outside the nodes/],
   ['property.ts', 1, /state is kept outside the nodes: .*started 2.* versus .*started 1/],

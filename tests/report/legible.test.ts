@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { legible } from '../../checkers/report/legible.js';
-import { shellWord } from '../../report/reproduce.js';
+import { shellWord } from '../../report/shell-words.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 

@@ -23,6 +23,7 @@ import { gzipSync } from 'node:zlib';
 import { UsageError } from '../../../engine/errors.js';
 import { gunzip, isGzip } from './compression.js';
 import { TextDecoding } from './text-decoding.js';
+import { withSlashes } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** The size limit for input files. */
 export const READ_MAX_BYTES = 1_000_000_000;
@@ -58,7 +59,12 @@ export function checkSize(file: string, size: number): void {
 /** Returns a path for display: relative to the working directory if the file is inside it, and absolute otherwise. */
 export function shown(file: string): string {
   const path = isAbsolute(file) ? relative(process.cwd(), file) : file;
-  return path.startsWith('..') ? resolve(file) : path;
+  return withSlashes(path.startsWith('..') ? resolve(file) : path);
+}
+
+/** Returns the path that a stored one means here. On Windows, earlier releases stored paths with backslashes. */
+export function storedPath(path: string): string {
+  return path.includes('\\') && !existsSync(path) ? path.replaceAll('\\', '/') : path;
 }
 
 export function isYaml(file: string): boolean {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Repro } from '../../../diagnosis/index.js';
@@ -7,7 +7,8 @@ import { fromCatalogue, testCode, type ScenarioCode } from '../../../diagnosis/r
 import { quoted } from '../../../diagnosis/repro/typescript-text.js';
 import { loadScenario } from '../loading/load.js';
 import { mayHavePrograms } from '../loading/program-files.js';
-import { extensionOf, isYaml, readText, writeAtomically } from './files.js';
+import { extensionOf, isYaml, readText, writeAtomically, storedPath } from './files.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** @throws UsageError if vitest would not recognize the file name as a test */
 export function checkTestName(file: string): void {
@@ -36,15 +37,15 @@ export async function testFileOf(repro: Repro, file: string): Promise<string> {
   const isTyped = /\.[cm]?tsx?$/.test(file);
   return testCode(
     repro,
-    repro.file === undefined ? fromCatalogue(repro.scenario, isTyped) : await fromFile(repro.file, file, isTyped),
+    repro.file === undefined
+      ? fromCatalogue(repro.scenario, isTyped)
+      : await fromFile(storedPath(repro.file), file, isTyped),
   );
 }
 
 async function fromFile(source: string, file: string, isTyped: boolean): Promise<ScenarioCode> {
-  const relativePath = relative(dirname(resolve(file)), resolve(source))
-    .split(sep)
-    .join('/');
-  const path = relativePath.startsWith('.') ? relativePath : `./${relativePath}`;
+  const fromTest = relativePath(dirname(resolve(file)), resolve(source));
+  const path = fromTest.startsWith('.') ? fromTest : `./${fromTest}`;
   if (isYaml(source) && mayHavePrograms(source) && nodeKindOf((await loadScenario(source)).protocol).needsMacrotask) {
     const loaded = `await loadScenario(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))`;
     return {

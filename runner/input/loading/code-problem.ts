@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../../engine/index.js';
 import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
@@ -8,19 +8,20 @@ import { formatProblem, ScenarioError } from '../../../harness/schema/scenario.j
 import { fieldPositions } from './field-position.js';
 import { packageModules } from './package-modules.js';
 import { locateFrame } from './user-sources.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** Converts an error from loading a file into a `UsageError` with its position, which may be in an imported file. */
 export function codeProblem(file: string, error: unknown): UsageError {
   if (!(error instanceof Error))
-    return new UsageError('scenario-code', `${relative('.', file)} cannot be loaded: it threw ${String(error)}`);
+    return new UsageError('scenario-code', `${relativePath('.', file)} cannot be loaded: it threw ${String(error)}`);
   const place = locationOf(error);
-  const where = `${relative('.', place?.file ?? file)}${place?.at ?? ''}`;
+  const where = `${relativePath('.', place?.file ?? file)}${place?.at ?? ''}`;
   if (error instanceof ScenarioError && place?.frame !== undefined) return locatedProblems(error, place.frame);
   if (error instanceof UsageError) return new UsageError(error.code, `${where}: ${error.message}`, error.hint);
   const [message = ''] = error.message.split('\n', 1);
   const missing = /^Cannot find module '([^']*)'/.exec(message)?.[1];
   if (missing !== undefined) return missingModule(importerOf(error) ?? file, missing);
-  const importing = place === null || place.file === resolve(file) ? '' : ` (imported by ${relative('.', file)})`;
+  const importing = place === null || place.file === resolve(file) ? '' : ` (imported by ${relativePath('.', file)})`;
   const what = whatHappened(error, message.trim(), place);
   return new UsageError('scenario-code', `${where}: cannot be loaded${importing}: ${what}`);
 }
@@ -89,7 +90,7 @@ function missingModule(file: string, missing: string): UsageError {
   const hint = what.startsWith('splitbrain') ? nearest(what, Object.keys(packageModules)) : undefined;
   return new UsageError(
     'scenario-code',
-    `${relative('.', file)}${place}: cannot find module ${JSON.stringify(what)}`,
+    `${relativePath('.', file)}${place}: cannot find module ${JSON.stringify(what)}`,
     hint,
   );
 }

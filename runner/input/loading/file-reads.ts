@@ -1,8 +1,9 @@
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, parse, relative, resolve, sep } from 'node:path';
+import { dirname, join, parse, resolve, sep } from 'node:path';
 import { CAMPAIGN_FOLDER } from '../../tasks/defaults.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /**
  * The fingerprint of each path that runs have read, by its portable name. A fingerprint has one word for each level of
@@ -60,7 +61,7 @@ function listing(folder: string): string {
  * @returns undefined for a file of a package that the working directory does not use, such as splitbrain's compiler
  */
 export function portableName(path: string): string | undefined {
-  const name = relative('.', path).replaceAll(sep, '/') || '.';
+  const name = relativePath('.', path) || '.';
   if (!name.startsWith('..')) return name;
   const inPackage = /\/node_modules\/(.+)/s.exec(name)?.[1];
   if (inPackage === undefined) {

@@ -16,6 +16,7 @@ import { packageModules } from './package-modules.js';
 import { rememberSourceMap } from './user-sources.js';
 import { utf16In } from '../files/text-decoding.js';
 import { PACKAGE_URL } from '../package-root.js';
+import { type PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
 
 type LoadExports = (path: string) => unknown;
 
@@ -40,8 +41,8 @@ export async function loadCode(file: string, load?: LoadExports): Promise<Scenar
 }
 
 /** Prepares a file and its imports to be evaluated once for each node. */
-export function ownModules(file: string): Promise<OwnModules> {
-  return prepareModules(file, importer({ isCached: false }));
+export function ownModules(file: string, power?: PowerOperator): Promise<OwnModules> {
+  return prepareModules(file, importer({ isCached: false }), power);
 }
 
 /** Like `loadCode`, but returns the scenario unmodified, together with its export name and the file's exports. */

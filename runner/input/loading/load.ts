@@ -4,7 +4,7 @@ import { UsageError } from '../../../engine/errors.js';
 import type { Experiment, Scenario } from '../../../harness/index.js';
 import type { ProtocolSources } from '../../../harness/schema/yaml.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
-import { extensionOf, isYaml, readText, shown } from '../files/files.js';
+import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';
 import { shippedScenario } from './shipped-scenario.js';
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
@@ -35,8 +35,9 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
   checkArgument('target', target, rules.string);
   if (target === STDIN) return loadYaml(source ?? '', 'standard input');
-  if (isYaml(target)) return loadYaml(source ?? readText(target), shown(target));
-  if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(target));
+  const file = storedPath(target);
+  if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file));
+  if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file));
   try {
     return await withReplaceableParts(await shippedScenario(target));
   } catch (error) {

@@ -7,6 +7,7 @@ import { library } from '../../../runtime/javascript/loader/libraries.js';
 import { asFunction, withHooks } from '../../../teaching/exercises/instances/instrument.js';
 import type { OwnModule } from '../../../teaching/exercises/instances/module-instance.js';
 import { isFolder, readText, shown } from '../files/files.js';
+import { POWER, rewritePowers, type PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
 
 const REQUIRED = /\brequire\(["']([^"']+)["']\)/g;
 /** An import of `./protocol.js` can refer to a TypeScript file. */
@@ -56,9 +57,10 @@ export function hookedFunction({ code }: CompiledModule): string {
 /**
  * Prepares a user's files, so that they can be evaluated synchronously, once for each node.
  *
+ * @param power if given, the files call it in place of the operator `**`
  * @throws UsageError if a file awaits at its top level
  */
-export async function prepareModules(file: string, jiti: Jiti): Promise<OwnModules> {
+export async function prepareModules(file: string, jiti: Jiti, power?: PowerOperator): Promise<OwnModules> {
   const compiled = compileModules(file, jiti);
   const shared = new Map<string, unknown>();
   for (const { path, externals } of compiled)
@@ -66,15 +68,17 @@ export async function prepareModules(file: string, jiti: Jiti): Promise<OwnModul
       // A match in a comment or a string need not exist, and the ordinary loader has reported any other failure.
       shared.set(specifier, await jiti.import(specifier, { parentURL: path, try: true }));
     }
-  const modules = compiled.map((module): OwnModule => [functionOf(module), module.indices]);
+  const modules = compiled.map((module): OwnModule => [functionOf(module, power), module.indices]);
   return [modules, (specifier) => shared.get(specifier)];
 }
 
-function functionOf(module: CompiledModule): OwnModule[0] {
+function functionOf(module: CompiledModule, power: PowerOperator | undefined): OwnModule[0] {
   const { path } = module;
   try {
-    const create = compileFunction(`return ${hookedFunction(module)}`, ['__filename', '__dirname'], { filename: path });
-    return (create as (file: string, folder: string) => OwnModule[0])(path, dirname(path));
+    const code = power === undefined ? module.code : rewritePowers(path, module.code);
+    const parameters = ['__filename', '__dirname', POWER];
+    const create = compileFunction(`return ${hookedFunction({ ...module, code })}`, parameters, { filename: path });
+    return (create as (...values: unknown[]) => OwnModule[0])(path, dirname(path), power);
   } catch (error) {
     const reason = module.code.includes('await') ? 'await at the top level is not supported' : String(error);
     throw new UsageError('scenario-code', `${shown(path)} cannot be loaded once for each node: ${reason}`);

@@ -1,12 +1,13 @@
 import { Buffer } from 'node:buffer';
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import { isAbsolute, join, relative, sep } from 'node:path';
+import { isAbsolute, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../../engine/errors.js';
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { readText } from '../files/files.js';
 import { unbundled } from './source-locations.js';
 import { PACKAGE_ROOT } from '../package-root.js';
+import { nativePath, relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 const INLINE_MAP = /\/\/# sourceMappingURL=data:[^,]*base64,(.*)\s*$/;
 
@@ -23,7 +24,7 @@ export function rememberSourceMap(file: string, compiled: string): void {
 
 /** Maps a frame of compiled or bundled code to its source file, which it names as `sourceName` does. */
 export function locateFrame(frame: StackFrame): StackFrame {
-  const path = frame.file.startsWith('file://') ? fileURLToPath(frame.file) : frame.file;
+  const path = frame.file.startsWith('file://') ? fileURLToPath(frame.file) : nativePath(frame.file);
   if (!isAbsolute(path)) return frame;
   const found = sourceMapOf(path)?.findEntry(frame.line - 1, frame.column - 1);
   const position =
@@ -44,8 +45,8 @@ export function locateFrame(frame: StackFrame): StackFrame {
 function sourceName(path: string, isBuiltIn: boolean): string {
   const isInRepository = join(process.cwd(), sep).startsWith(PACKAGE_ROOT);
   return isBuiltIn && !isInRepository
-    ? join('splitbrain', relative(PACKAGE_ROOT, path))
-    : relative(process.cwd(), path);
+    ? `splitbrain/${relativePath(PACKAGE_ROOT, path)}`
+    : relativePath(process.cwd(), path);
 }
 
 /** Returns the lines of a file that `locateFrame` has named, or none if the file cannot be read. */

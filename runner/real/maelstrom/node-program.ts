@@ -2,7 +2,7 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync } from '
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../../engine/errors.js';
-import { shellWord } from '../../../report/reproduce.js';
+import { shellWord } from '../../../report/shell-words.js';
 import { compiledSourceAt } from '../../../runtime/wasm/compiled-source.js';
 import { extensionOf, fileProblem, shown } from '../../input/files/files.js';
 import type { MaelstromOptions } from './options.js';

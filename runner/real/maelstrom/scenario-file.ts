@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { basename, extname, join, relative, sep } from 'node:path';
+import { basename, extname, join } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 import { writeAtomically } from '../../input/files/files.js';
 import { nodeProgram } from './node-program.js';
 import type { MaelstromOptions } from './options.js';
@@ -15,7 +16,7 @@ const FOLDER = '.splitbrain';
  */
 export function writeScenarioFile(options: MaelstromOptions): string | undefined {
   const { file } = nodeProgram(options);
-  const portable = { ...options, bin: relative(FOLDER, file).replaceAll(sep, '/') };
+  const portable = { ...options, bin: relativePath(FOLDER, file) };
   const fields = Object.entries(portable).map(([name, value]) => `  ${name}: ${JSON.stringify(value)},\n`);
   const text = `// Written by splitbrain maelstrom. To keep this scenario, copy the file and adjust bin.
 import { maelstromScenario } from 'splitbrain/node';

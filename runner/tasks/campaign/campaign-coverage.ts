@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { lcovText } from '../../../report/exports/lcov.js';
 import type { FuzzReport } from '../../../report/json/campaign-reports.js';
 import { coverageReport } from '../../../report/json/coverage-report.js';
@@ -6,6 +5,7 @@ import type { CampaignTally } from '../../../search/fuzz/campaign-tally.js';
 import { writeAtomically } from '../../input/files/files.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import type { Shard } from './campaign-key.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /**
  * If runs have measured their code coverage, writes the lcov file and returns the field for their report.
@@ -18,7 +18,7 @@ export function coverageOfCampaign(
   shard?: Shard,
 ): Pick<FuzzReport, 'coverage'> {
   if (code === undefined) return {};
-  const file = join(folder.path, shard === undefined ? 'lcov.info' : `lcov-${shard.shard + 1}-of-${shard.of}.info`);
+  const file = joinPath(folder.path, shard === undefined ? 'lcov.info' : `lcov-${shard.shard + 1}-of-${shard.of}.info`);
   const problem = code.files.length > 0 ? folder.attempt(() => writeAtomically(file, [lcovText(code)])) : 'empty';
   return { coverage: coverageReport(code, problem === undefined ? file : null) };
 }

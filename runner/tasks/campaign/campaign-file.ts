@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { PLANNER_SETTING } from '../../../harness/swarm/earlier-rules.js';
 import type { Repro } from '../../../diagnosis/index.js';
@@ -21,6 +20,7 @@ import { changedFiles, ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
 import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 const EXTENSION = '.campaign';
 /** The interval between checkpoints. If the machine crashes, at most this much work is lost. */
@@ -47,7 +47,7 @@ export class CampaignFile {
       ...(seed === '1' ? [] : ['from', namePart(seed)]),
       ...(shard === undefined ? [] : [`${shard.shard + 1}-of-${shard.of}`]),
     ];
-    this.path = join(folder.path, parts.join('-') + EXTENSION);
+    this.path = joinPath(folder.path, parts.join('-') + EXTENSION);
     removeAbandoned(this.path);
   }
 
@@ -77,7 +77,7 @@ export class CampaignFile {
     const { readCampaign } = await import('./read-campaign.js');
     const { path: folder } = this.folder;
     const names = namesIn(folder).filter((name) => name.endsWith(EXTENSION));
-    const files = names.map((name) => join(folder, name));
+    const files = names.map((name) => joinPath(folder, name));
     if (files.includes(this.path)) {
       const found = readCampaign(this.path);
       const difference = differenceFrom(this.keyToResume(found.key), found.key);

@@ -1,10 +1,11 @@
-import { join, parse } from 'node:path';
+import { parse } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { matrixPage, type MatrixReport } from '../../../report/html/pages/matrix-page.js';
 import { worstFirst, type MatrixCell, type RequestMatrix } from '../../../search/self/request-matrix.js';
 import { writeAtomically } from '../../input/files/files.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 import { namePart, writeRepro } from './repro-files.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /**
  * Writes the matrix of a campaign to `pairs.html`, and the run of each cell to the folder `pairs-runs`. A run can take
@@ -29,7 +30,7 @@ export async function writeMatrixPages(file: string, report: MatrixReport, optio
     mapInParallel(cells, task, async (cell) => {
       const { repro } = cell.worst!;
       const path = [`${name}-runs`, namePart([...cell.requests, cell.fault ?? [], repro.seed].flat().join('-'))];
-      const stem = join(dir, ...path);
+      const stem = joinPath(dir, ...path);
       const small = report.failures.find(({ seed }) => seed === repro.seed)?.small?.repro;
       if (small === undefined) writeRepro(`${stem}.json`, repro);
       const text = `writing ${file}   ${links.size} of ${cells.length} runs   (Ctrl-C keeps those)`;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { dirname, join, relative } from 'node:path';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { definedFields } from '../../../collections/maps.js';
 import type { Repro } from '../../../diagnosis/index.js';
@@ -13,6 +13,7 @@ import { positionIn, seedSeries, type SeedSeries } from './seeds.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { PACKAGE_URL } from '../../input/package-root.js';
+import { joinPath, relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 export interface SavedFailure extends CampaignFailure {
   readonly file: string;
@@ -49,7 +50,7 @@ export class ReproFiles {
   }
 
   pathOf(seed: string): string {
-    return join(this.folder.path, `${this.name}-${namePart(seed)}${this.extension}`);
+    return joinPath(this.folder.path, `${this.name}-${namePart(seed)}${this.extension}`);
   }
 
   write(file: string, repro: Repro): Written {
@@ -109,8 +110,8 @@ function fileText(repro: Repro, file: string): string {
  */
 function schemaFrom(folder: string): string | undefined {
   const schema = fileURLToPath(new URL('docs/schema/repro.schema.json', PACKAGE_URL));
-  const isWithin = (path: string): boolean => !relative(process.cwd(), path).startsWith('..');
-  return isWithin(schema) && isWithin(folder) ? relative(folder, schema).replaceAll('\\', '/') : undefined;
+  const isWithin = (path: string): boolean => !relativePath(process.cwd(), path).startsWith('..');
+  return isWithin(schema) && isWithin(folder) ? relativePath(folder, schema) : undefined;
 }
 
 /** Returns the file name for a minimized repro: `a.json` becomes `a-small.json`. */

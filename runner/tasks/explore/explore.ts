@@ -1,5 +1,4 @@
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import type { ExplorationBounds } from '../../../engine/index.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../../report/explore-summary.js';
@@ -18,6 +17,7 @@ import type { ModelSource } from './load-model.js';
 import { runSearches, type PlanResult } from './run-searches.js';
 import { sampleRuns } from './sample-runs.js';
 import { SearchWorkers, type WorkerSearchResult } from './search-on-workers.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** Options for {@link explore}. They match the flags of `splitbrain explore`. */
 export interface ExploreOptions extends TaskOptions {
@@ -94,7 +94,7 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
     const source = { ...(await sourceOf(target, options, task)), allowsDeadlock: options.deadlock === false };
     checkFolder(out);
     mkdirSync(out, { recursive: true });
-    const name = join(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);
+    const name = joinPath(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);
     const end = new Deadline(timeMs);
     const takesSamples = (bounds ?? states ?? at) === undefined && !resume;
     const deadline = takesSamples ? new Deadline((1 - SAMPLE_FRACTION) * timeMs) : end;

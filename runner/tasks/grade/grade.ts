@@ -1,9 +1,10 @@
 import { rmSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { decisiveGoal } from '../../../report/decisive-goal.js';
 import type { GradedStudent, GradeReport } from '../../../report/json/grade-report.js';
-import { commandLine, fileLines, shellWord } from '../../../report/reproduce.js';
+import { commandLine, fileLines } from '../../../report/reproduce.js';
+import { shellWord } from '../../../report/shell-words.js';
 import { feedbackText } from '../../../report/text/grade-screen.js';
 import { GOAL_SEEDS } from '../../../teaching/exercises/goal-seeds.js';
 import type { Exercise, Goal } from '../../../teaching/exercises/index.js';
@@ -27,6 +28,7 @@ import { gradescopeResults } from './gradescope.js';
 import { SHRINK_RUNS_MAX } from './limits.js';
 import { writeProgramScenario, writeScenario } from './scenario-file.js';
 import { programIn, runnableOf, studentsIn, type Student } from './students.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** Options for {@link grade}. They match the flags of `splitbrain grade`. */
 export interface GradeOptions extends TaskOptions {
@@ -156,7 +158,7 @@ function foldersFor(students: readonly Student[], out: string): readonly string[
     let folder = plain;
     for (let n = 2; taken.has(folder.toLowerCase()); n++) folder = `${plain}-${n}`;
     taken.add(folder.toLowerCase());
-    return join(out, folder);
+    return joinPath(out, folder);
   });
 }
 
@@ -167,9 +169,9 @@ async function gradeStudent(
   { executor, signal }: Task,
 ): Promise<GradedStudent | undefined> {
   const { exercise, isProgram, seeds } = plan;
-  const repro = join(folder, 'failure.json');
-  const goalRepros = plan.goals.map((_, i) => join(folder, `failure-${i + 1}.json`));
-  const unshrunkRepros = plan.goals.map((_, i) => join(folder, `unshrunk-${i + 1}.json`));
+  const repro = joinPath(folder, 'failure.json');
+  const goalRepros = plan.goals.map((_, i) => joinPath(folder, `failure-${i + 1}.json`));
+  const unshrunkRepros = plan.goals.map((_, i) => joinPath(folder, `unshrunk-${i + 1}.json`));
   // Remove the repros left by an earlier version of the submission.
   for (const old of [repro, ...goalRepros, ...unshrunkRepros]) removeIfExists(old);
   const problem = file === null ? 'has no protocol.ts or index.ts' : staticProblem(file, exercise);
@@ -214,7 +216,7 @@ async function gradeStudent(
     })),
     look: explained === null ? (looks[goals.indexOf(decisiveGoal(goals)!)] ?? null) : fileLines(repro).look,
     explanation: explained && { ...explained.explanation, file: repro },
-    feedback: join(folder, 'feedback.txt'),
+    feedback: joinPath(folder, 'feedback.txt'),
   };
   writeFeedback(student, plan);
   return student;
@@ -231,7 +233,7 @@ function writeFeedback(student: GradedStudent, { exercise, goals, flags, gradesc
   const text = feedbackText(student, exercise.title, again);
   writeAtomically(feedback, [text]);
   const results = gradescopeResults(student, goals, text);
-  writeAtomically(join(dirname(feedback), 'results.json'), [results]);
+  writeAtomically(joinPath(dirname(feedback), 'results.json'), [results]);
   if (gradescope !== undefined) writeAtomically(gradescope, [results]);
 }
 
@@ -264,7 +266,7 @@ function writeGoals(
 ): readonly GoalFile[] {
   return goals.map((goal, i) => {
     const words = goal.says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60);
-    const scenario = join(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
+    const scenario = joinPath(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
     if (isProgram) writeProgramScenario(scenario, exercise, goal, runnableOf(file));
     else writeScenario(scenario, exercise, goal, file);
     return { goal: goal.says, scenario };
@@ -284,8 +286,8 @@ function viewCommand(result: GoalResult): string | null {
  * @throws UsageError if the starter file does not load, or a goal's scenario rejects it
  */
 async function checkGoals(exercise: Exercise, out: string, { executor }: Task): Promise<void> {
-  const folder = join(out, '.start');
-  const file = join(folder, 'protocol.ts');
+  const folder = joinPath(out, '.start');
+  const file = joinPath(folder, 'protocol.ts');
   writeAtomically(file, [exercise.start]);
   try {
     const why = await executor.submit({ kind: 'submission', file });

@@ -1,9 +1,10 @@
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { inputOfGoal, type Exercise, type Goal } from '../../../teaching/exercises/index.js';
 import { ANSWER_EXPORT } from '../../../teaching/exercises/instances/own-instances.js';
 import { oneLine } from '../../../diagnosis/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../../diagnosis/repro/typescript-text.js';
 import { writeAtomically } from '../../input/files/files.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** Writes a scenario file that combines a goal with a student's protocol, for use with any command. */
 export function writeScenario(path: string, exercise: Exercise, goal: Goal, protocol: string): void {
@@ -40,6 +41,6 @@ export function writeProgramScenario(path: string, exercise: Exercise, goal: Goa
 }
 
 function pathFrom(scenario: string, file: string): string {
-  const path = relative(dirname(resolve(scenario)), resolve(file)).replaceAll('\\', '/');
+  const path = relativePath(dirname(resolve(scenario)), resolve(file));
   return path.startsWith('../') ? path : `./${path}`;
 }

@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
-import { basename, dirname, extname, join, resolve } from 'node:path';
+import { basename, dirname, extname, resolve } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { extensionOf, fileProblem, isFolder, textIfReadable } from '../../input/files/files.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 export interface Student {
   readonly name: string;
@@ -38,9 +39,9 @@ export function studentsIn(folder: string, ours: string): StudentFiles {
   const names = namesIn(folder).filter(
     (name) => !name.startsWith('.') && !GENERATED_FOLDERS.includes(name) && resolve(folder, name) !== resolve(ours),
   );
-  const found = names.filter((name) => isFolder(join(folder, name)) || isCode(name));
+  const found = names.filter((name) => isFolder(joinPath(folder, name)) || isCode(name));
   const students = found.map((name): Student => {
-    const path = join(folder, name);
+    const path = joinPath(folder, name);
     // If both `anna.ts` and `anna.js` exist, they are separate submissions, so their names keep the file extensions.
     const isAlone = found.filter((other) => nameOf(other) === nameOf(name)).length === 1;
     const called = isAlone ? nameOf(name) : name.normalize();
@@ -71,7 +72,8 @@ function namesIn(folder: string): readonly string[] {
  * is named `server` or opens a UDP socket.
  */
 export function programIn(path: string): string | undefined {
-  if (isFolder(path)) return MAIN_FILES.map((name) => join(path, name)).find((file) => programIn(file) !== undefined);
+  if (isFolder(path))
+    return MAIN_FILES.map((name) => joinPath(path, name)).find((file) => programIn(file) !== undefined);
   const text = hasCodeExtension(path) ? textIfReadable(path) : undefined;
   if (typeof text !== 'string') return undefined;
   const isServer = MAIN_FILES.includes(basename(path)) || text.includes('dgram');
@@ -97,5 +99,5 @@ function nameOf(file: string): string {
 function fileIn(folder: string): string | null {
   const entries = namesIn(folder);
   const name = IN_FOLDER.find((one) => entries.includes(one));
-  return name === undefined ? (programIn(folder) ?? null) : join(folder, name);
+  return name === undefined ? (programIn(folder) ?? null) : joinPath(folder, name);
 }

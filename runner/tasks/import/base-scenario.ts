@@ -1,4 +1,4 @@
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { UsageError } from '../../../engine/errors.js';
 import { formatDuration, type Micros } from '../../../engine/time.js';
@@ -9,6 +9,7 @@ import { withTargetKey } from '../../../engine/faults/target-key.js';
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import { isYaml, readText } from '../../input/files/files.js';
 import { isCode, loadScenario } from '../../input/loading/load.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 const DEFAULT_BASE = 'raft/happy-path';
 
@@ -29,8 +30,7 @@ export async function baseScenario(name = DEFAULT_BASE): Promise<Scenario> {
  * @throws UsageError if they would not lead to the same code
  */
 export function protocolFields(base: Scenario, out: string, name = DEFAULT_BASE): object {
-  const moved = (file: string): string =>
-    relative(dirname(resolve(out)), resolve(name, '..', file)).replaceAll(sep, '/');
+  const moved = (file: string): string => relativePath(dirname(resolve(out)), resolve(name, '..', file));
   if (isYaml(name)) {
     const { protocol, ...fields } = parse(readText(name)) as Record<string, unknown>;
     if (typeof protocol === 'string') return { protocol: isCode(protocol) ? moved(protocol) : protocol };

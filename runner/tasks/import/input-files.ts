@@ -1,7 +1,8 @@
 import { createHash, type Hash } from 'node:crypto';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { FileStart } from '../../../failure-logs/table/table-reader.js';
 import { textStream } from '../../input/files/text-stream.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** The files given to `import`. Their checksums are computed while they are read, because one may be a pipe. */
 export class InputFiles {
@@ -39,7 +40,7 @@ export class InputFiles {
   /** Identifies the files for a scenario that is written to `out`. Call it after they have been read. */
   sources(out: string): { path: string; sha256: string }[] {
     return [...this.checksums].map(([file, checksum]) => ({
-      path: file === '-' ? file : relative(dirname(resolve(out)), resolve(file)).replaceAll(sep, '/'),
+      path: file === '-' ? file : relativePath(dirname(resolve(out)), resolve(file)),
       sha256: checksum.copy().digest('hex'),
     }));
   }

@@ -1,7 +1,7 @@
-import { relative } from 'node:path';
 import type { Obstacle } from '../../../report/json/init-report.js';
 import { POSTGRES, REDIS, type Backend } from './backends.js';
 import type { Project } from './project.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 export const FOLDER = 'splitbrain';
 export const APP_NODE = 'web';
@@ -110,7 +110,7 @@ export class Draft {
 
   /** Converts a path in the project to one that is relative to the scenario. */
   pathTo(file: string): string {
-    return relative(this.project.path(FOLDER), this.project.path(file)).replaceAll('\\', '/');
+    return relativePath(this.project.path(FOLDER), this.project.path(file));
   }
 
   /** Returns the primary that the application uses. */

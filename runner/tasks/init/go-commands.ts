@@ -1,5 +1,5 @@
 import { basename, posix } from 'node:path';
-import { shellWord } from '../../../report/reproduce.js';
+import { posixWord } from '../../../report/shell-words.js';
 import { isFolder, namesIn } from '../../input/files/files.js';
 import type { Project } from './project.js';
 
@@ -30,7 +30,7 @@ export function goCommands(project: Project): string[] {
     4 * Number(TOOL_NAME.test(folder));
   return mainPackages(project, '.', 0)
     .sort((a, b) => likelihood(b) - likelihood(a) || (a.folder < b.folder ? -1 : 1))
-    .map(({ folder }) => shellWord(posix.join('..', folder)));
+    .map(({ folder }) => posixWord(posix.join('..', folder)));
 }
 
 function mainPackages(project: Project, folder: string, depth: number): MainPackage[] {

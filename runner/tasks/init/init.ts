@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { InitReport, Obstacle } from '../../../report/json/init-report.js';
-import { shellWord } from '../../../report/reproduce.js';
+import { shellWord } from '../../../report/shell-words.js';
 import { checkFolder, namesIn, readText, shown, writeNew } from '../../input/files/files.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { amend, listenerOf } from './amend.js';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { isPrivateEnvFile } from '../../../runtime/javascript/fs/private-env.js';
 import { ProjectImage } from '../../../runtime/javascript/fs/project-image.js';
 import { SHOW_FILES } from '../../../runtime/javascript/fs/shown-files.js';
@@ -7,6 +7,7 @@ import { WORKSPACE } from '../../../runtime/javascript/fs/workspace.js';
 import type { Draft } from './draft.js';
 import { complaints } from './trial-failure.js';
 import type { TrialStart } from './trial-start.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** The path in `ENOENT: no such file or directory, open '../settings.json'` or `Cannot find module '/shared.js'`. */
 const MISSING_PATH = /(?:ENOENT[^']*|Cannot find module (?='[./]))'([^']+)'/;
@@ -30,7 +31,7 @@ export function showMissingFiles(draft: Draft, trial: TrialStart): void {
     const folder = folders.find((up) => !(up === '.' && path.startsWith('../')) && existsSync(fileIn(up)));
     if (folder === undefined) continue;
     if (possibleWorkspaces.indexOf(folder) > visible) draft.set(WORKSPACE, folder);
-    else showFile(draft, relative(project.folder, fileIn(folder)).replaceAll(sep, '/'));
+    else showFile(draft, relativePath(project.folder, fileIn(folder)));
   }
 }
 

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import { unlessFailed } from '../../../runtime/javascript/loader/load-failure.js';
 import { optionsIn } from '../../../runtime/javascript/loader/typescript/tsconfig.js';
 import { isFolder, namesIn, readText, shown } from '../../input/files/files.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** People write comments as `"//": [ … ]`, so entries that are not strings are skipped. */
 const table = z
@@ -79,7 +80,7 @@ export class Project {
   /** The folder below this one to which tsc writes, such as `build`. */
   get outDir(): string | undefined {
     const outDir = unlessFailed(() => optionsIn(this.folder).outDir);
-    return outDir?.startsWith(this.folder + sep) ? relative(this.folder, outDir).replaceAll(sep, '/') : undefined;
+    return outDir?.startsWith(this.folder + sep) ? relativePath(this.folder, outDir) : undefined;
   }
 
   path(file: string): string {

@@ -1,5 +1,5 @@
 import { basename, posix } from 'node:path';
-import { shellWord } from '../../../report/reproduce.js';
+import { posixWord } from '../../../report/shell-words.js';
 import { goCommands } from './go-commands.js';
 import type { Project } from './project.js';
 
@@ -44,7 +44,7 @@ export interface Start {
 }
 
 export function runScript(name: string): string {
-  return name === 'start' ? 'npm start' : `npm run ${shellWord(name)}`;
+  return name === 'start' ? 'npm start' : `npm run ${posixWord(name)}`;
 }
 
 /** Lists the scripts of `package.json` that a command line calls. */
@@ -104,7 +104,7 @@ function mainFile(project: Project, commands: readonly string[]): string | undef
 function startInOutput(project: Project, script: string): Start | undefined {
   const file = script.match(SOURCE_FILE)?.at(-1);
   if (file === undefined || project.has(file) || script.includes('\n')) return undefined;
-  const command = (folder: string): string => `cd ${shellWord(folder)} && ${script}`;
+  const command = (folder: string): string => `cd ${posixWord(folder)} && ${script}`;
   const folder = outputFolders(project).find((one) => project.has(posix.join(one, file)));
   if (folder !== undefined) return { command: command(folder) };
   const { outDir } = project;
@@ -135,7 +135,7 @@ function outputFolders({ outDir }: Project): string[] {
 }
 
 function runFile(file: string): string {
-  return shellWord(posix.join('..', file));
+  return posixWord(posix.join('..', file));
 }
 
 /** A project without code of its own may exist only to install a server. */
@@ -144,5 +144,5 @@ function onlyExecutable(project: Project): string | undefined {
     const bin = project.installed(name)?.manifest.bin ?? {};
     return typeof bin === 'string' ? [basename(name)] : Object.keys(bin).slice(0, 1);
   });
-  return names.length === 1 && project.workspaces().length === 0 ? shellWord(names[0]!) : undefined;
+  return names.length === 1 && project.workspaces().length === 0 ? posixWord(names[0]!) : undefined;
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
@@ -7,6 +7,7 @@ import { parseWith } from '../../../harness/schema/problems.js';
 import type { Mutant } from '../../../search/mutate/mutant.js';
 import { readText } from '../../input/files/files.js';
 import type { Fate } from './test-mutants.js';
+import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /**
  * The schema of `mutants.yaml`. Each entry explains why a surviving mutant is equivalent to the original code, or
@@ -67,7 +68,7 @@ function fits({ file, code, becomes }: Explanation, mutant: Mutant): boolean {
 }
 
 function read(folder: string): Explanation[] {
-  const path = join(folder, NAME);
+  const path = joinPath(folder, NAME);
   if (!existsSync(path)) return [];
   let content: unknown;
   try {
@@ -80,5 +81,5 @@ function read(folder: string): Explanation[] {
     const [{ path: place, message }] = parsed.problems as [(typeof parsed.problems)[0]];
     throw new UsageError('mutants-file', `${path}: ${place.join('.')}: ${message}`);
   }
-  return parsed.data.map((one) => ({ ...one, file: join(folder, basename(one.file)) }));
+  return parsed.data.map((one) => ({ ...one, file: joinPath(folder, basename(one.file)) }));
 }

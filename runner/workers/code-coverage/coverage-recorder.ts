@@ -7,6 +7,7 @@ import { unitedFiles, type FileCoverage } from '../../../search/fuzz/code-covera
 import { textIfReadable } from '../../input/files/files.js';
 import { PACKAGE_ROOT } from '../../input/package-root.js';
 import { MeasuredScript } from './measured-script.js';
+import { nativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /**
  * Measures the block coverage of this thread with V8's inspector. V8 counts blocks only in code that it compiles later,
@@ -59,7 +60,7 @@ export class CoverageRecorder {
 
   /** V8 does not say which text a script has, but the range of its outermost function gives the length. */
   private scriptOf({ url, functions }: Profiler.ScriptCoverage): MeasuredScript | null {
-    const file = url.startsWith('file://') ? fileURLToPath(url) : url;
+    const file = url.startsWith('file://') ? fileURLToPath(url) : nativePath(url);
     const source = isOwnFile(file) ? textIfReadable(file) : undefined;
     if (typeof source !== 'string') return null;
     const length = functions[0]?.ranges[0]?.endOffset ?? 0;

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { existsSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyNode, Program } from 'acorn';
 import { convert } from 'ast-v8-to-istanbul';
@@ -11,6 +11,7 @@ import type { CompiledScript } from '../../../runtime/system/tool-activity.js';
 import type { CodePoint, FileCoverage } from '../../../search/fuzz/code-coverage.js';
 import { textIfReadable } from '../../input/files/files.js';
 import { nameFunctions } from './name-functions.js';
+import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 type SourceMap = NonNullable<Parameters<typeof convert>[0]['sourceMap']>;
 type IstanbulFile = Extract<Awaited<ReturnType<typeof convert>>[string], { fnMap: unknown }>;
@@ -49,7 +50,10 @@ export class MeasuredScript {
     });
     return Object.entries(converted)
       .filter(([path]) => existsSync(path))
-      .map(([path, coverage]) => ({ file: relative(process.cwd(), path), points: pointsOf(coverage as IstanbulFile) }))
+      .map(([path, coverage]) => ({
+        file: relativePath(process.cwd(), path),
+        points: pointsOf(coverage as IstanbulFile),
+      }))
       .filter(({ points }) => points.length > 0);
   }
 }

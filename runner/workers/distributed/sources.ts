@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { forgetFiles } from '../../../runtime/javascript/loader/file-cache.js';
 import { resolveModule } from '../../../runtime/javascript/loader/resolve-module.js';
 import { packageFolders } from '../../../runtime/javascript/loader/source-files.js';
@@ -8,6 +8,8 @@ import { sourceFiles } from '../../input/loading/code-version.js';
 import { someOf } from '../../tasks/study/measured.js';
 import type { Subject } from './remote-jobs.js';
 import { PACKAGE_ROOT } from '../../input/package-root.js';
+import { nativePath, posixPath, withSlashes } from '../../../runtime/javascript/fs/native-paths.js';
+import { type Mode } from '../../../runtime/javascript/loader/package-maps.js';
 
 const TYPE_IMPORT = /\b(?:import|export)\s+type\s+[\w\s{},*$]*?from\s*['"][^'"]*['"]/g;
 const NAMED_IMPORT = /\b(?:from|import|require)[\s(]*['"]([\w@#~$][^'"\s]*)['"]/g;
@@ -61,7 +63,7 @@ export class Sources {
   }
 
   private addFile(name: string, file: string, text: string): void {
-    this.hashes[name.replaceAll(sep, '/')] = createHash('sha256').update(text).digest('hex');
+    this.hashes[withSlashes(name)] = createHash('sha256').update(text).digest('hex');
     this.stamps.set(file, stampOf(file));
   }
 
@@ -97,9 +99,9 @@ export class Sources {
   }
 }
 
-function resolved(...request: Parameters<typeof resolveModule>): string | undefined {
+function resolved(specifier: string, importer: string, mode: Mode): string | undefined {
   try {
-    return resolveModule(...request);
+    return nativePath(resolveModule(specifier, posixPath(importer), mode));
   } catch {
     // The text may only look like an import, for example in a comment.
     return undefined;

@@ -7,7 +7,6 @@ import {
   type TraceEvent,
   type TraceFrame,
   ReplayMismatch,
-  formatDuration,
 } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { readRepro, type Repro } from '../../../diagnosis/index.js';
@@ -40,9 +39,10 @@ import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
 import { scenarioOfScript } from '../../input/files/script-file.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import { warningKindOf } from '../../../harness/warnings/warning.js';
-import { isScript } from '../../input/files/files.js';
+import { isScript, storedPath } from '../../input/files/files.js';
 import { finalReadsOf } from '../../../harness/run/final-reads.js';
 import type { ExecutionMode } from '../../../engine/config.js';
+import { differenceFrom, environmentNote } from './replay-difference.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -248,7 +248,8 @@ async function replayRepro(
       : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
-  const written = { ...outputs, ...page, choices: repro, notes: [...loaded.notes, ...notes] };
+  const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
+  const written = { ...outputs, ...page, choices: repro, notes: [...loaded.notes, ...changes, ...notes] };
   const report = await inMacrotask(() =>
     reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file)),
   );
@@ -298,7 +299,7 @@ async function scenarioNamedIn(
   load: LoadScenario,
 ): Promise<Scenario> {
   try {
-    const loaded = isScript(target) ? await scenarioOfScript(target, load) : await load(target);
+    const loaded = isScript(target) ? await scenarioOfScript(storedPath(target), load) : await load(target);
     if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
     return withSettings(loaded, settings);
   } catch (error) {
@@ -326,45 +327,4 @@ function inFile<T>(file: string, read: () => T): T {
     if (error instanceof UsageError) throw new UsageError(error.code, `${file}: ${error.message}`, error.hint);
     throw error;
   }
-}
-
-/**
- * Describes where a replay diverges from the trace. The trace's events were not kept in memory, because they are needed
- * only when a replay diverges, so this reads the file again.
- */
-function differenceFrom(trace: TraceFrame, text: Iterable<string>, run: ScenarioRun, mismatch: string | null): string {
-  const log = run.result.trace!;
-  let difference: string | null = null;
-  readTraceEvents(linesOf(text), (recorded) => {
-    if (difference !== null) return;
-    const now = recorded.id > log.length ? null : log.event(recorded.id);
-    if (now !== null && sameEvent(recorded, now)) return;
-    difference = `event ${recorded.id} differs: the trace has ${describeEvent(recorded)}, but this run has ${now === null ? 'ended' : describeEvent(now)}`;
-  });
-  const written = trace.header.by;
-  return (
-    difference ??
-    mismatch ??
-    `all events match but the digests differ, so a message or a state has changed (the trace was written by version ${written})`
-  );
-}
-
-function sameEvent(a: TraceEvent, b: TraceEvent): boolean {
-  return (
-    a.time === b.time &&
-    a.kind === b.kind &&
-    a.node === b.node &&
-    a.peer === b.peer &&
-    a.name === b.name &&
-    // The text of a mark (an annotation from the protocol) or of a violation may have been reworded since the trace was
-    // written. It is not part of the digest, so it is not compared.
-    (a.kind === 'mark' || a.kind === 'violation' || a.why === b.why)
-  );
-}
-
-function describeEvent({ time, kind, node, peer, name }: TraceEvent): string {
-  const what = [node, kind, name, peer === undefined ? undefined : `(${peer})`].filter(
-    (part) => part !== undefined && part !== null,
-  );
-  return `"${what.join(' ')}" at ${formatDuration(time)}`;
 }

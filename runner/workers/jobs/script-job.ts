@@ -5,7 +5,7 @@ import { runScript } from '../../../harness/script/run-script.js';
 import { checkOutputs, readText, shown } from '../../input/files/files.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
-import { shellWord } from '../../../report/reproduce.js';
+import { shellWord } from '../../../report/shell-words.js';
 import { forPage, reportOf } from './run-job.js';
 import { protocolOfScript } from '../../input/files/script-file.js';
 import type { ScriptReport } from '../../../report/json/script-report.js';

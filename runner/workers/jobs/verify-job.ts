@@ -20,6 +20,8 @@ import { locateFrame } from '../../input/loading/user-sources.js';
 import type { Job } from '../pool/jobs.js';
 import { withPoisonedGlobals } from './poison.js';
 import { withInstances } from './with-instances.js';
+import { PowerWatch, type InexactPower } from './power-watch.js';
+import { shown } from '../../input/files/files.js';
 
 /** The number of characters that are shown on each side of a difference. */
 const CONTEXT = 30;
@@ -51,7 +53,8 @@ export async function executeVerify(
     difference: finding === undefined ? describeDifference(difference) : describeFinding(finding),
   };
   if (!report.same) return report;
-  const instantiated = await withInstances(scenario, job.target).catch((error: unknown) => {
+  const powers = new PowerWatch();
+  const instantiated = await withInstances(scenario, job.target, powers).catch((error: unknown) => {
     if (error instanceof UsageError) return error;
     throw error;
   });
@@ -60,6 +63,8 @@ export async function executeVerify(
   const outside = describeDifference(
     await inMacrotask(() => verifyInstances(scenario, instantiated, job.seed, options)),
   );
+  if (powers.first !== undefined)
+    return { ...report, same: false, rule: 'determinism', difference: describePower(powers.first) };
   return outside === null
     ? report
     : { ...report, same: false, difference: `state is kept outside the nodes: ${outside}` };
@@ -68,6 +73,11 @@ export async function executeVerify(
 function describeFinding({ message, time = 0, stack: [frame] = [] }: Violation): string {
   const where = frame === undefined ? '' : `, ${formatFrame(locateFrame(frame))}`;
   return `${message} (at ${formatDuration(time)})${where}`;
+}
+
+function describePower({ base, exponent, frame }: InexactPower): string {
+  const where = frame === undefined ? '' : `, at ${shown(frame.file)}:${frame.line}`;
+  return `** is not deterministic: the last digits of ${base} ** ${exponent} depend on the JavaScript engine, so use pow from splitbrain${where}`;
 }
 
 function describeDifference(difference: Difference | null): string | null {

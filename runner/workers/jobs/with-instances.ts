@@ -13,6 +13,7 @@ import { ownModules } from '../../input/loading/load-code.js';
 import { isCode } from '../../input/loading/load.js';
 import { protocolFilesIn } from '../../input/loading/yaml-protocols.js';
 import { silently } from './execution-mode-note.js';
+import { type PowerWatch } from './power-watch.js';
 
 /**
  * Returns the scenario's protocol, changed so that each node and each restart evaluates the user's files again. Returns
@@ -20,13 +21,19 @@ import { silently } from './execution-mode-note.js';
  *
  * @throws UsageError if the files cannot be evaluated again
  */
-export async function withInstances({ protocol }: Scenario, target: string): Promise<AnyProtocol | undefined> {
+export async function withInstances(
+  { protocol }: Scenario,
+  target: string,
+  powers: PowerWatch,
+): Promise<AnyProtocol | undefined> {
   if (!nodeKindOf(protocol).hasUserHandlers) return undefined;
   const written = isYaml(target) ? [...protocolFilesIn(readText(target))] : [];
   const files = isCode(target) ? [target] : written.map((path) => resolve(target, '..', path));
-  const prepared = await Promise.all(files.map((file) => ownModules(file)));
+  const prepared = await Promise.all(files.map((file) => ownModules(file, powers.operator)));
   const evaluate = (): unknown[] =>
-    prepared.flatMap((modules) => Object.values(silently(() => new ModuleInstance(...modules).load())));
+    prepared.flatMap((modules) =>
+      Object.values(silently(() => powers.ignoring(() => new ModuleInstance(...modules).load()))),
+    );
   const sample = evaluate();
   let hasOwnHandlers = false;
   const changed = mapProtocols(protocol, (own, part) => {

@@ -26,6 +26,8 @@ export interface JobContext {
   readonly post: (message: WorkerMessage) => void;
 }
 
+const ENVIRONMENT = { platform: `${process.platform}-${process.arch}`, node: process.versions.node };
+
 export function jobContext(
   progress: Int32Array,
   post: JobContext['post'],
@@ -56,7 +58,13 @@ export function jobContext(
     }
   };
   const load: typeof loadScenario = (target, source) => underWatch(() => loadScenario(target, source));
-  return { host: { ...clock, progress, keyOf, locate: locateFrame }, load, underWatch, progress, post };
+  return {
+    host: { ...clock, environment: ENVIRONMENT, progress, keyOf, locate: locateFrame },
+    load,
+    underWatch,
+    progress,
+    post,
+  };
 }
 
 export async function runJob(job: RunningJob, context: JobContext): Promise<unknown> {

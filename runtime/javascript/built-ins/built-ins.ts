@@ -25,6 +25,7 @@ import { netModules } from '../net/modules.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { sqliteModule } from '../sqlite/node/sqlite-module.js';
 import { realModule, type BuiltInModules } from './built-in-module.js';
+import { zlibModule } from './zlib.js';
 
 /** Real modules whose value is a function or a class. All processes share it. */
 const SHARED = [
@@ -42,7 +43,7 @@ const SHARED = [
 /** Real modules of which each process gets a shallow copy. */
 // oxfmt-ignore
 const COPIED = [
-  'buffer', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types', 'zlib',
+  'buffer', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types',
   'stream/consumers', 'stream/promises', 'stream/web',
   '_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server',
 ];
@@ -68,6 +69,7 @@ const MODULES: BuiltInModules = {
   timers: timersModule,
   'timers/promises': timerPromisesModule,
   vm: vmModule,
+  zlib: zlibModule,
 };
 
 /**

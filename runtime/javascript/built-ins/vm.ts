@@ -6,13 +6,17 @@ import { library } from '../loader/libraries.js';
 import { forEachChild, variablesIn } from '../loader/syntax-tree.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy, refusedMembers } from './module-copy.js';
+import { shareMath } from '../math/portable-math.js';
 
 /** `node:vm`. A new context has its own `Date` and `Math`, so they are replaced there too. */
 export function vmModule(process: SimulatedProcess): object {
   const createContext = (sandbox?: vm.Context, options?: vm.CreateContextOptions): vm.Context => {
     const context = vm.createContext(sandbox, options);
     const [math, date] = vm.runInContext('[Math, Date]', context) as [Math, DateConstructor];
-    if (!Object.hasOwn(context, 'Math')) math.random = () => randomDouble(process);
+    if (!Object.hasOwn(context, 'Math')) {
+      math.random = () => randomDouble(process);
+      shareMath(context, math);
+    }
     const value = Object.hasOwn(context, 'Date') ? date : simulatedDate();
     return Object.defineProperty(context, 'Date', { value, writable: true, configurable: true });
   };

@@ -1,5 +1,4 @@
 import { Buffer } from 'node:buffer';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { invalidType, nodeError } from '../globals/node-error.js';
 import { processObject } from '../globals/process-globals.js';
@@ -9,6 +8,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import { ChildProcess } from './child-process.js';
 import { BUFFER_BYTES_DEFAULT, optionalArguments, SpawnRequest, type SpawnOptions } from './spawn-request.js';
 import { decoded, spawnSync } from './spawn-sync.js';
+import { pathOfUrl } from '../fs/native-paths.js';
 
 type ExecCallback = (error: Error | null, stdout: unknown, stderr: unknown) => void;
 
@@ -47,7 +47,7 @@ export function childProcessModule(process: SimulatedProcess): object {
 }
 
 export function forkRequest(parent: SimulatedProcess, module: unknown, ...rest: unknown[]): SpawnRequest {
-  const file = module instanceof URL ? fileURLToPath(module) : module;
+  const file = module instanceof URL ? pathOfUrl(module) : module;
   if (typeof file !== 'string') throw invalidType('modulePath', 'of type string or an instance of URL', file);
   const { args, options } = optionalArguments(rest);
   const self = parent.local(processObject);

@@ -1,6 +1,5 @@
 import type { Buffer } from 'node:buffer';
 import { posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { BASH } from '../../shell/dialects.js';
 import { Directory } from '../../system/fs/inodes.js';
 import { quote, type CommandContext } from '../commands/command.js';
@@ -14,6 +13,7 @@ import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { DISCARD, Pipe, stdioOf, type Sink, type Stdio } from './stdio.js';
 import { survey } from '../../system/survey.js';
+import { pathOfUrl } from '../fs/native-paths.js';
 
 export const BUFFER_BYTES_DEFAULT = 1024 * 1024;
 
@@ -75,7 +75,7 @@ export class SpawnRequest {
     const given = options.env ?? inherited.env;
     // Node includes inherited properties.
     for (const name in given) if (given[name] !== undefined) env[name] = String(given[name] as unknown);
-    const path = cwd instanceof URL ? fileURLToPath(cwd) : (cwd ?? '');
+    const path = cwd instanceof URL ? pathOfUrl(cwd) : (cwd ?? '');
     this.context = { ...inherited, env, cwd: posix.resolve(inherited.cwd, path) };
     const list = typeof stdio === 'string' ? [stdio, stdio, stdio] : (stdio ?? []);
     const standard = [0, 1, 2].map((fd) => (list[fd] === 'overlapped' ? 'pipe' : (list[fd] ?? 'pipe')));

@@ -7,6 +7,7 @@ import { shownPath } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { Variables } from './command.js';
 import type { NodeCall } from './node-arguments.js';
+import { posixPath } from '../fs/native-paths.js';
 
 const variablesIn = cachedByPath((file) => util.parseEnv(sourceText(file)));
 
@@ -22,7 +23,7 @@ export function runNode(process: SimulatedProcess, call: NodeCall): void {
   process.local(workingDirectory).path = context.cwd;
   for (const name of Object.keys(self.env)) delete self.env[name];
   Object.assign(self.env, environmentOfCall(call));
-  self.argv = [self.execPath, ...(code === undefined ? [file] : []), ...args];
+  self.argv = [self.execPath, ...(code === undefined ? [posixPath(file)] : []), ...args];
   self.execArgv = [...call.execArgv];
   if (self.execArgv.some((flag) => /^--expose.gc$/.test(flag))) Object.assign(globalThis, { gc() {} });
   for (const flag of ignoredFlags) process.host.machine.reportNotChecked(flag, 'the flag has no effect');

@@ -1,8 +1,11 @@
-import { posix, sep } from 'node:path';
+import * as native from 'node:path';
+import { posix, relative, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 // A simulated host runs Linux, whatever the real machine runs. On Windows, a real file therefore has two paths:
 // `C:\app\main.js` is `/C:/app/main.js` to a program, and `\\server\share\main.js` is `/UNC/server/share/main.js`.
-// Elsewhere, the two are equal. Each conversion leaves a path that already has its form unchanged.
+// Elsewhere, the two are equal. The module loader and stack frames use the programs' form.
+// Each conversion leaves a path that already has its form unchanged.
 
 /** Returns the path at which programs see a real file. */
 export function posixPath(path: string): string {
@@ -19,8 +22,39 @@ export function nativePath(path: string): string {
   return drive === undefined ? path : `${drive}\\${rest.replaceAll('/', '\\')}`;
 }
 
+/** Returns the functions of `node:path` whose results have the same form as the given path. */
+export function pathFunctionsFor(path: string): Pick<native.PlatformPath, 'join' | 'dirname' | 'basename' | 'resolve'> {
+  return path.startsWith('/') ? posix : native;
+}
+
+/** Returns a real path with `/` as its separator, which is valid on every platform. Print and store paths in this form. */
+export function withSlashes(path: string): string {
+  return nativePath(path).replaceAll(sep, '/');
+}
+
+/** Like `join` of `node:path`, but the result has `/` as its separator. */
+export function joinPath(...parts: string[]): string {
+  return withSlashes(native.join(...parts));
+}
+
+/** Like `relative` of `node:path`, but the result has `/` as its separator. */
+export function relativePath(from: string, to: string): string {
+  return withSlashes(relative(nativePath(from), nativePath(to)));
+}
+
+/** Converts a file URL to a program's path. */
+export function pathOfUrl(url: string | URL): string {
+  const { hostname, pathname } = new URL(url);
+  const isShare = hostname !== '' && sep !== '/';
+  return fileURLToPath(isShare ? `file:///UNC/${hostname}${pathname}` : url, { windows: false });
+}
+
+/** Reverses `pathOfUrl`. */
+export function urlOfPath(path: string): URL {
+  return pathToFileURL(path, { windows: false });
+}
+
 /** Returns a module's `__dirname` and `__filename`. */
 export function locationOf(file: string): { readonly dirname: string; readonly filename: string } {
-  const filename = posixPath(file);
-  return { dirname: posix.dirname(filename), filename };
+  return { dirname: posix.dirname(file), filename: file };
 }

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, realpathSync, statSync, type Stats } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { posix, resolve } from 'node:path';
 import { cachedByPath } from '../loader/file-cache.js';
 import { unlessFailed } from '../loader/load-failure.js';
@@ -7,6 +7,8 @@ import { manifestIn } from '../loader/source-files.js';
 import { outsideProcess } from '../process/simulated-process.js';
 import { DEVICE_NAMES, type BaseEntry, type BaseImage, type DeviceName } from '../../system/fs/inodes.js';
 import { nativePath, posixPath } from './native-paths.js';
+import { homeFolder } from '../../cache-folder.js';
+import { hasWrongCase, withRealCase } from './letter-case.js';
 
 export const WORKING_DIRECTORY = '/data';
 // oxfmt-ignore
@@ -81,7 +83,7 @@ export class ProjectImage implements BaseImage {
    */
   static of(program: string, workspace = '.'): ProjectImage {
     return outsideProcess(() => {
-      const file = posixPath(resolve(nativePath(program)));
+      const file = withRealCase(posixPath(resolve(nativePath(program))));
       const key = `${workspace} ${file}`;
       if (!images.has(key)) images.set(key, new ProjectImage(file, workspace));
       return images.get(key)!;
@@ -166,6 +168,7 @@ export class ProjectImage implements BaseImage {
 
 function realEntry(path: string): BaseEntry | undefined {
   const stats = realStat(path);
+  if (stats !== undefined && hasWrongCase(path)) return undefined;
   if (stats?.isDirectory() === true) return { kind: 'directory' };
   if (stats?.isFile() !== true) return undefined;
   const readInto = (target: Uint8Array, start: number): number =>
@@ -206,7 +209,7 @@ function realStat(path: string): Stats | undefined {
 }
 
 function withoutLinks(path: string): string {
-  return posixPath(realpathSync(nativePath(path)));
+  return posixPath(realpathSync.native(nativePath(path)));
 }
 
 /** Returns the directories that contain a path, innermost first. */
@@ -221,7 +224,7 @@ function sharedDirectories(): string[] {
 
 /** False for a directory that holds unrelated projects, such as `/tmp`, the home directory, or any above them. */
 function isPrivate(directory: string): boolean {
-  return ![...sharedDirectories(), posixPath(homedir())].some((shared) => isWithin(shared, directory));
+  return ![...sharedDirectories(), posixPath(homeFolder() ?? '/')].some((shared) => isWithin(shared, directory));
 }
 
 /** An invalid `package.json` declares nothing. */
@@ -236,7 +239,7 @@ function projectRoots(file: string): string[] {
   const shared = sharedDirectories();
   const directories = ancestors(file).filter((directory) => !shared.includes(directory));
   const packages = directories.filter(
-    (one) => one !== posixPath(homedir()) && realStat(posix.join(one, 'package.json')),
+    (one) => one !== posixPath(homeFolder() ?? '/') && realStat(posix.join(one, 'package.json')),
   );
   // A Go module is a project of its own, even inside an npm package.
   return packages.length > 0 && posix.basename(file) !== 'go.mod'

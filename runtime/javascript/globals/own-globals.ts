@@ -1,4 +1,3 @@
-import { sep } from 'node:path';
 import { stackSites } from '../process/call-site.js';
 import { outsideProcess, running, type SimulatedProcess } from '../process/simulated-process.js';
 import { patchGetter, realGlobal, type Patch } from './patch.js';
@@ -109,7 +108,7 @@ export function shadowGlobals(names: Set<string>): () => void {
 function isStrictAssignment(trap: (...args: never[]) => unknown): boolean {
   const [site] = stackSites(1, trap);
   // V8 hides the function of a strict frame.
-  return site?.getFunction() === undefined && site?.getFileName()?.includes(`${sep}node_modules${sep}`) === false;
+  return site?.getFunction() === undefined && site?.getFileName()?.includes('/node_modules/') === false;
 }
 
 function assignBareName(base: object, key: PropertyKey, value: unknown, self: unknown): boolean {

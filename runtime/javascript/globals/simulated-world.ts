@@ -21,6 +21,7 @@ import { watchGlobals } from './shared-roots.js';
 import { stackTracePatches } from './stack-traces.js';
 import { verifyGlobals } from './verify-globals.js';
 import { webAssemblyPatches } from './web-assembly.js';
+import { mathPatches } from '../math/portable-math.js';
 
 let prepared: readonly Patch[] | undefined;
 
@@ -31,6 +32,7 @@ function prepare(): Patch[] {
     schedulingPatches,
     clockPatches,
     localePatches,
+    mathPatches,
     largeBufferPatches,
     globalValuePatches,
     garbageCollectionPatches,

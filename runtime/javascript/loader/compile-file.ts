@@ -23,6 +23,8 @@ import { isTypeScript, manifestOf, parseJson, sourceText, type Disk } from './so
 import { storedResult } from './stored-result.js';
 import { parse } from './syntax-tree.js';
 import { toJavaScript } from './typescript/to-javascript.js';
+import { nativePath, withSlashes } from '../fs/native-paths.js';
+import { rewritePowers } from './rewrite-powers.js';
 
 const COMMONJS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname'];
 /** V8's messages for code that is valid only in an ES module. */
@@ -77,7 +79,7 @@ const latest = new Map<string, readonly Version[]>();
 export const compileFile = cachedByPath((file) => compileText(file, sourceText(file), declaredFormat(file)));
 
 const javaScriptOf = cachedByPath((file) => {
-  const converter = (isModule: boolean) => cachedByPath((text) => toJavaScript(file, text, isModule));
+  const converter = (isModule: boolean) => cachedByPath((text) => toJavaScript(withSlashes(file), text, isModule));
   return { module: converter(true), other: converter(false) };
 });
 
@@ -122,7 +124,7 @@ export function declaredFormat(file: string, disk?: Disk): Format {
 
 function compileSource(file: string, source: string, declared: Format): CompiledFile {
   if (declared === 'json') return compileJson(file, source);
-  const text = withCachedBcryptjs(source.replace(/^#!/, '//'));
+  const text = withPortablePowers(file, withCachedBcryptjs(source.replace(/^#!/, '//')));
   if (declared === 'module') return compileEsModule(file, text, false);
   try {
     return compileCommonJs(file, text);
@@ -139,6 +141,12 @@ function compileSource(file: string, source: string, declared: Format): Compiled
       throw hasModuleSyntax ? moduleError : error;
     }
   }
+}
+
+/** Packages keep the real operator, because finding it would mean parsing most of their files. */
+function withPortablePowers(file: string, text: string): string {
+  if (file.includes('/node_modules/')) return text;
+  return rewritten(file, text, () => rewritePowers(file, text));
 }
 
 function compileJson(file: string, text: string): CompiledFile {
@@ -188,7 +196,7 @@ function rewritten<T>(file: string, text: string, rewrite: () => T): T {
 }
 
 function announce(script: CompiledScript): void {
-  compileActivity.publish(script);
+  compileActivity.publish({ ...script, file: nativePath(script.file) });
 }
 
 /** @param scopes objects whose fields the code sees as variables */

@@ -1,12 +1,11 @@
-import { join, posix, resolve, sep } from 'node:path';
+import { posix } from 'node:path';
 import { FileSystem } from '../../system/fs/file-system.js';
 import { Directory, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
-import { nativePath, posixPath } from '../fs/native-paths.js';
 import { WORKING_DIRECTORY, type ProjectImage } from '../fs/project-image.js';
 import { imageOf } from '../fs/workspace.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { kindOf, manifestIn, parseJson, realPath, type Disk, type Manifest } from './source-files.js';
+import { kindOf, parseJson, REAL_DISK, realPath, type Disk, type Manifest } from './source-files.js';
 
 /**
  * The real disk, with the project in the working directory, and the files that the host's programs have written on top.
@@ -21,13 +20,15 @@ export class HostDisk implements Disk {
 
   kindOf(path: string): 'file' | 'folder' | undefined {
     const { inode, source } = this.find(path);
-    return inode === undefined ? kindOf(source) : inode instanceof Directory ? 'folder' : 'file';
+    return inode === undefined ? REAL_DISK.kindOf(source) : inode instanceof Directory ? 'folder' : 'file';
   }
 
   manifestIn(folder: string): Manifest | undefined {
-    const file = join(folder, 'package.json');
+    const file = posix.join(folder, 'package.json');
     const text = this.writtenText(file);
-    return text === undefined ? manifestIn(this.find(folder).source) : { ...(parseJson(file, text) as object), folder };
+    return text === undefined
+      ? REAL_DISK.manifestIn(this.find(folder).source)
+      : { ...(parseJson(file, text) as object), folder };
   }
 
   realPath(given: string): string {
@@ -39,8 +40,7 @@ export class HostDisk implements Disk {
   /** Returns the text of a file, if a program has written it. */
   writtenText(path: string): string | undefined {
     const { tree, image } = this;
-    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(posixPath(path))))
-      return undefined;
+    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(path))) return undefined;
     const { inode } = this.find(path);
     return isWritten(inode)
       ? inode
@@ -57,15 +57,13 @@ export class HostDisk implements Disk {
 
   private find(given: string): { inode: Inode | undefined; path: string; source: string } {
     const { tree, image } = this;
-    // On Windows, `join` has turned `/data/x.js` into `\data\x.js`, to which `resolve` would add a drive.
-    const rooted = /^\\(?!\\)/.test(given) ? given.replaceAll(sep, '/') : given;
-    const absolute = rooted.startsWith('/') ? posix.resolve(rooted) : posixPath(resolve(rooted));
+    const absolute = posix.resolve(given);
     const { inode, path } = tree?.peek(absolute) ?? { path: absolute };
     const alias = inode === undefined && tree ? image.aliasOf(path) : undefined;
     return {
       inode: alias === undefined ? inode : tree!.peek(alias).inode,
       path,
-      source: nativePath(image.realPathOf(path)),
+      source: image.realPathOf(path),
     };
   }
 }

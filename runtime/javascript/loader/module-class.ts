@@ -1,7 +1,6 @@
 import { builtinModules } from 'node:module';
-import { basename, dirname, isAbsolute, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { nativePath } from '../fs/native-paths.js';
+import { posix } from 'node:path';
+import { pathOfUrl } from '../fs/native-paths.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { nodeError } from '../globals/node-error.js';
 import { sharedObjects } from '../globals/shared-objects.js';
@@ -71,8 +70,8 @@ export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): Mod
     _nodeModulePaths: (folder: string) => [...packageFolders(folder)],
     _resolveLookupPaths(request: string, parent?: Parent) {
       if (isBuiltIn(request)) return null;
-      const isRelative = isPath(request) && !isAbsolute(request);
-      return isRelative ? [dirname(parent?.filename ?? '')] : [...(parent?.paths ?? []), ...Module.globalPaths];
+      const isRelative = isPath(request) && !posix.isAbsolute(request);
+      return isRelative ? [posix.dirname(parent?.filename ?? '')] : [...(parent?.paths ?? []), ...Module.globalPaths];
     },
     _preloadModules: (requests: readonly string[] = []) => requests.forEach((request) => Module._load(request)),
     globalPaths: [],
@@ -92,7 +91,7 @@ export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): Mod
 
 /** Creates the module of a file without loading it. */
 export function moduleAt(Module: ModuleClass, file: string): CommonJsModule {
-  return Object.assign(new Module(file), { filename: file, paths: Module._nodeModulePaths(dirname(file)) });
+  return Object.assign(new Module(file), { filename: file, paths: Module._nodeModulePaths(posix.dirname(file)) });
 }
 
 export function createRequire({ Module, main }: CommonJsLoader, module: CommonJsModule): unknown {
@@ -155,8 +154,11 @@ function bareClass(loader: CommonJsLoader): new (id: string, parent?: Parent) =>
 
 /** Returns a file's folder and its possible extensions, longest first. */
 const partsOf = cachedByPath((file) => {
-  const name = basename(file);
-  return { folder: dirname(file), extensions: [...name.matchAll(/(?!^)\./g)].map(({ index }) => name.slice(index)) };
+  const name = posix.basename(file);
+  return {
+    folder: posix.dirname(file),
+    extensions: [...name.matchAll(/(?!^)\./g)].map(({ index }) => name.slice(index)),
+  };
 });
 
 function checked(request: unknown): string {
@@ -166,9 +168,9 @@ function checked(request: unknown): string {
 }
 
 function fileOf(location: string | URL): string {
-  const path = String(location).startsWith('file:') ? fileURLToPath(location) : location;
-  if (typeof path === 'string' && isAbsolute(path))
-    return /[/\\]$/.test(path) ? join(nativePath(path), 'noop.js') : nativePath(path);
+  const path = String(location).startsWith('file:') ? pathOfUrl(location) : location;
+  if (typeof path === 'string' && posix.isAbsolute(path))
+    return path.endsWith('/') ? posix.join(path, 'noop.js') : path;
   const message = `createRequire: expected a file URL or an absolute path, got ${String(location)}`;
   throw Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_VALUE' });
 }

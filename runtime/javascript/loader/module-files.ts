@@ -1,4 +1,4 @@
-import { dirname, isAbsolute, join, posix } from 'node:path';
+import { posix } from 'node:path';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 import {
@@ -36,7 +36,7 @@ export class ModuleFiles {
   }
 
   absolute(path: string): string {
-    return isAbsolute(path) ? path : posix.resolve(this.process.local(workingDirectory).path, path);
+    return posix.isAbsolute(path) ? path : posix.resolve(this.process.local(workingDirectory).path, path);
   }
 
   /** Returns the name under which a file is loaded. */
@@ -46,7 +46,7 @@ export class ModuleFiles {
 
   /** Returns an importer for code that has no file, but resolves its imports from a folder. */
   importerIn(folder: string): string {
-    return join(this.idOf(this.absolute(folder)), 'noop.js');
+    return posix.join(this.idOf(this.absolute(folder)), 'noop.js');
   }
 
   /**
@@ -94,7 +94,7 @@ export class ModuleFiles {
     const runsTypeScript = this.startsWithTypeScript || hasRegisteredCompiler(process.local(processObject));
     if (!runsTypeScript || !process.host.cluster.rules.typeScriptFallback) return undefined;
     // A framework imports its user's `routes.js`, as it is named after a build, and tsx supplies `routes.ts`.
-    const importer = join(dirname(search.importer), 'any.ts');
+    const importer = posix.join(posix.dirname(search.importer), 'any.ts');
     const found = outsideProcess(() => searchModule({ ...search, importer }));
     return isTypeScript(found) ? found : undefined;
   }

@@ -1,8 +1,8 @@
-import { fileURLToPath } from 'node:url';
+import { posix } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { Addons } from '../addons/addons.js';
 import { builtIn } from '../built-ins/built-ins.js';
-import { locationOf, posixPath } from '../fs/native-paths.js';
+import { locationOf, pathOfUrl, posixPath } from '../fs/native-paths.js';
 import { WORKING_DIRECTORY } from '../fs/project-image.js';
 import { processObject } from '../globals/process-globals.js';
 import { noteLimit } from '../process/limits.js';
@@ -30,6 +30,7 @@ import { RequireResolver } from './require-resolver.js';
 import { isBuiltIn } from './resolve-module.js';
 import { excusedModule } from './excused-module.js';
 import { isTypeScript } from './source-files.js';
+import { withRealCase } from '../fs/letter-case.js';
 
 /** The tracing packages, whose asynchronous hooks need a thread of their own and would wrap every module at each start. */
 const INSTRUMENTATION =
@@ -83,7 +84,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   start(path: string, { require = [], loader = [], import: imports = [], code, hasTypeScriptHook }: Startup): unknown {
     this.files.startsWithTypeScript = hasTypeScriptHook === true || isTypeScript(path);
     const self = this.process.local(processObject);
-    if (code === undefined) self.argv[1] = posixPath(path);
+    if (code === undefined) self.argv[1] = path;
     Object.assign(self, { getBuiltinModule: (id: string) => (isBuiltIn(id) ? this.builtIn(id) : undefined) });
     noteCompilerOptions(this.process, self);
     const origin = this.files.importerIn('.');
@@ -187,7 +188,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     }
     const resolve = (specifier: string, from: string): string =>
       Module._resolveFilename(
-        specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier,
+        specifier.startsWith('file:') ? pathOfUrl(specifier) : specifier,
         from === importer ? parent : moduleAt(Module, from),
         isMain,
       );
@@ -274,7 +275,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
       port?.on('message', () => port.postMessage('ack')).unref();
       return noteLimit(this.process, 'import instrumentation');
     }
-    const file = this.files.importerIn(parent.startsWith('file:') ? fileURLToPath(new URL('.', parent)) : '.');
+    const file = this.files.importerIn(parent.startsWith('file:') ? pathOfUrl(new URL('.', parent)) : '.');
     const { esModules } = (this.hookLoader ??= new ModuleLoader(this.process));
     const loading = esModules.import({ specifier, type: undefined }, { file }).then(async (namespace) => {
       const hooks = namespace as AsyncHooks;
@@ -283,6 +284,12 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     });
     this.hooks.addAsynchronous(loading);
   }
+}
+
+/** The folder of a program may come from the command line, where a user can type it in any letter case. */
+function mainPath(path: string): string {
+  const file = posixPath(path);
+  return posix.isAbsolute(file) ? posix.join(withRealCase(posix.dirname(file)), posix.basename(file)) : file;
 }
 
 function workerThreads(process: SimulatedProcess): object {
@@ -298,5 +305,5 @@ export async function runMain(process: SimulatedProcess, path: string, startup: 
 
 /** Like `runMain`, but creates no promise for a CommonJS file, so that it can run while its parent is blocked. */
 export function startMain(process: SimulatedProcess, path: string, startup: Startup): unknown {
-  return new ModuleLoader(process).start(path, startup);
+  return new ModuleLoader(process).start(mainPath(path), startup);
 }

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { posix } from 'node:path';
 import { isRecord } from '../../../collections/objects.js';
 import { shownPath } from '../process/call-site.js';
 import { LoadFailure } from './load-failure.js';
@@ -100,5 +100,5 @@ function chooseFallback(targets: readonly unknown[], lookup: Lookup): string | n
 }
 
 function fileOf({ folder }: Manifest): string {
-  return shownPath(join(folder, 'package.json'));
+  return shownPath(posix.join(folder, 'package.json'));
 }

@@ -1,5 +1,5 @@
-import { isAbsolute } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { posix } from 'node:path';
+import { pathOfUrl, urlOfPath } from '../fs/native-paths.js';
 import { nodeError } from '../globals/node-error.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { declaredFormat } from './compile-file.js';
@@ -46,7 +46,7 @@ export interface Resolution {
 }
 
 export function urlOf(id: string): string {
-  return isAbsolute(id) ? pathToFileURL(id).href : isBuiltIn(id) ? id.replace(/^(node:)?/, 'node:') : id;
+  return posix.isAbsolute(id) ? urlOfPath(id).href : isBuiltIn(id) ? id.replace(/^(node:)?/, 'node:') : id;
 }
 
 export function queryOf(specifier: string): string {
@@ -118,7 +118,7 @@ export class RegisteredHooks {
     return chain('resolve', this.synchronous, (specifier, { parentURL } = {}) => {
       if (/^(?!file:|node:)[a-z][\w+.-]*:/.test(specifier)) return { url: specifier };
       const isFile = parentURL?.startsWith('file:') === true;
-      const importer = isFile ? fileURLToPath(parentURL).replace(/\/$/, '/noop.js') : this.files.importerIn('.');
+      const importer = isFile ? pathOfUrl(parentURL).replace(/\/$/, '/noop.js') : this.files.importerIn('.');
       const id = attempt(this.process, importer, () => request.resolve(specifier, importer));
       return { url: urlOf(id) + (request.mode === 'import' ? queryOf(specifier) : '') };
     });
@@ -129,7 +129,9 @@ export class RegisteredHooks {
       const id = this.idOf(url);
       if (isBuiltIn(id)) return { format: 'builtin', source: null };
       if (id.endsWith('.node')) return { format: 'addon', source: null };
-      const { text, format } = attempt(this.process, id, () => (isAbsolute(id) ? this.fileSource(id) : dataSource(id)));
+      const { text, format } = attempt(this.process, id, () =>
+        posix.isAbsolute(id) ? this.fileSource(id) : dataSource(id),
+      );
       const source = context?.conditions?.includes('require') === true ? text : Buffer.from(text);
       return { format: context?.format ?? `${format}${isTypeScript(id) ? '-typescript' : ''}`, source };
     });
@@ -155,12 +157,12 @@ export class RegisteredHooks {
     if (format !== undefined && format !== 'module' && format !== 'commonjs' && format !== 'json')
       throw invalidResult('load', 'format', 'module, commonjs or json', given);
     const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
-    const original = isAbsolute(id) ? unlessFailed(() => this.fileSource(id)) : undefined;
+    const original = posix.isAbsolute(id) ? unlessFailed(() => this.fileSource(id)) : undefined;
     return original?.text === text && original.format === format ? undefined : { text, format };
   }
 
   private idOf(url: string): string {
-    return url.startsWith('file:') ? this.files.idOf(fileURLToPath(url)) : url;
+    return url.startsWith('file:') ? this.files.idOf(pathOfUrl(url)) : url;
   }
 }
 

@@ -1,4 +1,4 @@
-import { dirname, isAbsolute } from 'node:path';
+import { posix } from 'node:path';
 import { cachedByPath } from './file-cache.js';
 import { unlessFailed } from './load-failure.js';
 import type { ModuleClass, Parent, ResolveOptions } from './module-class.js';
@@ -6,7 +6,7 @@ import type { ModuleFiles } from './module-files.js';
 import { isBuiltIn, isPath } from './resolve-module.js';
 import { packageFolders } from './source-files.js';
 
-const usualFolders = cachedByPath((file) => packageFolders(dirname(file)));
+const usualFolders = cachedByPath((file) => packageFolders(posix.dirname(file)));
 
 /** Implements `Module._resolveFilename` and `Module._findPath`. */
 export class RequireResolver {
@@ -23,7 +23,7 @@ export class RequireResolver {
 
   importerOf(parent: Parent): string {
     const file = parent?.filename ?? parent?.id;
-    return file && isAbsolute(file) ? file : this.files.importerIn(dirname(file ?? ''));
+    return file && posix.isAbsolute(file) ? file : this.files.importerIn(posix.dirname(file ?? ''));
   }
 
   /** @throws LoadFailure if there is no such module */
@@ -56,7 +56,7 @@ export class RequireResolver {
 
   findPath(request: string, paths: readonly string[]): string | false {
     const { files } = this;
-    for (const path of isAbsolute(request) ? ['/'] : paths) {
+    for (const path of posix.isAbsolute(request) ? ['/'] : paths) {
       const folders = isPath(request) ? undefined : [files.absolute(path)];
       const found = unlessFailed(() =>
         files.resolve(request, files.importerIn(path), 'require', this.extensions(), folders),

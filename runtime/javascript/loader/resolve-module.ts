@@ -1,7 +1,6 @@
 import { builtinModules } from 'node:module';
-import { dirname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { nativePath } from '../fs/native-paths.js';
+import { posix } from 'node:path';
+import { pathOfUrl, urlOfPath } from '../fs/native-paths.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure } from './load-failure.js';
 import { exportedTarget, importedTarget, type Mode } from './package-maps.js';
@@ -12,6 +11,7 @@ import { aliasedPaths } from './typescript/tsconfig.js';
 
 export interface ModuleSearch {
   readonly specifier: string;
+  /** Like all paths in the loader, it has the form that `posixPath` returns. */
   readonly importer: string;
   readonly mode: Mode;
   readonly disk: Disk;
@@ -27,7 +27,7 @@ const UNPREFIXED = builtinModules.filter((name) => !name.startsWith('node:'));
 /** The built-in modules that need the prefix. The list is fixed, because Node's depends on its version. */
 const PREFIXED = ['node:sea', 'node:sqlite', 'node:test', 'node:test/reporters'];
 const BUILT_INS = new Set([...PREFIXED, ...UNPREFIXED, ...UNPREFIXED.map((name) => `node:${name}`)]);
-const RELATIVE = /^\.\.?([/\\]|$)/;
+const RELATIVE = /^\.\.?(\/|$)/;
 const PACKAGE_AND_SUBPATH = /^((?:@[^/]*\/)?[^/]*)(.*)$/s;
 
 export function isBuiltIn(specifier: string): boolean {
@@ -35,7 +35,7 @@ export function isBuiltIn(specifier: string): boolean {
 }
 
 export function isPath(specifier: string): boolean {
-  return RELATIVE.test(specifier) || isAbsolute(specifier);
+  return RELATIVE.test(specifier) || posix.isAbsolute(specifier);
 }
 
 const resolvers = cachedByPath((list) => {
@@ -44,7 +44,9 @@ const resolvers = cachedByPath((list) => {
     cachedByPath((specifier) => searchModule({ specifier, importer, mode, extensions, disk: REAL_DISK }));
   const shared = cachedByPath((file) => ({ import: resolver(file, 'import'), require: resolver(file, 'require') }));
   // Only the importer's folder and language matter.
-  return cachedByPath((importer) => shared(join(dirname(importer), isTypeScript(importer) ? 'any.ts' : 'any.js')));
+  return cachedByPath((importer) =>
+    shared(posix.join(posix.dirname(importer), isTypeScript(importer) ? 'any.ts' : 'any.js')),
+  );
 });
 
 /** Like `searchModule` on the real disk, but cached. */
@@ -64,8 +66,9 @@ export function searchModule(request: ModuleSearch): string {
     const hint = 'check the name; modules that only later versions of Node have are not available';
     throw new LoadFailure(`No such built-in module: ${specifier}`, { code: 'ERR_UNKNOWN_BUILTIN_MODULE', hint });
   }
-  if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, pathOfUrl(request));
-  if (isPath(specifier)) return found(request, pathOf(request) + (namesFolder(specifier) ? sep : ''));
+  if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, importedPath(request));
+  if (isPath(specifier))
+    return found(request, posix.resolve(posix.dirname(importer), specifier) + (namesFolder(specifier) ? '/' : ''));
   for (const path of isTypeScript(importer) ? aliasedPaths(specifier, importer) : []) {
     const aliased = searchTypeScript(request, path);
     if (aliased !== undefined) return disk.realPath(aliased);
@@ -79,17 +82,17 @@ export function searchModule(request: ModuleSearch): string {
 }
 
 function resolvePackage(request: ModuleSearch, own: Manifest | undefined): string {
-  const { specifier, importer, mode, disk, folders = packageFolders(dirname(importer)) } = request;
+  const { specifier, importer, mode, disk, folders = packageFolders(posix.dirname(importer)) } = request;
   const [, name = '', subpath = ''] = PACKAGE_AND_SUBPATH.exec(specifier)!;
   const exported = (manifest: Manifest): string =>
     mapped(request, manifest, exportedTarget(manifest, `.${subpath}`, mode));
   if (own?.name === name && hasExports(own)) return exported(own);
-  const isInstalledIn = (folder: string): boolean => disk.kindOf(join(folder, name)) === 'folder';
+  const isInstalledIn = (folder: string): boolean => disk.kindOf(posix.join(folder, name)) === 'folder';
   for (const folder of folders) {
     if (disk.kindOf(folder) !== 'folder') continue;
-    const manifest = disk.manifestIn(join(folder, name));
+    const manifest = disk.manifestIn(posix.join(folder, name));
     if (manifest !== undefined && hasExports(manifest)) return exported(manifest);
-    const path = join(folder, specifier);
+    const path = posix.join(folder, specifier);
     if (mode === 'import' && subpath !== '' && isInstalledIn(folder)) return found(request, path);
     const file = mode === 'import' ? searchFolder(request, path) : search(request, path);
     if (file !== undefined) return disk.realPath(file);
@@ -110,8 +113,10 @@ function found(request: ModuleSearch, path: string): string {
       `check the path${RELATIVE.test(specifier) ? ', which is relative to the importing file' : ''}`,
     );
   if (file === path || mode === 'require' || isTypeScript(importer)) return disk.realPath(file);
-  const meant = isPath(specifier) ? `./${relative(dirname(importer), file)}` : specifier + file.slice(path.length);
-  const hint = `an import needs the full file name: ${meant.replaceAll(sep, '/').replace(/^\.\/\.\./, '..')}`;
+  const meant = isPath(specifier)
+    ? `./${posix.relative(posix.dirname(importer), file)}`
+    : specifier + file.slice(path.length);
+  const hint = `an import needs the full file name: ${meant.replace(/^\.\/\.\./, '..')}`;
   if (disk.kindOf(path) !== 'folder') throw notFound(request, hint);
   throw new LoadFailure(`Directory import '${specifier}' is not supported`, {
     code: 'ERR_UNSUPPORTED_DIR_IMPORT',
@@ -122,7 +127,7 @@ function found(request: ModuleSearch, path: string): string {
 /** Finds the file for a target in `exports` or `imports`. */
 function mapped(request: ModuleSearch, { folder }: Manifest, target: string): string {
   const { disk, importer } = request;
-  const path = join(folder, target);
+  const path = posix.join(folder, target);
   const file =
     disk.kindOf(path) === 'file' ? path : isTypeScript(importer) ? typeScriptSource(request, path) : undefined;
   if (file === undefined)
@@ -154,20 +159,15 @@ function withEnding(disk: Disk, path: string, endings: readonly string[]): strin
 function searchFolder(request: ModuleSearch, folder: string): string | undefined {
   const { disk, extensions } = request;
   if (disk.kindOf(folder) !== 'folder') return undefined;
-  const index = (path: string): string | undefined => withEnding(disk, join(path, 'index'), extensions);
+  const index = (path: string): string | undefined => withEnding(disk, posix.join(path, 'index'), extensions);
   const main = disk.manifestIn(folder)?.main;
   if (typeof main !== 'string' || main === '') return index(folder);
-  return searchFile(request, resolve(folder, main)) ?? index(resolve(folder, main)) ?? index(folder);
+  return searchFile(request, posix.resolve(folder, main)) ?? index(posix.resolve(folder, main)) ?? index(folder);
 }
 
-/** On Windows, `resolve` would put a path of the simulated host, such as `/data/x.js`, on the importer's drive. */
-function pathOf({ specifier, importer }: ModuleSearch): string {
-  return specifier.startsWith('/') ? nativePath(posix.resolve(specifier)) : resolve(dirname(importer), specifier);
-}
-
-function pathOfUrl({ specifier, importer }: ModuleSearch): string {
+function importedPath({ specifier, importer }: ModuleSearch): string {
   try {
-    return fileURLToPath(new URL(specifier, pathToFileURL(importer)));
+    return pathOfUrl(new URL(specifier, urlOfPath(importer)));
   } catch {
     const details = { code: 'ERR_UNSUPPORTED_ESM_URL_SCHEME', hint: 'import a file or a package' };
     throw new LoadFailure(`Cannot import '${specifier}', which is not the URL of a local file`, details);
@@ -175,7 +175,7 @@ function pathOfUrl({ specifier, importer }: ModuleSearch): string {
 }
 
 function namesFolder(path: string): boolean {
-  return /(^|[/\\])\.{0,2}$/.test(path);
+  return /(^|\/)\.{0,2}$/.test(path);
 }
 
 function hasExports({ exports }: Manifest): boolean {

@@ -10,6 +10,7 @@ import type {
 import { outsideProcess } from '../process/simulated-process.js';
 import { DEFAULT_VARIABLE, ModuleInterface } from './module-interface.js';
 import { Edits, forEachChild, parse, variablesIn } from './syntax-tree.js';
+import { rewritePowers } from './rewrite-powers.js';
 
 // An ES module becomes a generator function. Its first step hands out getters for the exported variables and setters
 // for the imported ones, and its second step runs the body. Imports are ordinary local variables, so the code that uses
@@ -35,9 +36,6 @@ export const MODULE_END = '\n}';
 const TRIVIA = String.raw`\s|//.*|/\*[^]*?\*/`;
 const EXPORT_DEFAULT = new RegExp(`export(?:${TRIVIA})*default`, 'y');
 const FUNCTION_HEAD = new RegExp(`(?:async|function|\\*|${TRIVIA})*`, 'y');
-/** The nodes that may end with an automatically inserted semicolon, directly after an expression. */
-const ENDS_WITH_SEMICOLON =
-  /^(ExpressionStatement|ReturnStatement|ThrowStatement|PropertyDefinition|VariableDeclaration)$/;
 
 export interface RewrittenModule {
   /** The code that precedes the module's first line. */
@@ -179,8 +177,7 @@ class Rewriter {
     if (type === 'VariableDeclaration' && this.functionDepth === 0) this.visitDeclaration(node);
     else forEachChild(node, this.visit);
     if (isFunction) this.functionDepth--;
-    // After `count++`, a line that starts with `(` is a new statement. After `$sbLive(count++)`, it would be a call.
-    if (edits.lastOffset === node.end && ENDS_WITH_SEMICOLON.test(type)) edits.insert(node.end, ';');
+    edits.keepStatementEnd(node);
   };
 
   /** Handles `import()`, `import.meta` and top-level `await`. */
@@ -243,4 +240,4 @@ class Rewriter {
 }
 
 /** Stored results are valid only for the code that has produced them. */
-export const REWRITER_CODE = [rewriteModule, Rewriter, ModuleInterface, Edits].map(String).join();
+export const REWRITER_CODE = [rewriteModule, rewritePowers, Rewriter, ModuleInterface, Edits].map(String).join();

@@ -1,9 +1,10 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
 import { loadActivity } from '../../system/tool-activity.js';
 import { shownPath } from '../process/call-site.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, positionAt, syntaxFailure } from './load-failure.js';
+import { hasWrongCase } from '../fs/letter-case.js';
+import { nativePath, pathFunctionsFor, posixPath } from '../fs/native-paths.js';
 
 /** The fields of a `package.json` that affect loading. */
 export interface Manifest {
@@ -29,9 +30,11 @@ export function isTypeScript(path: string): boolean {
   return /\.([cm]?ts|[jt]sx)$/.test(path);
 }
 
+// These functions accept both forms of a real path (`native-paths.ts`), and return the form that they were given.
+
 export const kindOf = cachedByPath((path): 'file' | 'folder' | undefined => {
   try {
-    const stats = statSync(path, { throwIfNoEntry: false });
+    const stats = statSync(nativePath(path), { throwIfNoEntry: false });
     return stats && (stats.isDirectory() ? 'folder' : 'file');
   } catch {
     // For example, a parent of the path is a file.
@@ -43,7 +46,7 @@ export const kindOf = cachedByPath((path): 'file' | 'folder' | undefined => {
 export const sourceText = cachedByPath((file): string => {
   let bytes: Buffer;
   try {
-    bytes = readFileSync(file);
+    bytes = readFileSync(nativePath(file));
   } catch (error) {
     const { code = 'EIO' } = error as NodeJS.ErrnoException;
     throw new LoadFailure(`cannot read ${shownPath(file)} (${code})`, {
@@ -70,24 +73,37 @@ export function parseJson(file: string, text: string): unknown {
 
 /** Returns the `package.json` in a folder, if there is one. */
 export const manifestIn = cachedByPath((folder): Manifest | undefined => {
-  const file = join(folder, 'package.json');
+  const file = pathFunctionsFor(folder).join(folder, 'package.json');
   return kindOf(file) === 'file' ? { ...(parseJson(file, sourceText(file)) as object), folder } : undefined;
 });
 
 /** Resolves symbolic links, so that a package that pnpm has linked finds its own dependencies. */
-export const realPath = cachedByPath((path) => (kindOf(path) === undefined ? path : realpathSync.native(path)));
+export const realPath = cachedByPath((path) => {
+  if (kindOf(path) === undefined) return path;
+  const real = realpathSync.native(nativePath(path));
+  return path.startsWith('/') ? posixPath(real) : real;
+});
 
-export const REAL_DISK: Disk = { kindOf, manifestIn, realPath };
+/** The real disk as Linux would show it, where letter case matters. */
+export const REAL_DISK: Disk = {
+  kindOf: (path) => (kindOf(path) === undefined || hasWrongCase(path) ? undefined : kindOf(path)),
+  manifestIn: (folder) => (manifestIn(folder) === undefined || hasWrongCase(folder) ? undefined : manifestIn(folder)),
+  realPath,
+};
 
 /** Returns the `package.json` that governs a file. */
 export function manifestOf(file: string, disk = REAL_DISK): Manifest | undefined {
+  const { basename, dirname } = pathFunctionsFor(file);
   const folder = dirname(file);
   if (folder === file || basename(folder) === 'node_modules') return undefined;
   return disk.manifestIn(folder) ?? manifestOf(folder, disk);
 }
 
 /** Lists the `node_modules` folders that are searched from a folder, innermost first. They need not exist. */
-export const packageFolders: (folder: string) => readonly string[] = cachedByPath((folder) => [
-  ...(basename(folder) === 'node_modules' ? [] : [join(folder, 'node_modules')]),
-  ...(dirname(folder) === folder ? [] : packageFolders(dirname(folder))),
-]);
+export const packageFolders: (folder: string) => readonly string[] = cachedByPath((folder) => {
+  const { basename, dirname, join } = pathFunctionsFor(folder);
+  return [
+    ...(basename(folder) === 'node_modules' ? [] : [join(folder, 'node_modules')]),
+    ...(dirname(folder) === folder ? [] : packageFolders(dirname(folder))),
+  ];
+});

@@ -39,15 +39,22 @@ export function variablesIn(node: AnyNode | Pattern | null | undefined): string[
   return node.type === 'AssignmentPattern' ? variablesIn(node.left) : [];
 }
 
+/** The nodes that may end with an automatically inserted semicolon, directly after an expression. */
+const ENDS_WITH_SEMICOLON =
+  /^(ExpressionStatement|ReturnStatement|ThrowStatement|PropertyDefinition|VariableDeclaration)$/;
+
 /** Changes to a source text that keep its line numbers. Insertions at one offset appear in the order of the calls. */
 export class Edits {
   private readonly edits: { readonly start: number; readonly end: number; readonly text: string }[] = [];
 
   constructor(readonly source: string) {}
 
-  /** The offset at which the most recent change ends. */
-  get lastOffset(): number | undefined {
-    return this.edits.at(-1)?.end;
+  /**
+   * Call this after editing a node's children. After `count++`, a line that starts with `(` is a new statement, but after
+   * `f(count++)` it would be a call, so such a statement gets a semicolon.
+   */
+  keepStatementEnd({ type, end }: AnyNode): void {
+    if (this.edits.at(-1)?.end === end && ENDS_WITH_SEMICOLON.test(type)) this.insert(end, ';');
   }
 
   insert(offset: number, text: string): void {

@@ -1,8 +1,7 @@
-import { relative, sep } from 'node:path';
 import realProcess from 'node:process';
-import { fileURLToPath } from 'node:url';
 import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
 import { sourcePosition } from './source-positions.js';
+import { pathOfUrl, relativePath, withSlashes } from '../fs/native-paths.js';
 
 const FRAMES_MAX = 100;
 
@@ -11,13 +10,13 @@ export const programFiles = new Set<string>();
 
 /** Returns a path relative to the working directory, if it is inside that directory. */
 export function shownPath(path: string): string {
-  const inside = relative(realProcess.cwd(), path);
-  return inside.startsWith(`..${sep}`) ? path : inside;
+  const inside = relativePath(realProcess.cwd(), path);
+  return inside.startsWith('../') ? withSlashes(path) : inside;
 }
 
 /** Returns a location such as `src/app.js:6`, which is relative to the working directory even if it is outside. */
 export function locationText(file: string, line?: number, column?: number): string {
-  return [relative(realProcess.cwd(), file), line, column].filter((part) => part !== undefined).join(':');
+  return [relativePath(realProcess.cwd(), file), line, column].filter((part) => part !== undefined).join(':');
 }
 
 /** Returns at most `limit` frames of the current stack, starting with the caller of `callee`. */
@@ -57,11 +56,11 @@ export function thrownFrames(error: unknown): StackFrame[] {
 }
 
 function pathOf(name: string): string {
-  return name.startsWith('file:') ? fileURLToPath(name) : name;
+  return name.startsWith('file:') ? pathOfUrl(name) : name;
 }
 
 export function isOwn({ file }: StackFrame): boolean {
-  return !file.includes(`${sep}node_modules${sep}`);
+  return !file.includes('/node_modules/');
 }
 
 /** Returns the innermost running frame that belongs to the program itself rather than to a package. */

@@ -1,4 +1,3 @@
-import { sep } from 'node:path';
 import type { CrashScope } from '../../../engine/programs/operating-system.js';
 import type { Device, Host } from '../../system/host.js';
 import type { Process } from '../../system/process.js';
@@ -61,7 +60,7 @@ export function noteLimit({ host }: Process, limit: Limit): void {
 export function noteOwnUse(process: Process | null, limit: Limit, callee: object): void {
   if (process === null || process.host.device(HostLimits).noted.has(limit)) return;
   const [caller] = stackSites(1, callee as () => void);
-  if (caller && programFileOf(caller)?.includes(`${sep}node_modules${sep}`) === false) noteLimit(process, limit);
+  if (caller && programFileOf(caller)?.includes('/node_modules/') === false) noteLimit(process, limit);
 }
 
 /** Lists a limit if `isNear` holds when the process crashes. */

@@ -1,8 +1,7 @@
-import { dirname, join, posix, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { posix, resolve } from 'node:path';
 import { SHARE_ENV, type WorkerOptions } from 'node:worker_threads';
 import { processModule } from '../built-ins/built-ins.js';
-import { nativePath, posixPath } from '../fs/native-paths.js';
+import { pathOfUrl, posixPath } from '../fs/native-paths.js';
 import { imageOf } from '../fs/workspace.js';
 import { invalidType, invalidValue, nodeError } from '../globals/node-error.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
@@ -34,11 +33,11 @@ export function sourceOf(parent: SimulatedProcess, given: unknown, options: Work
   if (options.eval) {
     if (typeof given !== 'string')
       throw invalidValue('options.eval', "must be false when 'filename' is not a string", options.eval);
-    return { file: join(dirname(resolve(parent.program)), '[worker eval]'), code: given };
+    return { file: posixPath(resolve(parent.program, '..', '[worker eval]')), code: given };
   }
   if (given instanceof URL && given.protocol === 'data:')
     throw parent.refuse('a Worker with a data: URL', 'put the code in a file');
-  const name = given instanceof URL ? posixPath(fileURLToPath(given)) : given;
+  const name = given instanceof URL ? pathOfUrl(given) : given;
   if (typeof name !== 'string') throw invalidType('filename', 'of type string or an instance of URL', name);
   if (!/^\.{0,2}\//.test(name)) {
     const rule =
@@ -46,7 +45,7 @@ export function sourceOf(parent: SimulatedProcess, given: unknown, options: Work
     throw nodeError(TypeError, 'ERR_WORKER_PATH', `${rule} Received "${name}"`);
   }
   const path = posix.resolve(parent.local(workingDirectory).path, name);
-  return { file: nativePath(imageOf(parent).sourceOf(path) ?? path) };
+  return { file: imageOf(parent).sourceOf(path) ?? path };
 }
 
 export function checkOptions(parent: SimulatedProcess, options: WorkerOptions): void {

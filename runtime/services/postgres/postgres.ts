@@ -23,6 +23,7 @@ import { PostgresServer, startServer } from './server.js';
 import { DEFAULT_PORT } from './sql/server-settings.js';
 import { durationMs } from './sql/virtual-settings.js';
 import { onWire, readable } from './wire.js';
+import { serverBinaries } from './real/cluster-pool.js';
 
 const DEFAULT_ENDPOINT_DELAY = '1s';
 const FAR_FUTURE: Micros = 1e15;
@@ -93,6 +94,7 @@ export const postgres = defineService<PostgresOptions>({
         if (invariants.some(({ when }) => when === 'end')) host.machine.after(FAR_FUTURE, () => {});
         for (const [name, reason] of directives!) host.machine.reportNotChecked(name, reason);
         if (host.starts === 1) install(host, primary, members);
+        host.machine.reportVersion('postgres', serverBinaries().release);
         const database = host.device(Database);
         const { member } = database;
         if (member !== undefined) programHooks(process).expose(() => exposedStatus(member));

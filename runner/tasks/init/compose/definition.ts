@@ -1,7 +1,7 @@
-import { homedir } from 'node:os';
 import { posix, resolve } from 'node:path';
 import { z } from 'zod';
 import { splitWords } from './split-words.js';
+import { homeFolder } from '../../../../runtime/cache-folder.js';
 
 export interface Port {
   readonly published: number;
@@ -47,7 +47,7 @@ const longMount = z.object({ type: text.default('bind'), source: text.default(''
  * @param folder the base of relative paths
  */
 export function definitionSchema(folder: string) {
-  const path = text.transform((one) => resolve(folder, one.replace(/^~/, homedir()).replaceAll('\\', '/')));
+  const path = text.transform((one) => resolve(folder, one.replace(/^~/, homeFolder() ?? '~').replaceAll('\\', '/')));
   const envFile = z.union([
     path.transform((file) => [file, true] as const),
     z.object({ path, required: text.optional() }).transform((one) => [one.path, one.required !== 'false'] as const),

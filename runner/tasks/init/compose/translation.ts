@@ -1,9 +1,10 @@
-import { isAbsolute, join, posix, relative } from 'node:path';
+import { isAbsolute, join, posix } from 'node:path';
 import { shorten } from '../../../../engine/content/format-plain.js';
 import { matchesFile } from '../../../../engine/faults/file-pattern.js';
 import type { Draft, ServiceNode } from '../draft.js';
 import type { Mount } from './definition.js';
 import type { ComposeService } from './service.js';
+import { relativePath } from '../../../../runtime/javascript/fs/native-paths.js';
 
 const VALUE_CHARS_MAX = 40;
 /** The values of settings such as `masterauth` are not repeated in the list. */
@@ -86,7 +87,7 @@ export class Translation {
   }
 
   isInProject({ type, source }: Mount): boolean {
-    const path = relative(this.draft.project.folders.at(-1)!, source);
+    const path = relativePath(this.draft.project.folders.at(-1)!, source);
     return type === 'bind' && !path.startsWith('..') && !isAbsolute(path);
   }
 
@@ -119,7 +120,7 @@ export class Translation {
       if (!isKnownField(field) && !isHarmless) this.omit(field, texts.join(' ').trim());
     }
     for (const mount of mounts) if (!this.takenMounts.has(mount)) this.omit(`the ${mount.type} mount`, mount.target);
-    for (const file of unreadFiles) this.omit(`the private file ${relative(this.draft.project.folder, file)}`);
+    for (const file of unreadFiles) this.omit(`the private file ${relativePath(this.draft.project.folder, file)}`);
     for (const variable of unset) this.omit(`the private value of ${variable}`);
     this.draft.omit(`compose service ${name}`, this.omissions);
   }

@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../../../engine/errors.js';
-import { shellWord } from '../../../../report/reproduce.js';
+import { posixWord } from '../../../../report/shell-words.js';
 import type { RecordedTraffic } from '../client/har.js';
 import { Project } from '../project.js';
 import { findPrefixes } from './find-prefixes.js';
@@ -71,8 +71,8 @@ function environment(settings: RecorderSettings): NodeJS.ProcessEnv {
   const { NODE_OPTIONS = '', PATH = '' } = process.env;
   const option = preloadOption(settings.recorder);
   const script = `#!/bin/sh
-case "$NODE_OPTIONS" in *${shellWord(option)}*) ;; *) export NODE_OPTIONS="$NODE_OPTIONS "${shellWord(option)} ;; esac
-exec "$(PATH=${shellWord(PATH)}; command -v node)" "$@"
+case "$NODE_OPTIONS" in *${posixWord(option)}*) ;; *) export NODE_OPTIONS="$NODE_OPTIONS "${posixWord(option)} ;; esac
+exec "$(PATH=${posixWord(PATH)}; command -v node)" "$@"
 `;
   writeFileSync(join(settings.folder, 'node'), script, { mode: 0o700 });
   return {

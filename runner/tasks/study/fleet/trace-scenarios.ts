@@ -1,4 +1,4 @@
-import { basename, join, relative, resolve, sep } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { getOrInsert } from '../../../../collections/maps.js';
 import { UsageError } from '../../../../engine/errors.js';
@@ -25,6 +25,7 @@ import { StudyInputs } from './study-inputs.js';
 import { scenarioSchema } from '../../../../harness/schema/schema.js';
 import { placementCount, replacementOf, type TracePlan } from './trace-plan.js';
 import { unusedKeys } from './unused-keys.js';
+import { relativePath } from '../../../../runtime/javascript/fs/native-paths.js';
 
 const FILES_MAX = 20_000;
 
@@ -204,7 +205,7 @@ class ScenarioWriter {
   private headerOf(plan: TracePlan): object {
     const { protocol, options, check } = plan.protocol;
     const own = isCode(protocol)
-      ? { protocol: relative(this.folder, resolve(this.studyFile, '..', protocol)).replaceAll(sep, '/'), check }
+      ? { protocol: relativePath(this.folder, resolve(this.studyFile, '..', protocol)), check }
       : { protocol, check: check ?? usualCheck(protocol) };
     const summary = `Replays the failures in ${plan.fleet.trace.file.map((file) => basename(file)).join(', ')}.`;
     return { name: `trace/${this.names.get(labelOf(plan))}`, ...own, options, summary };

@@ -10,6 +10,7 @@ import { compileInProject } from './compile-project.js';
 import { compileAlone, compilerFor, type Compilation, type Compiler } from './compiler.js';
 import { stripTypes } from './strip-types.js';
 import { optionsIn, type CompilerOptions } from './tsconfig.js';
+import { posixPath } from '../../fs/native-paths.js';
 
 // The three ways to compile a file take milliseconds, a second and many seconds: removing its types, running tsc on the
 // file alone, and running tsc on its project. Each file gets the first that yields the meaning which tsc gives it.
@@ -22,6 +23,7 @@ const PARAMETER_PROPERTY = /[(,]\s*(private|protected|public|readonly)\s/;
 /**
  * Converts TypeScript or JSX to JavaScript, which either has the same lines or ends with a source map.
  *
+ * @param file a real path with `/` as its separator, as the compiler names its files
  * @param isModule true if the file is certainly an ES module
  * @throws LoadFailure for a syntax error
  */
@@ -85,7 +87,9 @@ function withDefaults(options: CompilerOptions, { version, isProjects }: Compile
 /** True if the code may refer to a const enum of another file, or to a module that has only declarations. */
 function mayUseDeclarations(file: string, program: Program): boolean {
   const { requests, imports } = new ModuleInterface(program);
-  const targets = requests.map(({ specifier }) => unlessFailed(() => resolveModule(specifier, file, 'import')));
+  const targets = requests.map(({ specifier }) =>
+    unlessFailed(() => resolveModule(specifier, posixPath(file), 'import')),
+  );
   if (requests.some(({ specifier }, i) => isPath(specifier) && targets[i] === undefined)) return true;
   return enumLikeNames(program).some((name) => {
     const entry = imports.get(name);

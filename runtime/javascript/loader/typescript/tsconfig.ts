@@ -1,6 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { cachedByPath } from '../file-cache.js';
 import { kindOf, packageFolders, parseJson, sourceText } from '../source-files.js';
+import { nativePath, posixPath } from '../../fs/native-paths.js';
 
 /** The options of `tsconfig.json`. Only those that splitbrain reads are listed, and their paths are absolute. */
 export interface CompilerOptions {
@@ -22,9 +23,12 @@ const STRING = String.raw`("(?:[^"\\]|\\.)*")`;
 const COMMENT = new RegExp(String.raw`${STRING}|//.*|/\*[^]*?\*/`, 'g');
 const TRAILING_COMMA = new RegExp(String.raw`${STRING}|,(?=\s*[\]}])`, 'g');
 
-/** Lists the paths that `paths` and `baseUrl` offer for a specifier such as `@/db`, best first. */
+/** Lists the programs' paths that `paths` and `baseUrl` offer for a specifier such as `@/db`, best first. */
 export function aliasedPaths(specifier: string, importer: string): string[] {
-  const { baseUrl, paths = {}, pathsFolder = '' } = optionsIn(dirname(importer));
+  return aliasesIn(optionsIn(dirname(nativePath(importer))), specifier).map(posixPath);
+}
+
+function aliasesIn({ baseUrl, paths = {}, pathsFolder = '' }: CompilerOptions, specifier: string): string[] {
   const [best] = Object.keys(paths)
     .map((pattern) => ({ pattern, parts: pattern.split('*') as [string, string?] }))
     .filter(({ parts: [before, after] }) =>

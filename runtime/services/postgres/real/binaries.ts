@@ -10,8 +10,8 @@ const INSTALL = `install it with \`sudo apt-get install postgresql\` or \`brew i
 
 /** Homebrew's name for the server, such as `postgresql@17`. */
 const FORMULA = /^postgresql(@\d+)?$/;
-/** Captures 15 in `postgres (PostgreSQL) 15.8`. */
-const MAJOR_VERSION = /\(PostgreSQL\) (\d+)/;
+/** Captures 15.8 in `postgres (PostgreSQL) 15.8`. */
+const RELEASE = /\(PostgreSQL\) (\S+)/;
 /** The folders in which Debian, Homebrew, Red Hat and Postgres.app keep one subfolder for each version. */
 const INSTALLATIONS: readonly (readonly [parent: string, name: RegExp])[] = [
   ['/usr/lib/postgresql', /^\d+$/],
@@ -25,6 +25,8 @@ export interface ServerBinaries {
   readonly folder: string;
   /** The major version. */
   readonly version: number;
+  /** The whole version, such as `15.8`. */
+  readonly release: string;
 }
 
 /**
@@ -46,8 +48,9 @@ export function findBinaries(env = realProcess.env, installations = INSTALLATION
   }
   const folder = dirname(realpathSync(join(found, 'postgres')));
   const { stdout, stderr, error } = spawnSync(join(folder, 'postgres'), ['--version'], { encoding: 'utf8' });
-  const version = Number(MAJOR_VERSION.exec(stdout)?.[1]);
-  if (version >= VERSION_MIN) return { folder, version };
+  const release = RELEASE.exec(stdout)?.[1] ?? '';
+  const version = parseInt(release);
+  if (version >= VERSION_MIN) return { folder, version, release };
   const problem = version > 0 ? `has version ${version}` : `does not run: ${error?.message ?? stderr.trim()}`;
   throw new UsageError(
     'postgres',

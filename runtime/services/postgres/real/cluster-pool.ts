@@ -55,9 +55,12 @@ export function emptySnapshot(): Snapshot {
   return empty;
 }
 
+export function serverBinaries(): ServerBinaries {
+  return (binaries ??= outsideProcess(findBinaries));
+}
+
 function newCluster(): RealCluster {
-  binaries ??= findBinaries();
-  if (++count <= CLUSTERS_MAX) return new RealCluster(binaries);
+  if (++count <= CLUSTERS_MAX) return new RealCluster(serverBinaries());
   throw new UsageError(
     'postgres',
     `more than ${CLUSTERS_MAX} PostgreSQL servers are in use in one thread`,

@@ -1,0 +1,50 @@
+import { exp, pow } from '../../../engine/random/math.js';
+import { patchFunction, realGlobal, type Patch } from '../globals/patch.js';
+import { POWER, powerOperator } from '../loader/rewrite-powers.js';
+import { running } from '../process/simulated-process.js';
+import * as exponentials from './exponentials.js';
+import * as trigonometry from './trigonometry.js';
+
+/**
+ * Replacements for the functions of `Math` that ECMAScript lets an engine approximate. The last bits of V8's own differ
+ * between its versions and between processors.
+ */
+const PORTABLE_MATH: Readonly<Record<string, (...args: number[]) => number>> = {
+  ...exponentials,
+  ...trigonometry,
+  exp,
+  pow,
+};
+
+const power = powerOperator((base, exponent) =>
+  running.process?.host.cluster.rules.portableMath === false ? base ** exponent : pow(base, exponent),
+);
+
+/** Gives a context of `node:vm` the arithmetic of programs. Call it during a step. */
+export function shareMath(context: object, math: Math): void {
+  for (const name of Object.keys(PORTABLE_MATH)) Reflect.set(math, name, Reflect.get(Math, name));
+  definePower(context);
+}
+
+function definePower(globals: object): void {
+  Object.defineProperty(globals, POWER, { value: power, configurable: true });
+}
+
+export function mathPatches(): Patch[] {
+  // The global stays after a run, because a check may still call a function that a program has created.
+  definePower(realGlobal);
+  return Object.entries(PORTABLE_MATH).map(([name, portable]) =>
+    patchFunction(Math, name, ({ process, original }, ...args) => {
+      if (!process.host.cluster.rules.portableMath) return original(...args);
+      // In `list.map(Math.log)`, the further arguments must not be converted.
+      const used = name === 'hypot' ? args : [args[0], portable.length === 2 ? args[1] : 0];
+      return portable(...used.map(toNumber));
+    }),
+  );
+}
+
+/** Unlike `Number`, the unary plus rejects a big integer, as the functions of `Math` do. */
+function toNumber(value: unknown): number {
+  // oxlint-disable-next-line no-implicit-coercion
+  return +(value as number);
+}

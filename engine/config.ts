@@ -14,7 +14,7 @@ import type { AnyProtocol } from './protocol/protocol.js';
 import type { Plain } from './protocol/shape.js';
 import type { CodeUse, ProbedLine, StackFrame } from './stack-frames.js';
 import type { Micros } from './time.js';
-import type { TraceEvent, TraceLevel } from './trace/record.js';
+import type { HostEnvironment, TraceEvent, TraceLevel } from './trace/record.js';
 import type { SystemCall } from './programs/system-calls.js';
 
 /**
@@ -233,12 +233,6 @@ export interface Budget {
   /** The maximum real time in milliseconds. Applies only if the host provides `now`. */
   readonly wallMs?: number;
 }
-
-/**
- * The real platform on which a run was made, and the versions of the real software that it used, as in
- * `{ platform: 'linux-x64', node: '24.16.0', postgres: '15.18' }`. It is not part of the digest.
- */
-export type HostEnvironment = Readonly<Record<string, string>>;
 
 /** Services provided by the program that hosts the engine. They can end a run early but cannot otherwise affect it. */
 export interface HostServices {

@@ -124,6 +124,7 @@ export type {
   RunRecord,
   TimerChange,
   TraceEvent,
+  HostEnvironment,
   TraceFooter,
   TraceHeader,
   TraceKind,

@@ -12,8 +12,7 @@ import type { PartResult } from './parts/boundaries.js';
 import type { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
-import type { Ending, NotChecked, Violation } from './trace/record.js';
-import { type HostEnvironment } from './config.js';
+import type { Ending, HostEnvironment, NotChecked, Violation } from './trace/record.js';
 
 /** The result of a run. */
 export interface RunResult {

@@ -5,7 +5,7 @@ import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
 import type { ChoiceOverride, DEFAULT } from '../../engine/random/choice-override.js';
-import { type HostEnvironment } from '../../engine/config.js';
+import type { HostEnvironment } from '../../engine/trace/record.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the

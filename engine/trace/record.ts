@@ -7,7 +7,6 @@ import type { StackFrame } from '../stack-frames.js';
 import type { Micros } from '../time.js';
 import type { DecodedMessage } from './decoded-message.js';
 import type { ProgramEffects } from './program-effects.js';
-import { type HostEnvironment } from '../config.js';
 
 /** The value of `format` in the first line of a trace file. */
 export const TRACE_FORMAT = 'splitbrain-trace';
@@ -133,6 +132,12 @@ export interface TraceEvent extends ProgramEffects {
   /** On the `send` event of a program's packet: the messages in it, if its protocol is known. */
   readonly decoded?: readonly DecodedMessage[];
 }
+
+/**
+ * The real platform on which a run was made, and the versions of the real software that it used, as in
+ * `{ platform: 'linux-x64', node: '24.16.0', postgres: '15.18' }`. It is not part of the digest.
+ */
+export type HostEnvironment = Readonly<Record<string, string>>;
 
 /** The first line of a trace file, which has everything needed to run the scenario again. */
 export interface TraceHeader {

@@ -16,7 +16,7 @@ import { packageModules } from './package-modules.js';
 import { rememberSourceMap } from './user-sources.js';
 import { utf16In } from '../files/text-decoding.js';
 import { PACKAGE_URL } from '../package-root.js';
-import { type PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
+import type { PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
 
 type LoadExports = (path: string) => unknown;
 

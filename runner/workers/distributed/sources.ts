@@ -9,7 +9,7 @@ import { someOf } from '../../tasks/study/measured.js';
 import type { Subject } from './remote-jobs.js';
 import { PACKAGE_ROOT } from '../../input/package-root.js';
 import { nativePath, posixPath, withSlashes } from '../../../runtime/javascript/fs/native-paths.js';
-import { type Mode } from '../../../runtime/javascript/loader/package-maps.js';
+import type { Mode } from '../../../runtime/javascript/loader/package-maps.js';
 
 const TYPE_IMPORT = /\b(?:import|export)\s+type\s+[\w\s{},*$]*?from\s*['"][^'"]*['"]/g;
 const NAMED_IMPORT = /\b(?:from|import|require)[\s(]*['"]([\w@#~$][^'"\s]*)['"]/g;

@@ -1,4 +1,4 @@
-import type { HostEnvironment } from '../../../engine/config.js';
+import type { HostEnvironment } from '../../../engine/trace/record.js';
 import { formatDuration, readTraceEvents, type TraceEvent, type TraceFrame } from '../../../engine/index.js';
 import { linesOf } from '../../input/files/text-pieces.js';
 import type { ScenarioRun } from '../../../harness/index.js';

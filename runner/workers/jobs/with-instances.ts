@@ -13,7 +13,7 @@ import { ownModules } from '../../input/loading/load-code.js';
 import { isCode } from '../../input/loading/load.js';
 import { protocolFilesIn } from '../../input/loading/yaml-protocols.js';
 import { silently } from './execution-mode-note.js';
-import { type PowerWatch } from './power-watch.js';
+import type { PowerWatch } from './power-watch.js';
 
 /**
  * Returns the scenario's protocol, changed so that each node and each restart evaluates the user's files again. Returns

@@ -58,7 +58,7 @@ function utilModule(process: SimulatedProcess): object {
     debuglog,
     debug: debuglog,
     log: (...args: unknown[]) => process.local(consoleObject).log(...args),
-    getSystemErrorMap: linuxErrorMap,
+    getSystemErrorMap: () => linuxErrorMap(),
     getSystemErrorName: (errno: number) => linuxErrorMap().get(errno)?.[0] ?? unknownError(errno),
     getSystemErrorMessage: (errno: number) => linuxErrorMap().get(errno)?.[1] ?? unknownError(errno),
     styleText: (_format: unknown, text: string) => text,

@@ -3,7 +3,7 @@ import zlib from 'node:zlib';
 import { patchFunction, type Patch, type PatchedCall } from '../globals/patch.js';
 import { afterJob } from '../globals/thread-pool.js';
 import { hiddenKey } from '../net/hidden-key.js';
-import { type SimulatedProcess } from '../process/simulated-process.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy } from './module-copy.js';
 
 /** The native object behind a compression stream. */

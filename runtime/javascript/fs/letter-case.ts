@@ -1,16 +1,20 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { posix } from 'node:path';
+import { lstatSync, realpathSync } from 'node:fs';
+import { basename, posix } from 'node:path';
 import { cachedByPath } from '../loader/file-cache.js';
 import { nativePath } from './native-paths.js';
 
-/** Returns the names in a real folder, or none if it cannot be listed. */
-const namesIn = cachedByPath((folder): ReadonlySet<string> => {
+/** Returns the last name of a path as the real disk spells it. The system's `realpath` corrects the letter case. */
+function realName(path: string): string {
+  const name = posix.basename(path);
   try {
-    return new Set(readdirSync(nativePath(folder)));
+    const real = basename(realpathSync.native(nativePath(path)));
+    const isOtherCase = real !== name && real.toLowerCase() === name.toLowerCase();
+    return isOtherCase && !lstatSync(nativePath(path)).isSymbolicLink() ? real : name;
   } catch {
-    return new Set();
+    // The file does not exist.
+    return name;
   }
-});
+}
 
 /**
  * Returns a path with each name in the letter case that it has on the real disk. Links are not resolved.
@@ -18,14 +22,8 @@ const namesIn = cachedByPath((folder): ReadonlySet<string> => {
  * @param path a normalized path in the form that `posixPath` returns
  */
 export const withRealCase: (path: string) => string = cachedByPath((path) => {
-  if (posix.dirname(path) === path) return path;
-  const folder = withRealCase(posix.dirname(path));
-  const name = posix.basename(path);
-  const names = namesIn(folder);
-  const isOtherCase = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
-  // On Linux, a name that is not listed does not exist. Elsewhere it may also be an alias, such as `PROGRA~1`.
-  const isListed = names.has(name) || !existsSync(nativePath(path));
-  return posix.join(folder, isListed ? name : ([...names].find(isOtherCase) ?? name));
+  const folder = posix.dirname(path);
+  return folder === path ? path : posix.join(withRealCase(folder), realName(path));
 });
 
 /** True if the real disk has this path only in another letter case. Windows and macOS then find it, but Linux does not. */

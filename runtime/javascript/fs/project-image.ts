@@ -209,7 +209,7 @@ function realStat(path: string): Stats | undefined {
 }
 
 function withoutLinks(path: string): string {
-  return posixPath(realpathSync.native(nativePath(path)));
+  return posixPath(realpathSync(nativePath(path)));
 }
 
 /** Returns the directories that contain a path, innermost first. */

@@ -43,8 +43,8 @@ export function mathPatches(): Patch[] {
   );
 }
 
-/** Unlike `Number`, the unary plus rejects a big integer, as the functions of `Math` do. */
+/** Converts an argument as the functions of `Math` do. */
 function toNumber(value: unknown): number {
-  // oxlint-disable-next-line no-implicit-coercion
+  // oxlint-disable-next-line no-implicit-coercion -- `Number` would accept a big integer
   return +(value as number);
 }

@@ -26,15 +26,22 @@ export class ProtocolFault extends Error {
   override readonly name = 'ProtocolFault';
   /** The stack of a program that is not JavaScript, innermost frame first. */
   readonly frames: readonly StackFrame[] | undefined;
+  /** Becomes the violation's `details`. */
+  readonly details: readonly string[] | undefined;
   constructor(
     /** The violated property, such as `plain-data` or `no-exceptions`. */
     readonly property: string,
     message: string,
     /** `cause` is the exception that protocol code threw, if the violation is that exception. */
-    options?: { readonly cause?: unknown; readonly frames?: readonly StackFrame[] },
+    options?: {
+      readonly cause?: unknown;
+      readonly frames?: readonly StackFrame[];
+      readonly details?: readonly string[];
+    },
   ) {
     super(message, options);
     this.frames = options?.frames;
+    this.details = options?.details;
   }
 }
 

@@ -100,9 +100,12 @@ export class ProgramSystem implements OperatingSystem {
 
   trouble(): ProgramTrouble {
     return {
-      waits: this.processes.flatMap((process) =>
-        process?.end === null ? [process, ...process.descendants].flatMap((one) => one.waits()) : [],
-      ),
+      waits: [
+        ...this.processes.flatMap((process) =>
+          process?.end === null ? [process, ...process.descendants].flatMap((one) => one.waits()) : [],
+        ),
+        ...this.hosts.flatMap(({ trouble }) => trouble.waitSources.flatMap((source) => source())),
+      ],
       assertions: this.hosts.flatMap(({ trouble }) => trouble.assertions),
       childCrashes: this.hosts.flatMap(({ trouble }, index) =>
         this.tables[index]?.restartDelay ? [] : (trouble.childCrash ?? []),

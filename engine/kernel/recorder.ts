@@ -262,6 +262,8 @@ export class Recorder {
     const frames = fault.frames ?? protocolFramesOf('cause' in fault ? fault.cause : fault);
     const stack = frames.map((frame) => host?.locate?.(frame) ?? frame);
     const event = this.recordViolation(fault.property, message, node, cause, stack);
+    const { details = [] } = fault;
+    if (details.length > 0) this.violations.push({ ...this.violations.pop()!, details });
     this.trace?.addBody('cause' in fault ? { thrown: textOfThrown(fault.cause) } : { failure: fault.message });
     return event;
   }

@@ -239,6 +239,8 @@ export interface Violation {
   readonly evidence?: unknown;
   /** If protocol code threw, its stack frames, innermost first. The frames of the engine are omitted. */
   readonly stack?: readonly StackFrame[];
+  /** Further sentences, such as the verdicts of the other tests of `go test`, or the goroutines in a deadlock. */
+  readonly details?: readonly string[];
   /** For a liveness violation: what is stuck and why, or when service resumed. */
   readonly diagnosis?: string;
   /** Equal for violations of one property that have the same cause. Without it, their messages are compared. */

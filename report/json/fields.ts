@@ -49,6 +49,11 @@ export const violation = z.object({
   commits: objects({ time: count, lsn: z.string(), statement: z.string() })
     .optional()
     .describe('The acknowledged commits that a failover has lost'),
+  details: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('Further sentences, such as the goroutines in a deadlock'),
   diagnosis: z.string().optional().describe('For a liveness violation: what is stuck, or when service resumed'),
   cause: z.string().optional().describe('Equal for violations of one property that have the same cause'),
 });

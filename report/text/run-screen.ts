@@ -97,6 +97,7 @@ export function violationLines(report: RunReport, terminal: Terminal): string[] 
       lines.push(...described.slice(0, -1), described.at(-1)! + (hasRoom && at !== '' ? paint('dim', at) : ''));
     }
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
+    lines.push(...(violation.details ?? []).flatMap((detail) => paragraph(detail, 4, terminal)));
   }
   lines.push(...warningLines(report, terminal));
   if (report.drawing !== null) lines.push(...evidence(report.drawing, report).map((line) => `  ${line}`.trimEnd()));

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../engine/programs/operating-system.js';
-import type { ChildCrash, FailedAssertion } from '../../engine/programs/wait.js';
+import type { ChildCrash, FailedAssertion, Wait } from '../../engine/programs/wait.js';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
 
 const ASSERTIONS_MAX = 1000;
@@ -11,6 +11,8 @@ export class TroubleLog {
   /** The first one. */
   childCrash: ChildCrash | undefined;
   readonly faultEffects: Micros[] = [];
+  /** The functions that list work which a process has left unfinished at its exit. */
+  readonly waitSources: (() => readonly Wait[])[] = [];
 
   constructor(private readonly host: { readonly name: string; readonly cluster: Cluster }) {}
 

@@ -4,6 +4,7 @@ import type { Micros } from '../../engine/time.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 import type { WasmMemory } from '../system/web-assembly-api.js';
 import type { WasmBinary } from './binary/wasm-binary.js';
+import type { ClockReadings } from './wasi/clock-readings.js';
 import type { ErrorNumbers } from './wasi/errno.js';
 import type { LinearMemory } from './wasi/linear-memory.js';
 
@@ -33,6 +34,8 @@ export interface Build {
   readonly sources: readonly string[];
   /** Maps a file name in the module to its real path, if the file is the user's own code. */
   ownFile(name: string): string | undefined;
+  /** Returns the text of a file in the module, whether it is the user's, a library's or the standard library's. */
+  sourceOf?(name: string): string | undefined;
   /** True for a file of the standard library. It is known for the modules that have preemption points. */
   isStandard?(name: string): boolean;
   /** True if the module was built from the files for Linux, and expects Linux's error numbers. */
@@ -71,6 +74,7 @@ export interface GuestHost {
   readonly exports: GuestExports;
   readonly memory: LinearMemory;
   readonly errno: ErrorNumbers;
+  readonly readings: ClockReadings;
   /** True until the node has answered its setup requests. */
   isStarting(): boolean;
   /** The number of bytes that wait on stdin. */
@@ -95,13 +99,6 @@ export interface PendingSync {
   readonly complete: () => void;
 }
 
-/** A goroutine, or a task of another language. */
-export interface GuestTask {
-  readonly id: number;
-  /** Returns where the task is parked, if it is. `description` completes "it is …". */
-  position(): { readonly description: string; readonly frames: readonly StackFrame[] } | undefined;
-}
-
 /** The language runtime inside one instance of a module. */
 export interface Guest {
   /** Returns all imports by module name, given those of WASI. */
@@ -116,16 +113,16 @@ export interface Guest {
   onAnswer?(id: string): void;
   /** Called when the program uses a client's connection. */
   onServed?(fd: number, event: ServerEvent): void;
-  /** Called when a test of a test binary begins. */
-  onTestStart?(): void;
-  /** Returns the task that has called the current import. */
-  runningTask?(): GuestTask;
   /** Lists the unfinished work of a suspended program. */
   waits(): GuestWait[];
   /** True if the program must leave `poll_oneoff` although it has no event. */
   hasWork?(): boolean;
+  /** Called for each reading of a clock. True if the language's scheduler makes it, and not the program's code. */
+  isScheduling?(): boolean;
   /** Returns the frames of the user's own code, innermost first, during an import or after a trap. */
   frames(trap?: Error): StackFrame[];
+  /** Returns the innermost package outside the standard library that has made the current call. */
+  callingPackage?(): string | undefined;
   /** Finds the report of a panic in the last output of a program that has exited or trapped. */
   panicIn(stderr: string, end: number | Error): Panic | undefined;
 }

@@ -2,6 +2,7 @@ import { shorten } from '../../engine/content/format-plain.js';
 import { ProtocolFault, UsageError } from '../../engine/errors.js';
 import { FRAMES_MAX, type StackFrame } from '../../engine/stack-frames.js';
 import type { Micros } from '../../engine/time.js';
+import { COMPUTER } from '../javascript/globals/process-globals.js';
 import { locationText } from '../javascript/process/call-site.js';
 import { outsideProcess, type SimulatedProcess } from '../javascript/process/simulated-process.js';
 import { RuntimeError } from '../system/web-assembly-api.js';
@@ -10,6 +11,7 @@ import { PackageLink } from './go/package-link.js';
 import { signalCalls } from './sockets/signal-calls.js';
 import { SocketCalls } from './sockets/socket-calls.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
+import { ClockReadings } from './wasi/clock-readings.js';
 import { FileCalls } from './wasi/file-calls.js';
 import { WASI_ERRNO, type ErrorNumbers } from './wasi/errno.js';
 import { LinearMemory, MEMORY_MB_MAX } from './wasi/linear-memory.js';
@@ -23,8 +25,10 @@ import { ERROR_NUMBERS } from '../system/linux-constants.js';
 const PANIC_CHARS_MAX = 500;
 /** The calls that have an effect outside the process. A fault may kill the process in one of them. */
 const HAS_EFFECT =
-  /^net_(connect|send)|^sock_shutdown|^linux_fallocate|^fd_(close|p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
+  /^net_(connect|send)|^sock_shutdown|^linux_(fallocate|f?chmod)|^fd_(close|p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
 const STRIPPED = 'the module is stripped, so its attempts to use sockets, threads or child processes go unnoticed';
+const MEMORY_ADVICE =
+  'configure smaller caches and buffers; if it should not need so much, look for a leak or a recursion';
 /** Thrown through the module's frames when its process has ended. */
 const ENDED = new Error('the process has ended');
 
@@ -53,6 +57,7 @@ export class WasmProcess implements GuestHost {
   readonly exports: GuestExports;
   readonly memory: LinearMemory;
   readonly errno: ErrorNumbers;
+  readonly readings = new ClockReadings();
   private readonly program: WasmProgram;
   readonly guest: Guest;
   private readonly streams = new StreamCalls(this);
@@ -60,6 +65,10 @@ export class WasmProcess implements GuestHost {
   readonly link: PackageLink;
   /** Called when the program exits or traps. It may end the process in another way. */
   onEnd: ((ending: WasmEnding) => void) | undefined;
+  /** Called before the run ends with a refusal. If it ends the process in another way, that takes the refusal's place. */
+  onRefusal: ((refusal: UsageError) => void) | undefined;
+  /** False if other code lists the program's unfinished work. */
+  listsWaits = true;
   private readonly sockets: SocketCalls;
   private readonly files: FileCalls;
   /** Tries to complete the call in which the program is blocked. It is null while the program runs. */
@@ -70,16 +79,18 @@ export class WasmProcess implements GuestHost {
     loaded: LoadedProgram,
     private readonly launch: WasmLaunch,
   ) {
-    const program = (this.program = process.host.cluster.rules.linuxFiles ? loaded : outsideProcess(loaded.former));
+    const { rules } = process.host.cluster;
+    const program = (this.program = rules.completeGoHost ? loaded : outsideProcess(() => loaded.former(rules)));
     this.errno = program.build.isLinux === true ? ERROR_NUMBERS : WASI_ERRNO;
     for (const [what, reason] of program.build.limits ?? []) process.host.machine.reportNotChecked(what, reason);
     this.guest = program.attach(this);
     this.time = new TimeCalls(
       this,
       () => this.guest.hasWork?.() === true,
+      () => this.guest.isScheduling?.() === true,
       (fd, toRead) => this.sockets.isReady(fd, toRead),
       // After a real timer, `time.Now().After(deadline)` holds. Stored runs of Maelstrom nodes depend on exact timers.
-      launch.hasSockets ? 1 : 0,
+      launch.hasSockets || rules.completeGoHost ? 1 : 0,
     );
     this.files = new FileCalls(this, program.root);
     this.sockets = new SocketCalls(this, this.guest);
@@ -90,7 +101,7 @@ export class WasmProcess implements GuestHost {
     this.exports = exports;
     this.memory = new LinearMemory(this.exports.memory);
     process.handles.add({ keepsAlive: () => true });
-    process.waitSources.add(() => (process.end === null ? this.guest.waits() : []));
+    process.waitSources.add(() => (process.end === null && this.listsWaits ? this.guest.waits() : []));
     if (program.isStripped) process.host.machine.reportNotChecked('unsupported calls', STRIPPED);
   }
 
@@ -157,7 +168,9 @@ export class WasmProcess implements GuestHost {
   }
 
   private systemCalls(): Imports {
-    const { args, env, hasSockets } = this.launch;
+    const { args, hasSockets } = this.launch;
+    const hasHome = this.process.host.cluster.rules.completeGoHost;
+    const env = { ...(hasHome && { HOME: COMPUTER.user.homedir }), ...this.launch.env };
     const calls: Imports = {
       ...processCalls(this, args, this.program.usesPackage === true ? { ...env, ...this.link.env } : env),
       ...this.time.imports,
@@ -194,14 +207,21 @@ export class WasmProcess implements GuestHost {
     const { stderr } = this.streams;
     const panic = this.guest.panicIn(stderr, how);
     this.onEnd?.({ status: typeof how === 'number' ? how : undefined, panic, stderr });
-    if (panic?.isOutOfMemory === true)
-      fail(this.process, `ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, panic.frames);
+    if (this.process.end !== null) return;
+    if (panic?.isOutOfMemory === true) this.runOutOfMemory(panic);
     else if (panic !== undefined) endWithPanic(this.process, panic);
     else if (typeof how === 'number') this.process.end ??= { kind: 'exit', code: how & 255 };
     else fail(this.process, `crashed: ${how.message}`, this.guest.frames(how));
   }
 
-  private refuseFeature(feature: string, trap?: Error): UsageError {
+  /** The limit is the simulator's, so it is a violation only in stored runs. */
+  private runOutOfMemory({ frames }: Panic): void {
+    if (this.process.host.cluster.rules.completeGoHost)
+      this.refuseAt(frames, `more than ${MEMORY_MB_MAX} MB of memory, which is the simulator's limit`, MEMORY_ADVICE);
+    else fail(this.process, `ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, frames);
+  }
+
+  private refuseFeature(feature: string, trap?: Error): Error {
     const { socketRefusal } = this.program;
     if (feature === 'a socket' && socketRefusal !== undefined)
       return this.refuse(`a socket, but ${socketRefusal.reason}`, socketRefusal.advice, trap);
@@ -209,12 +229,18 @@ export class WasmProcess implements GuestHost {
     return this.refuse(`${feature}, which cannot be simulated in WebAssembly`, advice, trap);
   }
 
-  refuse(what: string, advice: string, trap?: Error): UsageError {
+  refuse(what: string, advice: string, trap?: Error): Error {
+    const caller = this.guest.callingPackage?.();
+    const made = caller === undefined ? '' : ` (the call comes from the package ${caller})`;
+    return this.refuseAt(this.guest.frames(trap), what + made, advice);
+  }
+
+  private refuseAt([frame]: readonly StackFrame[], what: string, advice: string): Error {
     const { process } = this;
-    const [frame] = this.guest.frames(trap);
     const site = frame === undefined ? process.title : locationText(frame.file, frame.line);
-    const message = `${site}: ${process.host.name} uses ${what}`;
-    return process.abort(new UsageError('not-simulated', message, advice));
+    const refusal = new UsageError('not-simulated', `${site}: ${process.host.name} uses ${what}`, advice);
+    this.onRefusal?.(refusal);
+    return process.end === null ? process.abort(refusal) : ENDED;
   }
 }
 

@@ -2,12 +2,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { cwd } from 'node:process';
 import { UsageError } from '../../engine/errors.js';
+import type { RuntimeRules } from '../../engine/programs/runtime-version.js';
 import { shownPath } from '../javascript/process/call-site.js';
 import { Module, WASM_PAGE_BYTES } from '../system/web-assembly-api.js';
 import { WasmBinary } from './binary/wasm-binary.js';
 import { keyOfSource, type CompiledSource } from './compiled-source.js';
 import { goModule } from './go/go-module.js';
-import { buildFormerGo, buildGo, buildNativeGo } from './go/go-project.js';
+import { buildEarlierGo, buildGo, buildNativeGo } from './go/go-project.js';
 import type { Build, GuestModule } from './guest.js';
 import { InstancePool } from './instance-pool.js';
 import { buildNativeRust, buildRust } from './rust/cargo-project.js';
@@ -30,8 +31,8 @@ export interface WasmProgram extends GuestModule {
 }
 
 export interface LoadedProgram extends WasmProgram, Pick<Build, 'sources'> {
-  /** Returns the program for a run without the rule `linuxFiles`. The first call may have to build it. */
-  readonly former: () => WasmProgram;
+  /** Returns the program for a run without the rule `completeGoHost`. The first call may have to build it. */
+  readonly former: (rules: RuntimeRules) => WasmProgram;
 }
 
 const LANGUAGES = {
@@ -48,12 +49,15 @@ export function loadWasmProgram(source: CompiledSource): LoadedProgram {
   const { language, path } = source;
   const build = LANGUAGES[language].build(path, source);
   const program = programOf(build, path, keyOfSource(source));
-  let former = language === 'go' ? undefined : program;
-  return {
-    ...program,
-    sources: build.sources,
-    former: () => (former ??= programOf(buildFormerGo(path, source), path, `former ${keyOfSource(source)}`)),
+  const earlier = new Map<boolean, WasmProgram>();
+  const former = ({ linuxFiles }: RuntimeRules): WasmProgram => {
+    if (language !== 'go') return program;
+    const key = `${keyOfSource(source)} for ${linuxFiles ? 'Linux' : 'WASI'}`;
+    if (!earlier.has(linuxFiles))
+      earlier.set(linuxFiles, programOf(buildEarlierGo(path, source, linuxFiles), path, key));
+    return earlier.get(linuxFiles)!;
   };
+  return { ...program, sources: build.sources, former };
 }
 
 function programOf(build: Build, path: string, key: string): WasmProgram {

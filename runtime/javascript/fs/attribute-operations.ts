@@ -45,6 +45,11 @@ export function fileSystemStatus({ paths, process }: Descriptors) {
   return { ...FILE_SYSTEM, bfree, bavail: bfree, ffree: FILE_SYSTEM.files };
 }
 
+/** Does what `chmod` does, for a program that is not JavaScript. */
+export function changeMode(inode: Inode, mode: number, files: Descriptors): void {
+  chmod(mode)(inode, files);
+}
+
 function assign(fields: Partial<Inode>): ReturnType<Action> {
   return (inode, files) => {
     const { paths, process } = files;

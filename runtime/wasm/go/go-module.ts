@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { leb128 } from '../binary/byte-reader.js';
 import type { WasmBinary } from '../binary/wasm-binary.js';
@@ -9,7 +10,6 @@ import {
   type GuestHost,
   type GuestModule,
   type GuestRequest,
-  type GuestTask,
   type GuestWait,
   type Imports,
   type Panic,
@@ -21,7 +21,7 @@ import { goPanicIn } from './go-panic.js';
 import { GoroutineRoles } from './goroutine-roles.js';
 import { GoroutineScheduler } from './goroutine-scheduler.js';
 import { GoroutineTable } from './goroutine-table.js';
-import { GoroutineWaits } from './goroutine-waits.js';
+import { GoroutineWaits, isBlocked, type LocatedGoroutine } from './goroutine-waits.js';
 import { LineTable, type CallSite } from './line-table.js';
 import type { PreemptionPoint } from './preemption-points.js';
 import { runtimeLayout, type RuntimeLayout } from './runtime-layout.js';
@@ -48,6 +48,10 @@ const WRAPPER = /\.gowrap\d+$/;
  */
 const RECOVERED =
   /panic[^]{0,2000}?((?:runtime error: |interface conversion: |assignment to entry in nil map|(?:send on|close of) (?:closed|nil) channel)[^\n"]*)/i;
+/** These packages only pass on the system calls of others. */
+const SYSTEM_CALL_PACKAGE = /^syscall\/js$|golang\.org\/x\/sys\/unix$/;
+/** The runtime's own goroutines have no other calls. */
+const RUNTIME_CALL = /^(runtime|unique|internal\/\w+)\./;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const BOLT_COPY = 'using a value after its transaction, or writing to it, can crash on Linux but not here';
@@ -149,12 +153,15 @@ function resetGlobals(exports: GuestExports): void {
   }
 }
 
-class GoGuest implements Guest {
+export class GoGuest implements Guest {
+  /** The number of times that the program has been started or resumed. */
+  steps = 0;
   private readonly scheduler: GoroutineScheduler;
   private roles: GoroutineRoles | undefined;
   /** The goroutine that reads the exposed state. If it were preempted, it could see a state that never existed. */
   private observer = 0;
-  private hasStarted = false;
+  /** The runtime's `g0`, on which it schedules goroutines. It is also the first to read the clock. */
+  private systemGoroutine: number | undefined;
 
   constructor(
     private readonly host: GuestHost,
@@ -167,12 +174,16 @@ class GoGuest implements Guest {
     if (code.hasBolt) machine.reportNotChecked("misuse of Bolt's memory", BOLT_COPY);
   }
 
+  get build(): Build {
+    return this.code.build;
+  }
+
   private get exports(): GoExports {
     return this.host.exports as GoExports;
   }
 
   /** The address of the goroutine that has called the current import. */
-  private get running(): number {
+  get running(): number {
     return Number(this.exports.g.value);
   }
 
@@ -208,9 +219,8 @@ class GoGuest implements Guest {
   run(): void {
     this.scheduler.beginStep();
     this.code.lines ??= new LineTable(this.host.memory.bytes);
-    if (this.hasStarted) this.exports.dispatch();
+    if (this.steps++ > 0) this.exports.dispatch();
     else this.exports._start();
-    this.hasStarted = true;
     this.roles?.endStep(this.scheduler.isSettled);
   }
 
@@ -231,21 +241,47 @@ class GoGuest implements Guest {
     this.roles?.onServed(fd, event, this.running);
   }
 
+  /** Called when a test of a test binary begins. */
   onTestStart(): void {
-    this.scheduler.beginPeriod();
+    this.scheduler.beginTest();
   }
 
-  runningTask(): GuestTask {
-    const id = this.running;
-    const position = (): ReturnType<GuestTask['position']> => {
-      const goroutine = this.roles?.table.parked().find(({ address }) => address === id);
-      return goroutine && { description: goroutine.description, frames: this.ownOrLibrary(goroutine.calls) };
-    };
-    return { id, position };
+  /** Unlike its address, a goroutine's id is never reused. It is 0 if goroutines cannot be listed. */
+  runningId(): number {
+    return this.roles?.table.idAt(this.running) ?? 0;
+  }
+
+  isAlive(id: number): boolean {
+    return this.roles?.table.isAlive(id) === true;
+  }
+
+  /** Returns the parked goroutines that have a frame outside the standard library. */
+  goroutines(): LocatedGoroutine[] {
+    return this.goroutineWaits()?.located() ?? [];
+  }
+
+  /** True if only a timer or the running goroutine could wake any of the others. */
+  isDormant(): boolean {
+    const table = this.roles?.table;
+    if (table === undefined || table.hasRunnable() || !this.scheduler.isSettled) return false;
+    return table.parked().every((one) => isBlocked(one) || one.calls.every((call) => RUNTIME_CALL.test(call.function)));
   }
 
   waits(): GuestWait[] {
-    return this.roles === undefined ? [] : new GoroutineWaits(this.roles, (calls) => this.ownOrLibrary(calls)).list();
+    return this.goroutineWaits()?.list() ?? [];
+  }
+
+  callingPackage(): string | undefined {
+    const { build } = this.code;
+    return this.callers(FRAMES_MAX)
+      .filter(({ file }) => build.isStandard?.(file) === false && file.includes('/'))
+      .map(({ file }) => posix.dirname(file).replace(/@[^/]*/, ''))
+      .find((name) => !SYSTEM_CALL_PACKAGE.test(name));
+  }
+
+  isScheduling(): boolean {
+    const { running } = this;
+    return running === (this.systemGoroutine ??= running);
   }
 
   hasWork(): boolean {
@@ -304,6 +340,10 @@ class GoGuest implements Guest {
     if (start >= 0) this.host.process.host.trouble.noteChildCrash(message, this.own(calls.slice(start)), 'a handler');
   }
 
+  private goroutineWaits(): GoroutineWaits | undefined {
+    return this.roles && new GoroutineWaits(this.roles, (calls) => this.ownOrLibrary(calls));
+  }
+
   private findGoroutines(): GoroutineRoles | undefined {
     const { code, host, running } = this;
     if (code.layout === undefined)
@@ -315,7 +355,7 @@ class GoGuest implements Guest {
   }
 
   /** A goroutine has none of the user's frames if a library has started it, or if the sources of a module are missing. */
-  private ownOrLibrary(calls: readonly CallSite[]): StackFrame[] {
+  ownOrLibrary(calls: readonly CallSite[]): StackFrame[] {
     const { ownFrames } = this.code;
     for (const call of calls)
       if (!ownFrames.has(call)) ownFrames.set(call, WRAPPER.test(call.function) ? undefined : this.own([call])[0]);
@@ -328,7 +368,8 @@ class GoGuest implements Guest {
       .map(({ function: name, file, line }) => ({ function: name, file, line, column: 1 }));
   }
 
-  private callers(count: number): CallSite[] {
+  /** Returns the innermost calls of the running goroutine. */
+  callers(count: number): CallSite[] {
     return this.code.lines!.callers(this.host.memory.view, this.exports.sp.value, count);
   }
 

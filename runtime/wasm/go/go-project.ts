@@ -6,12 +6,13 @@ import { buildError, cachedBuild, hashOf, runTool, type Tool } from '../toolchai
 import { boltPort } from './bolt-port.js';
 import { buildHint } from './build-hint.js';
 import { filesOf, isInside, listPackages, trimmedFolder, type GoPackage } from './go-packages.js';
+import { addHostEdits, HOST_RECIPE } from './host-overlay.js';
 import { SELECTION_RECIPE, LINUX, LinuxSelection, WASI, type Selected } from './linux/linux-selection.js';
-import { addLinuxSyscall, SYSCALL_RECIPE } from './linux/syscall-package.js';
+import { addLinuxSyscall, addQueryCalls, QUERY_RECIPE, SYSCALL_RECIPE } from './linux/syscall-package.js';
 import { mirrorFolder, type FileChanges } from './mirror-folder.js';
 import type { OverlayEdit } from './overlay-edit.js';
 import { applyEdit, OVERLAY_RECIPE, overlayOf } from './overlay.js';
-import { addTestingHooks, TESTING_RECIPE } from './test/testing-overlay.js';
+import { addSettlingHooks, addTestingHooks, SETTLING_RECIPE, TESTING_RECIPE } from './test/testing-overlay.js';
 import { unixPort } from './unix-port.js';
 
 /** The first version with the target wasip1 is 1.21. */
@@ -20,8 +21,9 @@ const INSTALL = `install Go 1.${MINOR_VERSION_MIN} or newer: brew install go, or
 const KNOWN_VERSIONS = 'use Go 1.21 to 1.26';
 /** The compiler's heading for errors in a package that the overlay edits for sockets or for Linux. */
 const EDITED_PACKAGE_ERROR =
-  /^# (net|net\/http|syscall(\/js)?|os(\/signal)?|runtime|internal\/.*)$|syscall of \S+ is not as expected/m;
+  /^# (net|net\/http|syscall(\/js)?|os(\/signal)?|runtime|sync|testing|internal\/.*)$|syscall of \S+ is not as expected/m;
 const NOT_AS_LINUX = `the files for WASI were compiled instead, because this release of Go is unknown: ${KNOWN_VERSIONS}`;
+const INCOMPLETE = `they are missing, and goroutines do not settle after tests, because this release of Go is unknown: ${KNOWN_VERSIONS}`;
 const IMPORT_PATH = /^\w[\w.~+/-]*$/;
 const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
 
@@ -143,14 +145,28 @@ export function buildEditedNativeGo(
 export function buildGo(path: string, variant?: GoVariant): Build {
   const project = new GoProject(path, LINUX, variant);
   return firstThatCompiles(
-    () => buildForLinux(project, true),
-    () => buildForLinux(project, false),
-    () => ({ ...buildFormerGo(path, variant), limits: [['the files for Linux', NOT_AS_LINUX]] }),
+    () => buildForLinux(project, { hasSockets: true, isComplete: true }),
+    () => buildForLinux(project, { hasSockets: false, isComplete: true }),
+    () => {
+      const build = buildEarlierGo(path, variant, true);
+      return { ...build, limits: [...(build.limits ?? []), ['pipes and file modes', INCOMPLETE]] };
+    },
   );
 }
 
-/** Builds the files that WASI selects, for runs without the rule `linuxFiles`. */
-export function buildFormerGo(path: string, variant?: GoVariant): Build {
+/** Builds the module for runs without the rule `completeGoHost`, and with or without the rule `linuxFiles`. */
+export function buildEarlierGo(path: string, variant: GoVariant | undefined, linuxFiles: boolean): Build {
+  if (!linuxFiles) return buildForWasi(path, variant);
+  const project = new GoProject(path, LINUX, variant);
+  return firstThatCompiles(
+    () => buildForLinux(project, { hasSockets: true, isComplete: false }),
+    () => buildForLinux(project, { hasSockets: false, isComplete: false }),
+    () => ({ ...buildForWasi(path, variant), limits: [['the files for Linux', NOT_AS_LINUX]] }),
+  );
+}
+
+/** Builds the files that WASI selects. */
+function buildForWasi(path: string, variant?: GoVariant): Build {
   const project = new GoProject(path, WASI, variant);
   const { packages } = project;
   const ports = new Map([...boltPort(packages), ...unixPort(packages)]);
@@ -176,20 +192,37 @@ function firstThatCompiles(build: () => Build, ...others: (() => Build)[]): Buil
   }
 }
 
-function buildForLinux(project: GoProject, hasSockets: boolean): Build {
+interface OverlayFeatures {
+  readonly hasSockets: boolean;
+  /** True for the edits of the rule `completeGoHost`. */
+  readonly isComplete: boolean;
+}
+
+function buildForLinux(project: GoProject, features: OverlayFeatures): Build {
+  const { hasSockets, isComplete } = features;
+  const additions = isComplete ? [...HOST_RECIPE, ...QUERY_RECIPE, ...(project.isTest ? SETTLING_RECIPE : [])] : [];
+  const complete = (source: string, overlay: Map<string, string>): boolean => {
+    addQueryCalls(source, overlay);
+    return addHostEdits(source, overlay) && (!project.isTest || addSettlingHooks(source, overlay));
+  };
   const hashOfFiles = (packages: readonly GoPackage[]): string =>
     hashOf(filesOf(packages).map((file) => readFileSync(file)));
-  const folder = project.cached([...OVERLAY_RECIPE, ...SYSCALL_RECIPE, ...SELECTION_RECIPE], (partial) => {
-    const selection = new LinuxSelection(project);
-    const { limits, added } = selection.compile((packages, changes) =>
-      compileModule(project, packages, partial, (standard, source) => {
-        const overlay = standard(hasSockets);
-        if (addLinuxSyscall(source, selection.syscallPackage(), overlay)) return new Map([...overlay, ...changes]);
-        throw buildError(project.path, `the package syscall of ${project.settings.GOVERSION} is not as expected`);
-      }),
-    );
-    writeFileSync(join(partial, 'selection.json'), JSON.stringify({ limits, added, hash: hashOfFiles(added) }));
-  });
+  const folder = project.cached(
+    [...OVERLAY_RECIPE, ...SYSCALL_RECIPE, ...SELECTION_RECIPE, ...additions],
+    (partial) => {
+      const selection = new LinuxSelection(project);
+      const { limits, added } = selection.compile((packages, changes) =>
+        compileModule(project, packages, partial, (standard, source) => {
+          const overlay = standard(hasSockets);
+          const linux = selection.syscallPackage();
+          if (addLinuxSyscall(source, linux, overlay) && (!isComplete || complete(source, overlay)))
+            return new Map([...overlay, ...changes]);
+          throw buildError(project.path, `the package syscall of ${project.settings.GOVERSION} is not as expected`);
+        }),
+      );
+      writeFileSync(join(partial, 'selection.json'), JSON.stringify({ limits, added, hash: hashOfFiles(added) }));
+    },
+  );
   const { limits, added, hash } = JSON.parse(readFileSync(join(folder, 'selection.json'), 'utf8')) as Selected & {
     hash: string;
   };
@@ -197,7 +230,7 @@ function buildForLinux(project: GoProject, hasSockets: boolean): Build {
     return { ...moduleIn(folder, project, [...added, ...project.packages]), isLinux: true, limits };
   // The key of the cache does not cover the packages that only fallback files import.
   rmSync(folder, { recursive: true, force: true });
-  return buildForLinux(project, hasSockets);
+  return buildForLinux(project, features);
 }
 
 /** @param edit returns all changed files, given the edits of the standard library and its folder */
@@ -230,13 +263,20 @@ function compileModule(
 function moduleIn(folder: string, project: GoProject, packages: readonly GoPackage[]): Build {
   const ownPackages = project.ownAmong(packages);
   const folders = new Map(ownPackages.map((one) => [trimmedFolder(one), one.Dir!]));
-  const others = new Set(packages.filter(({ Standard }) => Standard !== true).map(trimmedFolder));
+  const others = new Map(
+    packages.filter(({ Standard }) => Standard !== true).map((one) => [trimmedFolder(one), one.Dir]),
+  );
   return {
     bytes: readFileSync(join(folder, 'node')),
     sources: filesOf(ownPackages),
     ownFile(name) {
       const own = folders.get(posix.dirname(name));
       return own === undefined || !name.endsWith('.go') ? undefined : join(own, posix.basename(name));
+    },
+    sourceOf(name) {
+      const home = posix.dirname(name);
+      const file = join(others.get(home) ?? join(project.settings.GOROOT, 'src', home), posix.basename(name));
+      return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
     },
     // A list for Linux lacks some of the standard packages that WASI uses.
     isStandard(name) {

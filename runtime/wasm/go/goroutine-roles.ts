@@ -42,6 +42,8 @@ export class GoroutineRoles {
   private readonly lastPoints = new Map<number, Micros>();
   /** By id, the stacks that a goroutine has had while the node had nothing to do. */
   private readonly idleStacks = new Map<number, (readonly CallSite[])[]>();
+  /** The goroutines that were parked at those times. */
+  private readonly idleSamples: (readonly Goroutine[])[] = [];
   private idleSteps = 0;
 
   constructor(
@@ -112,6 +114,14 @@ export class GoroutineRoles {
     return this.idleStacks.get(id)?.every((idle) => idle.some((call, i) => call !== calls[i])) === true;
   }
 
+  /** True if the node has been idle with at least as many such goroutines, before the newest of these was started. */
+  hadAsManyBefore(members: readonly Goroutine[]): boolean {
+    const { id: newestId, origin, calls } = members.at(-1)!;
+    const isAlike = (other: Goroutine): boolean =>
+      other.id < newestId && other.origin === origin && other.calls.every((call, i) => call === calls[i]);
+    return this.idleSamples.some((sample) => sample.filter(isAlike).length >= members.length);
+  }
+
   startOf({ id }: Goroutine): Micros {
     return this.births[countBefore(this.births, ({ endId }) => endId <= id)]?.time ?? this.now;
   }
@@ -123,7 +133,9 @@ export class GoroutineRoles {
 
   private noteIdle(): void {
     this.noteFinished();
-    for (const { id, calls, kind } of this.table.parked())
+    const parked = this.table.parked();
+    this.idleSamples.push(parked);
+    for (const { id, calls, kind } of parked)
       if (kind !== 'delay') this.idleStacks.set(id, [...(this.idleStacks.get(id) ?? []), calls]);
   }
 }

@@ -3,12 +3,15 @@ import type { StackFrame } from '../../../engine/stack-frames.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
 import type { GuestHost } from '../guest.js';
+import { ExactStates, GUESSED_STATES } from './goroutine-states.js';
 import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
 import { SpinDetector } from './spin-detector.js';
 
 const PREEMPTION_PROBABILITY = 0.125;
 /** No message ends a delay in a test binary, and tests assume that their goroutines are not held up for long. */
 const DELAY_MAX = { server: 50 * US_PER_MS, test: 2 * US_PER_MS };
+/** A test has deadlines, so once its delays add up to this time, its further preemptions only yield. */
+const TEST_DELAYS_MAX: Micros = 500 * US_PER_MS;
 /** The shortest delay. Every other runnable goroutine still runs first. */
 const YIELD: Micros = 1;
 /** After this many points in one step, time passes, so that a goroutine that polls cannot starve the others. */
@@ -44,6 +47,8 @@ export class GoroutineScheduler {
   private hasNews = false;
   /** The points that this step has passed. */
   private points = 0;
+  /** The time for which the current test may still be delayed. */
+  private delaysLeft: Micros = Infinity;
   private slices = 0;
   private busyUntil: Micros = 0;
   /** If false, a random preemption also ends a row of slices. Stored runs of Maelstrom nodes rely on that. */
@@ -58,7 +63,8 @@ export class GoroutineScheduler {
     this.isBusyUntilIdle = program.hasSockets;
     const { machine, cluster } = host.process.host;
     this.eligible = new PreemptionPoints(machine, cluster.rules.sampledPreemption);
-    this.spins = cluster.rules.parkedSpinners ? new SpinDetector() : undefined;
+    const states = cluster.rules.exactClockReadings ? new ExactStates(host.readings) : GUESSED_STATES;
+    this.spins = cluster.rules.parkedSpinners ? new SpinDetector(states) : undefined;
   }
 
   /** True if no goroutine is preempted, syncing or spinning. */
@@ -84,8 +90,9 @@ export class GoroutineScheduler {
   }
 
   /** Lets the next points preempt as often as those after a message. */
-  beginPeriod(): void {
+  beginTest(): void {
     this.eligible.beginPeriod();
+    if (this.host.process.host.cluster.rules.settledGoTests) this.delaysLeft = TEST_DELAYS_MAX;
   }
 
   onInput(): void {
@@ -150,7 +157,10 @@ export class GoroutineScheduler {
     if (fraction < 0) return null;
     // The 16th power: half of the delays are the shortest, and one in ten exceeds a fifth of the longest.
     for (let i = 0; i < 4; i++) fraction *= fraction;
-    return YIELD + Math.floor(fraction * (this.program.isTest ? DELAY_MAX.test : DELAY_MAX.server));
+    const delayMax = this.program.isTest ? DELAY_MAX.test : DELAY_MAX.server;
+    const delay = Math.min(Math.floor(fraction * delayMax), this.delaysLeft);
+    this.delaysLeft -= delay;
+    return YIELD + delay;
   }
 
   private resumeAfter(goroutine: number, delay: Micros, frame: StackFrame | undefined): void {

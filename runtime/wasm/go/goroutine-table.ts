@@ -2,7 +2,8 @@ import type { LinearMemory } from '../wasi/linear-memory.js';
 import type { CallSite, LineTable } from './line-table.js';
 import type { RuntimeLayout } from './runtime-layout.js';
 
-const [WAITING, DEAD] = [4, 6];
+/** The values of `atomicstatus`. A goroutine is `leaked` if the garbage collector has found that nothing can wake it. */
+const STATUS = { runnable: 1, running: 2, waiting: 4, dead: 6, leaked: 10 };
 /** The offset of the program counter in a `gobuf`, which begins with the stack pointer. */
 const SAVED_PC = 8;
 const CALLS_MAX = 64;
@@ -30,6 +31,7 @@ const BLOCKS = new Map<string, Block>([
 ]);
 /** One of those functions is among this many innermost calls. */
 const BLOCK_DEPTH = 4;
+const LOCK_METHOD = /^sync\.\(\*(RW)?Mutex\)\.R?Lock$/;
 
 /** A snapshot of a goroutine. */
 export interface Goroutine {
@@ -44,6 +46,10 @@ export interface Goroutine {
   readonly kind: BlockKind;
   /** Completes "it is …". */
   readonly description: string;
+  /** True if the garbage collector has found that no other goroutine can wake it. */
+  readonly isUnreachable: boolean;
+  /** The lock for which it waits, unless that call is inlined. */
+  readonly lock: { readonly address: number; readonly awaitsReaders: boolean } | undefined;
   /** The stack, innermost call first. */
   readonly calls: readonly CallSite[];
 }
@@ -78,21 +84,34 @@ export class GoroutineTable {
 
   /** Returns the goroutines that are parked, oldest first. Between steps, that is all of them. */
   parked(): Goroutine[] {
-    return this.withStatus(WAITING)
+    return this.withStatus(STATUS.waiting, STATUS.leaked)
       .map((address) => this.read(address))
       .sort((a, b) => a.id - b.id);
   }
 
   /** Returns the origins of the goroutines that have returned, as far as their records have not been reused. */
   finishedOrigins(): number[] {
-    return this.withStatus(DEAD).map((address) => this.originAt(address));
+    return this.withStatus(STATUS.dead).map((address) => this.originAt(address));
   }
 
-  private withStatus(status: number): number[] {
+  hasRunnable(): boolean {
+    return this.withStatus(STATUS.runnable).length > 0;
+  }
+
+  isAlive(id: number): boolean {
+    const { runnable, running, waiting, leaked } = STATUS;
+    return this.withStatus(runnable, running, waiting, leaked).some((address) => this.idAt(address) === id);
+  }
+
+  private statusAt(address: number): number {
+    return this.memory.bytes[address + this.layout.g.atomicstatus]!;
+  }
+
+  private withStatus(...statuses: number[]): number[] {
     const { memory, layout } = this;
     const [start, length] = [memory.u32(layout.allgs), memory.u32(layout.allgs + 8)];
-    return Array.from({ length }, (_, i) => memory.u32(start + 8 * i)).filter(
-      (address) => memory.bytes[address + layout.g.atomicstatus] === status,
+    return Array.from({ length }, (_, i) => memory.u32(start + 8 * i)).filter((address) =>
+      statuses.includes(this.statusAt(address)),
     );
   }
 
@@ -105,6 +124,26 @@ export class GoroutineTable {
       .map(({ function: name }) => BLOCKS.get(name.slice(name.indexOf('.') + 1)));
     const [kind, description] = blocks.find((block) => block !== undefined) ?? RUNNABLE;
     const switches = memory.bytes[address + layout.g.trackingSeq]!;
-    return { id: this.idAt(address), address, origin: this.originAt(address), switches, kind, description, calls };
+    const isUnreachable = this.statusAt(address) === STATUS.leaked;
+    const lock = kind === 'lock' ? this.awaitedLock(calls, memory.u32(saved)) : undefined;
+    return {
+      id: this.idAt(address),
+      address,
+      origin: this.originAt(address),
+      switches,
+      kind,
+      description,
+      isUnreachable,
+      lock,
+      calls,
+    };
+  }
+
+  /** The lock is the receiver of the method, which is on the stack just above the method's return address. */
+  private awaitedLock(calls: readonly CallSite[], sp: number): Goroutine['lock'] {
+    const depth = calls.findIndex((call) => LOCK_METHOD.test(call.function));
+    if (depth < 0) return undefined;
+    const receiver = calls.slice(0, depth + 1).reduce((at, { frameBytes }) => at + frameBytes, sp);
+    return { address: this.memory.u32(receiver), awaitsReaders: calls[depth]!.function === 'sync.(*RWMutex).Lock' };
   }
 }

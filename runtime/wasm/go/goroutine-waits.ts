@@ -17,7 +17,9 @@ const WORKERS_MAX = 9;
 /** The functions that run a handler of net/rpc and of gRPC, whose requests share a connection. */
 const DISPATCHER = /^net\/rpc\.\(\*service\)\.call$|\.processUnaryRPC$/;
 
-interface Located extends Goroutine {
+export interface LocatedGoroutine extends Goroutine {
+  /** The last time at which it is known to have run. */
+  readonly lastRun: Micros;
   readonly stack: readonly StackFrame[];
   /** Identifies the goroutine until it next runs. */
   readonly blockId: string;
@@ -34,17 +36,22 @@ export class GoroutineWaits {
     private readonly framesOf: (calls: readonly CallSite[]) => StackFrame[],
   ) {}
 
+  /** Returns the parked goroutines that have a frame outside the standard library. */
+  located(): LocatedGoroutine[] {
+    return this.roles.table
+      .parked()
+      .map((goroutine) => {
+        const { id, switches, calls } = goroutine;
+        const lastRun = this.roles.lastRunOf(goroutine);
+        return { ...goroutine, lastRun, stack: this.framesOf(calls), blockId: `${id} ${switches} ${lastRun}` };
+      })
+      .filter(({ stack }) => stack.length > 0);
+  }
+
   list(): GuestWait[] {
     const { roles } = this;
     roles.noteFinished();
-    const all = roles.table
-      .parked()
-      .map((goroutine) => ({
-        ...goroutine,
-        stack: this.framesOf(goroutine.calls),
-        blockId: `${goroutine.id} ${goroutine.switches} ${roles.lastRunOf(goroutine)}`,
-      }))
-      .filter(({ stack }) => stack.length > 0);
+    const all = this.located();
     const hangs = this.handlers(all);
     for (const goroutine of all) {
       const wait = hangs.has(goroutine) ? undefined : (this.socketHandler(goroutine) ?? this.stuckLoop(goroutine));
@@ -61,15 +68,16 @@ export class GoroutineWaits {
   }
 
   /** Matches each open request with at most one of the goroutines that were started when it arrived. */
-  private handlers(all: readonly Located[]): Map<Located, GuestWait> {
+  private handlers(all: readonly LocatedGoroutine[]): Map<LocatedGoroutine, GuestWait> {
     const { roles } = this;
     const { answeringOrigins, finishingOrigins } = roles;
     const silent = all.filter((one) => !roles.hasAnswered(one));
     const indexOf = (id: number): number => countBefore(silent, (one) => one.id < id);
-    const startedFor = ({ firstId, endId }: OpenRequest): Located[] => silent.slice(indexOf(firstId), indexOf(endId));
+    const startedFor = ({ firstId, endId }: OpenRequest): LocatedGoroutine[] =>
+      silent.slice(indexOf(firstId), indexOf(endId));
     const requests = [...roles.requests.values()];
     const failingOrigins = this.failingOrigins(all, new Set(requests.flatMap(startedFor)));
-    const hangs = new Map<Located, GuestWait>();
+    const hangs = new Map<LocatedGoroutine, GuestWait>();
     for (const request of requests) {
       const candidates = startedFor(request).filter((one) => !hangs.has(one));
       const certain = candidates.find(({ origin }) => finishingOrigins.has(origin) && answeringOrigins.has(origin));
@@ -87,7 +95,7 @@ export class GoroutineWaits {
   }
 
   /** Finds handlers that hang every time, and so have never been seen to return or to answer. */
-  private failingOrigins(all: readonly Located[], inOpenRequests: ReadonlySet<Located>): Set<number> {
+  private failingOrigins(all: readonly LocatedGoroutine[], inOpenRequests: ReadonlySet<LocatedGoroutine>): Set<number> {
     const failing = groups(all, ({ origin }) => origin).filter(
       (family) => family.every((one) => inOpenRequests.has(one)) && this.bursts(family) >= REPEATS_MIN,
     );
@@ -95,7 +103,7 @@ export class GoroutineWaits {
   }
 
   /** A handler that waits for another connection is left out, because the cause is then at the other end. */
-  private socketHandler(goroutine: Located): GuestWait | undefined {
+  private socketHandler(goroutine: LocatedGoroutine): GuestWait | undefined {
     const { roles } = this;
     const { id, kind, calls } = goroutine;
     // A response may be a stream, but only while its client is there.
@@ -113,7 +121,7 @@ export class GoroutineWaits {
   }
 
   /** Covers the goroutines that do not belong to one request. */
-  private stuckLoop(goroutine: Located): GuestWait | undefined {
+  private stuckLoop(goroutine: LocatedGoroutine): GuestWait | undefined {
     const { reader, requests, answeringOrigins, now } = this.roles;
     const { id, kind, origin, blockId } = goroutine;
     if (id === reader.id && kind !== 'input' && (kind !== 'delay' || now - reader.since >= DELAY_MIN))
@@ -123,28 +131,27 @@ export class GoroutineWaits {
     return isStuck ? this.hang(goroutine, blockId) : undefined;
   }
 
-  private isHalfway(goroutine: Located): boolean {
+  private isHalfway(goroutine: LocatedGoroutine): boolean {
     return isBlocked(goroutine) && this.roles.isBusyWorker(goroutine);
   }
 
   private hang(
-    goroutine: Located,
+    goroutine: LocatedGoroutine,
     id: string,
     subject = `the goroutine ${goroutine.stack.at(-1)!.function}`,
   ): GuestWait {
-    const { description, stack } = goroutine;
-    return { id, kind: 'hang', subject, since: this.roles.lastRunOf(goroutine), reason: `it is ${description}`, stack };
+    const { description, stack, lastRun } = goroutine;
+    return { id, kind: 'hang', subject, since: lastRun, reason: `it is ${description}`, stack };
   }
 
   /**
    * A leak's id consists of its oldest members, so it changes if goroutines are merely replaced by new ones.
    * @param family goroutines that one `go` statement has started with one function, oldest first
    */
-  private leaks(family: readonly Located[]): GuestWait[] {
-    // Servers and pools keep a reader or a writer for each connection.
-    if (family.length <= this.roles.host.connectionCount() && family.every(({ kind }) => kind !== 'send')) return [];
+  private leaks(family: readonly LocatedGoroutine[]): GuestWait[] {
     const mayFinish = this.roles.finishingOrigins.has(family[0]!.origin);
     const byLine = groups(family, ({ stack: [top], kind }) => `${top!.file}:${top!.line} ${kind}`);
+    if (byLine.every((members) => this.isPool(members))) return [];
     const waits = byLine.flatMap((members) => {
       const [oldest, isRepeated] = [members[0]!, this.bursts(members) >= REPEATS_MIN];
       // One sign is not enough: a generator also blocks in a send, and a worker may return when it is stopped.
@@ -160,15 +167,26 @@ export class GoroutineWaits {
     return [...waits, this.leak(largest, `growth ${oldest.join()}`)];
   }
 
+  /**
+   * Servers keep a reader or a writer for each connection, and may start both with one `go` statement. Other pools
+   * replace their workers, but do not grow.
+   * @param members the goroutines of one family that are at one line
+   */
+  private isPool(members: readonly LocatedGoroutine[]): boolean {
+    const { roles } = this;
+    if (members[0]!.kind === 'send') return false;
+    return members.length <= roles.host.connectionCount() || roles.hadAsManyBefore(members);
+  }
+
   /** Workers that are started on demand level off, whereas a leak gains a quarter of its members in its later half. */
-  private keepsGrowing(family: readonly Located[]): boolean {
+  private keepsGrowing(family: readonly LocatedGoroutine[]): boolean {
     if (family.length <= WORKERS_MAX || this.bursts(family) < REPEATS_MIN) return false;
     const { roles } = this;
     const middle = (roles.serving.since + roles.startOf(family.at(-1)!)) / 2;
     return roles.startOf(family[Math.floor(family.length * 0.75)]!) > middle;
   }
 
-  private leak(members: readonly Located[], id: string): GuestWait {
+  private leak(members: readonly LocatedGoroutine[], id: string): GuestWait {
     const { description, stack } = members[0]!;
     const subject = `${members.length} goroutines`;
     const since = this.roles.startOf(members.at(-1)!);
@@ -186,7 +204,7 @@ export class GoroutineWaits {
 }
 
 /** True if only another goroutine, or a timer's channel, can wake the goroutine. */
-function isBlocked({ kind }: Goroutine): boolean {
+export function isBlocked({ kind }: Goroutine): boolean {
   return kind !== 'delay' && kind !== 'input';
 }
 

@@ -1,17 +1,13 @@
 import type { LinearMemory } from '../wasi/linear-memory.js';
+import type { GoroutineStates } from './goroutine-states.js';
 import type { PreemptionPoint } from './preemption-points.js';
 
 /** A step that passes many points examines the first `points` of every `interval`, except in its first interval. */
 const WINDOW = { interval: 1_024, points: 32 };
 /** A new loop spins once it has been in one state this many times. In a known loop, two are enough. */
 const REPEATS = 3;
-const WORD_BYTES = 8;
 /** The offset of `stack.hi` in the runtime's `g`. */
 const STACK_END = 8;
-/** The state includes the memory around each address in the innermost frames, such as the fields beside a mutex. */
-const OBJECTS = { stackBytes: 512, bytesBefore: 64, bytesAfter: 192, addressMin: 4_096 };
-/** A word whose upper half is at least this may be a reading of the wall clock, and no two readings are equal. */
-const WALL_CLOCK_MIN = 2 ** 28;
 
 interface Visit {
   readonly goroutine: number;
@@ -31,7 +27,10 @@ export class SpinDetector {
   /** The visits that this step has examined, by a hash of their state. */
   private readonly visits = new Map<number, Visit>();
 
+  constructor(private readonly states: GoroutineStates) {}
+
   beginStep(): void {
+    this.states.beginStep();
     if (this.visits.size > 0) this.visits.clear();
   }
 
@@ -50,7 +49,7 @@ export class SpinDetector {
    */
   isSpinning(memory: LinearMemory, goroutine: number, point: PreemptionPoint, frame: number): boolean {
     const end = memory.u32(goroutine + STACK_END);
-    const state = stateOf(memory.view, frame, end);
+    const state = this.states.hash(memory.view, point, frame, end);
     let visit = this.visits.get(state);
     if (visit === undefined) this.visits.set(state, (visit = { goroutine, point, depth: end - frame, count: 0 }));
     if (++visit.count === REPEATS) this.chooseParkingPoint(goroutine);
@@ -65,31 +64,4 @@ export class SpinDetector {
     const { point, depth } = candidates.sort((a, b) => a.depth - b.depth || a.point.line - b.point.line)[0]!;
     this.parkingPoints.set(point, (this.parkingPoints.get(point) ?? new Set<number>()).add(depth));
   }
-}
-
-/** Hashes a stack and the objects that it points to. Go keeps no variable in a register across a call. */
-function stateOf(memory: DataView, start: number, end: number): number {
-  let hash = hashWords(memory, start, end, start);
-  for (let at = start; at < Math.min(end, start + OBJECTS.stackBytes); at += WORD_BYTES) {
-    const address = memory.getUint32(at, true);
-    const [from, to] = [address - (address % WORD_BYTES) - OBJECTS.bytesBefore, address + OBJECTS.bytesAfter];
-    const isAddress = memory.getUint32(at + 4, true) === 0 && address >= OBJECTS.addressMin;
-    // The part of the stack below `start` holds leftovers of earlier calls.
-    const isOnStack = from < end && to > start;
-    if (isAddress && !isOnStack && to + WORD_BYTES <= memory.byteLength) hash = hashWords(memory, from, to, hash);
-  }
-  return hash;
-}
-
-function hashWords(memory: DataView, from: number, to: number, seed: number): number {
-  let hash = seed;
-  for (let at = from; at < to; at += WORD_BYTES) {
-    const upper = memory.getUint32(at + 4, true);
-    // Negative counters have all bits set.
-    const isClock = upper >= WALL_CLOCK_MIN && upper !== 0xff_ff_ff_ff;
-    const word = isClock ? 0 : memory.getInt32(at, true) + Math.imul(upper, 0x85_eb_ca_6b);
-    hash = Math.imul(hash ^ word, 0x9e_37_79_b1);
-    hash ^= hash >>> 15;
-  }
-  return hash;
 }

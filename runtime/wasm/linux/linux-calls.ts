@@ -52,6 +52,8 @@ export class LinuxCalls {
         const name = text(address, size);
         host.process.host.machine.reportNotChecked(name, name === 'netlink' ? NO_NETLINK : 'it has no effect');
       },
+      linux_note: (what: number, whatSize: number, reason: number, reasonSize: number) =>
+        host.process.host.machine.reportNotChecked(text(what, whatSize), text(reason, reasonSize)),
       linux_dup: (fd: number, result: number) => void host.memory.setU32(result, this.files().duplicate(fd)),
       linux_flags: this.flags.bind(this),
       linux_statfs: this.statfs.bind(this),

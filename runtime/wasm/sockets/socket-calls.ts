@@ -5,6 +5,7 @@ import type { SocketAddress } from '../../system/net/addresses.js';
 import { connectionWaits, type OpenSocket } from '../../system/net/connection-waits.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import type { Guest, GuestHost, Imports } from '../guest.js';
+import { PERMISSIONS_OFFSET } from '../linux/file-modes.js';
 import type { ErrorName } from '../wasi/errno.js';
 import { FDSTAT_BYTES, NONBLOCK } from '../wasi/stream-calls.js';
 import { readAddress, writeAddress } from './address-codec.js';
@@ -20,6 +21,7 @@ import {
   type SocketOption,
   type SocketResult,
 } from './guest-socket.js';
+import { PipeEnd } from './pipe.js';
 import { StreamSocket } from './stream-socket.js';
 import { UnixMessageSocket } from './unix-message-socket.js';
 
@@ -30,6 +32,7 @@ const OPTION_NAMES = new Map<number, SocketOption>(
 );
 const KEEP_ALIVE_MAX = 32_767;
 const NAME_BYTES_MAX = 256;
+const FILESTAT_BYTES = 64;
 const [SHUT_RD, SHUT_WR] = [1, 2];
 const TLS_ADVICE = 'TLS is real only between Go programs; turn it off at both ends of this connection';
 
@@ -114,6 +117,12 @@ export class SocketCalls {
       fd_write: transfer('send'),
       fd_fdstat_get: (_fd: number, result: number) => (host.memory.slice(result, FDSTAT_BYTES).fill(0)[2] = NONBLOCK),
       fd_fdstat_set_flags: () => 0,
+      // WASI has no file type for a pipe, so it gets the unknown type, which is 0.
+      fd_filestat_get: (fd: number, result: number) => {
+        if (!(open.get(fd) instanceof PipeEnd)) return 'EBADF';
+        host.memory.slice(result, FILESTAT_BYTES).fill(0);
+        return host.memory.setU32(result + PERMISSIONS_OFFSET, 0o600);
+      },
       fd_close: (fd: number) => {
         const pollable = open.get(fd)!;
         open.delete(fd);
@@ -134,6 +143,8 @@ export class SocketCalls {
       });
     return {
       net_socket: (family: number, type: number) => this.create(family, type),
+      // The writing end has the next number.
+      net_pipe: () => PipeEnd.pair().map((end) => this.add(end))[0]!,
       net_dup: (fd: number) => (this.open.has(fd) ? this.add(this.open.get(fd)!) : 'ENOTSUP'),
       net_bind: withAddress('bind'),
       net_connect: withAddress('connect'),
@@ -155,6 +166,8 @@ export class SocketCalls {
         this.send(fd, host.memory.slice(data, size), readAddress(host.memory, at)),
       ),
       net_get_option: this.on((socket, id) => this.getOption(socket, id)),
+      // The result is 0 if lingering is off, and otherwise one more than its seconds.
+      net_linger: this.on(({ options }) => (options.SO_LINGER ?? -1) + 1),
       net_set_option: this.on(setOption),
       net_lookup: (data: number, size: number, result: number) => {
         const key = host.memory.slice(data, size).toString();

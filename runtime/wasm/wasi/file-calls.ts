@@ -5,6 +5,7 @@ import { durationOf } from '../../javascript/fs/task.js';
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { Errno } from '../../system/fs/system-error.js';
 import type { GuestHost, Imports, PendingSync } from '../guest.js';
+import { FileModes, PERMISSIONS_OFFSET } from '../linux/file-modes.js';
 import { LinuxCalls } from '../linux/linux-calls.js';
 import type { ErrorName, ErrorNumbers } from './errno.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
@@ -31,6 +32,7 @@ const ROOT_FD = 3;
 export class FileCalls {
   readonly imports: Imports;
   private readonly linux: LinuxCalls;
+  private readonly modes: FileModes;
   private opened: Descriptors | null = null;
   /** The entries of each directory that is being read. Removing one must not shift the others. */
   private readonly listings = new Map<number, [name: string, inode: Inode][]>();
@@ -40,6 +42,7 @@ export class FileCalls {
     private readonly root: string,
   ) {
     this.linux = new LinuxCalls(host, () => this.files);
+    this.modes = new FileModes(host, () => this.files);
     const calls = Object.entries({ ...this.descriptorCalls(), ...this.pathCalls(), ...this.linux.calls() });
     this.imports = Object.fromEntries(calls.map(([name, call]) => [name, withErrno(call, host.errno)]));
   }
@@ -115,14 +118,16 @@ export class FileCalls {
     const find = (fd: number, lookup: number, address: number, length: number): Inode =>
       this.files.paths.find(path(fd, address, length), lookup === FOLLOWS_SYMLINKS).inode;
     return {
+      ...this.modes.calls((fd, address, length) => find(fd, FOLLOWS_SYMLINKS, address, length)),
       path_open: (fd: number, lookup: number, address: number, length: number, ...rest: OpenArguments) => {
         const [openFlags, rights, , descriptorFlags, result] = rest;
         const access = rights & RIGHTS.write ? (rights & RIGHTS.read ? O_RDWR : O_WRONLY) : O_RDONLY;
         const follow = lookup === FOLLOWS_SYMLINKS ? 0 : FS_CONSTANTS.O_NOFOLLOW;
         const flags = access | follow | flagsOf(openFlags, OPEN_FLAGS) | flagsOf(descriptorFlags, DESCRIPTOR_FLAGS);
-        return host.memory.setU32(result, this.files.open(path(fd, address, length), flags, 0o666));
+        const mode = this.modes.takeCreationMode(0o666);
+        return host.memory.setU32(result, this.files.open(path(fd, address, length), flags, mode));
       },
-      path_create_directory: (...at: Path) => this.files.paths.mkdir(path(...at), 0o777),
+      path_create_directory: (...at: Path) => this.files.paths.mkdir(path(...at), this.modes.takeCreationMode(0o777)),
       path_remove_directory: (...at: Path) => this.files.paths.rmdir(path(...at)),
       path_unlink_file: (...at: Path) => this.files.paths.unlink(path(...at)),
       path_rename: (fd: number, address: number, length: number, ...to: Path) =>
@@ -169,10 +174,12 @@ export class FileCalls {
     return this.host.memory.setU64(result, (open.position = sizeOf(BigInt(origin) + offset)));
   }
 
-  private storeStatus({ number, type, links, size, atimeMs, mtimeMs, ctimeMs }: Inode, result: number): void {
+  private storeStatus(inode: Inode, result: number): void {
+    const { number, type, links, size, atimeMs, mtimeMs, ctimeMs } = inode;
     const times = [atimeMs, mtimeMs, ctimeMs].map((time) => BigInt(Math.floor(time)) * NS_PER_MS);
     for (const [i, field] of [1, number, FILE_TYPES[type] ?? 0, links, size, ...times].entries())
       this.host.memory.setU64(result + 8 * i, field);
+    this.host.memory.setU32(result + PERMISSIONS_OFFSET, inode.permissions);
   }
 
   private setTimes(inode: Inode, [access, modification, which]: Times): void {

@@ -2,8 +2,8 @@ import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
 import { EPOCH_MS } from '../../system/process.js';
 import type { GuestHost, Imports } from '../guest.js';
+import { NS_PER_US } from './clock-readings.js';
 
-const NS_PER_US = 1_000;
 const REALTIME = 0;
 const [CLOCK, FD_READ] = [0, 1];
 const ABSOLUTE = 1;
@@ -23,13 +23,13 @@ export class TimeCalls {
   readonly imports: Imports = {
     clock_res_get: (_clock: number, result: number) => this.host.memory.setU64(result, NS_PER_US),
     clock_time_get: (clock: number, _precision: bigint, result: number) => {
-      const time = this.timeOn(clock);
-      return this.host.memory.setU64(result, clock === REALTIME ? this.distinct(time) : time * NS_PER_US);
+      return this.host.memory.setU64(result, this.read(clock));
     },
     poll_oneoff: (subscriptions: number, events: number, count: number, result: number) => {
       if (count === 0) return this.host.errno.EINVAL;
       const start = this.host.process.uptime();
-      return this.host.block(() => this.poll(subscriptions, events, count, result, start));
+      const leadNs = this.host.readings.leadNs(start);
+      return this.host.block(() => this.poll(subscriptions, events, count, result, start, leadNs));
     },
     sched_yield: () => this.host.sleep(US_PER_MS, 'sched_yield'),
   };
@@ -38,6 +38,8 @@ export class TimeCalls {
     private readonly host: GuestHost,
     /** True if `poll_oneoff` must return although it has no event. */
     private readonly isInterrupted: () => boolean,
+    /** True if the program's own scheduler makes the current call. */
+    private readonly isScheduling: () => boolean,
     private readonly isReady: (fd: number, toRead: boolean) => boolean,
     /** The time by which every timer fires late. */
     private readonly lateness: Micros,
@@ -48,23 +50,41 @@ export class TimeCalls {
     return this.alarm?.due ?? Infinity;
   }
 
+  /** The wall clock also differs between nodes, because programs use the time as a seed or an id. */
+  private read(clock: number): number | bigint {
+    const { process, readings } = this.host;
+    const time = this.timeOn(clock);
+    if (!process.host.cluster.rules.completeGoHost) return clock === REALTIME ? this.distinct(time) : time * NS_PER_US;
+    // If the scheduler's readings took time, a ticker of 1 ns would always be due, and the step would never end.
+    const leadNs = this.isScheduling() ? readings.leadNs(process.uptime()) : readings.take(process.uptime());
+    if (clock !== REALTIME) return time * NS_PER_US + leadNs;
+    return BigInt(time) * BigInt(NS_PER_US) + BigInt(leadNs + process.host.machine.index);
+  }
+
   private timeOn(clock: number): Micros {
     const { process } = this.host;
     const uptime = process.uptime();
     return clock === REALTIME ? EPOCH_MS * US_PER_MS + process.host.machine.wall() : BOOT_TIME + uptime;
   }
 
-  /**
-   * Adds nanoseconds that differ between nodes, and between the readings of one instant. Programs rely on that when
-   * they use the time as a seed or an id.
-   */
+  /** In stored runs, only the wall clock differs between the readings of one instant. */
   private distinct(time: Micros): bigint {
     if (time !== this.wall.time) this.wall = { time, nanoseconds: this.host.process.host.machine.index };
     return BigInt(time) * BigInt(NS_PER_US) + BigInt(Math.min(this.wall.nanoseconds++, NS_PER_US - 1));
   }
 
-  /** Stores the events that have occurred. If the call has to wait, it sets the alarm and returns false. */
-  private poll(subscriptions: number, events: number, count: number, result: number, start: Micros): boolean {
+  /**
+   * Stores the events that have occurred. If the call has to wait, it sets the alarm and returns false.
+   * @param leadNs the time by which the program's clocks were ahead of `start` when it made the call
+   */
+  private poll(
+    subscriptions: number,
+    events: number,
+    count: number,
+    result: number,
+    start: Micros,
+    leadNs: number,
+  ): boolean {
     const { memory, process } = this.host;
     const { bytes } = memory;
     const now = process.uptime();
@@ -77,8 +97,11 @@ export class TimeCalls {
           : Number(type === CLOCK || this.isReady(subject, type === FD_READ));
       if (available === 0) continue;
       if (type === CLOCK) {
-        const timeout = Math.ceil(memory.u64(at + 24) / NS_PER_US);
-        const due = timeout + (bytes[at + 40]! & ABSOLUTE ? now - this.timeOn(subject) : start);
+        const timeoutNs = memory.u64(at + 24);
+        const isAbsolute = (bytes[at + 40]! & ABSOLUTE) !== 0;
+        // A timeout of 0 never waits.
+        const timeout = Math.ceil((isAbsolute || timeoutNs === 0 ? timeoutNs : timeoutNs + leadNs) / NS_PER_US);
+        const due = timeout + (isAbsolute ? now - this.timeOn(subject) : start);
         earliest = Math.min(earliest, due);
         if (due > now) continue;
       }

@@ -6,10 +6,12 @@ import { whyNoCommand } from '../../../runtime/command-program.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { testArguments } from '../../../runtime/wasm/go/test/test-arguments.js';
 import { printed } from '../programs.js';
-import { BUILD_MS, lacksGo, lineThat } from './probes.js';
+import { BUILD_MS, findsLeaks, lacksGo, lineThat, notChecked } from './probes.js';
 
 const FOLDER = fileURLToPath(new URL('go-test/', import.meta.url));
 const TESTS = join(FOLDER, 'lab/counter_test.go');
+const lineOf = (comment: string) => lineThat(comment, join(FOLDER, 'lab/settling_linux_test.go'));
+const at = (comment: string) => `settling_linux_test.go:${lineOf(comment).line}`;
 
 it.each([
   ['go test -race ./lab', 'the race detector does not work'],
@@ -56,6 +58,69 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     expect(violations[0]!.stack![0]).toMatchObject(lineThat(comment, TESTS));
   });
 
+  it('shows who waits for whom in a deadlock', async () => {
+    const [first, second] = ['lab.TestLockOrder', 'lab.TestLockOrder.func1'];
+    const state = 'blocked in sync.Mutex.Lock, held by';
+    expect((await run('-run LockOrder')).violations[0]!.details).toEqual([
+      `${first} is at ${at('wants the second')}, ${state} ${second} since ${at('takes the second')}, which waits at ${at('wants the first')}`,
+      `${second} is at ${at('wants the first')}, ${state} ${first} since ${at('takes the first')}, which waits at ${at('wants the second')}`,
+    ]);
+  });
+
+  it.each([
+    ['[A-C]', [`TestVerdictC failed: second, at ${at('fails later')}`, 'passed: TestVerdictB']],
+    ['[ADE]', [`TestVerdictD panicked: third, at ${at('panics later')}`, 'not run: TestVerdictE']],
+    ['[AF]', [expect.stringMatching(/^TestVerdictF was refused: .* epoll_create1/)]],
+  ])('gives each of the tests %s its verdict', async (letters, details) => {
+    expect((await run(`-run Verdict${letters}`)).violations).toMatchObject([
+      { message: expect.stringContaining('TestVerdictA failed: first'), details },
+    ]);
+  });
+
+  describe('after the tests', () => {
+    const leave = (names: string, until = '60s') => run(`-run Leaves/^(${names})$`, {}, { until });
+    const warnings = async (names: string, until?: string) =>
+      (await leave(names, until)).warnings.map(({ kind, message, stack }) => ({ kind, message, ...stack?.[0] }));
+
+    it.each([
+      ['lock', 'hang', 'finds it locked', `held by a goroutine since ${at('forgets to unlock')}, which has returned`],
+      ['upgrade', 'hang', 'upgrades', `RWMutex.Lock, held by itself since ${at('reads')}`],
+      ['receiver', 'hang', 'gets no answer', 'a channel receive'],
+      ['senders', 'leak', 'has no receiver', '5 goroutines'],
+      ['halfway', 'hang', 'stops halfway', 'a channel receive'],
+      ['shared-channel', 'hang', 'waits on a global', 'a channel receive'],
+      ['shared-mutex|ticker', 'hang', 'locks a global', 'held by itself'],
+    ])('warns of %s', async (names, kind, comment, text) => {
+      expect(await warnings(names)).toMatchObject([
+        { kind, message: expect.stringContaining(text), ...lineOf(comment) },
+      ]);
+    });
+
+    it.skipIf(!findsLeaks)(
+      'asks the garbage collector if a ticker still runs, also after the end of the run',
+      async () => {
+        for (const until of ['60s', '3s'])
+          expect(await warnings('receiver|ticker', until), until).toMatchObject([lineOf('gets no answer')]);
+      },
+    );
+
+    it.each([
+      ['ticker', []],
+      ['stopped', []],
+      ['worker', [`the goroutine at ${at('waits for work')}`]],
+      ['shared-channel|ticker', [`the goroutine at ${at('waits on a global')}`]],
+      ['panic', ['goroutines after the tests']],
+    ])('does not warn of %s, and lists what it cannot decide', async (names, undecided) => {
+      const settled = await leave(names);
+      expect(settled).toMatchObject({ verdict: 'ok', warnings: [] });
+      expect(notChecked(settled)).toEqual(['data races', ...undecided]);
+    });
+  });
+
+  it('limits the sum of the delays in one test', async () => {
+    expect((await run('-run Deadline', { choices: {} })).violations).toEqual([]);
+  });
+
   it('preempts goroutines in a bubble of testing/synctest', async () => {
     expect(await run('-run Bubble', { choices: {} })).toMatchObject({ verdict: 'ok' });
   });
@@ -68,7 +133,12 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     const overrides = new Map([['preempt:lab.(*Counter).Add n1#1', 0.9]]);
     const failed = await run('-run TwoAdds', { choices: { missing: 'default', overrides }, trace: 'events' });
     expect(failed.violations[0]!.stack![0]).toMatchObject(lineThat('loses an update', TESTS));
-    expect(printed(failed)).toEqual(['TestTwoAdds: expected 2 additions, got 1']);
+    expect(printed(failed)).toEqual([
+      'TestTwoAdds: expected 2 additions, got 1',
+      '--- FAIL: TestTwoAdds (0.00s)',
+      '    counter_test.go:19: expected 2 additions, got 1',
+      'FAIL',
+    ]);
   });
 
   it("runs an external test for Linux in its package's folder", async () => {

@@ -30,7 +30,9 @@ describe.skipIf(lacksGo)("Linux's system calls in Go", { timeout: BUILD_MS }, ()
   it('gives the results of Linux, for a program that is named by its import path', async () => {
     const run = await nodeOf(CALLS, 'example.com/calls calls')();
     expect(`${printed(run).join('\n')}\n`).toBe(ON_LINUX);
-    expect(notChecked(run)).toContain('misuse of mapped memory');
+    expect(notChecked(run)).toEqual(
+      expect.arrayContaining(['misuse of mapped memory', 'TCP_INFO', 'getsockopt with the option 999 of level 1']),
+    );
   });
 
   it.skipIf(!isLinux)('expects the results that this machine gives', () => {
@@ -59,6 +61,10 @@ describe.skipIf(lacksGo)("Linux's system calls in Go", { timeout: BUILD_MS }, ()
 
   it.each([
     ['epoll', `main.go:${lineThat('is refused', `${CALLS}/main.go`).line}: n1 uses the system call epoll_create1`],
+    [
+      'option',
+      'setsockopt with the option SO_MARK, which is not simulated (the call comes from the package example.com/calls)',
+    ],
     ['huge-file', 'n1 uses a mapping of more than 64 MB of huge'],
   ])('refuses %s when the call is made', async (name, message) => {
     await expect(nodeOf(CALLS, `go run . ${name}`)()).rejects.toThrow(message);

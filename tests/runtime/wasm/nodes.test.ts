@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ClockReadings } from '../../../runtime/wasm/wasi/clock-readings.js';
 import { nativeExecutable } from '../../../runtime/wasm/wasm-program.js';
 import { folderWith, printed } from '../programs.js';
 import {
@@ -62,14 +63,17 @@ describe.each([
     });
   });
 
-  test.each([
-    ['panic', `n1 panicked: ${panic}`, 'panics'],
-    ['allocate', 'n1 ran out of memory (the limit is 256 MB)', 'allocates'],
-  ])('reports the line of the probe %s', async (name, message, comment) => {
-    const [violation] = (await probe(node, [name])).violations;
+  test('reports the line of a panic', async () => {
+    const [violation] = (await probe(node, ['panic'])).violations;
+    const message = `n1 panicked: ${panic}`;
     expect(violation).toMatchObject({ property: 'no-exceptions', message: expect.stringContaining(message) });
     expect(violation!.message).not.toContain('timer callback');
-    expect(violation!.stack!.slice(0, 2)).toMatchObject([lineThat(comment, file), lineThat('calls the probe', file)]);
+    expect(violation!.stack!.slice(0, 2)).toMatchObject([lineThat('panics', file), lineThat('calls the probe', file)]);
+  });
+
+  test("is refused more memory than the simulator's limit", async () => {
+    const { line } = lineThat('allocates', file);
+    await expect(probe(node, ['allocate'])).rejects.toThrow(`${basename(main)}:${line}: n1 uses more than 256 MB`);
   });
 
   test('must not exit', async () => {
@@ -124,6 +128,24 @@ describe.skipIf(lacksGo)('goroutines', () => {
 
   it('are not taken for spinners in a long loop, which takes 10 ms for every 10,000 points', async () => {
     expect((await probe(GO_NODE, ['long-loop'], { choices: { missing: 'dull' } })).answers).toEqual([[90, true]]);
+  });
+
+  it('are not taken for spinners if they count with a float64', async () => {
+    expect((await probe(GO_NODE, ['float-loop'], { choices: { missing: 'dull' } })).answers).toEqual([30]);
+  });
+
+  it('never get the same reading of the clock twice, and may count their readings', async () => {
+    const { answers, run } = await probe(GO_NODE, ['readings', 'fast-ticker'], { choices: { missing: 'dull' } });
+    expect(answers).toEqual([0, 'done']);
+    expect(run().result.events).toBeLessThan(100);
+  });
+
+  it('spin if they only watch a duration grow', async () => {
+    const readings = vi.spyOn(ClockReadings.prototype, 'take');
+    onTestFinished(() => readings.mockRestore());
+    expect((await probe(GO_NODE, ['stopwatch'], { choices: { missing: 'dull' } })).answers).toEqual(['done']);
+    // Each of the two loops takes 1,024 readings to recognize. Unrecognized, they would make 10,000 in each slice.
+    expect(readings.mock.calls.length).toBeLessThan(5_000);
   });
 
   it('are not notified of a shutdown, and the result says so', async () => {

@@ -21,6 +21,8 @@ const hasTarget = (name: string) => existsSync(`${output('rustc', '--print', 'sy
 
 /** True if the tests that need a toolchain must be skipped. In CI they run and fail instead. */
 export const lacksGo = mayLack && !/go1\.(2[1-9]|[3-9]\d)/.test(output('go', 'version'));
+/** True if Go's garbage collector can find leaked goroutines. */
+export const findsLeaks = /go1\.(2[6-9]|[3-9]\d)/.test(output('go', 'version'));
 export const lacksRust =
   mayLack && (output('wasm-opt', '--version') === '' || !['wasm32-wasi', 'wasm32-wasip1'].some(hasTarget));
 

@@ -65,6 +65,10 @@ describe.skipIf(lacksGo)('the goroutines at the end of a run', () => {
     for (const work of ['idle', 'slow', 'expiring']) expect(await waits(server, work), work).toEqual([]);
   });
 
+  it('may be a pool whose workers are replaced', async () => {
+    expect(await waits('goroutines', 'replaced')).toEqual([]);
+  });
+
   it('come with a note on a late init only if a short timer precedes it', async () => {
     const defaults = { choices: { missing: 'dull' } } as const;
     expect(notChecked(await run({ TICK: '100ms' }, defaults))).toEqual(['data races', 'a late init']);

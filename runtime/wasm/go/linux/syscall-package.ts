@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { GoPackage } from '../go-packages.js';
 import { editOf, prologues, type OverlayEdit } from '../overlay-edit.js';
 import { applyEdit } from '../overlay.js';
+import { NO_SOCKET_QUERIES, optionNames, QUERY_CALLS, SOCKET_QUERIES } from './query-calls.js';
 import { NO_SOCKET_CALLS, SOCKET_CALLS } from './socket-calls.js';
 import { entryPoints, SYSTEM_CALLS } from './system-calls.js';
 
@@ -140,6 +141,21 @@ export function addLinuxSyscall(source: string, linux: GoPackage, overlay: Map<s
   );
   add('syscall', 'splitbrain_types.go', [WASI_SYSCALL, ...copies].join('\n'));
   return [...EDITS, errorEdit(all)].every((edit) => applyEdit(edit, source, overlay));
+}
+
+export const QUERY_RECIPE = [QUERY_CALLS, SOCKET_QUERIES];
+
+/** Puts the calls of `query-calls.ts` in front of the others, in an overlay that has Linux's package syscall. */
+export function addQueryCalls(source: string, overlay: Map<string, string>): void {
+  const pathOf = (name: string): string => join(source, LINUX_SYSCALL, name);
+  const constants = readFileSync(join(source, 'syscall', 'zerrors_linux_amd64.go'), 'utf8');
+  const hasSockets = overlay.get(pathOf('sockets.go')) === SOCKET_CALLS;
+  overlay.set(
+    pathOf('calls.go'),
+    overlay.get(pathOf('calls.go'))!.replace('{descriptorCall,', '{queryCall, hostCall, descriptorCall,'),
+  );
+  overlay.set(pathOf('queries.go'), QUERY_CALLS);
+  overlay.set(pathOf('socket_queries.go'), hasSockets ? SOCKET_QUERIES + optionNames(constants) : NO_SOCKET_QUERIES);
 }
 
 /** Removes the functions that another file defines. */

@@ -1,14 +1,17 @@
 import { shorten } from '../../../../engine/content/format-plain.js';
-import { ProtocolFault, UsageError } from '../../../../engine/errors.js';
+import { assert, ProtocolFault, UsageError } from '../../../../engine/errors.js';
 import type { Invariant } from '../../../../engine/index.js';
 import { FRAMES_MAX, type StackFrame } from '../../../../engine/stack-frames.js';
 import { outputOf } from '../../../javascript/globals/standard-streams.js';
 import type { SimulatedProcess } from '../../../javascript/process/simulated-process.js';
-import type { GuestTask } from '../../guest.js';
 import { STDOUT } from '../../wasi/stream-calls.js';
 import type { LoadedProgram } from '../../wasm-program.js';
 import { WasmProcess, type WasmEnding, type WasmLaunch } from '../../wasm-process.js';
-import type { TestEvent } from './testing-overlay.js';
+import { GoGuest } from '../go-module.js';
+import { BlockedGoroutines } from './blocked-goroutines.js';
+import { Settling } from './settling.js';
+import { TestVerdicts } from './test-verdicts.js';
+import { SETTLING_ACTIONS, type TestEvent } from './testing-overlay.js';
 
 /** The property of a test that has failed or panicked, and the name of the invariant. */
 const TESTS_PASS = 'go test';
@@ -23,21 +26,26 @@ const BAD_ARGUMENT =
 /** The process that has started in the current step. The invariant takes it when the step has ended. */
 let started: TestProcess | undefined;
 
-/** Runs the test binary of a Go package, and ends it with a violation at the first failure. */
+/** Runs the test binary of a Go package, and ends it with a violation if a test has failed. */
 export class TestProcess {
   passed = 0;
   /** True once all tests have ended. */
   isFinished = false;
   /** With `onFailure: restart`, the end of a process is no violation, so the invariant reports this. */
-  failure: ProtocolFault | undefined;
+  private failure: ProtocolFault | undefined;
+  readonly verdicts = new TestVerdicts();
   private readonly instance: WasmProcess;
-  /** The tests that are running and not waiting for their turn, in the order in which they began. */
-  private readonly running = new Map<string, GuestTask>();
+  private readonly guest: GoGuest;
+  private readonly blocked: BlockedGoroutines;
+  private settling: Settling | undefined;
+  /** The tests that are running and not waiting for their turn, in the order in which they began, with their goroutines. */
+  private readonly running = new Map<string, number>();
   /** The last message that each goroutine has logged, and for which test. */
   private readonly logs = new Map<number, { readonly test: string; readonly text: string }>();
   private readonly skipped = new Set<string>();
   private panicking: string | undefined;
-  private hasBegun = false;
+  /** The id of the first test's goroutine. */
+  private firstId: number | undefined;
   private isGone = false;
 
   constructor(
@@ -45,15 +53,29 @@ export class TestProcess {
     program: LoadedProgram,
     launch: Pick<WasmLaunch, 'args' | 'env'>,
   ) {
-    const imports = { test_event: (address: number, size: number) => this.receive(address, size) };
+    const imports = {
+      test_event: (address: number, size: number) => this.receive(address, size),
+      test_settle: (hasTimers: number) => this.settle(hasTimers === 1),
+      test_lock: (event: number, lock: number) => {
+        this.blocked.noteLock(event, lock);
+        return 0;
+      },
+    };
     this.instance = new WasmProcess(process, program, {
       ...launch,
       imports,
       isStarting: () => false,
       hasSockets: true,
     });
+    assert(this.instance.guest instanceof GoGuest, 'a test binary must be a Go module');
+    this.guest = this.instance.guest;
+    this.blocked = new BlockedGoroutines(this.guest);
     this.instance.onEnd = (ending) => this.end(ending);
-    process.onDispose(() => (this.isGone = true));
+    this.instance.onRefusal = (refusal) => this.meetRefusal(refusal);
+    process.onDispose(() => {
+      this.isGone = true;
+      this.settling?.abandon('the process was killed');
+    });
   }
 
   start(): void {
@@ -63,59 +85,117 @@ export class TestProcess {
   }
 
   /** After a crash, the tests may have lacked the time to finish. */
-  get isOverdue(): boolean {
+  private get isOverdue(): boolean {
     return !this.isFinished && !this.isGone && this.process.end === null && this.process.host.starts === 1;
   }
 
-  /** Describes the test that has not ended. A subtest begins after its parent, which only waits for it. */
-  overdue(limit: string): ProtocolFault {
-    const [name, task] = [...this.running].at(-1) ?? [];
-    const position = task?.position();
-    const state = position === undefined ? '' : `: it is ${position.description}`;
-    return this.fault(TESTS_END, `${name ?? 'TestMain'} has not ended ${limit}${state}`, position?.frames);
+  /** The test that began last. A subtest begins after its parent, which only waits for it. */
+  private get currentTest(): string | undefined {
+    return this.panicking ?? [...this.running.keys()].at(-1);
+  }
+
+  /** Called at the end of the run. Returns the violation, if there is one. */
+  conclude(): ProtocolFault | undefined {
+    this.settling?.noteInterruption('the run ended; raise until');
+    return this.failure ?? this.violation(this.isOverdue ? this.overdue('by the end of the run') : undefined);
+  }
+
+  private overdue(limit: string): ProtocolFault {
+    const [name, address] = [...this.running].at(-1) ?? [];
+    const goroutine = this.guest.goroutines().find((one) => one.address === address);
+    const state = goroutine === undefined ? '' : `: it is ${goroutine.description}`;
+    const message = `${name ?? 'TestMain'} has not ended ${limit}${state}`;
+    return this.fault(TESTS_END, message, goroutine?.stack, this.blocked.describe(address));
+  }
+
+  /**
+   * Returns the first failure, with the verdicts of the other tests.
+   * @param ending a panic or a hang that has stopped the tests
+   */
+  private violation(ending: ProtocolFault | undefined): ProtocolFault | undefined {
+    const first = this.verdicts.firstFailure ?? ending;
+    if (first === undefined) return undefined;
+    const details = this.verdicts.describe(ending && { test: this.currentTest, fault: ending });
+    return new ProtocolFault(first.property, first.message, { frames: first.frames ?? [], details });
+  }
+
+  private settle(hasTimers: boolean): number {
+    const { host } = this.process;
+    // TestMain may exit with status 0 although a test has failed.
+    if (this.firstId === undefined || this.verdicts.firstFailure !== undefined) return SETTLING_ACTIONS.exit;
+    if (this.settling === undefined) {
+      const settling = (this.settling = new Settling(host, this.guest, this.blocked, this.firstId));
+      this.isFinished = true;
+      this.instance.listsWaits = false;
+      host.trouble.waitSources.push(() => settling.waits());
+    }
+    return this.settling.next(hasTimers);
+  }
+
+  /** A refusal must not hide a failure before it, and must not concern code that runs only because of the settling. */
+  private meetRefusal({ message }: UsageError): void {
+    if (this.settling !== undefined) this.exitEarly(`a call was refused: ${message}`);
+    else if (this.verdicts.firstFailure !== undefined)
+      this.stop(this.fault(TESTS_PASS, `${this.currentTest ?? 'TestMain'} was refused: ${message}`));
+  }
+
+  /** On Linux, the process would have exited with status 0 before this event. */
+  private exitEarly(event: string): void {
+    this.settling!.abandon(shorten(event, MESSAGE_CHARS_MAX));
+    this.process.end ??= { kind: 'exit', code: 0 };
   }
 
   private receive(address: number, size: number): number {
     const [event, name = '', ...text] = this.instance.memory.slice(address, size).toString().split('\0');
     // The root of all tests has no name, and neither has a `testing.T` that a test has made as a mock.
-    if (name !== '' || event === 'timeout') this.handle(event as TestEvent, name, text.join('\0'));
+    const isOfTest = name !== '' || event === 'timeout';
+    if (isOfTest && this.settling === undefined) this.handle(event as TestEvent, name, text.join('\0'));
     return 0;
   }
 
   private handle(event: TestEvent, name: string, text: string): void {
-    const task = this.instance.guest.runningTask!();
+    const { guest, verdicts } = this;
     switch (event) {
+      case 'planned':
+        return verdicts.note(name, 'not run');
       case 'start':
-        this.hasBegun = true;
-        this.instance.guest.onTestStart!();
-        return void this.running.set(name, task);
+        this.firstId ??= guest.runningId();
+        guest.onTestStart();
+        verdicts.note(name, 'unfinished');
+        return void this.running.set(name, guest.running);
       case 'log':
       case 'printed':
         if (event === 'log') outputOf(this.process, STDOUT).write(`${name}: ${text.trimEnd()}\n`);
-        return void this.logs.set(task.id, { test: name, text });
+        return void this.logs.set(guest.running, { test: name, text });
       case 'panic':
         return void (this.panicking ??= name);
       case 'fail':
         // The runtime prints a panic only after the test has been marked as failed.
-        return this.panicking === undefined ? this.failTest(name, task) : undefined;
+        return this.panicking === undefined ? this.failTest(name) : undefined;
       case 'timeout':
         throw this.stop(this.overdue('within -timeout'));
       case 'pass':
         this.passed++;
+        verdicts.note(name, 'passed');
         return void this.running.delete(name);
       case 'skip':
         this.noteSkipped(name);
+        verdicts.note(name, 'skipped');
+        return void this.running.delete(name);
+      case 'group':
+        verdicts.note(name, 'passed');
         return void this.running.delete(name);
       case 'pause':
-      case 'group':
         return void this.running.delete(name);
     }
   }
 
-  private failTest(name: string, { id }: GuestTask): never {
-    const log = this.logs.get(id);
+  private failTest(name: string): void {
+    if (this.verdicts.hasFailed(name)) return;
+    const log = this.logs.get(this.guest.running);
     const message = log?.test === name ? `${name} failed: ${log.text}` : `${name} failed`;
-    throw this.stop(this.fault(TESTS_PASS, message, this.instance.guest.frames()));
+    this.verdicts.noteFailure(name, this.fault(TESTS_PASS, message, this.guest.frames()));
+    if (!this.process.host.cluster.rules.settledGoTests) throw this.stop(undefined);
   }
 
   private noteSkipped(name: string): void {
@@ -125,14 +205,19 @@ export class TestProcess {
   }
 
   private end({ status, panic, stderr }: WasmEnding): void {
-    const name = this.panicking ?? [...this.running.keys()].at(-1);
+    if (this.settling !== undefined)
+      return this.exitEarly(
+        panic === undefined ? 'a goroutine ended the process' : `a goroutine panicked: ${panic.message}`,
+      );
+    const name = this.currentTest;
     if (panic?.isOutOfMemory === false) {
       const subject = this.panicking ?? (name === undefined ? 'the test binary' : `a goroutine, during ${name},`);
       const message = `${subject} panicked: ${panic.message.replace(/ \[recovered.*\]$/, '')}`;
       return void this.stop(this.fault(TESTS_PASS, message, panic.frames));
     }
     if (status === undefined || panic !== undefined) return;
-    const [badArgument] = (this.hasBegun || status === 0 ? null : BAD_ARGUMENT.exec(stderr)) ?? [];
+    if (this.verdicts.firstFailure !== undefined && name === undefined) return void this.stop(undefined);
+    const [badArgument] = (this.firstId !== undefined || status === 0 ? null : BAD_ARGUMENT.exec(stderr)) ?? [];
     if (badArgument !== undefined)
       this.process.abort(new UsageError('programs', `${this.process.title}: ${badArgument}`));
     else if (status === 0 && name === undefined) this.isFinished = true;
@@ -140,17 +225,23 @@ export class TestProcess {
       const when = name === undefined ? 'outside any test' : `during ${name}`;
       const lastLine = stderr.trimEnd().split('\n').at(-1);
       const message = `the test binary exited with status ${status} ${when}${lastLine ? `, after printing: ${lastLine}` : ''}`;
-      this.stop(this.fault(TESTS_PASS, message, this.instance.guest.frames()));
+      this.stop(this.fault(TESTS_PASS, message, this.guest.frames()));
     }
   }
 
-  private fault(property: string, message: string, frames: readonly StackFrame[] = []): ProtocolFault {
+  private fault(
+    property: string,
+    message: string,
+    frames: readonly StackFrame[] = [],
+    details: readonly string[] = [],
+  ): ProtocolFault {
     const line = shorten(message.trim().replaceAll(/\s+/g, ' '), MESSAGE_CHARS_MAX);
-    return new ProtocolFault(property, line, { frames: frames.slice(0, FRAMES_MAX) });
+    return new ProtocolFault(property, line, { frames: frames.slice(0, FRAMES_MAX), details });
   }
 
   /** Returns the error, which unwinds the program if an import throws it. */
-  private stop(error: ProtocolFault): ProtocolFault {
+  private stop(ending: ProtocolFault | undefined): ProtocolFault {
+    const error = this.violation(ending)!;
     this.process.end ??= { kind: 'exception', error };
     return (this.failure ??= error);
   }
@@ -176,13 +267,15 @@ export const TESTS_INVARIANT: Invariant<object, TestProcess[]> = {
   },
   atEnd(processes) {
     for (const one of processes) {
-      if (one.failure !== undefined) throw one.failure;
-      if (one.isOverdue) throw one.overdue('by the end of the run');
+      const violation = one.conclude();
+      if (violation !== undefined) throw violation;
     }
     return null;
   },
   vacuous(processes) {
     if (processes.length === 0) return 'no node ran the tests';
+    const failure = processes.find(({ verdicts }) => verdicts.firstFailure !== undefined)?.verdicts.firstFailure;
+    if (failure !== undefined) return `the run was cut short after ${failure.message}`;
     for (const { host, title } of processes.map(({ process }) => process)) {
       const finished = processes.find((one) => one.process.host === host && one.isFinished);
       if (finished === undefined) return `${host.name} did not finish its tests after a fault`;

@@ -4,6 +4,7 @@ import { applyEdit } from '../overlay.js';
 
 /** A test's status, as the package testing reports it. A `group` has passed, but its subtests have done the work. */
 export type TestEvent =
+  | 'planned'
   | 'start'
   | 'pause'
   | 'log'
@@ -89,6 +90,85 @@ export const TESTING_RECIPE = [HOOKS, ...EDITS.flat()].map(String);
 export function addTestingHooks(source: string, overlay: Map<string, string>): boolean {
   overlay.set(join(source, 'testing', 'splitbrain.go'), HOOKS);
   return EDITS.every((edit) => applyEdit(edit, source, overlay));
+}
+
+/** The results of the import `test_settle`. */
+export const SETTLING_ACTIONS = { exit: 0, pause: 1, collect: 2 } as const;
+
+/** Also added to package testing, in a module that has the edits of `host-overlay.ts`. */
+const SETTLING_HOOKS = `package testing
+
+import (
+	"os"
+	"sync"
+	"time"
+	_ "unsafe"
+)
+
+//go:wasmimport splitbrain test_settle
+func testSettle(hasTimers uint32) uint32
+
+//go:wasmimport splitbrain test_lock
+func testLock(event, address uint32)
+
+//go:linkname hasTimers runtime.splitbrainHasTimers
+func hasTimers() bool
+
+//go:linkname findLeaks runtime.splitbrainFindLeaks
+func findLeaks()
+
+func init() { sync.SplitbrainOnLock = func(event, address uint32) { testLock(event, address) } }
+
+func (m *M) notifyPlan() {
+	matcher := newMatcher(m.deps.MatchString, *match, "-test.run", *skip)
+	notify := func(name string) {
+		if _, matches, _ := matcher.fullName(nil, name); matches {
+			notifyHost("planned", name, "")
+		}
+	}
+	for _, test := range m.tests {
+		notify(test.Name)
+	}
+	for _, example := range m.examples {
+		notify(example.Name)
+	}
+}
+
+// Goroutines settle at the exit, because TestMain may still stop some of them after the tests.
+func settleAtExit() { os.SplitbrainBeforeExit = settle }
+
+func settle(status int) {
+	os.SplitbrainBeforeExit = nil
+	for pause := time.Millisecond; status == 0; {
+		var timers uint32
+		if hasTimers() {
+			timers = 1
+		}
+		switch testSettle(timers) {
+		case ${SETTLING_ACTIONS.exit}:
+			return
+		case ${SETTLING_ACTIONS.collect}:
+			findLeaks()
+		case ${SETTLING_ACTIONS.pause}:
+			time.Sleep(pause)
+			pause = min(2*pause, time.Minute)
+		}
+	}
+}
+`;
+
+const SETTLING_EDIT = editOf(
+  'testing/testing',
+  /deadline := m\.startAlarm\(\)$/m,
+  '$&; m.notifyPlan(); defer settleAtExit()',
+);
+
+export const SETTLING_RECIPE = [SETTLING_HOOKS, ...SETTLING_EDIT].map(String);
+
+/** Like `addTestingHooks`, for the rule `settledGoTests`. */
+export function addSettlingHooks(source: string, overlay: Map<string, string>): boolean {
+  overlay.set(join(source, 'testing', 'splitbrain_settling.go'), SETTLING_HOOKS);
+  return applyEdit(SETTLING_EDIT, source, overlay);
 }
 
 function method(type: string, name: string): string {

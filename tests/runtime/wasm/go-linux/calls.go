@@ -31,6 +31,9 @@ func calls() {
 	files()
 	sockets()
 	process()
+	queries()
+	pipes()
+	modes()
 }
 
 func wholeLocks() {

@@ -62,6 +62,9 @@ func main() {
 		"durability": durability,
 		"full-disk":  fullDisk,
 		"huge-file":  hugeFile,
+		"option": func() {
+			syscall.SetsockoptInt(must(syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)), syscall.SOL_SOCKET, syscall.SO_MARK, 1)
+		},
 		"epoll": func() {
 			syscall.EpollCreate1(0) // is refused
 		},

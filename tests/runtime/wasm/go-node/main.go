@@ -133,7 +133,42 @@ var probes = map[string]func() any{
 			work.done++
 			work.Unlock()
 		}
-		return []any{time.Since(start).Milliseconds(), work.seen > 0}
+		return []any{time.Since(start).Round(time.Millisecond).Milliseconds(), work.seen > 0}
+	},
+	// The loop's only progress is a float64. The result is its duration in milliseconds.
+	"float-loop": func() any {
+		start := time.Now()
+		for x := 0.0; x < 35_000; x++ {
+			mu.Lock()
+			mu.Unlock()
+		}
+		return time.Since(start).Round(time.Millisecond).Milliseconds()
+	},
+	// The loop reads the clock as a spinner does, but also counts. The result is how often a reading was not later.
+	"readings": func() any {
+		repeats, last := 0, time.Now()
+		for i := 0; i < 35_000; i++ {
+			now := time.Now()
+			if !now.After(last) {
+				repeats++
+			}
+			last = now
+		}
+		return repeats
+	},
+	"stopwatch": func() any {
+		start := time.Now()
+		for time.Since(start) < time.Second {
+		}
+		for time.Since(start).Seconds() < 2 {
+		}
+		return "done"
+	},
+	"fast-ticker": func() any {
+		ticker := time.NewTicker(time.Nanosecond)
+		defer ticker.Stop()
+		time.Sleep(time.Millisecond)
+		return "done"
 	},
 	"signal": func() any { signal.Notify(make(chan os.Signal, 1), os.Interrupt); return "listening" },
 	"log":    func() any { fmt.Fprintln(os.Stderr, "grüße from", os.Getenv("HOSTNAME")); return nil },

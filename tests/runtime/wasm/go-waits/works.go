@@ -7,6 +7,7 @@ import (
 
 var (
 	never, unread, jobs = make(chan bool), make(chan bool), make(chan bool)
+	workers             = make(chan chan bool, 10)
 	mu                  sync.Mutex
 	rw                  sync.RWMutex
 )
@@ -67,6 +68,17 @@ var works = map[string]func(int64){
 			for range time.Tick(5 * time.Minute) { // tickers
 			}
 		}()
+	},
+	// Four workers, of which each early request replaces the oldest.
+	"replaced": func(n int64) {
+		if n > 28 {
+			return
+		}
+		stop := make(chan bool)
+		go func() { <-stop }()
+		if workers <- stop; len(workers) > 4 {
+			close(<-workers)
+		}
 	},
 	"idle": func(n int64) {
 		if n%5 == 0 && n <= 30 {

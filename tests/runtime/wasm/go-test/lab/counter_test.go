@@ -27,6 +27,21 @@ func TestLongLoop(t *testing.T) {
 	}
 }
 
+// Delays of up to 2 ms at every eighth point would add up to more than a second.
+func TestDeadline(t *testing.T) {
+	var c Counter
+	start := time.Now()
+	for i := 0; i < 5000; i++ {
+		time.Sleep(time.Nanosecond)
+		for j := 0; j < 8; j++ {
+			c.Add()
+		}
+	}
+	if elapsed := time.Since(start); elapsed > 900*time.Millisecond {
+		t.Fatal(elapsed)
+	}
+}
+
 func TestParallel(t *testing.T) {
 	meeting := make(chan bool)
 	t.Run("sends", func(t *testing.T) { t.Parallel(); meeting <- true })

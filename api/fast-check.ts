@@ -236,6 +236,7 @@ function actions(
     case 'crash':
     case 'pause':
     case 'shutdown':
+    case 'fsync':
       return fc.record({ do: fc.constant(family), target });
     case 'failover':
       return fc.constant({ do: family, target: 'primary' });

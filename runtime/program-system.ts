@@ -138,7 +138,8 @@ export class ProgramSystem implements OperatingSystem {
     process.local(portsOf).requests = table.requests;
     this.nodeStep(node, () => void load(process, program));
     const { end, host } = process;
-    if (end === null || end.kind === 'killed' || isCleanExit(end) || host.machine.isDiskFull()) return;
+    if (end === null || end.kind === 'killed' || isCleanExit(end)) return;
+    if (host.machine.isDiskFull() || host.trouble.hasFailedSync) return;
     // With `onFailure: restart`, a program that can never start would otherwise satisfy every invariant.
     const count = (this.failedStarts.get(host) ?? 0) + 1;
     this.failedStarts.set(host, count);
@@ -259,6 +260,10 @@ export class ProgramSystem implements OperatingSystem {
     return this.hostOf(node).device(FileSystem).damage(how, file);
   }
 
+  failNextSync(node: Machine, file: string): () => void {
+    return this.hostOf(node).device(FileSystem).failNextSync(file);
+  }
+
   /** Nodes that run the same program may have a leader. It takes three of them to tell it from a follower. */
   private shareInference(machine: Machine, table: ProgramTable): void {
     const program = table.programOf(machine.name);
@@ -303,7 +308,8 @@ export class ProgramSystem implements OperatingSystem {
     if (end === null || end.kind === 'killed') return;
     const { isRequested } = process.local(termination);
     if (isRequested && end.kind === 'exit' && end.code === SIGTERM_STATUS) return node.halt(TERMINATED);
-    const { restartDelay } = this.tables[index]!;
+    // A program cannot repair a failed sync while it runs, so its exit then counts as a crash.
+    const restartDelay = this.tables[index]![process.host.trouble.hasFailedSync ? 'crashDelay' : 'restartDelay'];
     if (end.kind === 'refusal' || (restartDelay === null && !isCleanExit(end))) throw failure(process, end);
     // After a shutdown, the fault starts the node again.
     if (restartDelay !== null && !isRequested) process.host.machine.restartAfter(restartDelay);

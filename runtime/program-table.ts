@@ -105,6 +105,8 @@ export class ProgramTable {
   readonly requests: readonly string[];
   /** The time until a failed process is restarted, or null if a failure is a violation. */
   readonly restartDelay: Micros | null;
+  /** The time until a process is restarted if its failure counts as a crash, whatever `onFailure` says. */
+  readonly crashDelay: Micros;
   /** The formats of the decoders, by port. */
   private readonly decoders: ReadonlyMap<number, WireFormat>;
   readonly addresses: AddressMap;
@@ -134,7 +136,8 @@ export class ProgramTable {
     this.requests = definition.requests ?? [];
     const decoders = Object.entries(definition.decoders ?? {});
     this.decoders = new Map(decoders.map(([port, decoder]) => [Number(port), decoderFormat(port, decoder)]));
-    this.restartDelay = onFailure === 'restart' ? Math.ceil(restartDelayMs * US_PER_MS) : null;
+    this.crashDelay = Math.ceil(restartDelayMs * US_PER_MS);
+    this.restartDelay = onFailure === 'restart' ? this.crashDelay : null;
   }
 
   get all(): StartableProgram[] {

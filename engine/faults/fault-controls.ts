@@ -33,6 +33,8 @@ export interface FaultControls {
   readonly releaseHeld: () => void;
   /** Returns false if the node is no database server that replicates. */
   readonly changeRole: (node: Endpoint, change: RoleChange, event: EventId) => boolean;
+  /** Makes a program's next sync of a file fail, if the file's name matches a pattern. */
+  readonly failNextSync: (node: Endpoint, file: string) => EndFault;
   /** Replaces a member by the first of the spares that is on standby. */
   readonly replaceMember: (member: Endpoint, spares: readonly Endpoint[], event: EventId) => void;
   /** Records that a node has lost durable data, so that a `survivable` plan counts it as failed. */

@@ -120,6 +120,7 @@ export class FaultDriver {
       },
       releaseHeld: () => sender.releaseHeld(),
       changeRole: (node, change, event) => kernel.os?.changeRole(node, change, event) === true,
+      failNextSync: (node, file) => kernel.os?.failNextSync(node, file) ?? null,
       replaceMember: (member, spares, event) => this.operator.replace(member, spares, event),
       noteDataLoss: (node) => this.survival.lost(node),
     };

@@ -12,6 +12,7 @@ export const FAULT_FAMILIES = [
   'shutdown',
   'failover',
   'byzantine',
+  'fsync',
 ] as const;
 /** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];

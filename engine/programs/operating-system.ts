@@ -210,4 +210,6 @@ export interface OperatingSystem {
   changeRole?(node: Machine, change: RoleChange): boolean;
   /** Damages a file, or the one that `file` names. Returns the damaged location, or null if there is no such file. */
   damage?(node: Machine, how: DiskDamage, file: string | undefined): string | null;
+  /** Makes the next sync of a file whose name matches a pattern fail. Returns a function that cancels that. */
+  failNextSync?(node: Machine, file: string): () => void;
 }

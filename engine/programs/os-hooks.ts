@@ -16,6 +16,8 @@ export interface OsHooks {
   wiped(node: Endpoint): void;
   changeRole(node: Endpoint, change: RoleChange, event: EventId): boolean;
   damage(node: Endpoint, how: DiskDamage, file: string | undefined): string | null;
+  /** Returns a function that cancels the failure, or null if the node has no files. */
+  failNextSync(node: Endpoint, file: string): (() => void) | null;
   /** True if a message is the packet of a program, rather than a request, a reply or the message of a protocol. */
   carries(body: Plain, from: Endpoint): boolean;
   /** The body of the message whose sending or delivery is being recorded. A trigger takes its connection from it. */

@@ -151,6 +151,16 @@ export class ProgramBridge implements OsHooks, MachineContext {
     return this.system.damage?.(this.machineAt(node), how, file) ?? null;
   }
 
+  failNextSync(node: Endpoint, file: string): (() => void) | null {
+    const cancel = this.runsOn(node) ? this.system.failNextSync?.(this.machineAt(node), file) : undefined;
+    if (cancel === undefined)
+      this.kernel.reportedNotChecked.set(
+        'failed syncs of handlers',
+        'the fault fsync affects only the files of programs',
+      );
+    return cancel ?? null;
+  }
+
   dropped(body: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void {
     if (!this.carries(body, from)) return;
     this.causedBy(event, () =>

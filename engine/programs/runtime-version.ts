@@ -84,6 +84,14 @@ const INTRODUCED_IN = {
   exactClockReadings: 6,
   /** Under `go test`, goroutines settle after the tests, and every test gets its own verdict. */
   settledGoTests: 6,
+  /** An asynchronous file call takes effect at any moment up to its callback. Otherwise, both happen in one step. */
+  threadPoolGaps: 6,
+  /** A disk lists directories in an order of its own, for the calls that do not sort. Otherwise, all are sorted. */
+  unsortedListings: 6,
+  /** A write to a full disk may store a prefix. Otherwise, it stores nothing. */
+  shortWrites: 6,
+  /** Packets on loopback may be delayed. Otherwise, they arrive after 50 µs, in the order in which they were sent. */
+  loopbackDelays: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -61,6 +61,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     [ifAllowed(frame, 'membership', 1), () => singleFault(targeted({ do: 'restart', target }), duration)],
     ofKind('shutdown', 3),
     ofKind('failover', 3),
+    ofKind('fsync', 3),
     ...(scenario.swarm?.kinds ?? []).map((name) => ofKind(name, 3)),
   ])();
 }

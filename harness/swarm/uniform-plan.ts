@@ -69,6 +69,7 @@ class Planner {
     switch (family) {
       case 'crash':
       case 'shutdown':
+      case 'fsync':
         return targeted({ do: family, target, ...times });
       case 'failover':
         return targeted({ do: family, target: 'primary', ...times });

@@ -36,8 +36,7 @@ export abstract class Process {
     isThread = false,
   ) {
     this.startedAt = isThread ? owner!.startedAt : host.machine.monotonic();
-    this.loopback =
-      owner?.loopback ?? new Loopback((delay, action) => this.after(delay, action, 'a loopback transfer'));
+    this.loopback = owner?.loopback ?? new Loopback(host, (delay, action, call) => this.after(delay, action, call));
   }
 
   /**

@@ -1,9 +1,16 @@
-import type { Cluster } from '../../engine/programs/operating-system.js';
+import type { Cluster, Machine } from '../../engine/programs/operating-system.js';
 import type { ChildCrash, FailedAssertion, Wait } from '../../engine/programs/wait.js';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
 
 const ASSERTIONS_MAX = 1000;
 const EFFECT_INTERVAL_MIN: Micros = 10 * US_PER_MS;
+
+interface TroubledHost {
+  readonly name: string;
+  readonly machine: Machine;
+  readonly cluster: Cluster;
+  readonly starts: number;
+}
 
 /** Keeps the parts of `ProgramTrouble` that must outlive the processes of a host. */
 export class TroubleLog {
@@ -13,8 +20,22 @@ export class TroubleLog {
   readonly faultEffects: Micros[] = [];
   /** The functions that list work which a process has left unfinished at its exit. */
   readonly waitSources: (() => readonly Wait[])[] = [];
+  /** The host's number of starts when a sync last failed. */
+  private failedSyncStart: number | undefined;
 
-  constructor(private readonly host: { readonly name: string; readonly cluster: Cluster }) {}
+  constructor(private readonly host: TroubledHost) {}
+
+  /** True if a sync has failed since the node last started. To exit is then the right thing for a program to do. */
+  get hasFailedSync(): boolean {
+    return this.failedSyncStart === this.host.starts;
+  }
+
+  /** Records that a program has received `EIO` from a sync. */
+  noteFailedSync(file: string): void {
+    this.failedSyncStart = this.host.starts;
+    this.noteFaultEffect();
+    this.host.machine.mark('fsync-failed', { file });
+  }
 
   noteAssertion(assertion: Omit<FailedAssertion, 'node' | 'time'>): void {
     const { name, cluster } = this.host;
@@ -23,6 +44,7 @@ export class TroubleLog {
   }
 
   noteChildCrash(message: string, stack: ChildCrash['stack'] = [], subject = 'a child process'): void {
+    if (this.hasFailedSync) return;
     this.childCrash ??= { node: this.host.name, subject, message, stack, time: this.host.cluster.now() };
   }
 

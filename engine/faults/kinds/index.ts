@@ -14,6 +14,7 @@ import { link } from './link.js';
 import { clock } from './clock.js';
 import { disk } from './disk.js';
 import { failover } from './failover.js';
+import { fsync } from './fsync.js';
 import { promote } from './promote.js';
 import { rejoin } from './rejoin.js';
 import { replace } from './replace.js';
@@ -38,6 +39,7 @@ export const FAULT_KINDS = {
   clock,
   disk,
   failover,
+  fsync,
   promote,
   rejoin,
   replace,

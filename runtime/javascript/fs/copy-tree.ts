@@ -50,7 +50,7 @@ export function* cp(files: Descriptors, src: unknown, dest: unknown, given: unkn
 
 function* copy(files: Descriptors, from: string, to: string, options: CopyOptions): Task {
   const { paths } = files;
-  yield 'other';
+  yield options.filter === undefined ? 'other' : 'filter';
   let isWanted = options.filter === undefined || options.filter(from, to);
   if (types.isPromise(isWanted)) yield isWanted.then((answer) => (isWanted = answer));
   if (!isWanted) return;
@@ -66,7 +66,7 @@ function* copy(files: Descriptors, from: string, to: string, options: CopyOption
   if (source instanceof Directory) {
     if (!options.recursive) throw problem('EISDIR', `${from} is a directory (not copied)`, from);
     if (target === undefined) yield* mkdir(files, to);
-    for (const [name] of systemCall('opendir', () => paths.readdir(from), from))
+    for (const [name] of systemCall('opendir', () => paths.listUnsorted(paths.openDirectory(from), from), from))
       yield* copy(files, posix.join(from, name), posix.join(to, name), options);
     if (target === undefined) yield* chmod(files, to, source.permissions);
   } else if (target === undefined || options.force) {

@@ -2,9 +2,11 @@ import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { outputOf } from '../globals/standard-streams.js';
 import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { FileSystem } from '../../system/fs/file-system.js';
 import { CharacterDevice, Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { PathCalls } from './path-calls.js';
-import { PAGE_BYTES, RegularFile, type ByteRange } from '../../system/fs/regular-file.js';
+import { drawLengthBeforeKill, drawLengthOnFullDisk } from '../../system/fs/partial-writes.js';
+import { RegularFile, type ByteRange } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
 import { stdioOf } from '../children/stdio.js';
@@ -24,6 +26,15 @@ export interface OpenFile {
   readonly path?: string;
   readonly flags: number;
   position: number;
+  /** The number of the file's failed syncs that this open file need not report. */
+  reportedSyncFailures?: number;
+}
+
+/** A sync that has begun. It does not cover later changes. */
+export interface Fsync {
+  /** True if `end` will throw `EIO`. */
+  readonly fails: boolean;
+  readonly end: () => void;
 }
 
 /** The threads of a process share this table. */
@@ -57,7 +68,8 @@ export class Descriptors {
     if (inode instanceof RegularFile && flags & FS_CONSTANTS.O_TRUNC && !isNew) this.resize(inode, 0);
     else if (inode instanceof RegularFile && flags & ACCESS_MODE && inode.usage === null && inode.size > 0)
       this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
-    this.table[fd] = { inode, path, flags, position: 0 };
+    const reportedSyncFailures = inode instanceof RegularFile ? inode.reportedSyncFailures : 0;
+    this.table[fd] = { inode, path, flags, position: 0, reportedSyncFailures };
     return fd;
   }
 
@@ -131,27 +143,33 @@ export class Descriptors {
     return bytes;
   }
 
+  /** Writes all of the bytes, or none of them if the disk is full. */
   write(fd: number, bytes: Uint8Array, position: number | null): void {
     this.writeTo(this.get(fd), bytes, position);
   }
 
+  /** The system call `write`, which may store only a prefix if the disk is full. Returns the number of bytes. */
+  writeSome(fd: number, bytes: Uint8Array, position: number | null): number {
+    return this.writeTo(this.get(fd), bytes, position, this.process.host.cluster.rules.shortWrites);
+  }
+
   /** The file may be one that the process has inherited from its parent. */
-  writeTo(open: OpenFile, bytes: Uint8Array, position: number | null): void {
+  writeTo(open: OpenFile, bytes: Uint8Array, position: number | null, mayBeShort = false): number {
     const { process } = this;
     const { inode, flags } = open;
     if ((flags & ACCESS_MODE) === O_RDONLY) throw new Errno('EBADF');
-    if (bytes.length === 0 || process.end !== null) return;
+    if (bytes.length === 0 || process.end !== null) return bytes.length;
     if (inode instanceof CharacterDevice && (inode.name === 'stdout' || inode.name === 'stderr'))
       outputOf(process.main.end === null ? process.main : process, inode.name === 'stdout' ? 1 : 2).write(bytes);
-    if (!(inode instanceof RegularFile)) return;
+    if (!(inode instanceof RegularFile)) return bytes.length;
     trackAccess(process, inode, flags & FS_CONSTANTS.O_APPEND ? 'append' : 'write');
     // On Linux, a file in append mode ignores the position.
     const start = flags & FS_CONSTANTS.O_APPEND ? inode.size : (position ?? open.position);
-    this.requireSpace(inode, start + bytes.length);
-    const length = this.beginCall('write', inode) ? bytes.length : this.lengthBeforeKill(start, bytes.length);
-    if (length === 0) return;
-    this.writeCache(inode, start, bytes.subarray(0, length));
+    const fitting = this.lengthThatFits(inode, start, bytes.length, mayBeShort);
+    const length = this.beginCall('write', inode) ? fitting : this.lengthBeforeKill(start, fitting);
+    if (length > 0) this.writeCache(inode, start, bytes.subarray(0, length));
     if (position === null) open.position = start + length;
+    return fitting;
   }
 
   /** Changes a file in the page cache, as a system call or a store to a mapping does. */
@@ -162,7 +180,7 @@ export class Descriptors {
 
   /** Reserves space for the start of a file, without changing its size. */
   allocate(file: RegularFile, end: number): void {
-    this.requireSpace(file, end);
+    if (this.lacksSpace(file, end)) throw new Errno('ENOSPC');
     file.allocatedBytes = Math.max(file.allocatedBytes, end);
   }
 
@@ -172,9 +190,35 @@ export class Descriptors {
     this.resize(inode, size);
   }
 
-  /** Begins a sync, and returns the function that ends it. Changes between the two are not covered. */
-  beginSync(fd: number, range?: ByteRange): () => void {
-    const { inode } = this.get(fd);
+  /** Begins the system call `fsync`, which the fault of that name can make fail. */
+  beginFsync(fd: number, range?: ByteRange): Fsync {
+    const open = this.get(fd);
+    const { inode } = open;
+    const { host } = this.process;
+    if (!(inode instanceof RegularFile)) return { fails: false, end: this.beginCommit(inode) };
+    if (this.process.end === null) host.device(FileSystem).beginWriteback(inode);
+    // Linux reports a failure once to each open file, even to one whose own writes were not affected.
+    const { syncFailures } = inode;
+    if ((open.reportedSyncFailures ?? 0) === syncFailures) return { fails: false, end: this.beginCommit(inode, range) };
+    const end = (): void => {
+      if (!this.beginCall('fsync', inode)) return;
+      open.reportedSyncFailures = inode.reportedSyncFailures = syncFailures;
+      host.trouble.noteFailedSync(inode.entry?.name ?? 'an unnamed file');
+      throw new Errno('EIO');
+    };
+    return { fails: true, end };
+  }
+
+  /** Begins a sync of `splitbrain.storage`, which never fails, and returns the function that ends it. */
+  beginSync(fd: number): () => void {
+    const { host } = this.process;
+    if (host.device(FileSystem).isSyncFaultPending)
+      host.machine.reportNotChecked('failed syncs in splitbrain.storage', 'the fault fsync does not affect it');
+    return this.beginCommit(this.get(fd).inode);
+  }
+
+  /** Returns the function that makes the changes up to now durable. */
+  private beginCommit(inode: Inode, range?: ByteRange): () => void {
     if (!(inode instanceof RegularFile || inode instanceof Directory)) return () => {};
     const log = inode instanceof RegularFile ? inode.unsynced : this.paths.tree.journal;
     const mark = inode instanceof RegularFile ? log.mark : inode.journalMark;
@@ -198,23 +242,23 @@ export class Descriptors {
     return fd;
   }
 
-  private requireSpace({ storedBytes, allocatedBytes }: RegularFile, end: number): void {
-    if (end > Math.max(storedBytes, allocatedBytes) && this.process.host.machine.isDiskFull())
-      throw new Errno('ENOSPC');
+  private lacksSpace({ storedBytes, allocatedBytes }: RegularFile, end: number): boolean {
+    return end > Math.max(storedBytes, allocatedBytes) && this.process.host.machine.isDiskFull();
   }
 
-  /**
-   * Draws the number of bytes that a write has stored when its process is killed. Linux copies one page at a time, and
-   * checks for SIGKILL between pages. The default choice is 0.
-   */
+  private lengthThatFits(file: RegularFile, start: number, length: number, mayBeShort: boolean): number {
+    if (!this.lacksSpace(file, start + length)) return length;
+    const written = mayBeShort ? drawLengthOnFullDisk(this.process.host.machine, start, length) : 0;
+    if (written === 0) throw new Errno('ENOSPC');
+    const name = file.entry?.name ?? 'an unnamed file';
+    this.process.host.machine.print(`full disk: the write to ${name} stops after ${written} of ${length} bytes\n`);
+    return written;
+  }
+
+  /** Returns the number of bytes that a write has stored when its process is killed. */
   private lengthBeforeKill(start: number, length: number): number {
-    const { machine } = this.process.host;
-    const firstPage = PAGE_BYTES - (start % PAGE_BYTES);
-    const boundaries = Math.ceil((length - firstPage) / PAGE_BYTES);
-    const position = boundaries > 0 ? 2 * machine.draw('fs.partial-write') - 1 : -1;
-    if (position < 0) return 0;
-    const written = firstPage + Math.floor(position * boundaries) * PAGE_BYTES;
-    machine.print(`the write stops after ${written} of ${length} bytes\n`);
+    const written = drawLengthBeforeKill(this.process.host.machine, start, length);
+    if (written > 0) this.process.host.machine.print(`the write stops after ${written} of ${length} bytes\n`);
     return written;
   }
 

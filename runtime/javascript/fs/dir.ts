@@ -2,18 +2,29 @@ import { nextTick } from 'node:process';
 import { nodeError, requireFunction } from '../globals/node-error.js';
 import type { Dirent } from './stats.js';
 
-/** The result of `opendir`. It returns the entries that the directory had when it was opened. */
+/** An open directory. */
+export interface DirHandle {
+  readonly list: () => readonly Dirent[];
+  /** Runs a system call on the thread pool. Without it, every call completes in a microtask. */
+  readonly submit?: <T>(call: () => T) => Promise<T>;
+}
+
+/** The result of `opendir`. It returns the entries that the directory had at the first read. */
 export class Dir {
-  #remaining: Dirent[] | null;
+  readonly #handle: DirHandle;
+  /** In reverse order. It is null before the first read. */
+  #remaining: Dirent[] | null = null;
+  #isClosed = false;
   #pendingCalls = 0;
+  /** Settles after the latest asynchronous call, because the calls run in their order. */
+  #lastCall: Promise<unknown> = Promise.resolve();
 
   constructor(
     readonly path: string,
-    entries?: readonly Dirent[],
+    handle?: DirHandle,
   ) {
-    if (entries === undefined)
-      throw nodeError(TypeError, 'ERR_MISSING_ARGS', 'The "handle" argument must be specified');
-    this.#remaining = entries.toReversed();
+    if (handle === undefined) throw nodeError(TypeError, 'ERR_MISSING_ARGS', 'The "handle" argument must be specified');
+    this.#handle = handle;
   }
 
   readSync(): Dirent | null {
@@ -27,11 +38,12 @@ export class Dir {
   }
 
   read(callback?: unknown): Promise<Dirent | null> | undefined {
-    return this.#later(() => this.#read(), callback);
+    const isBuffered = (this.#remaining?.length ?? 0) > this.#pendingCalls;
+    return this.#later(() => this.#read(), callback, isBuffered);
   }
 
   close(callback?: unknown): Promise<void> | undefined {
-    return this.#later(() => this.#close(), callback);
+    return this.#later(() => this.#close(), callback, false);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Dirent> {
@@ -43,17 +55,21 @@ export class Dir {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#remaining !== null) await this.close();
+    if (!this.#isClosed) await this.close();
   }
 
   #read(): Dirent | null {
-    if (this.#remaining === null) throw nodeError(Error, 'ERR_DIR_CLOSED', 'Directory handle was closed');
-    return this.#remaining.pop() ?? null;
+    this.#requireOpen();
+    return (this.#remaining ??= this.#handle.list().toReversed()).pop() ?? null;
   }
 
   #close(): void {
-    this.#read();
-    this.#remaining = null;
+    this.#requireOpen();
+    this.#isClosed = true;
+  }
+
+  #requireOpen(): void {
+    if (this.#isClosed) throw nodeError(Error, 'ERR_DIR_CLOSED', 'Directory handle was closed');
   }
 
   #requireIdle(): void {
@@ -61,18 +77,27 @@ export class Dir {
     if (this.#pendingCalls > 0) throw nodeError(Error, 'ERR_DIR_CONCURRENT_OPERATION', message);
   }
 
-  #later<T>(body: () => T, given: unknown): Promise<T> | undefined {
+  #later<T>(body: () => T, given: unknown, isBuffered: boolean): Promise<T> | undefined {
     const callback = given === undefined ? undefined : requireFunction(given);
-    this.#pendingCalls++;
-    const promise = Promise.resolve().then(() => {
-      this.#pendingCalls--;
-      return body();
-    });
+    const promise = this.#enqueue(body, isBuffered);
     if (callback === undefined) return promise;
     promise.then(
       (result) => nextTick(callback, null, result),
       (error) => nextTick(callback, error),
     );
     return undefined;
+  }
+
+  #enqueue<T>(body: () => T, isBuffered: boolean): Promise<T> {
+    const { submit } = this.#handle;
+    this.#pendingCalls++;
+    const call = (): T => {
+      this.#pendingCalls--;
+      return body();
+    };
+    if (submit === undefined) return Promise.resolve().then(call);
+    const promise = this.#lastCall.then(() => (isBuffered ? call() : submit(call)));
+    this.#lastCall = promise.catch(() => {});
+    return promise;
   }
 }

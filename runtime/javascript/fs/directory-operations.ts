@@ -4,9 +4,10 @@ import { encodeName, toBoolean, toInteger, toMode, toOptions, toPath, UINT32_MAX
 import type { Descriptors } from './descriptors.js';
 import { Dir } from './dir.js';
 import { Directory, Symlink } from '../../system/fs/inodes.js';
-import type { PathCalls } from './path-calls.js';
+import type { Entry, PathCalls } from './path-calls.js';
+import { runLater } from './running-task.js';
 import { Dirent } from './stats.js';
-import { Errno, systemCall } from '../../system/fs/system-error.js';
+import { Errno, systemCall, systemCalls } from '../../system/fs/system-error.js';
 import type { Task } from './task.js';
 import { warnOnce } from './warnings.js';
 
@@ -16,11 +17,20 @@ const TEMPORARY_LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0
 const TEMPORARY_LENGTH = 6;
 const PAIR_NAMES = { rename: ['oldPath', 'newPath'], link: ['existingPath', 'newPath'], symlink: ['target', 'path'] };
 
+type RemoveOptions = Options & { readonly maxRetries?: number };
+
 /** Makes one system call on a path. */
 function* call<T>(syscall: string, given: unknown, body: (path: string) => T): Task<T> {
   const path = toPath(given);
   yield 'other';
   return systemCall(syscall, () => body(path), path);
+}
+
+/** Like `call`, for a series of system calls with gaps between them. */
+function* calls<T>(syscall: string, given: unknown, body: (path: string) => Task<T>): Task<T> {
+  const path = toPath(given);
+  yield 'other';
+  return yield* systemCalls(syscall, body(path), path);
 }
 
 function* callOnPair(syscall: keyof typeof PAIR_NAMES, paths: PathCalls, first: unknown, second: unknown): Task {
@@ -29,18 +39,28 @@ function* callOnPair(syscall: keyof typeof PAIR_NAMES, paths: PathCalls, first: 
   systemCall(syscall, () => paths[syscall](from, to), from, to);
 }
 
-function mkdir({ paths }: Descriptors, given: unknown, modeOrOptions?: unknown): Task<string | undefined> {
+function* mkdir(files: Descriptors, given: unknown, modeOrOptions?: unknown): Task<string | undefined> {
   const options: Options = typeof modeOrOptions === 'object' ? (modeOrOptions ?? {}) : { mode: modeOrOptions };
   const { recursive = false } = options;
   const mode = toMode(options.mode ?? 0o777);
-  toBoolean(recursive, 'options.recursive');
-  return call('mkdir', given, (path) => (recursive ? mkdirRecursive(paths, path, mode) : void paths.mkdir(path, mode)));
+  if (toBoolean(recursive, 'options.recursive'))
+    return yield* calls('mkdir', given, (path) => mkdirRecursive(files, path, mode));
+  return yield* call('mkdir', given, (path) => void files.paths.mkdir(path, mode));
 }
 
 /** Returns the first directory that it has created. */
-function mkdirRecursive(paths: PathCalls, path: string, mode: number): string | undefined {
+function* mkdirRecursive(files: Descriptors, path: string, mode: number): Task<string | undefined> {
+  const { paths, process } = files;
   const parent = posix.dirname(path);
-  const first = parent === path || paths.probe(parent, false) ? undefined : mkdirRecursive(paths, parent, mode);
+  let first: string | undefined;
+  // Node starts again if another call has removed the parent in the meantime.
+  while (parent !== path && !paths.probe(parent, false) && process.end === null) {
+    yield 'next job';
+    const created = yield* mkdirRecursive(files, parent, mode);
+    if (created === undefined) break;
+    first ??= created;
+    yield 'next job';
+  }
   if (paths.locate(path, false).inode === undefined) {
     paths.mkdir(path, mode);
     return first ?? path;
@@ -61,69 +81,103 @@ function mkdtemp({ paths, process }: Descriptors, prefix: unknown, given?: unkno
 }
 
 function rmdir({ paths, process }: Descriptors, given: unknown, options?: unknown): Task {
-  const { recursive } = toOptions(options);
+  const { recursive, maxRetries } = toOptions(options) as RemoveOptions;
   if (recursive === true) warnOnce(process, 'rmdir');
-  return call('rmdir', given, (path) =>
-    recursive === true && paths.probe(path, false) instanceof Directory ? removeTree(paths, path) : paths.rmdir(path),
-  );
+  return calls('rmdir', given, function* (path) {
+    if (recursive === true && paths.probe(path, false) instanceof Directory)
+      yield* removeWithRetries(paths, path, maxRetries);
+    else paths.rmdir(path);
+  });
 }
 
 function rm({ paths }: Descriptors, given: unknown, options?: unknown): Task {
-  const { recursive, force } = toOptions(options);
-  return call('lstat', given, (path) => {
+  const { recursive, force, maxRetries } = toOptions(options) as RemoveOptions;
+  return calls('lstat', given, function* (path) {
     try {
       if (paths.find(path, false).inode instanceof Directory && recursive !== true) {
         const message = `Path is a directory: rm returned EISDIR (is a directory) ${path}`;
         throw Object.assign(new Error(message), { code: 'ERR_FS_EISDIR', errno: 21, syscall: 'rm', path });
       }
-      removeTree(paths, path);
+      yield* removeWithRetries(paths, path, maxRetries);
     } catch (error) {
       if (!(force === true && error instanceof Errno && error.code === 'ENOENT')) throw error;
     }
   });
 }
 
-function removeTree(paths: PathCalls, given: string): void {
-  const { inode, path } = paths.find(given, false);
-  if (!(inode instanceof Directory)) return paths.unlink(path);
-  for (const [name] of paths.readdir(path)) removeTree(paths, `${path}/${name}`);
-  paths.rmdir(path);
+/** Node pauses for 100 ms or more before a retry. Ours follows at once, but no other call can come between its calls. */
+function* removeWithRetries(paths: PathCalls, given: string, maxRetries = 0): Task {
+  const { path } = paths.find(given, false);
+  try {
+    yield* removeTree(paths, path);
+  } catch (error) {
+    if (!(maxRetries > 0 && error instanceof Errno && error.code === 'ENOTEMPTY')) throw error;
+    const retry = removeTree(paths, path);
+    while (retry.next().done !== true);
+  }
 }
 
-function readdir({ paths }: Descriptors, given: unknown, givenOptions?: unknown): Task<unknown[]> {
-  const options = toOptions(givenOptions);
-  return call('scandir', given, (path) => {
-    const entries = list(paths, path, options);
-    return entries.map(({ relative, dirent }) =>
-      options.withFileTypes === true ? dirent : encodeName(relative, options),
+/** An entry that another call removes first is no error. One that it adds causes `ENOTEMPTY`. */
+function* removeTree(paths: PathCalls, path: string): Task {
+  try {
+    yield 'next job';
+    if (!(paths.find(path, false).inode instanceof Directory)) return paths.unlink(path);
+    for (const [name] of paths.listForRemoval(path)) yield* removeTree(paths, `${path}/${name}`);
+    yield 'next job';
+    paths.rmdir(path);
+  } catch (error) {
+    if (!(error instanceof Errno && error.code === 'ENOENT')) throw error;
+  }
+}
+
+/** Returns `readdir`. libuv sorts the names of each directory. */
+function directoryReader(isPromiseForm: boolean) {
+  return ({ paths, process }: Descriptors, given: unknown, givenOptions?: unknown): Task<unknown[]> => {
+    const options = toOptions(givenOptions);
+    const isDepthFirst = isPromiseForm && process.host.cluster.rules.unsortedListings;
+    return call('scandir', given, (path) =>
+      list(path, options, (folder) => paths.readdir(folder), isDepthFirst).map(({ relative, dirent }) =>
+        options.withFileTypes === true ? dirent : encodeName(relative, options),
+      ),
     );
+  };
+}
+
+function opendir({ paths, process }: Descriptors, given: unknown, givenOptions?: unknown): Task<Dir> {
+  const options = toOptions(givenOptions);
+  if (options.bufferSize !== undefined) toInteger(options.bufferSize, 'options.bufferSize', 1, UINT32_MAX);
+  return call('opendir', given, (path) => {
+    const directory = paths.openDirectory(path);
+    const entriesOf = (folder: string): readonly Entry[] =>
+      paths.listUnsorted(folder === path ? directory : paths.openDirectory(folder), folder);
+    const dirents = (): Dirent[] => list(path, options, entriesOf).map(({ dirent }) => dirent);
+    if (!process.host.cluster.rules.threadPoolGaps) {
+      const entries = dirents();
+      return new Dir(path, { list: () => entries });
+    }
+    const describe = (): string => `a call on the directory ${posix.basename(path)}`;
+    const submit = <T>(body: () => T): Promise<T> =>
+      new Promise((succeed, fail) => runLater(process, call('readdir', path, body), { describe, succeed, fail }));
+    return new Dir(path, { list: () => systemCall('readdir', dirents, path), submit });
   });
 }
 
-function opendir({ paths }: Descriptors, given: unknown, givenOptions?: unknown): Task<Dir> {
-  const options = toOptions(givenOptions);
-  if (options.bufferSize !== undefined) toInteger(options.bufferSize, 'options.bufferSize', 1, UINT32_MAX);
-  return call(
-    'opendir',
-    given,
-    (path) =>
-      new Dir(
-        path,
-        list(paths, path, options).map(({ dirent }) => dirent),
-      ),
-  );
-}
-
-/** Lists a directory, and with `recursive` its subdirectories too, breadth first. */
-function list(paths: PathCalls, path: string, options: Options): { relative: string; dirent: Dirent }[] {
+/** Lists a directory, and with `recursive` its subdirectories too: breadth first, or the last one first. */
+function list(
+  path: string,
+  options: Options,
+  entriesOf: (path: string) => readonly Entry[],
+  isDepthFirst = false,
+): { relative: string; dirent: Dirent }[] {
   const entries = [];
-  const queue = [''];
-  for (const prefix of queue) {
+  const prefixes = [''];
+  while (prefixes.length > 0) {
+    const prefix = isDepthFirst ? prefixes.pop()! : prefixes.shift()!;
     const parentPath = prefix === '' ? path : posix.join(path, prefix);
-    for (const [name, inode] of paths.readdir(parentPath)) {
+    for (const [name, inode] of entriesOf(parentPath)) {
       const relative = posix.join(prefix, name);
       entries.push({ relative, dirent: new Dirent(encodeName(name, options), parentPath, inode) });
-      if (options.recursive === true && inode instanceof Directory) queue.push(relative);
+      if (options.recursive === true && inode instanceof Directory) prefixes.push(relative);
     }
   }
   return entries;
@@ -156,7 +210,7 @@ export const DIRECTORY_OPERATIONS = {
   mkdtemp,
   rmdir,
   rm,
-  readdir,
+  readdir: directoryReader(false),
   opendir,
   readlink,
   realpath,
@@ -165,3 +219,6 @@ export const DIRECTORY_OPERATIONS = {
   link: ({ paths }: Descriptors, from: unknown, to: unknown) => callOnPair('link', paths, from, to),
   symlink,
 };
+
+/** The operations whose promise form differs from the other forms. */
+export const DIRECTORY_VARIANTS = { promise: { readdir: directoryReader(true) } };

@@ -20,7 +20,7 @@ import {
 import type { ByteRange } from '../../system/fs/regular-file.js';
 import type { Descriptors } from './descriptors.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
-import { Errno, systemCall } from '../../system/fs/system-error.js';
+import { Errno, systemCall, systemCalls } from '../../system/fs/system-error.js';
 import type { Task, Wait } from './task.js';
 import { warnOnce } from './warnings.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
@@ -84,32 +84,34 @@ function* write(files: Descriptors, descriptor: unknown, ...args: unknown[]): Ta
   if (typeof data === 'string' && args[2] === 'hex' && data.length % 2 !== 0)
     throw invalidValue('encoding', `is invalid for data of length ${data.length}`, 'hex');
   const bytes = slice(toBytes(data, 'buffer', args[2]), range.offset, range.length);
-  yield* writeBytes(files, fd, bytes, toPosition(range.position));
-  return [bytes.length, data];
+  return [yield* writeBytes(files, fd, bytes, toPosition(range.position)), data];
 }
 
 function* writev(files: Descriptors, descriptor: unknown, buffers: unknown, position?: unknown): Task<Transfer> {
   const bytes = Buffer.concat(toViews(buffers));
-  yield* writeBytes(files, toDescriptor(descriptor), bytes, toPosition(position));
-  return [bytes.length, buffers];
+  return [yield* writeBytes(files, toDescriptor(descriptor), bytes, toPosition(position)), buffers];
 }
 
 function* fsync(files: Descriptors, descriptor: unknown): Task {
-  yield* syncRange(files, toDescriptor(descriptor));
+  yield* syncRange(files, 'fsync', toDescriptor(descriptor));
+}
+
+function* fdatasync(files: Descriptors, descriptor: unknown): Task {
+  yield* syncRange(files, 'fdatasync', toDescriptor(descriptor));
 }
 
 /** Without a range, syncs the whole file. */
-function* syncRange(files: Descriptors, fd: number, range?: ByteRange): Task {
+function* syncRange(files: Descriptors, syscall: string, fd: number, range?: ByteRange): Task {
   let endSync: () => void;
   try {
-    endSync = systemCall('fsync', () => files.beginSync(fd, range));
+    endSync = systemCall(syscall, () => files.beginFsync(fd, range)).end;
   } catch (error) {
     // Only invalid arguments are reported before the first wait.
     yield waitFor(files, fd);
     throw error;
   }
   yield waitFor(files, fd, 'fsync');
-  endSync();
+  systemCall(syscall, endSync);
 }
 
 function* ftruncate(files: Descriptors, descriptor: unknown, length: unknown = 0): Task {
@@ -125,26 +127,35 @@ function* truncate(files: Descriptors, path: unknown, length: unknown = 0): Task
   yield* withFile(files, path, { flag: 'r+' }, (fd) => ftruncate(files, fd, size));
 }
 
-function* readFile(files: Descriptors, file: unknown, given?: unknown): Task<string | Buffer> {
-  const options = toOptions(given);
-  return yield* withFile(files, file, options, function* (fd) {
-    yield waitFor(files, fd, 'read');
-    const { inode } = systemCall('fstat', () => files.get(fd));
-    if (inode.size > INT32_MAX)
-      throw nodeError(RangeError, 'ERR_FS_FILE_TOO_LARGE', `File size (${inode.size}) is greater than 2 GiB`);
-    const chunks: Buffer[] = [];
-    // Node reads no more than the size that the file had at first.
-    for (let left = inode.size; ; yield 'read') {
-      throwIfAborted(options);
-      const length = files.isDevice(fd) ? Infinity : Math.min(left, CHUNK_BYTES);
-      const chunk = Buffer.from(systemCall('read', () => files.read(fd, length, null)));
-      chunks.push(chunk);
-      left -= chunk.length;
-      if (left <= 0 || chunk.length < length) break;
-    }
-    const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-    return options.encoding && options.encoding !== 'buffer' ? bytes.toString(options.encoding) : bytes;
-  });
+/**
+ * Returns `readFile`. Node first asks for the file's size, and reads no more than that, unless it is 0. If "9" is
+ * replaced by "10" in between, the result is therefore "1".
+ */
+function fileReader(stopsAtShortRead: boolean) {
+  return function* (files: Descriptors, file: unknown, given?: unknown): Task<string | Buffer> {
+    const options = toOptions(given);
+    return yield* withFile(files, file, options, function* (fd) {
+      yield waitFor(files, fd, 'read');
+      const { size } = systemCall('fstat', () => files.get(fd)).inode;
+      if (size > INT32_MAX)
+        throw nodeError(RangeError, 'ERR_FS_FILE_TOO_LARGE', `File size (${size}) is greater than 2 GiB`);
+      const isDevice = files.isDevice(fd);
+      const chunks: Buffer[] = [];
+      yield 'next job';
+      for (let left = size === 0 ? Infinity : size; ;) {
+        throwIfAborted(options);
+        const length = isDevice ? Infinity : Math.min(left, CHUNK_BYTES);
+        const chunk = Buffer.from(systemCall('read', () => files.read(fd, length, null)));
+        chunks.push(chunk);
+        left -= chunk.length;
+        const isShort = chunk.length < length;
+        if (left <= 0 || chunk.length === 0 || isDevice || (isShort && stopsAtShortRead && size > 0)) break;
+        yield isShort ? 'next job' : 'read';
+      }
+      const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+      return options.encoding && options.encoding !== 'buffer' ? bytes.toString(options.encoding) : bytes;
+    });
+  };
 }
 
 /** Returns `writeFile` or `appendFile`. Other calls can come between the chunks, so large records can interleave. */
@@ -154,10 +165,11 @@ function fileWriter(defaultFlag: string, chunkBytes: number) {
     const flush = toBoolean(options.flush ?? false, 'options.flush');
     const bytes = toBytes(data, 'data', options.encoding);
     yield* withFile(files, file, { ...options, flag: options.flag ?? defaultFlag }, function* (fd) {
-      for (let start = 0; start === 0 || start < bytes.length; start += chunkBytes) {
+      let written = 0;
+      do {
         throwIfAborted(options);
-        yield* writeBytes(files, fd, bytes.subarray(start, start + chunkBytes), null);
-      }
+        written += yield* writeBytes(files, fd, bytes.subarray(written, written + chunkBytes), null);
+      } while (written < bytes.length);
       if (flush) yield* fsync(files, fd);
     });
   };
@@ -168,7 +180,7 @@ function* copyFile(files: Descriptors, src: unknown, dest: unknown, mode?: unkno
   const flags = toInteger(mode ?? 0, 'mode', 0, 7);
   const isExclusive = (flags & FS_CONSTANTS.COPYFILE_EXCL) !== 0;
   yield 'other';
-  const copy = (): void => {
+  const copy = function* (): Task {
     const { inode } = files.paths.find(from);
     // ext4 cannot share blocks between files.
     if (flags & FS_CONSTANTS.COPYFILE_FICLONE_FORCE) throw new Errno('ENOTSUP');
@@ -176,13 +188,14 @@ function* copyFile(files: Descriptors, src: unknown, dest: unknown, mode?: unkno
     const fds = [files.open(from, FS_CONSTANTS.O_RDONLY, 0)];
     try {
       fds.push(files.open(to, toFlags(isExclusive ? 'wx' : 'w'), inode.permissions));
+      yield 'same job';
       files.write(fds[1]!, files.read(fds[0]!, Infinity, null), null);
       if (files.process.end === null) files.get(fds[1]!).inode.permissions = inode.permissions;
     } finally {
       for (const fd of fds) files.close(fd);
     }
   };
-  systemCall('copyfile', copy, from, to);
+  yield* systemCalls('copyfile', copy(), from, to);
 }
 
 export const FILE_OPERATIONS = {
@@ -193,10 +206,10 @@ export const FILE_OPERATIONS = {
   write,
   writev,
   fsync,
-  fdatasync: fsync,
+  fdatasync,
   ftruncate,
   truncate,
-  readFile,
+  readFile: fileReader(false),
   writeFile: fileWriter('w', Infinity),
   appendFile: fileWriter('a', Infinity),
   copyFile,
@@ -211,7 +224,11 @@ export const FILE_VARIANTS = {
       return read(files, descriptor, ...args);
     },
   },
-  promise: { writeFile: fileWriter('w', CHUNK_BYTES), appendFile: fileWriter('a', CHUNK_BYTES) },
+  promise: {
+    readFile: fileReader(true),
+    writeFile: fileWriter('w', CHUNK_BYTES),
+    appendFile: fileWriter('a', CHUNK_BYTES),
+  },
 };
 
 function waitFor(files: Descriptors, fd: number, call: Wait = 'other'): Wait {
@@ -233,15 +250,18 @@ function* withFile<T>(files: Descriptors, file: unknown, options: Options, use: 
   }
 }
 
-function* writeBytes(files: Descriptors, fd: number, bytes: Uint8Array, position: number | null): Task {
+/** Returns the number of bytes that were written. libuv reports no error if the disk has taken some of them. */
+function* writeBytes(files: Descriptors, fd: number, bytes: Uint8Array, position: number | null): Task<number> {
   if ((fd === 1 || fd === 2) && files.isDevice(fd)) {
     // Node's thread pool completes the write even if the process exits before the callback.
     systemCall('write', () => files.write(fd, bytes, position));
-    return yield 'device';
+    yield 'device';
+    return bytes.length;
   }
   yield waitFor(files, fd, 'write');
-  systemCall('write', () => files.write(fd, bytes, position));
-  if (files.syncsWrites(fd)) yield* syncRange(files, fd, files.lastWrite(fd, bytes.length));
+  const count = systemCall('write', () => files.writeSome(fd, bytes, position));
+  if (files.syncsWrites(fd)) yield* syncRange(files, 'write', fd, files.lastWrite(fd, count));
+  return count;
 }
 
 function readInto(files: Descriptors, fd: number, views: readonly Uint8Array[], position: number | null): number {

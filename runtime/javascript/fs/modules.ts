@@ -8,6 +8,7 @@ import { Dir } from './dir.js';
 import { FileHandle, isChunked } from './file-handle.js';
 import type { Transfer } from './file-operations.js';
 import { descriptors, OPERATIONS, perform, promised, start, TRANSFERS } from './operations.js';
+import { raceThreadPool } from './running-task.js';
 import { Dirent, Stats } from './stats.js';
 import { fileStreams, type FileStreams } from './streams.js';
 import { watchEvents, watchFunctions } from './watchers.js';
@@ -89,6 +90,7 @@ function throwIfFailed(error: unknown): void {
 
 function existenceChecks(process: SimulatedProcess): object {
   const existsSync = (path: unknown): boolean => {
+    raceThreadPool(process);
     try {
       return process.local(descriptors).paths.probe(toPath(path)) !== undefined;
     } catch {

@@ -3,9 +3,10 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import { ATTRIBUTE_OPERATIONS } from './attribute-operations.js';
 import { cp } from './copy-tree.js';
 import { Descriptors } from './descriptors.js';
-import { DIRECTORY_OPERATIONS } from './directory-operations.js';
+import { DIRECTORY_OPERATIONS, DIRECTORY_VARIANTS } from './directory-operations.js';
 import { FILE_OPERATIONS, FILE_VARIANTS, type Transfer } from './file-operations.js';
-import { noteInstantSync, runLater, runNow, type Task, type Wait } from './task.js';
+import { runLater, runNow } from './running-task.js';
+import type { Task, Wait } from './task.js';
 
 const SHOWN_LENGTH_MAX = 30;
 const LATE_SERIES_CALLS = 100;
@@ -31,7 +32,7 @@ export const OPERATIONS: Readonly<Record<string, FileOperation>> = {
 const FORMS: Readonly<Record<'sync' | 'callback' | 'promise', typeof OPERATIONS>> = {
   sync: { ...OPERATIONS, ...FILE_VARIANTS.sync },
   callback: OPERATIONS,
-  promise: { ...OPERATIONS, ...FILE_VARIANTS.promise },
+  promise: { ...OPERATIONS, ...FILE_VARIANTS.promise, ...DIRECTORY_VARIANTS.promise },
 };
 
 /** Use it as `process.local(descriptors)`. A process that loads `node:fs` but never calls it gets no disk. */
@@ -41,7 +42,7 @@ export function descriptors(process: SimulatedProcess): Descriptors {
 
 /** Runs the synchronous form of an operation. */
 export function perform(process: SimulatedProcess, name: string, args: readonly unknown[]): unknown {
-  const result = runNow(FORMS.sync[name]!(process.local(descriptors), ...args), () => noteInstantSync(process));
+  const result = runNow(process, FORMS.sync[name]!(process.local(descriptors), ...args));
   unwindIfEnded(process);
   return name in TRANSFERS ? (result as Transfer)[0] : result;
 }
@@ -75,7 +76,7 @@ export function start(
   const files = process.local(descriptors);
   const describe = (wait: Wait): string =>
     process.host.cluster.isTraced ? describeCall(files, name, args, wait) : name;
-  runLater(process, FORMS[form][name]!(files, ...args), describe, succeed, fail);
+  runLater(process, FORMS[form][name]!(files, ...args), { describe, succeed, fail });
 }
 
 /** Runs the promise form of an operation. */

@@ -4,6 +4,7 @@ import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { hostImage } from './host-image.js';
 import { SHOW_FILES, withShownFiles } from './shown-files.js';
+import { inDirectoryOrder } from '../../system/fs/directory-order.js';
 import { FileSystem } from '../../system/fs/file-system.js';
 import type { EntryUpdate, FileTree, Location } from '../../system/fs/file-tree.js';
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
@@ -13,6 +14,14 @@ import { trackAccess } from './file-races.js';
 import { imageOf } from './workspace.js';
 import { hidesEnvFiles, withoutEnvFiles } from './private-env.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
+
+const NOTED_NAMES_MAX = 6;
+
+export type Entry = readonly [name: string, inode: Inode];
+
+function notedListings(): Set<Directory> {
+  return new Set();
+}
 
 /** The system calls of one process that work on paths. They fail with an `Errno`, in the same cases as on Linux. */
 export class PathCalls {
@@ -120,11 +129,39 @@ export class PathCalls {
       inode.unsynced.commit(inode.unsynced.mark);
   }
 
-  readdir(path: string): [name: string, inode: Inode][] {
+  openDirectory(path: string): Directory {
     const { inode } = this.find(path);
     if (!(inode instanceof Directory)) throw new Errno('ENOTDIR');
     inode.requireAccess(FS_CONSTANTS.R_OK);
-    return this.tree.list(inode);
+    return inode;
+  }
+
+  /** Returns the entries of a directory, sorted by name. */
+  readdir(path: string): readonly Entry[] {
+    return this.tree.list(this.openDirectory(path));
+  }
+
+  /** Node removes the entries of a directory concurrently, so their order is a choice of its own. */
+  listForRemoval(path: string): readonly Entry[] {
+    const { machine, cluster } = this.process.host;
+    const sorted = this.readdir(path);
+    if (sorted.length < 2 || !cluster.rules.unsortedListings) return sorted;
+    return inDirectoryOrder(sorted, machine.draw('fs.removal-order'));
+  }
+
+  /** Returns the entries as `getdents` does. The output says so the first time that they are not sorted. */
+  listUnsorted(directory: Directory, path: string): readonly Entry[] {
+    const sorted = this.tree.list(directory);
+    const entries = this.process.host.device(FileSystem).inDiskOrder(sorted);
+    const { machine, cluster } = this.process.host;
+    const noted = this.process.local(notedListings);
+    if (cluster.isTraced && !noted.has(directory) && entries.some((entry, i) => entry !== sorted[i])) {
+      noted.add(directory);
+      const names = entries.slice(0, NOTED_NAMES_MAX).map(([name]) => name);
+      const more = entries.length > names.length ? ', …' : '';
+      machine.print(`note: the disk lists ${this.resolve(path)} in the order ${names.join(', ')}${more}\n`);
+    }
+    return entries;
   }
 
   private permissions(mode: number): number {

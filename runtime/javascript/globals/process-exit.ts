@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
+import { drainThreadPool } from '../fs/running-task.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { nodeError } from './node-error.js';
 import { SIGNALS } from '../../system/linux-constants.js';
@@ -32,6 +33,7 @@ export function exitMembers(process: SimulatedProcess, self: ProcessEmitter): ob
     if (capture !== null) return (capture(error), true);
     if (self.emit('uncaughtException', error, origin)) return true;
     announce(process, self, 1);
+    drainThreadPool(process);
     return false;
   };
   return {
@@ -59,6 +61,7 @@ export function requestTermination(process: SimulatedProcess, self: ProcessEmitt
 /** Runs the `exit` listeners, which may change the status, and ends the process. */
 export function endProcess(process: SimulatedProcess, self: ProcessEmitter, code: Status): never {
   if (process.end === null) announce(process, self, code);
+  drainThreadPool(process);
   return terminate(process, Number(self.exitCode ?? 0));
 }
 

@@ -119,7 +119,7 @@ function descriptorCalls(files: Descriptors, heap: Heap): Imports {
       buffer.set(bytes);
       return bytes.length;
     }),
-    fd_write: transfer((fd, buffer) => (files.write(fd, buffer, null), buffer.length)),
+    fd_write: transfer((fd, buffer) => files.writeSome(fd, buffer, null)),
     // SQLite only seeks from the start of a file.
     fd_seek(fd: number, offset: bigint, _: number, result: number) {
       files.get(fd).position = Number(offset);
@@ -127,7 +127,7 @@ function descriptorCalls(files: Descriptors, heap: Heap): Imports {
     },
     fd_sync(fd: number) {
       noteInstantSync(files.process);
-      files.beginSync(fd)();
+      files.beginFsync(fd).end();
     },
     fd_close(fd: number) {
       files.process.main.local(openFiles).delete(fd);

@@ -1,3 +1,4 @@
+import { FileSystem } from '../../system/fs/file-system.js';
 import type { Device, Host } from '../../system/host.js';
 import { EPOCH_MS } from '../../system/process.js';
 import type { Store } from '../../system/store.js';
@@ -183,6 +184,8 @@ export class Database implements Device {
     for (const name of checks?.lockedOut ?? [])
       this.limits.report(`"${name}" after every commit`, 'at some commits, a session had locked a table of its query');
     if (this.host.machine.isDiskFull()) this.limits.report('a full disk under PostgreSQL', 'its commits still succeed');
+    if (this.host.usedDevice(FileSystem)?.isSyncFaultPending === true)
+      this.limits.report('failed syncs under PostgreSQL', 'its commits still succeed');
   }
 
   crashed(scope: CrashScope): void {

@@ -18,8 +18,10 @@ const INTERVAL = 1000 * US_PER_MS;
 
 /** The append-only file on the host's simulated disk. Its messages and its handling of errors follow aof.c in Redis 7.0. */
 export class AppendOnlyFile implements Persistence {
-  writeError: string | null = null;
   private readonly fs: typeof Fs;
+  /** The reasons why the latest write and the latest background sync have failed. */
+  private failedWrite: string | null = null;
+  private failedSync: string | null = null;
   private fd = -1;
   private unwritten = '';
   private isTickPending = false;
@@ -34,6 +36,10 @@ export class AppendOnlyFile implements Persistence {
     this.fs = builtIn(process, 'fs') as typeof Fs;
     process.host.device(FileSystem).lostByDefault.add(APPEND_ONLY_PATH);
     noteLimitAtCrash(process, 'Redis everysec', (scope) => scope === 'process' && this.wouldPostpone);
+  }
+
+  get writeError(): string | null {
+    return this.failedWrite ?? this.failedSync;
   }
 
   load(replay: (record: string[]) => void): void {
@@ -54,7 +60,7 @@ export class AppendOnlyFile implements Persistence {
       this.log(`AOF ${NAME} loaded anyway because aof-load-truncated is enabled`);
     }
     // The previous process may have been killed before its next sync.
-    if (bytes.length > 0) fs.fdatasyncSync(this.fd);
+    if (bytes.length > 0) this.syncNow();
   }
 
   append(record: string): void {
@@ -72,7 +78,7 @@ export class AppendOnlyFile implements Persistence {
 
   sync(): void {
     if (this.unwritten !== '') this.write();
-    this.fs.fdatasyncSync(this.fd);
+    this.syncNow();
     this.wouldPostpone = false;
   }
 
@@ -86,7 +92,7 @@ export class AppendOnlyFile implements Persistence {
     fs.closeSync(this.fd);
     this.open();
     this.unwritten = '';
-    this.writeError = null;
+    this.failedWrite = this.failedSync = null;
   }
 
   exit(message: string): never {
@@ -100,25 +106,60 @@ export class AppendOnlyFile implements Persistence {
   }
 
   private write(): void {
-    try {
-      this.fs.writeSync(this.fd, this.unwritten, null, 'latin1');
-    } catch (error) {
-      const reason = reasonOf(error);
-      if (this.writeError === null) this.log(`Error writing to the AOF file: ${reason}`);
+    const reason = this.tryToWrite();
+    if (reason !== null) {
+      if (this.failedWrite === null) this.log(`Error writing to the AOF file: ${reason}`);
       if (this.policy === 'always')
         this.exit("Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...");
-      this.writeError = reason;
-      return;
+    } else {
+      if (this.failedWrite !== null) this.log('AOF write error looks solved, Redis can write again.');
+      this.unwritten = '';
     }
-    if (this.writeError !== null) this.log('AOF write error looks solved, Redis can write again.');
-    this.unwritten = '';
-    this.writeError = null;
+    this.failedWrite = reason;
+  }
+
+  /** Returns the reason for a failure, after it has removed what a short write has stored. */
+  private tryToWrite(): string | null {
+    const { fs, fd, unwritten } = this;
+    let written = 0;
+    try {
+      while (written < unwritten.length) written += fs.writeSync(fd, unwritten.slice(written), null, 'latin1');
+      return null;
+    } catch (error) {
+      const reason = reasonOf(error);
+      if (written > 0) fs.ftruncateSync(fd, fs.fstatSync(fd).size - written);
+      return reason;
+    }
   }
 
   private syncThen(done: () => void): void {
-    if (this.process.host.cluster.rules.slowRedisSyncs) return this.fs.fdatasync(this.fd, done);
-    this.fs.fdatasyncSync(this.fd);
-    done();
+    if (!this.process.host.cluster.rules.slowRedisSyncs) {
+      this.syncNow();
+      return done();
+    }
+    this.fs.fdatasync(this.fd, (error) => {
+      this.noteSync(error);
+      done();
+    });
+  }
+
+  private syncNow(): void {
+    try {
+      this.fs.fdatasyncSync(this.fd);
+    } catch (error) {
+      return this.noteSync(error);
+    }
+    this.noteSync(null);
+  }
+
+  /** Like Redis, the server trusts the next sync that succeeds, although the pages of a failed one may stay unwritten. */
+  private noteSync(error: unknown): void {
+    const reason = (this.failedSync = error === null ? null : reasonOf(error));
+    if (reason === null) return;
+    if (this.policy === 'always')
+      this.exit(`Can't persist AOF for fsync error when the AOF fsync policy is 'always': ${reason}. Exiting...`);
+    this.log(`Fail to fsync the AOF file: ${reason}`);
+    this.scheduleTick();
   }
 
   private scheduleTick(): void {

@@ -39,7 +39,12 @@ export class DumpFile implements SnapshotStorage {
   save(snapshot: string[]): boolean {
     const fd = this.write(snapshot);
     if (fd === undefined) return false;
-    this.fs.fsyncSync(fd);
+    try {
+      this.fs.fsyncSync(fd);
+    } catch (error) {
+      this.abandon(fd, error);
+      return false;
+    }
     this.install(fd);
     return true;
   }
@@ -47,10 +52,11 @@ export class DumpFile implements SnapshotStorage {
   saveInBackground(snapshot: string[], done: (isSaved: boolean) => void): () => void {
     const fd = this.write(snapshot);
     let isCancelled = false;
-    const finish = (): void => {
+    const finish = (error: Error | null = null): void => {
       if (isCancelled) return void (fd !== undefined && this.fs.closeSync(fd));
-      if (fd !== undefined) this.install(fd);
-      done(fd !== undefined);
+      if (error !== null) this.abandon(fd, error);
+      else if (fd !== undefined) this.install(fd);
+      done(fd !== undefined && error === null);
     };
     if (fd === undefined) this.process.after(1, finish, 'the end of a background save');
     else this.fs.fsync(fd, finish);
@@ -66,10 +72,14 @@ export class DumpFile implements SnapshotStorage {
       fs.writeFileSync(fd, snapshotRecord(snapshot), 'latin1');
       return fd;
     } catch (error) {
-      logUnlessEnded(this.process, `Write error saving DB on disk: ${reasonOf(error)}`);
-      if (fd !== undefined) fs.closeSync(fd);
+      this.abandon(fd, error);
       return undefined;
     }
+  }
+
+  private abandon(fd: number | undefined, error: unknown): void {
+    logUnlessEnded(this.process, `Write error saving DB on disk: ${reasonOf(error)}`);
+    if (fd !== undefined) this.fs.closeSync(fd);
   }
 
   private install(fd: number): void {

@@ -1,14 +1,20 @@
 import { posix } from 'node:path';
+import { matchesFile } from '../../../engine/faults/file-pattern.js';
 import type { CrashScope, DiskDamage } from '../../../engine/programs/operating-system.js';
 import type { Device, Host } from '../host.js';
+import { inDirectoryOrder } from './directory-order.js';
 import { FileTracer } from './file-tracer.js';
 import { FileTree } from './file-tree.js';
-import type { BaseImage } from './inodes.js';
+import type { BaseImage, Inode } from './inodes.js';
 import { loseUnsynced } from './power-failure.js';
-import { SECTOR_BYTES } from './regular-file.js';
+import { SECTOR_BYTES, type RegularFile } from './regular-file.js';
 
 /** The default of `disk.torn`. It is not 0 as for handlers, because no real file system writes atomically. */
 const TORN_PROBABILITY = 0.5;
+/** The probability that a failed sync has written a page nevertheless. */
+const WRITTEN_DESPITE_FAILURE = 0.2;
+/** The probability that the pages which a failed sync has not written are still in the cache when a process restarts. */
+const STILL_CACHED = 0.5;
 
 /** A host's disk. It outlives processes; open files belong to a process and are in `Descriptors`. */
 export class FileSystem implements Device {
@@ -16,6 +22,10 @@ export class FileSystem implements Device {
   readonly lostByDefault = new Set<string>();
   tree: FileTree | null = null;
   private readonly tracer = new FileTracer();
+  /** The `fsync` faults that are waiting for a sync. */
+  private readonly syncFaults = new Set<{ readonly pattern: string }>();
+  private hasFailedSync = false;
+  private directoryOrder: number | undefined;
 
   constructor(private readonly host: Host) {}
 
@@ -32,15 +42,63 @@ export class FileSystem implements Device {
   }
 
   crashed(scope: CrashScope): void {
+    const { tree } = this;
     const { machine, cluster } = this.host;
-    if (this.tree === null || scope === 'process' || cluster.disk?.loseUnsynced === false) return;
-    if (this.host.fileSystem === 'ext4') this.tree.journal.commit(this.tree.ext4Mark);
-    loseUnsynced(this.tree, machine, cluster.now(), cluster.disk?.torn ?? TORN_PROBABILITY, this.lostByDefault);
-    this.flush();
+    if (tree === null) return;
+    const losesUnsynced = scope === 'machine' && cluster.disk?.loseUnsynced !== false;
+    if (losesUnsynced) {
+      if (this.host.fileSystem === 'ext4') tree.journal.commit(tree.ext4Mark);
+      loseUnsynced(tree, machine, cluster.now(), cluster.disk?.torn ?? TORN_PROBABILITY, this.lostByDefault);
+    }
+    if (this.hasFailedSync) this.evictUnwrittenPages(tree, scope);
+    if (losesUnsynced || this.hasFailedSync) this.flush();
   }
 
   wiped(): void {
     this.tree = null;
+  }
+
+  /** Puts the sorted entries of a directory into the order in which this disk lists them. */
+  inDiskOrder<Entry extends readonly [name: string, inode: Inode]>(sorted: readonly Entry[]): readonly Entry[] {
+    const { machine, cluster } = this.host;
+    if (sorted.length < 2 || !cluster.rules.unsortedListings) return sorted;
+    return inDirectoryOrder(sorted, (this.directoryOrder ??= machine.draw('fs.directory-order')));
+  }
+
+  get isSyncFaultPending(): boolean {
+    return this.syncFaults.size > 0;
+  }
+
+  /** Makes the next sync of a file whose name matches a pattern fail. Returns a function that cancels that. */
+  failNextSync(pattern: string): () => void {
+    const fault = { pattern };
+    this.syncFaults.add(fault);
+    return () => void this.syncFaults.delete(fault);
+  }
+
+  /** Called when a sync of a file begins. It can only fail if it has pages to write. */
+  beginWriteback(file: RegularFile): void {
+    const { machine, cluster } = this.host;
+    const canFail = this.isSyncFaultPending && !file.unsynced.isEmpty && file.unsynced.mark > file.syncMark;
+    const fault = canFail && [...this.syncFaults].find(({ pattern }) => matchesFile(pattern, file.entry?.name ?? ''));
+    if (fault) {
+      this.syncFaults.delete(fault);
+      this.hasFailedSync = true;
+      file.failWriteback(cluster.now(), () => machine.draw('fs.written-page') >= 1 - WRITTEN_DESPITE_FAILURE);
+    }
+    file.syncMark = file.unsynced.mark;
+  }
+
+  /** The cache ends with the machine. While a process is down, the kernel may evict clean pages, and by default does. */
+  private evictUnwrittenPages(tree: FileTree, scope: CrashScope): void {
+    const { machine } = this.host;
+    for (const [file, path] of tree.writtenFiles()) {
+      if (!file.hasUnwrittenPages || (scope === 'process' && machine.draw('fs.cached-pages') >= 1 - STILL_CACHED))
+        continue;
+      const count = file.evictUnwrittenPages();
+      this.tracer.forget(path);
+      machine.print(`${path} loses the ${count === 1 ? 'page' : `${count} pages`} that a failed sync did not write\n`);
+    }
   }
 
   damage(how: DiskDamage, only: string | undefined): string | null {

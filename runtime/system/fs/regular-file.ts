@@ -55,6 +55,13 @@ export class RegularFile extends Inode {
   allocatedBytes = 0;
   /** Each is called after a write or a truncation, with the range that has changed. */
   readonly observers = new Set<(start: number, end: number) => void>();
+  /** The number of syncs that have failed, and the number at the latest `EIO` that a program has received. */
+  syncFailures = 0;
+  reportedSyncFailures = 0;
+  /** The mark of `unsynced` when the latest sync began. */
+  syncMark = 0;
+  /** The disk's content of each page, by its offset, that a failed sync has marked as clean without writing it. */
+  private readonly unwrittenPages = new Map<number, Buffer>();
   /** The content, followed by spare capacity. */
   private buffer: Buffer = EMPTY;
   /** The mark of `unsynced` after the latest truncation. */
@@ -114,6 +121,39 @@ export class RegularFile extends Inode {
     if (pages.start < pages.end) this.unsynced.commitPartly(mark, (write) => partsOutside(write, pages));
   }
 
+  /**
+   * Fails to write the unsynced pages back. Like ext4 and XFS, it keeps their new content in the cache and marks them as
+   * clean, so that no later sync writes them (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC
+   * 2020). The file keeps its size, so on the disk a failed append is a run of zeros.
+   *
+   * @param isWritten decides for each page whether it has reached the disk nevertheless
+   */
+  failWriteback(now: Micros, isWritten: () => boolean): void {
+    this.syncFailures++;
+    // Truncations go through the journal, and a sync that began earlier has written its own pages.
+    this.unsynced.commit(Math.max(this.truncationMark, this.syncMark));
+    const onDisk = Buffer.from(this.content());
+    const pages = new Set<number>();
+    for (const { start, end, oldBytes } of this.unsynced.takeUnsynced(now).toReversed()) {
+      onDisk.fill(0, start, end).set(oldBytes, start);
+      for (let at = start - (start % PAGE_BYTES); at < end; at += PAGE_BYTES) pages.add(at);
+    }
+    for (const at of pages)
+      if (!isWritten()) this.unwrittenPages.set(at, Buffer.from(onDisk.subarray(at, at + PAGE_BYTES)));
+  }
+
+  get hasUnwrittenPages(): boolean {
+    return this.unwrittenPages.size > 0;
+  }
+
+  /** Drops the pages that a failed sync has left only in the cache, and returns their number. */
+  evictUnwrittenPages(): number {
+    const count = this.unwrittenPages.size;
+    for (const [at, onDisk] of this.unwrittenPages) if (at < this.storedBytes) onDisk.copy(this.content(), at);
+    this.unwrittenPages.clear();
+    return count;
+  }
+
   undo({ start, oldSize, oldBytes }: FileChange): void {
     this.resize(oldSize);
     if (oldBytes.length === 0) return;
@@ -128,6 +168,7 @@ export class RegularFile extends Inode {
     this.setStored(bytes.length);
     this.size = size;
     this.badSector = null;
+    this.unwrittenPages.clear();
     this.unsynced.commit(this.unsynced.mark);
   }
 
@@ -170,9 +211,20 @@ export class RegularFile extends Inode {
   }
 
   private record(kind: FileChange['kind'], start: number, end: number, now: Micros): void {
+    if (this.hasUnwrittenPages) this.markDirty(start, end, now);
     const oldBytes = start < this.size ? new Uint8Array(this.content().subarray(start, end)) : EMPTY;
     this.unsynced.add({ kind, start, end, oldSize: this.size, oldBytes }, now, oldBytes.length);
     if (this.hasBadSector(start, end)) this.badSector = null;
+  }
+
+  /** A change makes its whole pages dirty again, so the next sync also writes what a failed one has left in them. */
+  private markDirty(start: number, end: number, now: Micros): void {
+    for (const [at, oldBytes] of this.unwrittenPages) {
+      if (at >= end || at + PAGE_BYTES <= start) continue;
+      this.unwrittenPages.delete(at);
+      const change = { kind: 'write', start: at, end: at + oldBytes.length, oldSize: this.size, oldBytes } as const;
+      this.unsynced.add(change, now, oldBytes.length);
+    }
   }
 
   private hasBadSector(start: number, end: number): boolean {

@@ -31,15 +31,33 @@ export function systemCall<T>(syscall: string, body: () => T, path?: string, des
   try {
     return body();
   } catch (error) {
-    if (!(error instanceof Errno)) throw error;
-    const { code } = error;
-    const { errno, description } = linuxError(code);
-    const paths = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
-    throw Object.assign(
-      new Error(`${code}: ${description}, ${syscall}${paths}`),
-      { errno, code, syscall },
-      path !== undefined && { path },
-      dest !== undefined && { dest },
-    );
+    throw nodeErrorOf(error, syscall, path, dest);
   }
+}
+
+/** Like `systemCall`, for a body that waits between its steps. */
+export function* systemCalls<Wait, T>(
+  syscall: string,
+  body: Generator<Wait, T, void>,
+  path: string,
+  dest?: string,
+): Generator<Wait, T, void> {
+  try {
+    return yield* body;
+  } catch (error) {
+    throw nodeErrorOf(error, syscall, path, dest);
+  }
+}
+
+function nodeErrorOf(error: unknown, syscall: string, path?: string, dest?: string): unknown {
+  if (!(error instanceof Errno)) return error;
+  const { code } = error;
+  const { errno, description } = linuxError(code);
+  const paths = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
+  return Object.assign(
+    new Error(`${code}: ${description}, ${syscall}${paths}`),
+    { errno, code, syscall },
+    path !== undefined && { path },
+    dest !== undefined && { dest },
+  );
 }

@@ -118,7 +118,8 @@ export class TcpStack implements Device, ConnectionStack {
 
   route(from: TcpConnection, segment: Segment): void {
     if (from.remoteHost !== this.host) return this.host.machine.send(from.remoteHost.machine, segment);
-    this.host.loopback?.send(() => {
+    // Connections are accepted in the order of their SYNs, so those form one flow.
+    this.host.loopback?.send(isSyn(segment) ? this : from, () => {
       if (isSyn(segment)) this.answerSyn(from, this.host)?.();
       else if (from.peer?.state === 'closed') from.receive(resetOf(from.id));
       else from.peer!.receive(segment);

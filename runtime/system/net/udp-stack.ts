@@ -115,7 +115,7 @@ export class UdpStack implements Device {
 
   private route(datagram: Datagram, to: Host, destination: string): void {
     if (to !== this.host) this.host.machine.send(to.machine, datagram);
-    else to.loopback!.send(() => this.handle(datagram, to, destination));
+    else to.loopback!.send(datagram.port, () => this.handle(datagram, to, destination));
   }
 
   private handle({ sourcePort, port, data }: Datagram, from: Host, destination: string): void {

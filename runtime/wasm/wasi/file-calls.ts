@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { Descriptors } from '../../javascript/fs/descriptors.js';
 import { descriptors } from '../../javascript/fs/operations.js';
+import type { Entry } from '../../javascript/fs/path-calls.js';
 import { durationOf } from '../../javascript/fs/task.js';
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { Errno } from '../../system/fs/system-error.js';
@@ -35,7 +36,7 @@ export class FileCalls {
   private readonly modes: FileModes;
   private opened: Descriptors | null = null;
   /** The entries of each directory that is being read. Removing one must not shift the others. */
-  private readonly listings = new Map<number, [name: string, inode: Inode][]>();
+  private readonly listings = new Map<number, readonly Entry[]>();
 
   constructor(
     private readonly host: GuestHost,
@@ -56,20 +57,21 @@ export class FileCalls {
     return this.opened;
   }
 
+  /** Returns null if `fd_sync` must report an error, which it does at once. */
   beginSync(fd: number): PendingSync | null {
     const path = this.files.pathOf(fd);
     if (path === undefined) return null;
     this.linux.mappings.storeFile(fd);
     const call = `fsync ${posix.basename(posix.normalize(path)) || '/'}`;
-    const complete = this.files.beginSync(fd, this.linux.mappings.rangeToSync(fd));
-    return { call, complete, duration: durationOf(this.host.process, 'fsync') };
+    const { fails, end } = this.files.beginFsync(fd, this.linux.mappings.rangeToSync(fd));
+    return fails ? null : { call, complete: end, duration: durationOf(this.host.process, 'fsync') };
   }
 
   private descriptorCalls(): Calls {
     const { host } = this;
-    const sync = (fd: number): number | ErrorName => {
+    const sync = (fd: number): number | ErrorName | void => {
       const pending = this.beginSync(fd);
-      if (pending === null) return fd < ROOT_FD ? 'EINVAL' : 'EBADF';
+      if (pending === null) return fd < ROOT_FD ? 'EINVAL' : this.files.beginFsync(fd).end();
       return host.sleep(pending.duration, pending.call, pending.complete);
     };
     return {
@@ -161,9 +163,9 @@ export class FileCalls {
     const { files, host } = this;
     const bytes = host.memory.gather(vectors, count);
     this.linux.mappings.storeFile(fd);
-    files.write(fd, bytes, position);
-    if (files.syncsWrites(fd)) files.beginSync(fd, files.lastWrite(fd, bytes.length))();
-    return host.memory.setU32(result, bytes.length);
+    const written = files.writeSome(fd, bytes, position);
+    if (files.syncsWrites(fd)) files.beginFsync(fd, files.lastWrite(fd, written)).end();
+    return host.memory.setU32(result, written);
   }
 
   private seek(fd: number, offset: bigint, whence: number, result: number): number | ErrorName {
@@ -193,9 +195,9 @@ export class FileCalls {
 
   /** Encodes a directory's entries from a position, until they fill a buffer. */
   private entries(fd: number, first: number, bytesMax: number): Buffer {
-    const { inode: directory } = this.files.get(fd);
+    const { inode: directory, path } = this.files.get(fd);
     if (!(directory instanceof Directory)) throw new Errno('ENOTDIR');
-    if (first === 0 || !this.listings.has(fd)) this.listings.set(fd, this.files.paths.tree.list(directory));
+    if (first === 0 || !this.listings.has(fd)) this.listings.set(fd, this.files.paths.listUnsorted(directory, path!));
     const [listing, encoded] = [this.listings.get(fd)!, [] as Buffer[]];
     for (let i = first, total = 0; i < listing.length && total < bytesMax; i++) {
       const [name, { number, type }] = listing[i]!;

@@ -121,7 +121,7 @@ describe('without a fault', () => {
     {
       rule: 'a timer never overtakes the immediate of an I/O callback, and neither does new I/O',
       main: "fs.stat('.', () => { setTimeout(log('T'), 2); fs.stat('.', log('F')); setImmediate(log('I')); });",
-      orders: ['I F T'],
+      orders: ['I F T', 'I T F'],
     },
     {
       rule: "one system call can overtake a timer's immediate, but the next cannot",

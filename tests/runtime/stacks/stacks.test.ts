@@ -17,3 +17,11 @@ test('udp keeps the digest of runtime version 5, which ignores nested types', as
   const { result } = await stackRunner('udp')({ runtimeVersion: 5 });
   expect(result.digest).toBe('adba84696f207d1f');
 });
+
+test.skipIf(lacksPackages).for([
+  ['ioredis', '8d1d8a96485feac4'],
+  ['pino', '24d1283cd4609cf5'],
+] as const)('%s keeps the digest of runtime version 5, whose file calls have no gaps', async ([stack, digest]) => {
+  const { result } = await stackRunner(stack)({ runtimeVersion: 5 });
+  expect(result.digest).toBe(digest);
+});

@@ -38,7 +38,11 @@ test('a full disk is an error that the database survives', async () => {
     setTimeout(insert, 1500);
     setTimeout(() => (insert(), show('SELECT count(*) FROM t')), 2500);`;
   const faults = [{ do: 'disk', target: 'n1', how: 'full', at: '1s', for: '1s' } as const];
-  expect(await output(program, { faults })).toEqual(['database or disk is full', '2']);
+  expect(await output(program, { faults })).toEqual([
+    'full disk: the write to app.db-wal stops after 3944 of 4096 bytes',
+    'database or disk is full',
+    '2',
+  ]);
 });
 
 test('memory grows as needed', async () => {

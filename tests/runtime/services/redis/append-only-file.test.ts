@@ -84,6 +84,44 @@ describe('the append-only file', () => {
     expect(printed(result, 'app')).toEqual(['+OK', refusal, refusal, '$1 1', '+PONG', '*1 $1 a']);
   });
 
+  it('removes what a short write has stored', async () => {
+    const body = `await send('SET a 1'); await until(200); await send('SET b 2'); await until(3000); await send('KEYS *');`;
+    const faults = [full('db'), powerLoss(2500)];
+    const result = await run(body, { persistence: 'everysec' }, { faults }, { 'fs.short-write db#1': 0.5 });
+    expect(printed(result, 'db')).toContainEqual(
+      expect.stringMatching(/^full disk: the write to appendonly.aof stops/),
+    );
+    expect(printed(result, 'app').at(-1)).toBe('*2 $1 a $1 b');
+  });
+
+  const failedSync: Fault = { do: 'fsync', whom: 'db', at: 100_000 };
+
+  it('refuses writes after a failed sync with `everysec`, until the next sync', async () => {
+    const body = `for (const ms of [200, 1500, 2500]) { await until(ms); await send('INCR n'); }`;
+    const result = await run(body, { persistence: 'everysec' }, { faults: [failedSync] });
+    const refusal = '-MISCONF Errors writing to the AOF file: Input/output error';
+    expect(printed(result, 'app')).toEqual([':1', refusal, ':2']);
+  });
+
+  it('exits without a reply after a failed sync with `always`', async () => {
+    const result = await run(
+      `await until(200); await send('SET a 1');`,
+      { persistence: 'always' },
+      { faults: [failedSync] },
+    );
+    expect(printed(result, 'app')).toEqual(['no reply']);
+    expect(printed(result, 'db')).toContainEqual(expect.stringMatching(/^Can't persist AOF for fsync error/));
+    expect(result.violations).toEqual([]);
+  });
+
+  it.each(['SAVE', 'BGSAVE'])('keeps the old snapshot if the sync of %s fails', async (save) => {
+    const body = `await send('SET a 1'); await send('SAVE'); await until(200); await send('SET a 2'); await send('${save}');
+      await until(1000); await send('GET a');`;
+    const result = await run(body, {}, { faults: [failedSync, powerLoss(500)] });
+    expect(printed(result, 'db')).toContain('Write error saving DB on disk: Input/output error');
+    expect(printed(result, 'app').at(-1)).toBe('$1 1');
+  });
+
   const damage = (how: 'corrupt' | 'unreadable'): Fault[] => [
     { do: 'disk', whom: 'db', how, at: 100_000 },
     powerLoss(200),

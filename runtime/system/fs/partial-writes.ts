@@ -1,0 +1,38 @@
+import type { Machine } from '../../../engine/programs/operating-system.js';
+import { PAGE_BYTES } from './regular-file.js';
+
+// Linux copies a write into its cache one page at a time, and checks for space and for SIGKILL before each page. Both
+// functions return the number of bytes that an incomplete write has stored. Their default choice is 0.
+
+const KILLED_WITHIN_WRITE = 0.5;
+const SHORT_WRITE = 0.9;
+
+export function drawLengthBeforeKill(machine: Machine, start: number, length: number): number {
+  if (!crossesPage(start, length)) return 0;
+  const fraction = (machine.draw('fs.partial-write') - (1 - KILLED_WITHIN_WRITE)) / KILLED_WITHIN_WRITE;
+  return fraction < 0 ? 0 : lengthToBoundary(start, length, fraction);
+}
+
+/**
+ * On a real disk, a log of 30-byte records grows until its last page is full, and then one record is cut. A short run
+ * rarely gets there, so an append within a page can be cut at any byte. That excludes a write that begins a page, and
+ * aligned records whose size divides that of a page, because no boundary ever falls within them.
+ */
+export function drawLengthOnFullDisk(machine: Machine, start: number, length: number): number {
+  const isAligned = start % PAGE_BYTES === 0 || (PAGE_BYTES % length === 0 && start % length === 0);
+  if (isAligned && !crossesPage(start, length)) return 0;
+  const fraction = (machine.draw('fs.short-write') - (1 - SHORT_WRITE)) / SHORT_WRITE;
+  if (fraction < 0) return 0;
+  return crossesPage(start, length) ? lengthToBoundary(start, length, fraction) : Math.floor(fraction * length);
+}
+
+function crossesPage(start: number, length: number): boolean {
+  return (start % PAGE_BYTES) + length > PAGE_BYTES;
+}
+
+/** @param fraction selects one of the boundaries of pages within the write */
+function lengthToBoundary(start: number, length: number, fraction: number): number {
+  const firstPage = PAGE_BYTES - (start % PAGE_BYTES);
+  const boundaries = Math.ceil((length - firstPage) / PAGE_BYTES);
+  return firstPage + Math.min(Math.floor(fraction * boundaries), boundaries - 1) * PAGE_BYTES;
+}

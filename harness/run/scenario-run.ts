@@ -105,7 +105,7 @@ export interface ContinuationShortcuts {
   isLasting(symptom: string): boolean;
   /** False if `isLasting` is already known to be false. It makes no runs. */
   mayBeLasting(symptom: string): boolean;
-  /** True for a sample run, whose hangs need no source lines. */
+  /** True for a run that is repeated only as a sample, so that its hangs need no source lines. */
   readonly isSample?: boolean;
 }
 
@@ -133,7 +133,7 @@ export interface ScenarioRun {
   /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */
   readonly stalls: readonly Stall[];
   /**
-   * In a sample run, whether each symptom of `SteadyState` has outlasted the continuation.
+   * In a run with `shortcuts`, whether each symptom of `SteadyState` has outlasted the continuation.
    *
    * @internal
    */

@@ -63,20 +63,19 @@ export function account(
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
   // A refuted symptom is never assumed again, so the result is that of a worker that already knew the samples.
   while (!isConfirmed(findings, shortcuts)) findings = repeat({}, follow);
-  if (shortcuts?.isSample === true) return { ...run, warnings: [], symptoms: symptomsIn(findings) };
-  findings = withSourceLines(findings, repeat, follow);
+  const symptoms = shortcuts && { symptoms: symptomsIn(findings) };
+  if (shortcuts?.isSample !== true) findings = withSourceLines(findings, repeat, follow);
   const stalls = run.stalls.filter((stall) => !isMerelyLong(stall, findings));
   const warnings = inOrder(findWarnings({ ...findings, run: { ...run, stalls } }));
   const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
   const coverage = [...run.coverage, ...limitsOf(findings)];
-  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings };
+  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings, ...symptoms };
 }
 
 /** A continuation is never shortened if a verdict or a diagnosis depends on it. */
 function shortcutsFor({ verdict, scenario }: JudgedRun, options: RunOptions): ContinuationShortcuts | undefined {
   const { strict = false } = scenario;
-  const mayShorten = verdict === 'ok' && strict === false;
-  return mayShorten || options.shortcuts?.isSample === true ? options.shortcuts : undefined;
+  return verdict === 'ok' && strict === false ? options.shortcuts : undefined;
 }
 
 function isConfirmed({ steady }: Findings, shortcuts: ContinuationShortcuts | undefined): boolean {

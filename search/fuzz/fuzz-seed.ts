@@ -14,10 +14,10 @@ import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } fr
 import type { CodeCoverage } from './code-coverage.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
-import { IN_SAMPLE, lastingSymptoms, type LastingSymptoms } from './lasting-stalls.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
+import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
 import { definedFields } from '../../collections/maps.js';
 import type { RequestMatrix } from '../self/request-matrix.js';
@@ -177,24 +177,27 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: Re
 function search(
   scenario: Scenario,
   seed: string,
-  options: FuzzOptions & Pick<SearchContext, 'host' | 'reach'>,
+  options: FuzzOptions & Pick<SearchContext, 'host' | 'reach'> & Pick<LastingSymptoms, 'isSample'>,
   online: boolean,
   probeHost: HostServices | undefined,
 ): readonly [Strategy, Attempt | Conclusion] {
   const { strategy, turn } = options.assignment ?? strategyOf(scenario, seed);
-  const announce = strategy.plan === undefined ? options.onRun : undefined;
+  const { isSample = false } = options;
+  const announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
+  const samples = new SymptomSamples(scenario, options.bug, seed);
   const attempt: SearchContext['run'] = (plan, more) => {
     const planned = { ...plan.added, seed };
-    const runSample = (sampleSeed: string, sample: SwarmPlan): ScenarioRun => {
-      options.onRun?.({ ...sample.added, seed: sampleSeed });
-      const plain = definedFields({ bug: options.bug, host: probeHost, lasting: IN_SAMPLE });
-      const run = runOnce(scenario, sampleSeed, sample, plain, 'direct', false);
+    const runSample = (sampleSeed: string): void => {
+      const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps']);
+      const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
+      search(scenario, sampleSeed, { ...shared, ...own, isSample: true }, online, probeHost);
       options.onRun?.(planned);
-      return run;
     };
-    const lasting = lastingSymptoms({ scenario, seed, bug: options.bug, runSample });
+    const lasting = { ...samples.lasting(runSample), isSample };
     announce?.(planned);
-    return { plan, run: runOnce(scenario, seed, plan, { ...options, ...more, lasting }, 'direct', online) };
+    const run = runOnce(scenario, seed, plan, { ...options, ...more, lasting }, 'direct', online);
+    if (more?.warnings !== false) samples.add(run);
+    return { plan, run };
   };
   const context: SearchContext = {
     scenario,
@@ -221,12 +224,23 @@ function search(
       return options.announcesSteps === true ? announce : undefined;
     },
   };
+  const found = searchWith(strategy, context, attempt);
+  // Only the runs that every campaign makes for this seed are a sample.
+  if (options.warnings !== false && options.assignment === undefined) samples.finish();
+  return found;
+}
+
+/** @param runFollowUp a follow-up heeds only some of the checks, so its runs do not count towards the reach */
+function searchWith(
+  strategy: Strategy,
+  context: SearchContext,
+  runFollowUp: SearchContext['run'],
+): readonly [Strategy, Attempt | Conclusion] {
   const own = strategy.search(context);
   const first = own ?? dense.search(context);
   if (!('coverage' in first) && first.run.verdict === 'ok')
     for (const followUp of FOLLOW_UPS) {
-      // A follow-up heeds only some of the checks, so its runs do not count towards the reach.
-      const found = followUp.search({ ...context, run: attempt, passed: first });
+      const found = followUp.search({ ...context, run: runFollowUp, passed: first });
       if (found !== null) return [followUp, found];
     }
   return [own === null ? dense : strategy, first];

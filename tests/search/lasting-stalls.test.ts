@@ -75,7 +75,23 @@ describe('a stall that never ends', () => {
   it('announces its sample runs, and then its own run again', () => {
     const seeds: string[] = [];
     fuzzSeed(scenario({ recovers: 0 }), '13', { settings: {}, onRun: ({ seed }) => void seeds.push(seed) });
-    expect(seeds).toEqual([1, 2, 3, 4, 5].flatMap((number) => [`sample-${number}`, '13']));
+    expect(seeds).toEqual([1, 2, 3, 4, 5].flatMap((number) => [`${number}`, '13']));
+  });
+
+  it('repeats only the samples that its worker has not run as seeds', () => {
+    const never = scenario({ recovers: 0 });
+    const seeds: string[] = [];
+    for (const seed of [1, 2, 4, 5]) outcome(never, seed);
+    const late = fuzzSeed(never, '13', { settings: {}, onRun: ({ seed }) => void seeds.push(seed) });
+    expect(seeds).toEqual(['3', '13']);
+    expect(late).toEqual(outcome(scenario({ recovers: 0 }), 13));
+  });
+
+  it('takes no sample from a seed that was not examined for warnings', () => {
+    const never = scenario({ recovers: 0 });
+    for (let seed = 1; seed < FIRST_SHORTENED_SEED; seed++)
+      fuzzSeed(never, `${seed}`, { settings: {}, warnings: false });
+    expect(stallOf(outcome(never, FIRST_SHORTENED_SEED)).message).toMatch(SHORTENED);
   });
 });
 
@@ -85,7 +101,7 @@ describe('a stall that ends after a minute', () => {
   });
 
   it('is late in the rare seeds that have set a timer, although no sample has', () => {
-    const rarely = scenario({ recovers: 0.1, by: 'timer' });
+    const rarely = scenario({ recovers: 0.03, by: 'timer' });
     const isLate = (seed: number) => stallOf(runScenario(rarely, { seed: `${seed}` })).kind === 'late';
     const seeds = Array.from({ length: 100 }, (_, i) => FIRST_SHORTENED_SEED + i);
     const [late, stuck] = [seeds.find(isLate), seeds.find((seed) => !isLate(seed))];

@@ -387,15 +387,19 @@ function sameFields(left: Record<string, unknown>, right: Record<string, unknown
  * `{"#set": […]}`, bigints `{"#bigint": "123"}` and byte arrays `{"#bytes": "01ff"}`.
  */
 export function toJson(value: Plain): unknown {
-  if (isBytes(value)) return { '#bytes': toHex(value) };
   if (typeof value === 'bigint') return { '#bigint': value.toString() };
+  if (typeof value !== 'object' || value === null) return value;
+  if (isBytes(value)) return { '#bytes': toHex(value) };
   if (value instanceof Map) return { '#map': [...value].map(([k, v]) => [toJson(k), toJson(v)]) };
   if (value instanceof Set) return { '#set': [...value].map(toJson) };
   if (Array.isArray(value)) return value.map((item: Plain) => toJson(item));
-  if (typeof value === 'object' && value !== null) {
-    return Object.fromEntries(Object.entries(value).map(([k, v]) => [k, toJson(v as Plain)]));
+  // The copy already has each key as its own, so even `__proto__` can be assigned.
+  const fields: Record<string, unknown> = { ...value };
+  for (const key of Object.keys(fields)) {
+    const field = fields[key] as Plain;
+    if (typeof field === 'object' || typeof field === 'bigint') fields[key] = toJson(field);
   }
-  return value;
+  return fields;
 }
 
 /**

@@ -70,7 +70,8 @@ function copyFields(value: object, depth: number): Record<string, Plain> {
   const fields: Record<string, Plain> = {};
   for (const key of Object.keys(value)) {
     const field = (value as Record<string, unknown>)[key];
-    if (field !== undefined && typeof field !== 'function') put(fields, key, copyPart(key, field, depth));
+    if (typeof field === 'string' || Number.isFinite(field)) put(fields, key, field as Plain);
+    else if (field !== undefined && typeof field !== 'function') put(fields, key, copyPart(key, field, depth));
   }
   return fields;
 }

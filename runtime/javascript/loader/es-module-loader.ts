@@ -57,14 +57,16 @@ export class EsModuleLoader {
   dynamicImport(importer: Importer): (specifier: unknown, options?: ImportOptions) => Promise<unknown> {
     return withFunctionConstructor(
       (specifier: unknown, options?: ImportOptions) =>
-        this.import({ specifier: String(specifier), type: options?.with?.type }, importer),
+        this.import({ specifier: String(specifier), type: options?.with?.type }, importer, compiledFrames()),
       importer.file,
     );
   }
 
-  /** Runs a module, and returns its namespace. */
-  async import(request: Request, importer: Importer): Promise<unknown> {
-    const frames = compiledFrames();
+  /**
+   * Runs a module, and returns its namespace.
+   * @param frames the stack of the program's `import()`, if it has made one
+   */
+  async import(request: Request, importer: Importer, frames: readonly StackFrame[] = []): Promise<unknown> {
     if (this.commonJs.hooks.hasAsynchronous) await this.prefetch(request, importer, new Set());
     const record = this.link(importer, (added) => this.request(request, importer, added));
     await this.evaluate(record, frames);

@@ -12,6 +12,8 @@ export interface TracedStatement {
   readonly text: string;
   /** The first rows, the number of changed rows, or an error. */
   readonly result: string;
+  /** Present if the statement is not SQL, but a call of `splitbrain.storage`. */
+  readonly isStorage?: true;
 }
 
 /** The effects of a program that are not events. A trace has them at level `states`. */

@@ -21,8 +21,9 @@ export function appliedFigure(exposed: unknown): Figure | undefined {
 }
 
 function cellText(command: Plain): string {
-  const { key, value } = (isRecord(command) ? command : {}) as Readonly<Record<string, Plain>>;
-  return key === undefined || value === undefined
-    ? valueInWords(command)
-    : `${valueInWords(key)}=${valueInWords(value)}`;
+  const { op, type, key, value } = (isRecord(command) ? command : {}) as Readonly<Record<string, Plain>>;
+  // A cell has no room for other fields, such as the id of a request.
+  if (key !== undefined && value !== undefined) return `${valueInWords(key)}=${valueInWords(value)}`;
+  const name = op ?? type;
+  return key !== undefined && typeof name === 'string' ? `${name} ${valueInWords(key)}` : valueInWords(command);
 }

@@ -22,6 +22,7 @@ export interface LogLine {
 export const PROGRAM_LOGS = {
   requests: { title: 'Requests and replies', linesOf: (model) => exchangeLines(model, false) },
   SQL: { title: 'SQL statements', linesOf: statementLines },
+  storage: { title: 'Calls of storage', linesOf: (model) => embeddedLines(model, true) },
   console: { title: 'Console output', linesOf: consoleLines },
   files: { title: 'Files', linesOf: fileLines },
 } satisfies Record<string, { readonly title: string; linesOf(model: RunModel): LogLine[] }>;
@@ -47,10 +48,15 @@ function exchangeLines(model: RunModel, areStatements: boolean): LogLine[] {
 }
 
 function statementLines(model: RunModel): LogLine[] {
-  const embedded = model.events.flatMap(({ node, statements = [] }, at) =>
-    statements.map(({ text, result }) => ({ at, who: node ?? '', text, result: `→ ${result}` })),
+  return [...exchangeLines(model, true), ...embeddedLines(model, false)].sort((a, b) => a.at - b.at);
+}
+
+function embeddedLines({ events }: RunModel, areOfStorage: boolean): LogLine[] {
+  return events.flatMap(({ node, statements = [] }, at) =>
+    statements
+      .filter(({ isStorage = false }) => isStorage === areOfStorage)
+      .map(({ text, result }) => ({ at, who: node ?? '', text, result: `→ ${result}` })),
   );
-  return [...exchangeLines(model, true), ...embedded].sort((a, b) => a.at - b.at);
 }
 
 function warningsOf({ request, reply, waits }: Exchange, { timeOf }: RunModel): string[] {

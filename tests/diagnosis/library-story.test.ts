@@ -53,8 +53,9 @@ test("the Stage aligns a library's applied commands by their indexes", () => {
   const recentlyApplied = [
     { index: 2, command: { key: 'x', value: 1 } },
     { index: 4, command: 'stop' },
+    { index: 5, command: { id: 'q7zk2', op: 'read', key: 'x' } },
   ];
   expect(appliedFigure({ recentlyApplied })!.rows).toMatchObject([
-    { first: 2, cells: [{ text: 'x=1' }, null, { text: 'stop' }] },
+    { first: 2, cells: [{ text: 'x=1' }, null, { text: 'stop' }, { text: 'read x' }] },
   ]);
 });

@@ -113,3 +113,12 @@ it('pairs Maelstrom messages by their ids', () => {
     ['read {key: 8}', '→ read_ok: {value: 3}'],
   ]);
 });
+
+it("lists a library's calls of storage apart from SQL", async () => {
+  const program = "await splitbrain.storage.set('term', 2);";
+  expect(await linesOf('storage', program, {})).toEqual([
+    'storage.set(term, 2) | → pending',
+    'storage.set(term, 2) | → durable',
+  ]);
+  expect(await linesOf('SQL', program, {})).toEqual([]);
+});

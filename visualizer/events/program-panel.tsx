@@ -5,7 +5,7 @@ import { useRun } from '../app/view-context.js';
 import { LowerPanelChoice } from '../load/lower-panel.js';
 import { EventList } from './event-list.js';
 
-/** Lists the requests, SQL statements, console output or file changes of programs. */
+/** Lists the requests, SQL statements, calls of storage, console output or file changes of programs. */
 export function ProgramPanel({ log }: { readonly log: ProgramLog }): JSX.Element {
   const { model } = useRun();
   const { title, linesOf } = PROGRAM_LOGS[log];

@@ -17,8 +17,10 @@ export const lowerPanels: (model: RunModel) => readonly LowerPanelName[] = perRu
     outcomes: comparisonIn(record.footer) !== undefined,
     load: parts.length > 0,
     SQL: events.some(
-      ({ decoded, statements }) => statements !== undefined || decoded?.some(({ isStatement }) => isStatement),
+      ({ decoded, statements }) =>
+        statements?.some(({ isStorage }) => !isStorage) || decoded?.some(({ isStatement }) => isStatement),
     ),
+    storage: events.some(({ statements }) => statements?.some(({ isStorage }) => isStorage)),
     history: true,
     requests:
       first.some((body) => isRecord(body) && 'via' in body) || events.some(({ decoded }) => decoded !== undefined),

@@ -142,7 +142,8 @@ class Store {
   }
 
   private trace(change: Change, result: 'pending' | 'durable'): void {
-    if (this.process.end === null) this.host.cluster.traceEffects?.({ statements: [{ text: textOf(change), result }] });
+    if (this.process.end !== null) return;
+    this.host.cluster.traceEffects?.({ statements: [{ text: textOf(change), result, isStorage: true }] });
   }
 
   private lossReporter(change: Change): () => void {

@@ -1,3 +1,4 @@
+import { isObject } from '../collections/objects.js';
 import {
   defineProtocol,
   type AnyRequest,
@@ -150,5 +151,8 @@ function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: M
 
 function roleIn({ role, term }: Partial<Record<string, Plain>>): Role {
   const name = typeof role === 'string' ? role : 'process';
-  return typeof term === 'number' || typeof term === 'string' ? { name, term } : { name };
+  if (typeof term === 'number' || typeof term === 'string') return { name, term };
+  if (typeof term === 'bigint') return { name, term: Number(term) };
+  // A ballot such as `{ round: 3, node: 'n1' }` is shown as `3.n1`.
+  return isObject(term) ? { name, term: Object.values(term).join('.') } : { name };
 }

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import type { RunOptions } from '../../../../harness/index.js';
 import { runPrograms, type Setup } from '../../programs.js';
 
 /** Runs one piece of code on n1, and then another on n2. */
-function runPair(first: string, second: string, setup: Setup = {}) {
+function runPair(first: string, second: string, setup: Setup = {}, options: Partial<RunOptions> = {}) {
   const main = `const { id, applied, installedSnapshot, expose } = splitbrain;
 if (id === 'n1') { ${first} } else { ${second} }`;
-  return runPrograms(main, { nodes: 2, define: { consensus: true }, ...setup });
+  return runPrograms(main, { nodes: 2, define: { consensus: true }, ...setup }, options);
 }
 
 const THREE = "applied(1, 'a'); applied(3, 'b'); applied(4, 'c')";
@@ -53,4 +54,12 @@ splitbrain.serve({ write(args) { if (${isKept}) setTimeout(() => splitbrain.appl
   const run = await runPrograms(main, { script, define: { requests: ['write'], consensus: ['durability'] } });
   expect(run.violations[0]?.property).toBe(property);
   expect(run.coverage).toContainEqual(expect.objectContaining({ check: 'Acknowledged Writes', reason: null }));
+});
+
+test.each([
+  ['7n', 7],
+  ["{ round: 3, node: 'n1' }", '3.n1'],
+])('the term %s is shown as %s', async (term, shown) => {
+  const { result } = await runPair(`expose(() => ({ role: 'leader', term: ${term} }))`, '', {}, { trace: 'states' });
+  expect([...result.trace!.events(['start'])][0]!.role).toEqual({ name: 'leader', term: shown });
 });

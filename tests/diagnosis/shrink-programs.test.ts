@@ -110,3 +110,14 @@ test('a failure that depends on every latency keeps its seed, without the long s
   expect(repro.overrides).toBeUndefined();
   expect(runs).toBeLessThan(80);
 });
+
+test('shrinking removes the nodes of a library that the failure does not need', async () => {
+  // A node that hears from any other takes itself for the leader, so two nodes are enough.
+  const main = `let role = 'candidate';
+splitbrain.onMessage(() => void (role = 'leader'));
+splitbrain.expose(() => ({ role, term: 1 }));
+for (const peer of splitbrain.peers) splitbrain.send(peer, { type: 'Hello' });`;
+  const scenario = scenarioOf({ 'main.js': main }, { nodes: 5, define: { library: true, consensus: ['election'] } });
+  const { repro } = await shrunkFailure(scenario);
+  expect(repro.plan).toMatchObject({ nodes: 2 });
+});

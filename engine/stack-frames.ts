@@ -18,6 +18,8 @@ export interface ProbedLine {
   readonly isAdapter: boolean;
   /** The number of comparisons between two variables. */
   readonly comparisons: number;
+  /** True if one of them asks which is greater. */
+  readonly isOrdering: boolean;
   /** The value of a condition, or `write` for a change of a field. */
   readonly outcome: boolean | 'write';
 }

@@ -28,17 +28,21 @@ export class LibraryLines {
     return this.bySteps.size === 0;
   }
 
-  /** Returns a step's lines, starting with those that set it apart from other steps. Among equals, the latest is first. */
-  of(step: number): ProbedLine[] {
+  /**
+   * Returns a step's lines, starting with those that set it apart from other steps. Among equals, the latest is first.
+   * @param isSelection true if the step has picked one of several values, which a condition in a loop does
+   */
+  of(step: number, isSelection = false): ProbedLine[] {
     const lines = [...(this.bySteps.get(step)?.values() ?? [])].filter(
       ({ isAdapter }) => !isAdapter || !this.hasLibraryFile,
     );
-    // A condition with both outcomes is in a loop, such as one that skips the node itself in a broadcast.
+    // A condition with both outcomes is in a loop. A test for equality there usually skips the node itself in a broadcast.
     const isInLoop = (line: ProbedLine): boolean =>
       line.outcome !== 'write' && this.bySteps.get(step)!.has(keyOf({ ...line, outcome: !line.outcome }));
     const scoreOf = (line: ProbedLine): number =>
-      (isInLoop(line) ? WEIGHT.notTaken : weightOf(line)) / this.counts.get(keyOf(line))!;
-    return lines.reverse().sort((a, b) => scoreOf(b) - scoreOf(a));
+      (isInLoop(line) && !line.isOrdering ? WEIGHT.notTaken : weightOf(line)) / this.counts.get(keyOf(line))!;
+    const ranked = lines.reverse().sort((a, b) => scoreOf(b) - scoreOf(a));
+    return isSelection ? [...ranked.filter(isInLoop), ...ranked.filter((line) => !isInLoop(line))] : ranked;
   }
 
   private add(step: number, line: ProbedLine): void {

@@ -1,15 +1,23 @@
 import { append, groupBy } from '../../../collections/maps.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
-import type { Role, TraceEvent, TraceLog } from '../../../engine/index.js';
+import { plainEquals } from '../../../engine/content/plain.js';
+import type { Plain, Role, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { APPLIED_MARK, type AppliedCommand } from '../../../engine/programs/applied-commands.js';
 
 /** The step in which a node became the leader, and the steps that led there. */
 export interface Election {
   readonly won: TraceEvent;
+  readonly term: Role['term'];
   /** The winner's last change of role or term before that. */
   readonly candidacy: TraceEvent | undefined;
   /** The deliveries since then that have the same type as the one that won, which is the last of them. */
   readonly votes: readonly TraceEvent[];
+}
+
+/** The application of a command by one node. */
+export interface Commit {
+  readonly step: TraceEvent;
+  readonly command: Plain;
 }
 
 /** The steps of a run as a library sees them: the completion of a file call belongs to the step that made the call. */
@@ -19,8 +27,8 @@ export class LibrarySteps {
   readonly nodeCount: number;
   readonly roleChanges: TraceEvent[] = [];
   readonly elections: Election[] = [];
-  /** For each index, the steps that applied it. */
-  readonly applications = new Map<number, TraceEvent[]>();
+  /** The applications of each index, in order of time. */
+  readonly applications = new Map<number, Commit[]>();
   private readonly owners = new Map<number, TraceEvent>();
   private readonly completions = new Map<number, TraceEvent[]>();
   private readonly sends: ReadonlyMap<number, readonly TraceEvent[]>;
@@ -40,9 +48,25 @@ export class LibrarySteps {
     this.all = steps.filter((step) => !isCompletion(step));
     this.sends = groupBy([...trace.events(['send'])], ({ cause }) => cause);
     this.findElections(steps);
-    for (const { name, body, cause } of trace.events(['mark']))
-      if (name === APPLIED_MARK && cause <= last)
-        append(this.applications, (body as AppliedCommand | undefined)?.index ?? 0, this.ownerOf(cause));
+    for (const { name, body, cause } of trace.events(['mark'])) {
+      if (name !== APPLIED_MARK || cause > last) continue;
+      const { index = 0, command } = (body ?? {}) as Partial<AppliedCommand>;
+      append(this.applications, index, { step: this.ownerOf(cause), command });
+    }
+  }
+
+  /** Returns the first applications of two different commands at one index, if there are any. */
+  conflict(): readonly [Commit, Commit] | undefined {
+    for (const commits of this.applications.values()) {
+      const first = commits[0]!;
+      const other = commits.find(({ command }) => !plainEquals(command, first.command));
+      if (other !== undefined) return [first, other];
+    }
+    return undefined;
+  }
+
+  messageOf(delivery: TraceEvent): unknown {
+    return this.trace.event(delivery.cause).body;
   }
 
   ownerOf(id: number): TraceEvent {
@@ -66,8 +90,8 @@ export class LibrarySteps {
 
   /** True if two delivered messages are equal but for their senders, as two granted votes are, and a refusal is not. */
   agreesWith(first: TraceEvent, second: TraceEvent): boolean {
-    const contentOf = ({ cause, peer }: TraceEvent): string =>
-      formatPlain({ ...(this.trace.event(cause).body as object), $envelope: null }, Infinity).replaceAll(peer!, '');
+    const contentOf = (step: TraceEvent): string =>
+      formatPlain({ ...(this.messageOf(step) as object), $envelope: null }, Infinity).replaceAll(step.peer!, '');
     return contentOf(first) === contentOf(second);
   }
 
@@ -89,7 +113,7 @@ export class LibrarySteps {
         const votes = since.filter(
           (other) => other.kind === 'deliver' && other.node === node && other.name === step.name,
         );
-        this.elections.push({ won: step, candidacy, votes });
+        this.elections.push({ won: step, term: role.term, candidacy, votes });
       }
       this.roleChanges.push(step);
     }

@@ -11,6 +11,7 @@ import type { FailingRepro, Suspect } from '../suspects/suspect.js';
 import { LibraryLines } from './library-lines.js';
 import { LibrarySteps, type Election } from './library-steps.js';
 import { librarySuspects } from './library-suspects.js';
+import { misstepsIn, type Misstep } from './missteps.js';
 
 /** Two elections and two commits among three nodes take about this many steps. */
 const STEPS_MAX = 18;
@@ -38,7 +39,8 @@ export function libraryStory(failing: FailingRepro, last: number, code: CodePosi
   const lines = new LibraryLines(failing, steps);
   if (lines.isEmpty) return undefined;
   const commits = decisiveCommits(steps);
-  const selected = selectSteps(run, steps, commits);
+  const missteps = misstepsIn(steps);
+  const selected = selectSteps(run, steps, commits, missteps);
   const ids = new Set(selected.flatMap((step) => steps.partsOf(step).map(({ id }) => id)));
   const narrator = new Narrator(steps.trace, ids, { ownCode: ids, failingStep: last, isLibrary: true });
   const links = selected.flatMap((step) => {
@@ -47,7 +49,8 @@ export function libraryStory(failing: FailingRepro, last: number, code: CodePosi
     const source = line && { handler: step.name ?? 'start', file: line.file, line: line.line };
     return link === null ? [] : { ...link, ...(source && { source }) };
   });
-  return { steps: mergeParallel(links), suspects: librarySuspects({ steps, lines, code, commits, selected }) };
+  const suspects = librarySuspects({ steps, lines, code, commits, selected, missteps });
+  return { steps: mergeParallel(links), suspects };
 }
 
 /** Without the hooks for messages, a library is known by the terms that all its nodes expose. */
@@ -63,14 +66,19 @@ function runsLibrary({ scenario, result }: ScenarioRun): boolean {
 /** Returns the first application of each index that the failing step applied, and of the index before. Else the latest. */
 function decisiveCommits(steps: LibrarySteps): TraceEvent[] {
   const failing = steps.ownerOf(steps.last);
-  const byIndex = [...steps.applications].sort(([a], [b]) => a - b).map(([, applications]) => applications);
+  const byIndex = [...steps.applications].sort(([a], [b]) => a - b).map(([, all]) => all.map(({ step }) => step));
   const own = byIndex.filter((applications) => applications.includes(failing));
   const before = byIndex.at(own.length === 0 ? -1 : Math.max(0, byIndex.indexOf(own[0]!) - 1)) ?? [];
   const firsts = new Set([...own.toReversed(), before].flatMap((applications) => applications.slice(0, 1)));
   return [...firsts].filter((step) => step !== failing).slice(0, 2);
 }
 
-function selectSteps(run: ScenarioRun, steps: LibrarySteps, commits: readonly TraceEvent[]): TraceEvent[] {
+function selectSteps(
+  run: ScenarioRun,
+  steps: LibrarySteps,
+  commits: readonly TraceEvent[],
+  missteps: readonly Misstep[],
+): TraceEvent[] {
   const endsWithElection = steps.elections.at(-1)?.won === steps.ownerOf(steps.last);
   const [latest, ...earlier] = steps.elections.toReversed().slice(0, endsWithElection ? 2 : ELECTIONS_MAX);
   const ofElection = ({ won, candidacy, votes }: Election): TraceEvent[] => [
@@ -80,6 +88,7 @@ function selectSteps(run: ScenarioRun, steps: LibrarySteps, commits: readonly Tr
   ];
   const needed = [
     ...steps.withCauses(steps.ownerOf(steps.last), 2),
+    ...missteps.flatMap(({ step, witnesses }) => [step, ...witnesses]),
     ...operationSteps(run, steps),
     ...writesBeforeCrashes(steps),
     ...steps.withCauses(commits[0], 2),

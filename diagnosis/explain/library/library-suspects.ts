@@ -4,7 +4,8 @@ import type { CodePositions } from '../programs/code-positions.js';
 import { occasionOf } from '../suspects/program-suspects.js';
 import { SUSPECTS_MAX, type Suspect } from '../suspects/suspect.js';
 import type { LibraryLines } from './library-lines.js';
-import type { Election, LibrarySteps } from './library-steps.js';
+import type { LibrarySteps } from './library-steps.js';
+import { invalidVote, type Misstep } from './missteps.js';
 
 interface Evidence {
   readonly steps: LibrarySteps;
@@ -14,20 +15,35 @@ interface Evidence {
   readonly commits: readonly TraceEvent[];
   /** The key steps, in order of time. */
   readonly selected: readonly TraceEvent[];
+  readonly missteps: readonly Misstep[];
 }
 
-/** Returns the writes that a crash has lost, and then the most distinctive line of each decision behind the failure. */
+/**
+ * Returns the writes that a crash has lost, then the lines of the steps that went against a rule, and then the most
+ * distinctive line of each decision behind the failure.
+ */
 export function librarySuspects(evidence: Evidence): Suspect[] {
+  const { lines, missteps } = evidence;
   const suspects = lostWrites(evidence);
   const isNew = ({ file, line }: ProbedLine): boolean =>
     !suspects.some((known) => known.file === file && known.line === line);
-  for (const step of decisions(evidence)) {
-    const found = evidence.lines.of(step.id).find(isNew);
-    if (found === undefined) continue;
+  const add = ({ step, evidence: clause, isSelection }: Pick<Misstep, 'step'> & Partial<Misstep>): void => {
+    const found = lines.of(step.id, isSelection).find(isNew);
+    if (found === undefined) return;
     const { file, line, outcome } = found;
-    const says = `${outcome === 'write' ? 'changes state' : `is ${outcome}`} when ${step.node} ${occasionOf(step)}`;
-    suspects.push({ file, line, says, event: step.id, isWeak: true });
-  }
+    const what = `${outcome === 'write' ? 'changes state' : `is ${outcome}`} when ${step.node} ${occasionOf(step)}`;
+    suspects.push({
+      file,
+      line,
+      says: clause === undefined ? what : `${what}, ${clause}`,
+      event: step.id,
+      isWeak: true,
+    });
+  };
+  missteps.forEach(add);
+  // The best line of a step is often only the neighbour of the mistake, so the first misstep gets another.
+  const steps = [...missteps.slice(0, 1).map(({ step }) => step), ...decisions(evidence)];
+  for (const step of steps) add({ step });
   return suspects.slice(0, SUSPECTS_MAX);
 }
 
@@ -46,18 +62,11 @@ function lostWrites({ steps, code }: Evidence): Suspect[] {
   return losses.findLast((lines) => lines.length > 0) ?? [];
 }
 
-/** True if the deciding vote answers a request of an earlier term, or repeats an earlier vote of the same node. */
-function hasInvalidVote({ won, candidacy, votes }: Election, steps: LibrarySteps): boolean {
-  const [, , request] = steps.withCauses(won, 2);
-  const isStale = request?.node === won.node && candidacy !== undefined && request.id < candidacy.id;
-  return isStale || votes.some((vote) => vote !== won && vote.peer === won.peer && steps.agreesWith(vote, won));
-}
-
-function decisions({ steps, commits, selected }: Evidence): TraceEvent[] {
+function decisions({ steps, commits, selected, missteps }: Evidence): TraceEvent[] {
   const failing = steps.ownerOf(steps.last);
   const [latest, previous] = steps.elections.toReversed();
   if (latest?.won === failing) {
-    const miscounted = [latest, previous].find((election) => election && hasInvalidVote(election, steps))?.won;
+    const miscounted = [latest, previous].find((election) => election && invalidVote(election, steps).length > 0)?.won;
     if (miscounted !== undefined) return [miscounted, miscounted, miscounted];
     // Two majorities share a voter. If these two do not, the winner has miscounted.
     const earlierVoters = new Set([previous?.won.node, ...(previous?.votes ?? []).map(({ peer }) => peer)]);
@@ -69,5 +78,6 @@ function decisions({ steps, commits, selected }: Evidence): TraceEvent[] {
   // The log is sound, and a reply is not.
   if (failing.kind === 'ok') return steps.withCauses(steps.trace.event(failing.cause), 3).reverse();
   const vote = latest && previous && steps.senderOf(latest.won);
-  return [vote, vote, commits[0], lastStep, ...selected.toReversed()].filter((step) => step !== undefined);
+  const votes = missteps.length > 0 ? [] : [vote, vote];
+  return [...votes, commits[0], lastStep, ...selected.toReversed()].filter((step) => step !== undefined);
 }

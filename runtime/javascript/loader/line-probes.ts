@@ -6,7 +6,8 @@ import { Edits, forEachChild, parse } from './syntax-tree.js';
 /** The function through which probed code passes the values of its conditions and assignments. */
 export const PROBE = '$sbProbe';
 
-const COMPARISONS = new Set(['<', '<=', '>', '>=', '==', '===', '!=', '!==']);
+const ORDERINGS = new Set(['<', '<=', '>', '>=']);
+const COMPARISONS = new Set([...ORDERINGS, '==', '===', '!=', '!==']);
 /** A file that uses the hooks, sockets or files is an adapter, unless it is a part of a package. */
 const ADAPTER = /\bsplitbrain\??\.\w|['"](node:)?(dgram|net|fs|fs\/promises)['"]/;
 const PACKAGE_NAME = /.*node_modules[\\/]((@[^\\/]+[\\/])?[^\\/]+)/;
@@ -36,9 +37,13 @@ class ProbedFiles {
 export function withProbes(file: string, text: string, format: 'module' | 'commonjs'): string {
   const edits = new Edits(text);
   const visit = (node: AnyNode, isInFunction: boolean): void => {
-    const probed = isInFunction ? probedPartOf(node) : undefined;
+    const probed = isInFunction || node.type === 'ArrowFunctionExpression' ? probedPartOf(node) : undefined;
     const isWrite = node.type === 'ExpressionStatement';
-    if (probed) edits.insert(probed.start, ` ${PROBE}(${probed.start},${isWrite},${comparisonsIn(probed)},(`);
+    if (probed) {
+      const operators = comparisonsIn(probed);
+      const isOrdering = operators.some((operator) => ORDERINGS.has(operator));
+      edits.insert(probed.start, ` ${PROBE}(${probed.start},${isWrite},${operators.length},${isOrdering},(`);
+    }
     forEachChild(node, (child) => visit(child, isInFunction || node.type.includes('Function')));
     if (probed) edits.insert(probed.end, '))');
   };
@@ -49,8 +54,23 @@ export function withProbes(file: string, text: string, format: 'module' | 'commo
 function probedPartOf(node: AnyNode): AnyNode | undefined {
   if (node.type === 'IfStatement') return node.test;
   if (node.type === 'ExpressionStatement') return changesField(node.expression) ? node.expression : undefined;
-  const value = node.type === 'ReturnStatement' ? node.argument : node.type === 'VariableDeclarator' && node.init;
-  return value && comparisonsIn(value) > 0 ? value : undefined;
+  const value = valueOf(node);
+  return value && comparisonsIn(value).length > 0 ? value : undefined;
+}
+
+function valueOf(node: AnyNode): AnyNode | null | undefined {
+  switch (node.type) {
+    case 'ReturnStatement':
+      return node.argument;
+    case 'VariableDeclarator':
+      return node.init;
+    case 'ArrowFunctionExpression':
+      return node.body;
+    case 'ConditionalExpression':
+      return node.test;
+    default:
+      return undefined;
+  }
 }
 
 function changesField(node: AnyNode): boolean {
@@ -59,12 +79,12 @@ function changesField(node: AnyNode): boolean {
   return node.type === 'CallExpression' && ['assign', 'push', 'splice', 'set', 'add'].includes(nameOf(node.callee));
 }
 
-/** Counts the comparisons of two variables, such as `term > this.term`. One with a constant usually just dispatches. */
-function comparisonsIn(node: AnyNode): number {
-  if (node.type === 'LogicalExpression') return comparisonsIn(node.left) + comparisonsIn(node.right);
+/** Returns the operators that compare two variables, as in `term > this.term`. A constant usually just dispatches. */
+function comparisonsIn(node: AnyNode): string[] {
+  if (node.type === 'LogicalExpression') return [...comparisonsIn(node.left), ...comparisonsIn(node.right)];
   if (node.type === 'UnaryExpression') return comparisonsIn(node.argument);
-  if (node.type !== 'BinaryExpression' || !COMPARISONS.has(node.operator)) return 0;
-  return Number(!isConstant(node.left) && !isConstant(node.right));
+  if (node.type !== 'BinaryExpression' || !COMPARISONS.has(node.operator)) return [];
+  return isConstant(node.left) || isConstant(node.right) ? [] : [node.operator];
 }
 
 function isConstant(node: AnyNode): boolean {
@@ -80,7 +100,7 @@ function nameOf(node: AnyNode): string {
 export function probeOf(file: string, text: string): (...args: never[]) => unknown {
   const isAdapter = !PACKAGE_NAME.test(file) && ADAPTER.test(text);
   const positions = new Map<number, ReturnType<typeof sourcePosition>>();
-  return (offset: number, isWrite: boolean, comparisons: number, value: unknown) => {
+  return (offset: number, isWrite: boolean, comparisons: number, isOrdering: boolean, value: unknown) => {
     if (!positions.has(offset)) {
       const lines = text.slice(0, offset).split('\n');
       positions.set(offset, sourcePosition(file, lines.length, lines.at(-1)!.length + 1));
@@ -88,7 +108,14 @@ export function probeOf(file: string, text: string): (...args: never[]) => unkno
     const position = positions.get(offset);
     const outcome = isWrite ? 'write' : Boolean(value);
     if (position)
-      running.process?.host.cluster.reportLine?.({ file, line: position.line, isAdapter, comparisons, outcome });
+      running.process?.host.cluster.reportLine?.({
+        file,
+        line: position.line,
+        isAdapter,
+        comparisons,
+        isOrdering,
+        outcome,
+      });
     return value;
   };
 }

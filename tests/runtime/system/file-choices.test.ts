@@ -32,6 +32,14 @@ describe('an asynchronous file call', () => {
     await expectChoice(scenarioFor(main), ['2', '1']);
   });
 
+  test.skipIf(lacksGo)(
+    'has its counterpart in Go, where a preemption follows a read',
+    { timeout: BUILD_MS },
+    async () => {
+      expect(await lastLinesOf(durableLog('go run . race'), 40)).toEqual(['1', '2']);
+    },
+  );
+
   test('can take effect within the callback that has started it', async () => {
     const main = "fs.mkdir('d', () => {}); console.log(fs.existsSync('d'));";
     await expectChoice(scenarioFor(main), ['false', 'true']);

@@ -30,6 +30,11 @@ describe.skipIf(lacksPostgres)('a commit in progress', () => {
     expect(lines).toEqual(['0', '55P03', 'WALSync,t', 'first 2.0', 'second 2.0', 'UPDATE', '1', 'true']);
   });
 
+  test('is not affected by the fault fsync, and the result says so', async () => {
+    const { result } = await runScript(TABLE, { faults: [{ do: 'fsync', target: 'db', at: 0 }] });
+    expect(result.reportedNotChecked?.map(({ check }) => check)).toContain('failed syncs under PostgreSQL');
+  });
+
   test('defers the cancellation of a procedure to its next wait', async () => {
     const lines = await linesOf(
       `${TABLE}

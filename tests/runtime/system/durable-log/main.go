@@ -1,4 +1,4 @@
-// Appends numbered records to a log, like log.cjs. Two further arguments print what the disk does.
+// Appends numbered records to a log, like log.cjs. The other arguments print what the disk does.
 package main
 
 import (
@@ -70,10 +70,26 @@ func fill() {
 	fmt.Println(count, must(file.Stat()).Size(), err)
 }
 
+// Two goroutines add 1 to the length of a file.
+func race() {
+	done := make(chan bool)
+	for i := 0; i < 2; i++ {
+		go func() {
+			old, _ := os.ReadFile("n")
+			done <- os.WriteFile("n", append(old, 'x'), 0o644) == nil
+		}()
+	}
+	<-done
+	<-done
+	fmt.Println(len(must(os.ReadFile("n"))))
+}
+
 func main() {
 	switch mode := os.Args[1]; mode {
 	case "list":
 		list()
+	case "race":
+		race()
 	case "fill":
 		fill()
 	default:

@@ -201,11 +201,13 @@ function isWithin(path: string, directory: string): boolean {
 
 /** Follows symbolic links. A file that cannot be examined does not exist. */
 function realStat(path: string): Stats | undefined {
-  try {
-    return outsideProcess(() => statSync(nativePath(path), { throwIfNoEntry: false }));
-  } catch {
-    return undefined;
-  }
+  return outsideProcess(() => {
+    try {
+      return statSync(nativePath(path), { throwIfNoEntry: false });
+    } catch {
+      return undefined;
+    }
+  });
 }
 
 function withoutLinks(path: string): string {

@@ -1,4 +1,4 @@
-import { UsageError } from '../../../engine/errors.js';
+import { InternalError, UsageError } from '../../../engine/errors.js';
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import type { Host } from '../../system/host.js';
@@ -25,7 +25,7 @@ export type ProcessEnd =
   | { readonly kind: 'exception'; readonly error: unknown }
   /** An expected exit is the documented answer of a service to a fault, so it is no violation whatever its code. */
   | { readonly kind: 'exit'; readonly code: number; readonly isExpected?: true; readonly signal?: string }
-  | { readonly kind: 'refusal'; readonly error: UsageError };
+  | { readonly kind: 'refusal'; readonly error: UsageError | InternalError };
 
 /** A source of events other than a timer, such as a socket. */
 export interface Handle {
@@ -63,12 +63,18 @@ export interface Threads {
 /** The process whose code is running. Steps are atomic, so one variable is enough. */
 export const running: { process: SimulatedProcess | null } = { process: null };
 
-/** Runs code that belongs to no process, such as the first load of one of Node's modules, with the real globals. */
+/**
+ * Runs code that belongs to no process, such as the first load of one of Node's modules, with the real globals. If a real
+ * system call fails there, the run ends, because the program would otherwise be blamed for the error.
+ */
 export function outsideProcess<T>(body: () => T): T {
   const { process } = running;
   running.process = null;
   try {
     return body();
+  } catch (error) {
+    if (process === null || !(error instanceof Error && 'syscall' in error)) throw error;
+    throw process.abort(new UsageError('file', `splitbrain itself failed on this machine: ${error.message}`));
   } finally {
     running.process = process;
   }
@@ -241,12 +247,14 @@ export class SimulatedProcess extends Process {
     if (error instanceof Error) this.fatalErrors.set(error, describe);
   }
 
-  /** Ends the run and returns true if `abortIfUncaught` has marked the error, or its cause. */
+  /** Ends the run and returns true if the error is splitbrain's own, or if `abortIfUncaught` has marked it or its cause. */
   abortIfFatal(error: unknown): boolean {
     if (!(error instanceof Error)) return false;
     const describe = this.fatalErrors.get(error) ?? this.fatalErrors.get(error.cause as object);
+    const isOwn = error instanceof UsageError || error instanceof InternalError;
     if (describe !== undefined) this.abort(describe());
-    return describe !== undefined;
+    else if (isOwn) this.end ??= { kind: 'refusal', error };
+    return describe !== undefined || isOwn;
   }
 
   /** Runs `callback`, and then everything that follows from it without any time passing. */

@@ -20,7 +20,7 @@ const BENCHMARKS = {
   'explore-protocols': { measures: 'the bounds and the bugs that exploration reaches in the built-in protocols' },
   strategies: { measures: 'the time that each search strategy needs to find each bug' },
   planners: { measures: 'the bugs that each planner finds in the same CPU time' },
-  invariants: { measures: 'the slips in invariants that a campaign notices', runsSource: true },
+  invariants: { measures: 'the slips in invariants that a campaign notices, and the cost of that', runsSource: true },
   explanations: { measures: 'how often the report of a failure shows the faulty step and line' },
   fixes: { measures: 'how often replay rejects an edit that fixes nothing, and accepts a true fix' },
   matrix: { measures: 'the false ✓ for broken systems, in each way of testing them' },

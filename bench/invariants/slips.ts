@@ -2,14 +2,14 @@ import type { PlanRandom } from '../../harness/swarm/plan-random.js';
 
 /** One small mistake in a source file of invariants. */
 export interface Slip {
-  readonly kind: string;
   readonly line: number;
-  /** The new text at that line. */
-  readonly text: string;
+  readonly description: string;
+  /** The changed file. It exports `slip`, whose `isReached` becomes true when the mistake is evaluated. */
   readonly source: string;
 }
 
 interface SlipKind {
+  /** Matches the name or the word to replace. A dot or a quotation mark precedes it. */
   readonly pattern: RegExp;
   readonly replace: (found: string, random: PlanRandom) => string;
 }
@@ -43,16 +43,23 @@ export const SLIP_KINDS: Readonly<Record<string, SlipKind>> = {
   },
 };
 
-/** Returns every slip of one kind that a file allows. Comments and messages are left alone. */
+const REACHED = `
+export const slip = { isReached: false };
+function reached(word) {
+  slip.isReached = true;
+  return word;
+}`;
+
+/** Returns every slip of one kind that a file allows. */
 export function slipsIn(original: string, kind: string, random: PlanRandom): Slip[] {
   const { pattern, replace } = SLIP_KINDS[kind]!;
   return [...original.matchAll(pattern)].flatMap(({ 0: found, index }) => {
-    const linesBefore = original.slice(0, index).split('\n');
-    const start = linesBefore.at(-1)!;
     const replacement = replace(found, random);
-    if (replacement === found || /^\s*(?:\*|\/[/*])|`/.test(start)) return [];
-    const rest = replacement + original.slice(index + found.length);
-    const text = (start + rest.slice(0, rest.indexOf('\n'))).trim();
-    return { kind, line: linesBefore.length, text, source: original.slice(0, index) + rest };
+    if (replacement === found) return [];
+    const before = original.slice(0, index - 1);
+    const after = original.slice(index + found.length);
+    const call = `reached('${replacement}')`;
+    const changed = original[index - 1] === '.' ? `${before}[${call}]${after}` : before + call + after.slice(1);
+    return { line: before.split('\n').length, description: `${replacement} for ${found}`, source: changed + REACHED };
   });
 }

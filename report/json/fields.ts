@@ -120,6 +120,10 @@ export const doubtedInvariants = objects({
   invariant: z.string(),
   wasSeenToFail: z.boolean().describe('False if it objected to no altered state. It is then not listed as checked'),
   missingFields: strings.describe('The fields that it read and that no node had'),
+  misspellings: objects({ field: z.string(), value: z.string(), actual: z.string() })
+    .optional()
+    .describe('The values that it looks for and that no node had, each with the similar value that occurred'),
+  unfilledMemory: strings.optional().describe('The maps and sets in its memory that it consults but never fills'),
   reads: objects({ field: z.string(), values: strings }).describe('The other fields that it read, with some values'),
 })
   .optional()

@@ -1,7 +1,7 @@
 import { groupBy } from '../../collections/maps.js';
 import type { NodeId, World } from '../../engine/index.js';
 import type { PlanRandom } from '../../harness/swarm/plan-random.js';
-import { isContainer, valuesAt, withValueAt } from './state-path.js';
+import { isContainer, valuesAt, withValueAt, type StatePath } from './state-path.js';
 import { plainView, type AlteredNodes, type Read, type View } from './watched-world.js';
 
 /** The number of items that are added to a collection to exceed a bound on its size. */
@@ -33,13 +33,16 @@ export function withAlteredField(altered: AlteredNodes, reads: readonly Read[], 
   const value = drawValue(read, donors);
   // A write is lost only if no replica has it, so some alterations affect all nodes.
   const victims = random.chance(0.15) ? world.nodes.map(({ id }) => id) : [read.node];
-  const views = victims.map((id) => {
-    const before = altered.get(id) ?? plainView(world.node(id)!);
-    const after = withValueAt(before, read.path, value) as View;
-    const stored = read.path[0] === 'synced' ? after.synced : after.durable;
-    return [id, before.synced === before.durable ? { ...after, durable: stored, synced: stored } : after] as const;
-  });
+  const views = victims.map((id) => [id, withField(altered.get(id) ?? world.node(id)!, read.path, value)] as const);
   return new Map([...altered, ...views]);
+}
+
+/** Returns a copy of a node with another value at a path. A node whose state was synced stays so. */
+export function withField(node: View, path: StatePath, value: unknown): View {
+  const before = plainView(node);
+  const after = withValueAt(before, path, value) as View;
+  const stored = path[0] === 'synced' ? after.synced : after.durable;
+  return before.synced === before.durable ? { ...after, durable: stored, synced: stored } : after;
 }
 
 function drawDonor({ random, world, earlier }: Donors): View {

@@ -24,7 +24,7 @@ export interface PassedRuns {
 type Trials = ReadonlyMap<string, InvariantTrial>;
 
 /**
- * Returns the invariants that object to no altered state, or that read a field which no node has. The sample consists of
+ * Returns the invariants that object to no altered state, or that seem to have a slip. The sample consists of
  * separate runs, so an altered state can never affect a verdict.
  */
 export function doubtInvariants(
@@ -48,14 +48,22 @@ export function doubtInvariants(
     const added = plainSeed === undefined ? drawSwarm(scenario, seed).added : {};
     const options = { ...added, seed, ...definedFields({ bug, host }) };
     eventsLeft -= runTrials(scenario, options, open, eventsLeft);
-    // An invariant that was never called is disabled.
-    open = new Map([...open].filter(([, trial]) => !trial.isSettled && trial.triedSteps > 0));
+    open = new Map([...open].filter(([, trial]) => trial.needsAnotherRun));
   }
-  return [...trials].flatMap(([invariant, { hasObjected, triedSteps, survey }]) => {
-    const isDoubted = triedSteps > 0 && (!hasObjected || survey.missing.length > 0);
-    if (!isDoubted) return [];
-    return { invariant, wasSeenToFail: hasObjected, missingFields: survey.missing, reads: survey.summary() };
-  });
+  return [...trials].flatMap(([name, trial]) => (trial.triedSteps > 0 && trial.isDoubted ? doubtOf(name, trial) : []));
+}
+
+function doubtOf(invariant: string, { hasObjected, survey, memorySurvey }: InvariantTrial): DoubtedInvariant {
+  const { missing, misspellings } = survey;
+  const { unfilled } = memorySurvey;
+  return {
+    invariant,
+    wasSeenToFail: hasObjected,
+    missingFields: missing,
+    ...(misspellings.length > 0 && { misspellings }),
+    ...(unfilled.length > 0 && { unfilledMemory: unfilled }),
+    reads: survey.summary(),
+  };
 }
 
 /** @returns the number of events */
@@ -78,28 +86,26 @@ function withTrials(protocol: AnyProtocol, trials: Trials): AnyProtocol {
 }
 
 /**
- * Returns a copy of an invariant with a memory of its own. It fails, and so ends the run, once all trials are settled.
+ * Returns a copy of an invariant with a memory of its own.
  *
  * @param owner the first of the invariants that share a `note`, which decides for all of them
  */
 function onTrial(invariant: Invariant<object>, owner: Invariant<object>, trials: Trials): Invariant<object> {
   const trial = trials.get(invariant.name)!;
-  const all = [...trials.values()];
   return {
     name: invariant.name,
     says: invariant.says,
     ...definedFields(owner, ['whileDown']),
-    memory: () => owner.memory(),
+    memory: () => trial.memorySurvey.watch(owner.memory()),
     disabled: (options) => invariant.disabled?.(options),
     afterStep(memory, node, world) {
-      if (trial.isSettled) return all.every((other) => other.isSettled || other.triedSteps === 0) ? 'settled' : null;
       if (node.up) trial.beforeStep(invariant, memory, node, world);
       invariant.note?.(memory, node, world);
       if (typeof invariant.afterStep(memory, node, world) === 'string' && node.up) trial.hasObjected = true;
       return null;
     },
     atEnd(memory, world) {
-      if (trial.isSettled || invariant.atEnd === undefined) return null;
+      if (invariant.atEnd === undefined) return null;
       trial.beforeEnd(invariant, memory, world);
       if (typeof invariant.atEnd(memory, world) === 'string') trial.hasObjected = true;
       return null;

@@ -1,5 +1,6 @@
 import { getOrInsert } from '../../collections/maps.js';
-import { valuesAt, type FieldPattern } from './state-path.js';
+import type { Misspelling } from './doubted-invariant.js';
+import { isContainer, valuesAt, type FieldPattern } from './state-path.js';
 import type { Read, View } from './watched-world.js';
 
 const VALUES_MAX = 6;
@@ -11,10 +12,18 @@ export class FieldSurvey {
   private readonly values = new Map<string, Set<unknown>>();
   private readonly absent = new Map<string, FieldPattern>();
   private readonly topLevel = new Map<string, FieldPattern>();
+  /** The fields in `topLevel` that have held an object or a collection that is not empty. */
+  private readonly filled = new Set<string>();
+  private readonly misspelled = new Map<string, Misspelling & Pick<Read, 'pattern'>>();
 
   /** The fields that the invariant has asked for, and that no node has had. */
   get missing(): string[] {
     return [...this.absent.keys()];
+  }
+
+  /** The values that the invariant has looked for, and that no node has had. */
+  get misspellings(): Misspelling[] {
+    return Array.from(this.misspelled.values(), ({ field, value, actual }) => ({ field, value, actual }));
   }
 
   take(reads: readonly Read[]): void {
@@ -26,19 +35,40 @@ export class FieldSurvey {
     }
   }
 
+  /** An altered state opens branches that the sample never takes. Its values are invented, but its top fields are real. */
+  takeAltered(reads: readonly Read[]): void {
+    this.take(reads.filter(({ pattern, isAbsent }) => isAbsent && pattern.length === 2));
+  }
+
+  takeMisspelling({ pattern, value: actual }: Read, value: string): void {
+    const field = pattern.join('.');
+    if (this.values.get(field)?.has(value) === true) return;
+    this.misspelled.set(`${field} ${value}`, { field, value, actual: String(actual), pattern });
+  }
+
   /** An optional field may exist only at steps at which the invariant is not watched, or does not ask for it. */
   lookForMissing(node: View): void {
     for (const [field, pattern] of this.absent) for (const value of valuesAt(node, pattern)) this.add(field, value);
+    for (const [key, { pattern, value }] of this.misspelled)
+      if (valuesAt(node, pattern).includes(value)) this.takeRealValue(key, pattern, value);
   }
 
-  /** True if a node has a new value in a field with few values, as when the first node becomes a leader. */
+  private takeRealValue(key: string, pattern: FieldPattern, value: string): void {
+    this.misspelled.delete(key);
+    this.values.get(pattern.join('.'))!.add(value);
+  }
+
+  /** True if a node has a new value in a field with few values, or is the first with a snapshot or the like. */
   takeNews(node: View): boolean {
     let hasNews = false;
     for (const [field, [section, key]] of this.topLevel) {
       const known = this.values.get(field)!;
       const { size } = known;
-      if (size < VALUES_MAX) this.add(field, Reflect.get(Reflect.get(node, section!) as object, key!));
-      hasNews ||= known.size > size;
+      if (size >= VALUES_MAX || this.filled.has(field)) continue;
+      const value: unknown = Reflect.get(Reflect.get(node, section!) as object, key!);
+      if (hasContent(value)) this.filled.add(field);
+      else this.add(field, value);
+      hasNews ||= known.size > size || this.filled.has(field);
     }
     return hasNews;
   }
@@ -61,6 +91,11 @@ export class FieldSurvey {
     if (isSimple && values.size < VALUES_MAX) values.add(value);
     this.absent.delete(field);
   }
+}
+
+function hasContent(value: unknown): boolean {
+  if (value instanceof Map || value instanceof Set) return value.size > 0;
+  return isContainer(value) && Object.keys(value).length > 0;
 }
 
 function valueText(value: unknown): string {

@@ -60,6 +60,8 @@ export class WatchedWorld implements World<object> {
   /** @param proxies keeps equal objects of one node equal, because invariants ask whether `synced === durable` */
   private watch(read: Read, proxies: Map<unknown, object>): unknown {
     const { value, path } = read;
+    if (value instanceof Set && path.length < this.depthMax)
+      return getOrInsert(proxies, value, () => setProxy(value, (name) => this.recordAbsent(read, name)));
     if (!isContainer(value)) return value;
     if (path.length >= this.depthMax) {
       // Without a proxy, any of its fields may be read.
@@ -74,7 +76,8 @@ export class WatchedWorld implements World<object> {
         if (!children.has(key)) children.set(key, this.watch(this.record(read, value, key), proxies));
         return children.get(key);
       };
-      return value instanceof Map ? mapProxy(value, child) : objectProxy(value, child);
+      if (!(value instanceof Map)) return objectProxy(value, child);
+      return mapProxy(value, child, (name) => this.recordAbsent(read, name));
     });
   }
 
@@ -89,6 +92,12 @@ export class WatchedWorld implements World<object> {
     };
     this.reads.push(read);
     return read;
+  }
+
+  /** Records that a map or a set was asked for a member that it lacks, such as `length`. */
+  private recordAbsent({ node, path, pattern }: Read, name: PropertyKey): void {
+    if (typeof name !== 'string' || name === 'toJSON' || !this.isFieldName(name)) return;
+    this.reads.push({ node, path: [...path, name], pattern: [...pattern, name], value: undefined, isAbsent: true });
   }
 
   private isFieldName(key: string): boolean {
@@ -115,10 +124,23 @@ function objectProxy(source: object, child: (key: string) => unknown): object {
   });
 }
 
-function mapProxy(source: Map<unknown, unknown>, child: (key: unknown) => unknown): object {
+type OnAbsent = (name: PropertyKey) => void;
+
+function setProxy(source: Set<unknown>, onAbsent: OnAbsent): object {
+  return new Proxy(source, {
+    get(_, name): unknown {
+      if (!(name in source)) onAbsent(name);
+      const member: unknown = Reflect.get(source, name);
+      return typeof member !== 'function' || name === 'constructor' ? member : member.bind(source);
+    },
+  });
+}
+
+function mapProxy(source: Map<unknown, unknown>, child: (key: unknown) => unknown, onAbsent: OnAbsent): object {
   return new Proxy(source, {
     get(_, name): unknown {
       if (name === 'get') return child;
+      if (!(name in source)) onAbsent(name);
       const member: unknown = Reflect.get(source, name);
       if (typeof member !== 'function' || name === 'constructor') return member;
       const needsValues = name !== 'has' && name !== 'keys';

@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
+import { getOrInsert } from '../../collections/maps.js';
 import { defineProtocol, ms } from '../../engine/index.js';
 import { defineScenario } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
@@ -18,7 +19,7 @@ function withInvariant(hooks) {
   const protocol = defineProtocol({
     name: 'steady',
     durable: () => ({ log: [], stock: new Map([['pens', 5]]) }),
-    volatile: () => ({ role: 'Follower', term: 1, parent: null }),
+    volatile: () => ({ role: 'Follower', term: 1, parent: null, seen: new Set() }),
     onStart(node) {
       Object.assign(node.volatile, node.id === 'n1' ? { role: 'Leader' } : { parent: 'n1' });
       node.setTimer('tick', ms(50));
@@ -51,6 +52,12 @@ describe('an invariant that can fail is not doubted', () => {
     ['a field that few entries have', logsAgree('isCheckpoint')],
     ['a bound that every real value meets', failsIf(({ durable }) => durable.stock.get('pens') < 0)],
     ['a copy of the state', failsIf(({ durable }) => structuredClone(durable).log.length > 25)],
+    ['any spelling of a role', failsIf(({ id, volatile }) => id !== 'n1' && volatile.role.toLowerCase() === 'leader')],
+    ['an order of words', failsIf(({ id, volatile }) => id !== 'n1' && volatile.role > 'G')],
+    [
+      'a role that it remembers',
+      failsIf(({ id, volatile: { role } }, _, roles) => role !== getOrInsert(roles, id, () => role)),
+    ],
     ['a final check', { atEnd: (_, { nodes }) => (nodes.some((node) => node.volatile.term !== 1) ? 'no' : null) }],
   ])('%s', (_, hooks) => expect(doubtsOf(hooks)).toEqual([]));
 
@@ -62,9 +69,32 @@ describe('an invariant that can fail is not doubted', () => {
 describe('an invariant is doubted', () => {
   it('if it misspells a value', () => {
     const reads = [{ field: 'volatile.role', values: ['"Leader"', '"Follower"'] }];
+    const misspellings = [{ field: 'volatile.role', value: 'leader', actual: 'Leader' }];
     expect(doubtsOf(oneLeader('leader'))).toEqual([
-      { invariant: 'Mine', wasSeenToFail: false, missingFields: [], reads },
+      { invariant: 'Mine', wasSeenToFail: false, missingFields: [], misspellings, reads },
     ]);
+  });
+
+  /** Adds a condition that works, so that the invariant as a whole is seen to fail. */
+  const besideBound = (condition) => failsIf((node, ...rest) => node.volatile.term < 0 || condition(node, ...rest));
+
+  it.each(['LEADER', 'Leder', 'Leaders', 'Laeder'])('if one of its conditions spells Leader as %s', (value) => {
+    const slip = besideBound(({ id, volatile }, _, leaders) => volatile.role === value && leaders.set(id, 1).size > 1);
+    expect(doubtsOf(slip)).toMatchObject([{ wasSeenToFail: true, misspellings: [{ value, actual: 'Leader' }] }]);
+  });
+
+  it('if one of its conditions consults a memory that it never fills', () => {
+    const slip = besideBound(({ id, volatile }, _, terms) => volatile.term < terms.get(id));
+    expect(doubtsOf(slip)).toMatchObject([{ wasSeenToFail: true, unfilledMemory: ['memory'] }]);
+  });
+
+  it.each([
+    ['durable.stock.length', 'of a map', besideBound(({ durable }) => durable.stock.length > 3)],
+    ['volatile.seen.length', 'of a set', besideBound(({ volatile }) => volatile.seen.length > 3)],
+    ['durable.lease', 'in a branch that no run takes', besideBound((n) => n.volatile.term > 1 && n.durable.lease)],
+    ['volatile.ended', 'at the end', { ...besideBound(() => false), atEnd: (_, { nodes }) => nodes[0].volatile.ended }],
+  ])('if it reads %s %s', (field, _, hooks) => {
+    expect(doubtsOf(hooks)).toMatchObject([{ wasSeenToFail: true, missingFields: [field] }]);
   });
 
   it.each([
@@ -96,7 +126,9 @@ describe('an invariant is doubted', () => {
 });
 
 describe('a doubt', () => {
-  const REASON = 'never seen to fail, even on altered states; it read volatile.role ("Leader")';
+  const REASON =
+    'never seen to fail, even on altered states; it compares volatile.role with "leader", but nodes had "Leader"; ' +
+    'it read volatile.role ("Leader")';
   const SOURCE = `
     import { defineProtocol } from 'splitbrain';
     import { defineScenario } from 'splitbrain/scenarios';

@@ -8,6 +8,9 @@ import type { DoubtedInvariant } from './doubted-invariant.js';
 import { InvariantTrial } from './invariant-trial.js';
 
 const RUNS_MAX = { cheap: 16, costly: 3 };
+/** Some branches of an invariant run only late or at the end. A short campaign cannot afford to wait for them. */
+const WHOLE_RUNS_MAX = 2;
+const PASSED_RUNS_PER_WHOLE_RUN = 20;
 /** The number of events that all runs together may have. */
 const EVENTS_MAX = 200_000;
 
@@ -39,7 +42,8 @@ export function doubtInvariants(
     ({ name, isCheckedByRuntime, vacuous }) =>
       name === (only ?? name) && isCheckedByRuntime !== true && (plainSeed === undefined || vacuous === undefined),
   );
-  const trials: Trials = new Map(tried.map(({ name }) => [name, new InvariantTrial()]));
+  const wholeRuns = Math.min(WHOLE_RUNS_MAX, Math.floor(runs / PASSED_RUNS_PER_WHOLE_RUN));
+  const trials: Trials = new Map(tried.map(({ name }) => [name, new InvariantTrial(wholeRuns)]));
   const runsMax = Math.min(runs, RUNS_MAX[isCostly === true ? 'costly' : 'cheap']);
   let eventsLeft = EVENTS_MAX;
   let open = trials;
@@ -48,7 +52,9 @@ export function doubtInvariants(
     const added = plainSeed === undefined ? drawSwarm(scenario, seed).added : {};
     const options = { ...added, seed, ...definedFields({ bug, host }) };
     eventsLeft -= runTrials(scenario, options, open, eventsLeft);
-    open = new Map([...open].filter(([, trial]) => trial.needsAnotherRun));
+    for (const trial of open.values()) trial.endRun();
+    // An invariant that was never called is disabled.
+    open = new Map([...open].filter(([, trial]) => !trial.isSettled && trial.triedSteps > 0));
   }
   return [...trials].flatMap(([name, trial]) => (trial.triedSteps > 0 && trial.isDoubted ? doubtOf(name, trial) : []));
 }
@@ -69,7 +75,6 @@ function doubtOf(invariant: string, { hasObjected, survey, memorySurvey }: Invar
 /** @returns the number of events */
 function runTrials(scenario: Scenario, options: RunOptions, trials: Trials, eventsMax: number): number {
   const config = simulationConfig({ ...scenario, finalReads: false }, { ...options, executionMode: 'direct' });
-  for (const trial of trials.values()) trial.beginRun();
   const protocol = mapProtocols(config.protocol, (own) => withTrials(own, trials));
   return new Simulation({ ...config, protocol, budget: { ...config.budget, events: eventsMax } }).run().events;
 }
@@ -86,12 +91,13 @@ function withTrials(protocol: AnyProtocol, trials: Trials): AnyProtocol {
 }
 
 /**
- * Returns a copy of an invariant with a memory of its own.
+ * Returns a copy of an invariant with a memory of its own. It fails, and so ends the run, once all trials are settled.
  *
  * @param owner the first of the invariants that share a `note`, which decides for all of them
  */
 function onTrial(invariant: Invariant<object>, owner: Invariant<object>, trials: Trials): Invariant<object> {
   const trial = trials.get(invariant.name)!;
+  const all = [...trials.values()];
   return {
     name: invariant.name,
     says: invariant.says,
@@ -99,13 +105,14 @@ function onTrial(invariant: Invariant<object>, owner: Invariant<object>, trials:
     memory: () => trial.memorySurvey.watch(owner.memory()),
     disabled: (options) => invariant.disabled?.(options),
     afterStep(memory, node, world) {
+      if (trial.isSettled) return all.every((other) => other.isSettled || other.triedSteps === 0) ? 'settled' : null;
       if (node.up) trial.beforeStep(invariant, memory, node, world);
       invariant.note?.(memory, node, world);
       if (typeof invariant.afterStep(memory, node, world) === 'string' && node.up) trial.hasObjected = true;
       return null;
     },
     atEnd(memory, world) {
-      if (invariant.atEnd === undefined) return null;
+      if (trial.isSettled || invariant.atEnd === undefined) return null;
       trial.beforeEnd(invariant, memory, world);
       if (typeof invariant.atEnd(memory, world) === 'string') trial.hasObjected = true;
       return null;

@@ -10,8 +10,8 @@ import { plainView, WatchedWorld, type AlteredNodes, type Read, type View } from
 
 /** A run's step `n` is tried with the probability `EARLY_STEPS / n`, because memories grow and are slower to restore. */
 const EARLY_STEPS = 12;
-/** The number of runs in which the reads of an invariant are recorded, even if it has objected before. */
-const SURVEYED_RUNS_MIN = 2;
+/** The number of steps at which the reads of an invariant are recorded, even if it has objected before. */
+const SURVEYED_STEPS_MIN = 40;
 /** The number of steps at which the spellings of each word are tried. Each of them reads another set of fields. */
 const SPELLING_STEPS_MAX = 3;
 /** The number of words in one field whose spellings are tried. A field with more of them holds data. */
@@ -60,26 +60,28 @@ export class InvariantTrial {
   /** For each field and each of its words, the situations in which its spellings were tried. */
   private readonly spelled = new Map<string, Map<string, Set<string>>>();
   private earlier: View[] = [];
-  private runs = 0;
+  private finishedRuns = 0;
   private steps = 0;
   private depthMax = Infinity;
+
+  /** @param wholeRuns the number of runs that are watched to their end, even if nothing is in doubt */
+  constructor(private readonly wholeRuns: number) {}
 
   get isDoubted(): boolean {
     const { missing, misspellings } = this.survey;
     return this.needsAlterations || missing.length > 0 || misspellings.length > 0;
   }
 
-  get needsAnotherRun(): boolean {
-    // An invariant that was never called is disabled.
-    return this.triedSteps > 0 && (this.isDoubted || this.runs < SURVEYED_RUNS_MIN);
+  get isSettled(): boolean {
+    return this.finishedRuns >= this.wholeRuns && this.triedSteps >= SURVEYED_STEPS_MIN && !this.isDoubted;
   }
 
   private get needsAlterations(): boolean {
     return !this.hasObjected || this.memorySurvey.unfilled.length > 0;
   }
 
-  beginRun(): void {
-    this.runs++;
+  endRun(): void {
+    this.finishedRuns++;
     this.steps = 0;
     this.earlier = [];
     this.situations.clear();

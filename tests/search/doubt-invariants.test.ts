@@ -36,7 +36,7 @@ function withInvariant(hooks) {
   return defineScenario({ name: 'steady', summary: 'A test.', protocol, nodes: 3, until: '1s' });
 }
 
-const doubtsOf = (hooks) => doubtInvariants(withInvariant(hooks), { runs: 2 });
+const doubtsOf = (hooks) => doubtInvariants(withInvariant(hooks), { runs: 40 });
 const failsIf = (condition) => ({ afterStep: (memory, node, world) => (condition(node, world, memory) ? 'no' : null) });
 const oneLeader = (role: string) =>
   failsIf(({ id, volatile }, _, leaders) => volatile.role === role && leaders.set(id, true).size > 1);

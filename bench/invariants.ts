@@ -7,8 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { getOrInsert } from '../collections/maps.js';
 import type { AnyProtocol } from '../engine/index.js';
-import { isComposed } from '../engine/parts/parts-of.js';
-import { runScenario, type Scenario } from '../harness/index.js';
+import { protocols, runScenario, type Scenario } from '../harness/index.js';
 import { PlanRandom } from '../harness/swarm/plan-random.js';
 import { loadScenario } from '../runner/input/loading/load.js';
 import { loadOnce } from '../runner/input/loading/loaded-scenarios.js';
@@ -54,7 +53,7 @@ const usualDoubts = new Map<string, string[]>();
 function invariantFiles(): InvariantFile[] {
   return storms.flatMap((storm) => {
     const { name } = storm.protocol;
-    if (isComposed(storm.protocol) || storm.name !== `${name}/stormy`) return [];
+    if (!protocols.includes(storm.protocol) || storm.name !== `${name}/stormy`) return [];
     const files = readdirSync(new URL(name, PROTOCOLS)).filter((file) => file.endsWith('invariants.ts'));
     return files.map((file) => ({ path: `${name}/${file}`, storm }));
   });

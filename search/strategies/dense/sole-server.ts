@@ -3,7 +3,6 @@ import { isServed } from '../../../engine/clients/is-served.js';
 import { isPermanentCrash } from '../../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { AnyProtocol, Fault, HostServices, NodeId } from '../../../engine/index.js';
-import { isComposed } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
@@ -77,7 +76,7 @@ function probeSoleServer({ scenario, probe }: SearchContext): NodeId | null {
 
 /** False if nodes can learn of a failure in a way that the probe does not see. */
 function showsUseOfTime(protocol: AnyProtocol): boolean {
-  return nodeKindOf(protocol).hasUserHandlers && !isComposed(protocol) && protocol.onConnection === undefined;
+  return nodeKindOf(protocol).hasUserHandlers && protocol.onConnection === undefined;
 }
 
 function reportingUseOfTime(node: { readonly id: NodeId }, users: Set<NodeId>): object {

@@ -92,6 +92,8 @@ const INTRODUCED_IN = {
   shortWrites: 6,
   /** Packets on loopback may be delayed. Otherwise, they arrive after 50 µs, in the order in which they were sent. */
   loopbackDelays: 6,
+  /** The clock may tick between the starts of two timers in one step. */
+  clockTicks: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -137,7 +137,11 @@ export class SimulatedProcess extends Process {
       this.parentPid = child?.parent.pid ?? 1;
     } else [this.pid, this.parentPid] = [worker.main.pid, worker.main.parentPid];
     const prefix = this.main === this.root ? '' : `process ${this.pid}: `;
-    this.timers = new Timers(host.machine, worker === undefined ? prefix : `${prefix}thread ${worker.id}: `);
+    this.timers = new Timers(
+      host.machine,
+      worker === undefined ? prefix : `${prefix}thread ${worker.id}: `,
+      host.cluster.rules.clockTicks,
+    );
     this.position = new LoopPosition(this.timers);
     survey.current?.note(host, { kind: 'start' });
   }

@@ -21,6 +21,9 @@ export function captureScope(): AsyncResource {
   return new AsyncResource(SCOPE_TYPE, SCOPE_OPTIONS);
 }
 
+/** The probability that the clock ticks between the starts of two timers. */
+const CLOCK_TICK = 0.05;
+
 /** The timers of one process. Changes reach the engine at the end of a step, so most short-lived timers never do. */
 export class Timers {
   lastId = 0;
@@ -29,10 +32,17 @@ export class Timers {
   /** The timers that were started, refreshed or cleared during this step, in the order of their last change. */
   private readonly changed = new Set<Timeout>();
 
-  /** @param prefix begins each key, to tell the timers of several threads apart */
+  /** The time from which new timers count at the earliest, so that a later timer never overtakes an equal one. */
+  private tickedUntil: Micros = -Infinity;
+
+  /**
+   * @param prefix begins each key, to tell the timers of several threads apart
+   * @param mayTick true if the clock may tick between the starts of two timers in one step
+   */
   constructor(
     private readonly machine: Machine,
     readonly prefix: string,
+    private readonly mayTick: boolean,
   ) {}
 
   nextId(): number {
@@ -90,16 +100,33 @@ export class Timers {
   flush(): void {
     const { armed, changed, machine } = this;
     if (changed.size === 0) return;
+    const started = new Set<Micros>();
     for (const timer of changed) {
       if (!timer._destroyed) {
+        const delay = timer.delay + this.latenessOf(timer, started);
         armed.set(timer.key, timer);
-        timer.dueAt = machine.monotonic() + timer.delay;
-        machine.setTimer(timer.name, timer.delay, timer.key);
+        timer.dueAt = machine.monotonic() + delay;
+        machine.setTimer(timer.name, delay, timer.key);
       } else {
         this.disarm(timer);
       }
     }
     changed.clear();
+  }
+
+  /**
+   * Node reads its clock for each timer. After a tick, `setTimeout(a, 10); setTimeout(b, 9)` calls `a` first, and I/O can
+   * come between two equal timers. Only timers that close to each other draw a choice.
+   *
+   * @param started the delays of the step's earlier timers, to which it adds this one
+   */
+  private latenessOf({ name, delay }: Timeout, started: Set<Micros>): Micros {
+    if (!this.mayTick || (name !== 'setTimeout' && name !== 'setInterval')) return 0;
+    const now = this.machine.monotonic();
+    const isClose = started.has(delay) || started.has(delay + US_PER_MS);
+    started.add(delay);
+    if (isClose && this.machine.draw('process.clock-tick') >= 1 - CLOCK_TICK) this.tickedUntil = now + US_PER_MS;
+    return Math.max(0, this.tickedUntil - now);
   }
 }
 

@@ -42,12 +42,12 @@ function pairOf(step: fc.Arbitrary<string>, fixture: Pair['fixture'] = 'file'): 
   });
 }
 
-/** Code takes no time in a simulation, so the clock never ticks between the starts of two timers. That limit is documented. */
-const hasOneTimerChain = ({ operations }: Pair): boolean => !operations.every((steps) => steps.includes('setTimeout'));
-
-const anyPair = fc
-  .oneof(pairOf(onFile), pairOf(onDirectory, 'directory'), pairOf(onLoop), pairOf(fc.oneof(onFile, onLoop)))
-  .filter(hasOneTimerChain);
+const anyPair = fc.oneof(
+  pairOf(onFile),
+  pairOf(onDirectory, 'directory'),
+  pairOf(onLoop),
+  pairOf(fc.oneof(onFile, onLoop)),
+);
 
 function realOutcomes(pairs: readonly Pair[], trials: number): string[][] {
   const env = { FOLDER: folderWith({}), JOB: JSON.stringify({ pairs, trials, isReal: true }) };

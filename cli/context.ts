@@ -31,7 +31,7 @@ export function taskOptions(
     workers,
     executor: remote ?? pool,
     signal,
-    onProgress: ({ stage, text }) => terminal.progress(text, stage === 'shrink'),
+    onProgress: ({ stage, text }) => terminal.progress(text, stage === 'shrink' || stage === 'explain'),
     onLog: (text) => terminal.err(text),
   };
 }

@@ -71,7 +71,8 @@ export async function main(argv: readonly string[]): Promise<number> {
       argv[0] === 'check'
         ? pool.busy > 0
         : argv[0] === 'worker' ||
-          (['fuzz', 'explore', 'shrink', 'zoo', 'mutate', 'grade'].includes(argv[0]!) && signal === 'SIGINT');
+          (['fuzz', 'explore', 'shrink', 'explain', 'zoo', 'mutate', 'grade'].includes(argv[0]!) &&
+            signal === 'SIGINT');
     if (again || signal === 'SIGHUP' || !isGraceful) end();
   };
   // A listener cannot run while a debugger has paused this thread, so leave Ctrl-C to end the process.

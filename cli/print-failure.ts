@@ -2,6 +2,7 @@ import type { Explanation } from '../diagnosis/explain/explanation.js';
 import type { RunReport } from '../report/json/reports.js';
 import { widthOf } from '../report/text/layout.js';
 import { runScreen, withoutCauses } from '../report/text/run-screen.js';
+import type { ReportBudget } from '../runner/tasks/campaign/report-budget.js';
 import { taskOptions, type CommandContext } from './context.js';
 
 export const FULL_HELP = 'print the whole run and explanation of a failure, not only the short report';
@@ -9,6 +10,8 @@ export const FULL_HELP = 'print the whole run and explanation of a failure, not 
 export interface ReportFlags {
   readonly workers: number;
   readonly full?: boolean | undefined;
+  /** The budget that shrinking has begun to use. */
+  readonly budget?: ReportBudget;
 }
 
 async function replayed(file: string, { terminal, pool }: CommandContext): Promise<RunReport> {
@@ -45,10 +48,10 @@ export async function printFailure(
 /** Returns null if the failure has no explanation, or if the user has interrupted the command. */
 export async function explanationOf(
   file: string,
-  { workers, full }: ReportFlags,
+  { workers, full, budget }: ReportFlags,
   context: CommandContext,
 ): Promise<Explanation | null> {
   if (context.signal.aborted) return null;
   const { explainMinimized } = await import('../runner/tasks/campaign/explain.js');
-  return explainMinimized(file, taskOptions(context, workers), full !== true);
+  return explainMinimized(file, taskOptions(context, workers), full !== true, budget);
 }

@@ -27,7 +27,7 @@ export function addExplain(program: Command, context: CommandContext, done: (cod
     )
     .argument('[repro]', 'a repro file or a script (default: the latest failure)')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
-    .option('--full', 'also print the full causal chain')
+    .option('--full', 'also print the full causal chain, and take as long as the explanation needs')
     .option('--html <file>', 'write the explanation as an HTML page that includes the repro')
     .addOption(new Option('--mermaid', 'print a Mermaid sequence diagram, e.g. for a bug report').conflicts('json'))
     .option('--json', 'print the result as JSON')
@@ -69,5 +69,5 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
         ...(html ? ['', label('wrote', html, terminal)] : []),
       ].join('\n'),
     );
-  return EXIT.ok;
+  return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
 }

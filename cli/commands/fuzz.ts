@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
+import { ReportBudget } from '../../runner/tasks/campaign/report-budget.js';
 import type { FuzzFailure, FuzzOptions } from '../../runner/tasks/campaign/fuzz.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../runner/tasks/defaults.js';
 import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
@@ -29,6 +30,9 @@ import { FULL_HELP, printFailure, printRepro, type ReportFlags } from '../print-
 import { printInputError } from '../print-input-error.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Repro } from '../../diagnosis/index.js';
+
+/** The report of a longer run takes a while, so its violation is printed first. */
+const LONG_RUN_EVENTS = 5_000;
 
 interface FuzzFlags extends TaskFlags<Omit<FuzzOptions, 'timeMs' | 'onFailure'>> {
   readonly time?: number;
@@ -132,10 +136,12 @@ async function runFuzz(
     // Otherwise the full report follows at once.
     if (flags.shrink === false && flags.keepGoing !== true) return;
     if (json === true) terminal.err(foundLines(failure, terminal));
-    else if (flags.keepGoing === true) terminal.out(`${foundLines(failure, terminal)}\n`);
+    else if (flags.keepGoing === true || failure.events > LONG_RUN_EVENTS)
+      terminal.out(`${foundLines(failure, terminal)}\n`);
     else terminal.out(foundText(failure));
   };
-  const { writeErrors, ...report } = await fuzzKnownFirst(target, { ...options, onFailure }, failedSeeds);
+  const budget = new ReportBudget();
+  const { writeErrors, ...report } = await fuzzKnownFirst(target, { ...options, onFailure }, failedSeeds, budget);
   failedSeeds?.unshift(...report.failures.map(({ seed }) => seed));
   // The result of a cancelled round describes code that has since changed.
   if (watch === true && context.signal.aborted) return EXIT.interrupted;
@@ -145,7 +151,7 @@ async function runFuzz(
   if (saved !== undefined) rememberFailure(saved);
   else if (report.warnings !== undefined) await rememberRun(report.warnings[0]!.repro as unknown as Repro);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
-  else await print(report, { workers, full }, context);
+  else await print(report, { workers, full, budget }, context);
   const isWritten = junit === undefined || (await writeJunit(junit, report, flags, context));
   const isDrawn = await writeMatrix(report, flags, context);
 

@@ -31,15 +31,30 @@ export interface Needed {
   }[];
   /** Descriptions of the clock, network and disk settings, load spikes and final reads that the failure needs. */
   readonly settings: readonly string[];
+  /**
+   * The number of parts that were not tried, because the host stopped. The settings are tried first, and then the faults
+   * and the operations. An untried fault or operation has `needed` set, and an untried setting is not listed.
+   */
+  readonly untested?: number;
 }
 
 /**
  * Determines which parts of a repro's plan are necessary for the failure. This takes one run for each fault, operation
- * and setting.
+ * and setting, unless the host stops earlier.
  *
  * @param cause the `cause` in the repro's outcome, as returned by `tryRepro`
  */
-export async function neededParts(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
+export function neededParts(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
+  return tryParts(repro, cause, host, Infinity);
+}
+
+/** Like `neededParts`, but tries only the settings, which are all that a brief report shows. */
+export function neededSettings(repro: Repro, cause: string, host: ShrinkHost): Promise<Needed> {
+  return tryParts(repro, cause, host, 0);
+}
+
+/** @param entriesMax the number of faults and operations to try */
+async function tryParts(repro: Repro, cause: string, host: ShrinkHost, entriesMax: number): Promise<Needed> {
   const { plan } = repro;
   // The repro has no plan: the scenario fails on its own, so there is nothing to remove.
   if (plan === undefined) return { faults: [], operations: [], settings: [] };
@@ -62,21 +77,27 @@ export async function neededParts(repro: Repro, cause: string, host: ShrinkHost)
     ...own.map(({ says, without }) => ({ says, without: { ...repro, plan: without } })),
     ...manual.settings,
   ];
-  const candidates = [...faults, ...script, ...settings].map(({ without }) => without);
-  const outcomes = candidates.length === 0 ? [] : await host.run(candidates);
-  const needed = outcomes.map((outcome) => outcome.cause !== cause);
+  const all = [...settings, ...faults, ...script].map(({ without }) => without);
+  const needed: boolean[] = [];
+  const count = Math.min(all.length, settings.length + entriesMax);
+  while (needed.length < count && !host.stopped()) {
+    const batch = all.slice(needed.length, Math.min(count, needed.length + (host.workers ?? 1)));
+    for (const outcome of await host.run(batch)) needed.push(outcome.cause !== cause);
+  }
+  const untested = all.length - needed.length;
   return {
     faults: faults.map(({ fault }, i) => ({
       fault,
-      needed: needed[i]!,
+      needed: needed[settings.length + i] ?? true,
       says: 'message' in fault ? messageFaultInWords(fault) : faultInWords(fault),
     })),
     operations: script.map(({ operation }, i) => ({
       operation,
-      needed: needed[faults.length + i]!,
+      needed: needed[settings.length + faults.length + i] ?? true,
       says: operationInWords(operation),
     })),
-    settings: settings.filter((_, i) => needed[faults.length + script.length + i]).map(({ says }) => says),
+    settings: settings.filter((_, i) => needed[i]).map(({ says }) => says),
+    ...(untested > 0 && { untested }),
   };
 }
 

@@ -51,8 +51,8 @@ const BY_INDEX_MAX = 20;
 /** A frugal search makes this many runs on one worker, because a second would have to compile the programs again. */
 const SERIAL_RUNS = 100;
 
-/** A run of programs with this many events takes about a second. The budget is then less than two minutes of such runs. */
-const SLOW = { events: 5_000, runsMax: 300 };
+/** A run of programs with this many events takes a second or more, so the host may also limit the time. */
+export const SLOW = { events: 5_000, runsMax: 300 };
 
 const IN_PLAN: ReadonlySet<string> = new Set([
   'nodes',
@@ -189,6 +189,7 @@ export class ShrinkSearch {
 
   /** The remaining budget, in runs. */
   get runsLeft(): number {
+    if (this.isSlow && this.workers.isOutOfTime) return 0;
     return Math.min(this.options.runsMax, this.isSlow ? SLOW.runsMax : Infinity) - this.spent;
   }
 
@@ -254,7 +255,7 @@ export class ShrinkSearch {
     const outcomes = this.workers.inOrder(this.untried(candidates), fails, begunMax);
     for await (const [{ candidate, place }, outcome] of outcomes) {
       if (!this.isTried(candidate) && (await this.accepts(candidate, outcome))) return place;
-      if (this.spent >= end) break;
+      if (this.spent >= end || this.isOver) break;
     }
     return -1;
   }

@@ -12,6 +12,8 @@ export interface ShrinkHost {
   writeOut(repro: Repro): Promise<WrittenOut>;
   /** True if the search should stop early and return its best result so far. */
   stopped(): boolean;
+  /** Asked only if every run is slow. True if the time for the search is over. */
+  isOutOfTime?(): boolean;
   /** The number of repros that the host can run in parallel. Default: 1. */
   readonly workers?: number;
 }
@@ -76,6 +78,10 @@ export class Workers {
 
   get isStopped(): boolean {
     return this.host.stopped();
+  }
+
+  get isOutOfTime(): boolean {
+    return this.host.isOutOfTime?.() === true;
   }
 
   private get hasFree(): boolean {

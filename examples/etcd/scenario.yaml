@@ -10,8 +10,8 @@ logs:
     follower: became follower at term (?<term>\d+)
   marks:
     snapshot: start to snapshot
-    snapshot-received: applying snapshot at index
-    compaction: 'store.index: compact'
+    snapshot-received: applying snapshot at index (?<index>\d+)
+    compaction: 'store.index: compact (?<revision>\d+)'
 clients:
   count: 5
   keys: 3

@@ -12,6 +12,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { nearestName } from '../../checkers/values.js';
+import { getOrInsert } from '../../collections/maps.js';
 import { excerpt, type Problem } from './problems.js';
 
 /** A position in a file. Lines and columns start at 1. */
@@ -54,7 +55,8 @@ export class LocatedDocument {
     this.document = parseDocument(refused === null ? lines : '', {
       lineCounter: this.lines,
       prettyErrors: false,
-      uniqueKeys: true,
+      // The parser's own check takes quadratic time, which is many seconds for the pinned choices of a large repro.
+      uniqueKeys: false,
       merge: true,
       logLevel: 'error',
     });
@@ -70,7 +72,7 @@ export class LocatedDocument {
           : this.document.errors.slice(0, ERRORS_MAX).map((error) => {
               return {
                 ...this.placeAt(error.pos[0]),
-                message: syntaxErrorMessage(error.code, error.message, text.slice(error.pos[0])),
+                message: syntaxErrorMessage(error.code, error.message),
               };
             });
     } else {
@@ -162,10 +164,11 @@ function merges({ key }: Pair): boolean {
   return isScalar(key) && typeof key.value === 'symbol';
 }
 
-/** Finds aliases without an anchor, and invalid merges. */
+/** Finds duplicate keys, aliases without an anchor, and invalid merges. */
 function danglingIn(document: Document.Parsed): { readonly node: unknown; readonly message: string }[] {
   const found: { readonly node: unknown; readonly message: string }[] = [];
   const anchors = new Map<string, unknown>();
+  const keysOfMaps = new Map<unknown, Set<unknown>>();
   const follow = (node: unknown): unknown => (isAlias(node) ? anchors.get(node.source) : node);
   visit(document, {
     Node(_, node) {
@@ -178,6 +181,12 @@ function danglingIn(document: Document.Parsed): { readonly node: unknown; readon
       }
     },
     Pair(_, pair, path) {
+      if (isScalar(pair.key)) {
+        const keys = getOrInsert(keysOfMaps, path.at(-1), () => new Set());
+        const { value } = pair.key;
+        if (keys.has(value)) found.push({ node: pair.key, message: `duplicate key ${JSON.stringify(String(value))}` });
+        keys.add(value);
+      }
       if (!merges(pair)) return;
       const source = follow(pair.value);
       const merged = isSeq(source) ? source.items.map(follow) : [source];
@@ -272,11 +281,8 @@ function nestedTooDeeply(text: string): Located | null {
   return null;
 }
 
-function syntaxErrorMessage(code: string, message: string, rest: string): string {
-  const key = /^[^:\n]{1,60}/.exec(rest)?.[0].trim();
+function syntaxErrorMessage(code: string, message: string): string {
   switch (code) {
-    case 'DUPLICATE_KEY':
-      return `duplicate key ${JSON.stringify(key ?? '')}`;
     case 'TAB_AS_INDENT':
       return 'this line is indented with a tab; YAML requires spaces';
     case 'MULTIPLE_DOCS':

@@ -45,6 +45,7 @@ export const explainShape = z.object({
   needed: z.object({
     faults: objects({ fault, needed, says }),
     operations: objects({ operation: z.looseObject({ request: z.string() }), needed, says }),
+    untested: z.int().optional().describe('The number of parts that were not tried in time, and so count as needed'),
     settings: strings.describe('The clock, network and disk settings that the failure needs'),
   }),
   sufficient: listOf(objects({ fault, says }))

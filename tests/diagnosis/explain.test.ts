@@ -68,6 +68,23 @@ const failure = outcomeOf(runRepro(scenario, repro, { evidence: false }));
 const chain = await chainOf(scenario, repro);
 const vote = 'RequestVoteReply (term 3, voteGranted true)';
 
+it('counts the parts that it has not tried when the host stops', async () => {
+  let runs = 0;
+  const stopping: ShrinkHost = {
+    ...host,
+    run(repros) {
+      runs += repros.length;
+      return host.run(repros);
+    },
+    stopped: () => runs > 0,
+  };
+  const { faults, untested } = await neededParts(repro, failure.cause!, stopping);
+  expect(runs).toBe(1);
+  expect(untested).toBeGreaterThanOrEqual(faults.length - 1);
+  // The second fault is not needed, but nobody has found that out.
+  expect(faults[1]!.needed).toBe(true);
+});
+
 it('reports which faults and operations a failure needs', async () => {
   const { faults, operations } = await neededParts(repro, failure.cause!, host);
   expect(faults.map(({ says, needed }) => [says, needed])).toEqual([

@@ -51,3 +51,18 @@ it('identifies a liveness violation by the start of its message', () => {
   expect(cause('n1 has 1 (n3:1) of x')).not.toBe(cause('n1 does not know the ring that n2 knows'));
   expect(cause('message 2 left the queue')).not.toBe(cause('message 2 is still in the queue'));
 });
+
+it.each([
+  { runs: 'slow', events: 20_000, accepted: -1 },
+  { runs: 'quick', events: 500, accepted: 0 },
+])('stops when the time is over only if runs are slow: $runs', async ({ events, accepted }) => {
+  const { plan: _, ...unshrunk } = found;
+  const workers = new Workers({
+    run: (repros) => Promise.resolve(repros.map(() => ({ ...NO_FAILURE, cause: 'it', events }))),
+    writeOut: () => Promise.resolve({ plan: found.plan, isCostly: true } as WrittenOut),
+    stopped: () => false,
+    isOutOfTime: () => true,
+  });
+  const search = (await ShrinkSearch.from(unshrunk, workers, { runsMax: 100 }))!;
+  expect(await search.take([search.withPlan(planOf(3, 1))])).toBe(accepted);
+});

@@ -1,5 +1,5 @@
 import { setupEnd } from '../../../engine/config.js';
-import type { FaultNote, Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
+import type { Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatSeconds } from '../../../engine/time.js';
@@ -13,12 +13,13 @@ import { failingStep } from '../last-causes.js';
 import { libraryStory } from '../library/library-story.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
-import { StoryFaults } from '../story/story-faults.js';
-import { programSuspects } from '../suspects/program-suspects.js';
+import { isCrashFault, StoryFaults } from '../story/story-faults.js';
+import { programSuspects, type TracedPrograms } from '../suspects/program-suspects.js';
 import type { FailingRepro, Suspect } from '../suspects/suspect.js';
 import { CodePositions } from './code-positions.js';
 import { withExceptionSource } from './exception-source.js';
 import { missingEffect } from './missing-effect.js';
+import { operationStory } from './operation-story.js';
 import { isRoutine, isSocketPacket, isTcpPacket } from './packet-in-words.js';
 import { relevanceOf } from './relevance.js';
 import { repeatedRequests } from './repeated-requests.js';
@@ -42,6 +43,7 @@ const MISSING_SCORE_MIN = 0.86;
  */
 const INTEREST = { effect: 1, unusualMessage: 1, confirmation: 0.9, ownCode: 0.8, payload: 0.6, other: 0.3 } as const;
 
+const COMPILED_SOURCE = /\.(go|rs)$/;
 const FAULT_EVENTS = ['fault', 'crash', 'halt', 'start'] as const;
 const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
 const OUTCOMES: ReadonlySet<string> = new Set(['ok', 'fail', 'info']);
@@ -133,18 +135,34 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
     .filter(({ event }) => isStop(event))
     .sort((a, b) => (relevance.get(a.event) ?? 0) - (relevance.get(b.event) ?? 0))
     .slice(-STOPS_MAX);
-  const library = libraryStory(failing, last, code);
-  const suspects = programSuspects({ ranked: steps, statements, code, last, ofLibrary: library?.suspects }, failing);
-  const candidates = library
-    ? { ranked: library.steps, stepsMin: Infinity }
-    : { ranked: withFirstAttempts(steps, links, retries) };
+  const traced = { ranked: steps, statements, code, last };
+  return { events: last, links, ...findingsOf(failing, traced, withFirstAttempts(steps, links, retries), stops) };
+}
+
+/**
+ * Chooses the key steps and the suspects: those of a library, of a long run's failing operation, or of the ranked steps.
+ * @param stops the crashes, halts and restarts
+ */
+function findingsOf(
+  failing: FailingRepro,
+  traced: TracedPrograms,
+  ranked: readonly ChainLink[],
+  stops: readonly ChainLink[],
+): Pick<Story, 'keySteps' | 'suspects'> {
+  const run = failing.failed;
+  const { code, last } = traced;
+  // The probes that explain a library would see only the client of a compiled server.
+  const isCompiled = [...code.positions.values()].some(({ file }) => COMPILED_SOURCE.test(file));
+  const library = isCompiled ? undefined : libraryStory(failing, last, code);
+  const ofOperation = library ? undefined : operationStory(run);
+  const suspects = programSuspects({ ...traced, ofLibrary: library?.suspects }, failing);
+  const candidates = library ? { ranked: library.steps, stepsMin: Infinity } : { ranked };
   // The line of a restart would be the adapter's.
   const shownStops = library ? stops.map(({ source: _, ...stop }) => stop) : stops;
   return {
-    events: last,
-    links,
-    suspects,
-    keySteps: overloadSteps(run) ?? keyStepsAmong(candidates, shownStops, run, last),
+    // Among thousands of steps, a line is not suspect merely because it ran shortly before the failure.
+    suspects: ofOperation && isCompiled ? suspects.filter(({ isWeak }) => isWeak !== true) : suspects,
+    keySteps: overloadSteps(run) ?? ofOperation ?? keyStepsAmong(candidates, shownStops, run, last),
   };
 }
 
@@ -244,11 +262,6 @@ function isNoteworthy(event: TraceEvent, trace: TraceLog, ranOwnCode: boolean): 
     output !== undefined ||
     changes.length > 0
   );
-}
-
-/** The crash and the restart of each node are listed, so the fault that caused them needs no entry. */
-function isCrashFault({ action, nodes }: FaultNote): boolean {
-  return nodes.length > 0 && (action?.do === 'crash' || action?.do === 'restart');
 }
 
 /** True for the internal steps of a part that runs a protocol, such as Raft's replication, unless that part is at fault. */

@@ -115,6 +115,11 @@ export class StoryFaults {
   }
 }
 
+/** The crash and the restart of each node are listed, so the fault that caused them needs no entry. */
+export function isCrashFault({ action, nodes }: FaultNote): boolean {
+  return nodes.length > 0 && (action?.do === 'crash' || action?.do === 'restart');
+}
+
 /** A TCP segment counts once, however often it is retransmitted. */
 function victimsIn(trace: TraceLog, last: number): Victim[] {
   const all = [...trace.events(['drop', 'deliver'])].map((fate) => ({ send: trace.event(fate.cause), fate }));

@@ -17,6 +17,7 @@ import { campaignKey, campaignName, type CampaignKey } from './campaign-key.js';
 import { coverageOfCampaign } from './campaign-coverage.js';
 import { examineFailures, knownCauses } from './examine-failures.js';
 import { fuzzReport } from './fuzz-report.js';
+import { ReportBudget } from './report-budget.js';
 import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
 import { seedSeries, type SeedSeries } from './seeds.js';
@@ -63,6 +64,8 @@ export interface FuzzFailure {
   readonly seed: string;
   readonly property: string | null;
   readonly message: string | null;
+  /** The number of events in the failing run. */
+  readonly events: number;
   /** The path of the repro, or null if it could not be written. */
   readonly repro: string | null;
 }
@@ -115,11 +118,13 @@ export function fuzz(scenario: string, options: FuzzOptions = {}): Promise<FuzzR
  * campaign. If any of them still fails, that is the result, and the saved campaign is left as it is.
  *
  * @param known null to run no seeds first
+ * @param budget shared with the explanation that follows
  */
 export function fuzzKnownFirst(
   scenario: string,
   options: FuzzOptions,
   known: readonly string[] | null,
+  budget = new ReportBudget(),
 ): Promise<FuzzResult> {
   return runTask(options, RULES, async (task) => {
     const { out = CAMPAIGN_FOLDER } = options;
@@ -155,7 +160,7 @@ export function fuzzKnownFirst(
       if (file.doubtedInvariants.length > 0) save();
     }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
-    const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
+    const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task, budget);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const { writeErrors } = folder;
     return {
@@ -182,8 +187,8 @@ function failureReporter(repros: ReproFiles, options: FuzzOptions, task: Task): 
     if (onFailure === undefined || failures.length === reported.failures) return;
     const causes = byCause(failures);
     for (const [failure] of causes.slice(reported.causes)) {
-      const { seed, property, message, file, unwritten } = repros.save(failure);
-      onFailure({ seed, property, message, repro: unwritten === undefined ? file : null });
+      const { seed, property, message, events, file, unwritten } = repros.save(failure);
+      onFailure({ seed, property, message, events, repro: unwritten === undefined ? file : null });
     }
     Object.assign(reported, { failures: failures.length, causes: causes.length });
   };

@@ -2,6 +2,7 @@ import { byRankedCause } from '../../../search/fuzz/causes.js';
 import type { ShrinkState } from '../../../diagnosis/index.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import type { Task } from '../task.js';
+import type { ReportBudget } from './report-budget.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
 import { ignoreRunaway, shrinkOnWorkers } from './shrink.js';
 
@@ -21,13 +22,15 @@ export async function shrinkFailures(
   failures: readonly SavedFailure[],
   repros: ReproFiles,
   task: Task,
+  budget: ReportBudget,
 ): Promise<ReadonlyMap<SavedFailure, SmallFailure>> {
   const small = new Map<SavedFailure, SmallFailure>();
   // A failure without a digest comes from a run that never finished.
   const ended = failures.filter(({ digest }) => digest !== null);
   for (const [failure] of byRankedCause(ended).slice(0, CAUSES_MAX)) {
     if (failure.repro === null || task.signal.aborted) continue;
-    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task).catch(ignoreRunaway);
+    budget.renew();
+    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task, budget).catch(ignoreRunaway);
     if (shrunk === null) continue;
     const { file, unwritten } = repros.write(shrunkName(failure.file), shrunk.repro);
     if (unwritten === undefined) small.set(failure, { ...shrunk, repro: file });

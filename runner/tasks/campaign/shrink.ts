@@ -14,6 +14,7 @@ import { isScript, checkOutputs } from '../../input/files/files.js';
 import { checkTestName, writeTest } from '../../input/files/test-file.js';
 import { RunawayHandler, type Executor } from '../../workers/pool/executor.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
+import { ReportBudget } from './report-budget.js';
 import { readReproFile, shrunkName, writeUnderFreeName, writeRepro } from './repro-files.js';
 
 /** Options for {@link shrink}. */
@@ -71,15 +72,25 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
  *
  * @returns null if the repro does not fail
  */
-export async function shrinkOnWorkers(repro: Repro, runsMax: number, task: Task): Promise<ShrinkState | null> {
-  const small = await confirmedShrink(repro, runsMax, task);
+export async function shrinkOnWorkers(
+  repro: Repro,
+  runsMax: number,
+  task: Task,
+  budget = new ReportBudget(),
+): Promise<ShrinkState | null> {
+  const small = await confirmedShrink(repro, runsMax, task, budget);
   if (small !== null || repro.property === DETERMINISM) return small;
-  return confirmedShrink({ ...repro, property: DETERMINISM }, runsMax, task);
+  return confirmedShrink({ ...repro, property: DETERMINISM }, runsMax, task, budget);
 }
 
 /** Returns null if the repro does not fail, or if the minimized run does not replay identically. */
-async function confirmedShrink(repro: Repro, runsMax: number, task: Task): Promise<ShrinkState | null> {
-  const host = reproHost(task);
+async function confirmedShrink(
+  repro: Repro,
+  runsMax: number,
+  task: Task,
+  budget: ReportBudget,
+): Promise<ShrinkState | null> {
+  const host = { ...reproHost(task), isOutOfTime: () => budget.isSpent('shrinking') };
   let smallest: ShrinkState | undefined;
   const progress = (state: ShrinkState): void => {
     if (smallest === undefined || sizeOf(state) <= sizeOf(smallest)) smallest = state;

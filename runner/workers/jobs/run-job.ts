@@ -35,6 +35,8 @@ import { timeSpent } from '../../../harness/run/time-spent.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';
 import { modelOf } from '../../../harness/schema/scenario.js';
 import { lastCauses } from '../../../diagnosis/explain/last-causes.js';
+import type { ChainLink } from '../../../diagnosis/explain/narrator.js';
+import { operationStory } from '../../../diagnosis/explain/programs/operation-story.js';
 import { relatedSteps } from '../../../diagnosis/explain/programs/relevance.js';
 import type { PageParts } from '../../../search/fuzz/page-parts.js';
 import type { Repro } from '../../../diagnosis/index.js';
@@ -253,8 +255,10 @@ export function reportOf(
   const layout = traceLayout(scenario);
   // Under an operating system, any step may print something.
   const storyKinds = nodeKindOf(scenario.protocol).boot === undefined ? STORY_KINDS : undefined;
-  const related =
-    storyKinds === undefined && run.verdict === 'violation' && result.trace ? relatedSteps(run) : undefined;
+  const isFailureOfPrograms = storyKinds === undefined && run.verdict === 'violation' && result.trace !== null;
+  const ofOperation = isFailureOfPrograms ? operationStory(run) : undefined;
+  // A server prints many lines in each step, and the story of the operation says more than any twelve of them.
+  const related = ofOperation ? new Set<number>() : isFailureOfPrograms ? relatedSteps(run) : undefined;
   const hasCpu = (node: string): boolean => partOfNode(scenario.protocol, node)?.cpu !== undefined;
   return {
     kind: 'scenario',
@@ -291,7 +295,7 @@ export function reportOf(
     story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(storyKinds), layout, related),
     ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
     ...publishedReport(scenario),
-    ...causesOf(run),
+    ...causesOf(run, ofOperation),
     drawing: evidenceDrawing(run, { colour: outputs.colour, columnsMax: outputs.columns }),
     ...lines,
     ...written,
@@ -314,10 +318,11 @@ function settingNotesOf(run: ScenarioRun): Pick<RunReport, 'settingNotes'> {
 const CAUSES_MAX = 6;
 
 /** Returns the last steps before a violation, provided that the protocol has annotated those steps with marks. */
-function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
+function causesOf(run: ScenarioRun, ofOperation: readonly ChainLink[] | undefined): Pick<RunReport, 'causes'> {
   if (run.verdict !== 'violation' || run.result.trace === null) return {};
-  const causes = lastCauses(run, CAUSES_MAX);
-  const isInformative = causes.filter(({ at, did }) => did !== '' && !/^c\d+$/.test(at[0] ?? '')).length > 1;
+  const causes = ofOperation ?? lastCauses(run, CAUSES_MAX);
+  const isInformative =
+    ofOperation !== undefined || causes.filter(({ at, did }) => did !== '' && !/^c\d+$/.test(at[0] ?? '')).length > 1;
   return isInformative ? { causes: causes.map(({ event, time, says }) => ({ event, time, says })) } : {};
 }
 

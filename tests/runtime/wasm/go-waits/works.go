@@ -69,9 +69,9 @@ var works = map[string]func(int64){
 			}
 		}()
 	},
-	// Four workers, of which each early request replaces the oldest.
+	// Four workers, of which every third of the early requests replaces the oldest.
 	"replaced": func(n int64) {
-		if n > 28 {
+		if n%3 != 0 || n > 30 {
 			return
 		}
 		stop := make(chan bool)

@@ -74,8 +74,14 @@ var works = map[string]func(int64){
 		if n%3 != 0 || n > 30 {
 			return
 		}
-		stop := make(chan bool)
-		go func() { <-stop }()
+		start := func(stop chan bool) { go func() { <-stop }() }
+		// Workers that return show that those of this statement need not run for ever.
+		stop, stopped := make(chan bool), make(chan bool)
+		close(stopped)
+		for i := 0; i < 10; i++ {
+			start(stopped)
+		}
+		start(stop)
 		if workers <- stop; len(workers) > 4 {
 			close(<-workers)
 		}

@@ -176,7 +176,8 @@ export class ShrinkSearch {
 
   state(): ShrinkState {
     const { overrides = {}, ...rest } = this.best;
-    const { faults, script } = rest.plan ?? {};
+    // A repro without a plan has the faults and operations that its seed has added.
+    const { faults, script } = rest.plan ?? rest;
     const repro = Object.keys(overrides).length === 0 ? rest : this.best;
     const manual = interventionCounts(rest);
     return {

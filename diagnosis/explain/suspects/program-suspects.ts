@@ -109,9 +109,11 @@ function ofCrash({ code, last }: TracedPrograms, failed: ScenarioRun): Suspect[]
   const thrower = throwingStep(failed) === undefined ? undefined : failed.violations[0]!.node;
   const crashes = [...trace.events(['crash'])].filter(({ id, node }) => id <= last && (thrower ?? node) === node);
   return crashes.toReversed().flatMap((crash) => {
+    // The uses include those of the run's continuation, whose events are not in the trace.
     const changing = [...code.uses.keys()]
+      .filter((id) => id < crash.id)
       .map((id) => trace.event(id))
-      .filter(({ id, node, files }) => id < crash.id && node === crash.node && files !== undefined);
+      .filter(({ node, files }) => node === crash.node && files !== undefined);
     const isInterrupted = changing.at(-1)?.time === crash.time;
     if (!isInterrupted && crash.files === undefined) return [];
     const says = `changes a file ${isInterrupted ? 'while' : 'before'} ${crash.node} crashes`;

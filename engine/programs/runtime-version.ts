@@ -78,17 +78,17 @@ const INTRODUCED_IN = {
   crashesUndoMarks: 6,
   /** Programs get the same results from `Math` and `**` everywhere. Otherwise, they get those of the host's Node. */
   portableMath: 6,
-  /** A Go program has pipes, file modes and `$HOME`, and its monotonic clock never repeats a reading. */
+  /** Go has pipes, file modes and calls that ask for information. All of WASI has `$HOME` and strictly increasing clocks. */
   completeGoHost: 6,
   /** Go's detector of spinning ignores only actual readings of the clock. Otherwise, it guesses them from their bits. */
   exactClockReadings: 6,
-  /** Under `go test`, goroutines settle after the tests, and every test gets its own verdict. */
+  /** Under `go test`, goroutines settle after the tests, each test has its own verdict, and its delays are limited. */
   settledGoTests: 6,
   /** An asynchronous file call takes effect at any moment up to its callback. Otherwise, both happen in one step. */
   threadPoolGaps: 6,
   /** A disk lists directories in an order of its own, for the calls that do not sort. Otherwise, all are sorted. */
   unsortedListings: 6,
-  /** A write to a full disk may store a prefix. Otherwise, it stores nothing. */
+  /** A full disk may store a prefix of a write, or create an empty file. Otherwise, it stores nothing. */
   shortWrites: 6,
   /** Packets on loopback may be delayed. Otherwise, they arrive after 50 µs, in the order in which they were sent. */
   loopbackDelays: 6,

@@ -14,6 +14,7 @@ import { trackAccess } from './file-races.js';
 import { imageOf } from './workspace.js';
 import { hidesEnvFiles, withoutEnvFiles } from './private-env.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
+import { drawsFreeInode } from '../../system/fs/partial-writes.js';
 
 const NOTED_NAMES_MAX = 6;
 
@@ -175,7 +176,9 @@ export class PathCalls {
 
   private create(location: Location, inode: Inode): void {
     if (location.inode !== undefined) throw new Errno('EEXIST');
-    if (this.process.host.machine.isDiskFull()) throw new Errno('ENOSPC');
+    const { machine, cluster } = this.process.host;
+    const mayFit = inode instanceof RegularFile && cluster.rules.shortWrites;
+    if (machine.isDiskFull() && !(mayFit && drawsFreeInode(machine))) throw new Errno('ENOSPC');
     this.change('create', `the creation of ${location.path}`, [location, inode]);
   }
 

@@ -1,11 +1,12 @@
 import type { Machine } from '../../../engine/programs/operating-system.js';
 import { PAGE_BYTES } from './regular-file.js';
 
-// Linux copies a write into its cache one page at a time, and checks for space and for SIGKILL before each page. Both
-// functions return the number of bytes that an incomplete write has stored. Their default choice is 0.
+// Linux copies a write into its cache one page at a time, and checks for space and for SIGKILL before each page. The
+// lengths below are the bytes that an incomplete write has stored. Their default choice is 0.
 
 const KILLED_WITHIN_WRITE = 0.5;
 const SHORT_WRITE = 0.9;
+const FREE_INODE = 0.5;
 
 export function drawLengthBeforeKill(machine: Machine, start: number, length: number): number {
   if (!crossesPage(start, length)) return 0;
@@ -20,10 +21,21 @@ export function drawLengthBeforeKill(machine: Machine, start: number, length: nu
  */
 export function drawLengthOnFullDisk(machine: Machine, start: number, length: number): number {
   const isAligned = start % PAGE_BYTES === 0 || (PAGE_BYTES % length === 0 && start % length === 0);
-  if (isAligned && !crossesPage(start, length)) return 0;
+  if (isAligned && !crossesPage(start, length)) {
+    machine.reportNotChecked(
+      'short writes',
+      `an aligned write within a page of ${PAGE_BYTES} bytes fails as a whole; use larger data`,
+    );
+    return 0;
+  }
   const fraction = (machine.draw('fs.short-write') - (1 - SHORT_WRITE)) / SHORT_WRITE;
   if (fraction < 0) return 0;
   return crossesPage(start, length) ? lengthToBoundary(start, length, fraction) : Math.floor(fraction * length);
+}
+
+/** An empty file needs an inode but no block, so a full disk can often still create one. By default it cannot. */
+export function drawsFreeInode(machine: Machine): boolean {
+  return machine.draw('fs.free-inode') >= 1 - FREE_INODE;
 }
 
 function crossesPage(start: number, length: number): boolean {

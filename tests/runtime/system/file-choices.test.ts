@@ -145,6 +145,18 @@ describe('a write to a full disk', () => {
     expect(await lastLinesOf(writing(0, write(30)), 8)).toEqual(['ENOSPC 0']);
   });
 
+  test('lists the limit if it cannot be short', async () => {
+    const limitsOf = async (bytes: number) => (await runsOf(writing(0, write(bytes)), 1))[0]!.result.reportedNotChecked;
+    expect(await limitsOf(30)).toMatchObject([{ check: 'short writes' }]);
+    expect(await limitsOf(6000)).toBeUndefined();
+  });
+
+  test('can leave an empty file, or follow its creation with a prefix', async () => {
+    const create = `await sleep(2000);
+      console.log(await codeOf(promises.writeFile('f', Buffer.alloc(6000))), fs.existsSync('f') && fs.statSync('f').size);`;
+    await expectChoice(scenarioFor(create, FULL_DISK), ['ENOSPC false', 'ENOSPC 0', 'ENOSPC 4096']);
+  });
+
   test.each([
     ['appendFile', "codeOf(promises.appendFile('f', Buffer.alloc(3000)))"],
     [

@@ -38,6 +38,8 @@ export interface Build {
   sourceOf?(name: string): string | undefined;
   /** True for a file of the standard library. It is known for the modules that have preemption points. */
   isStandard?(name: string): boolean;
+  /** The compiler, such as `go`, and its version. Traces and repros record them. */
+  readonly compiler?: readonly [name: string, version: string];
   /** True if the module was built from the files for Linux, and expects Linux's error numbers. */
   readonly isLinux?: boolean;
   /** The ways in which the module differs from a build for Linux. Results list them as not checked. */

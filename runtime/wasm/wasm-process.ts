@@ -82,6 +82,7 @@ export class WasmProcess implements GuestHost {
     const { rules } = process.host.cluster;
     const program = (this.program = rules.completeGoHost ? loaded : outsideProcess(() => loaded.former(rules)));
     this.errno = program.build.isLinux === true ? ERROR_NUMBERS : WASI_ERRNO;
+    if (program.build.compiler !== undefined) process.host.machine.reportVersion(...program.build.compiler);
     for (const [what, reason] of program.build.limits ?? []) process.host.machine.reportNotChecked(what, reason);
     this.guest = program.attach(this);
     this.time = new TimeCalls(

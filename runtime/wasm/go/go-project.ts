@@ -269,6 +269,7 @@ function moduleIn(folder: string, project: GoProject, packages: readonly GoPacka
   return {
     bytes: readFileSync(join(folder, 'node')),
     sources: filesOf(ownPackages),
+    compiler: ['go', project.settings.GOVERSION.replace(/^go/, '')],
     ownFile(name) {
       const own = folders.get(posix.dirname(name));
       return own === undefined || !name.endsWith('.go') ? undefined : join(own, posix.basename(name));

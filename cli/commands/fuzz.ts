@@ -32,7 +32,7 @@ import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Repro } from '../../diagnosis/index.js';
 
 /** The report of a longer run takes a while, so its violation is printed first. */
-const LONG_RUN_EVENTS = 5_000;
+const QUICK_REPORT_EVENTS_MAX = 10_000;
 
 interface FuzzFlags extends TaskFlags<Omit<FuzzOptions, 'timeMs' | 'onFailure'>> {
   readonly time?: number;
@@ -136,7 +136,7 @@ async function runFuzz(
     // Otherwise the full report follows at once.
     if (flags.shrink === false && flags.keepGoing !== true) return;
     if (json === true) terminal.err(foundLines(failure, terminal));
-    else if (flags.keepGoing === true || failure.events > LONG_RUN_EVENTS)
+    else if (flags.keepGoing === true || failure.events > QUICK_REPORT_EVENTS_MAX)
       terminal.out(`${foundLines(failure, terminal)}\n`);
     else terminal.out(foundText(failure));
   };

@@ -127,7 +127,8 @@ export class RealCluster {
   failure(what: string): UsageError {
     const lines = this.log().trim().split('\n').slice(-3).join('; ');
     const [limit] = SYSTEM_LIMIT.exec(this.log()) ?? [];
-    if (limit !== undefined) return new UsageError(MACHINE_LIMIT, `PostgreSQL did not start: ${limit}`, SYSTEM_LIMIT_HINT);
+    if (limit !== undefined)
+      return new UsageError(MACHINE_LIMIT, `PostgreSQL did not start: ${limit}`, SYSTEM_LIMIT_HINT);
     return new UsageError('postgres', `${what}: ${lines || 'its log is empty'}`, ownerHint(serverOwner()));
   }
 

@@ -74,6 +74,8 @@ test('a sender that gives up for good after two seconds of silence shrinks to on
   const { faults, runs, repro } = await shrunkFailure(
     scenarioOf(files, {
       nodes: ['echo', 'sender'],
+      // The limit on runs applies to one failing run, and later rules add choices to it.
+      runtimeVersion: 5,
       define: { programs: { echo: 'echo.js', sender: 'sender.js' } },
       properties: [{ property: 'leadsTo', when: { mark: 'due' }, then: { mark: 'answered' }, within: '2s' }],
       swarm: { families: ['partition', 'link'] },
@@ -102,6 +104,8 @@ test('a failure that depends on every latency keeps its seed, without the long s
   const { runs, repro } = await shrunkFailure(
     scenarioOf(files, {
       nodes: ['echo', 'sender'],
+      // The limit on runs applies to one failing run, and later rules add choices to it.
+      runtimeVersion: 5,
       define: { programs: { echo: 'echo.js', sender: 'sender.js' } },
       swarm: { families: ['pause'] },
     }),

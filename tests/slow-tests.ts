@@ -69,6 +69,7 @@ const LONG_RUNNING = [
   'tests/cli/check-store.test.ts',
   'tests/cli/coverage.test.ts',
   'tests/cli/debugging.test.ts',
+  'tests/cli/explain-stall.test.ts',
   'tests/cli/explore-command.test.ts',
   'tests/cli/export-command.test.ts',
   'tests/cli/fast-start.test.ts',

@@ -12,7 +12,11 @@ const { fileURLToPath } = require('node:url');
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 /** The modules that cannot affect each target. */
-const unrelatedTo = { code: ['visualizer'], types: ['visualizer', 'cli'], page: ['runtime', 'runner', 'cli', 'api'] };
+const unrelatedTo = {
+  code: ['visualizer'],
+  types: ['visualizer', 'init', 'cli'],
+  page: ['runtime', 'runner', 'init', 'cli', 'api'],
+};
 const buildScripts = [
   'tsconfig.base.json',
   'tsconfig.declarations.json',

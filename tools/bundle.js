@@ -16,11 +16,8 @@ import { styleSheets } from './style-sheets.js';
 const root = fileURLToPath(new URL('../', import.meta.url));
 const resolve = { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } };
 
-/** These commands take seconds, so each may as well load its code at once. That keeps the package's files few. */
-const COMMAND_CHUNKS = [
-  { name: 'init', test: /[\\/]runner[\\/]tasks[\\/]init[\\/](?!client)/ },
-  { name: 'grade', test: /[\\/]runner[\\/]tasks[\\/]grade[\\/](?!student-process)/ },
-];
+/** This command takes seconds, so it may as well load its code at once. That keeps the package's files few. */
+const COMMAND_CHUNKS = [{ name: 'grade', test: /[\\/]runner[\\/]tasks[\\/]grade[\\/](?!student-process)/ }];
 
 /** The entry points of the package, the command and the workers: the source file for each path in `dist`. */
 function packageEntries() {
@@ -37,6 +34,7 @@ function packageEntries() {
     'realms/program-factories': 'runtime/realms/program-factories.ts',
     'realms/realm-bridge': 'runtime/realms/realm-bridge.ts',
     'workers/worker': 'runner/workers/pool/job-worker.ts',
+    'workers/init-jobs': 'init/worker-jobs.ts',
     'workers/check-worker': 'runner/workers/pool/check-worker.ts',
     'workers/search-worker': 'runner/tasks/explore/search-worker.ts',
     // Tests import this module, which can only start its workers from dist.
@@ -161,7 +159,7 @@ if (!bench) {
   // The script loader replaces Node's loader of ES modules. The code that it has cached is out of date.
   rmSync(`${root}dist/.code-cache`, { recursive: true, force: true });
   await writeCommonJs('runner/workers/code-cache/script-loader.ts');
-  await writeCommonJs('runner/tasks/init/record/recorder.ts');
+  await writeCommonJs('init/record/recorder.ts');
   const libraries = await writeLibraries();
   writeLicences([...output, ...libraries.output]);
   writePublishedMaps(output);

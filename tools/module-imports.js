@@ -88,13 +88,15 @@ export const mayImport = {
       'ioredis',
       'yaml',
       'zod',
-      'openapi-sampler',
-      'har-schema',
-      '@cfworker/json-schema',
     ],
     node: true,
   },
-  cli: { modules: [...inNode, 'runner'], packages: ['commander', 'yaml', 'zod'], node: true },
+  init: {
+    modules: [...inNode, 'runner'],
+    packages: ['yaml', 'zod', 'openapi-sampler', 'har-schema', '@cfworker/json-schema'],
+    node: true,
+  },
+  cli: { modules: [...inNode, 'runner', 'init'], packages: ['commander', 'yaml', 'zod'], node: true },
   api: { modules: [...inNode, 'runner'], packages: ['fast-check', 'vitest'], node: true },
 };
 
@@ -108,7 +110,7 @@ const message = {
     protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
     entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
     system: 'Every kind of process uses runtime/system/, so it may not import the rest of runtime/.',
-    node: 'Only runtime/, runner/, cli/ and api/ may import node:*; the other modules also run in browsers.',
+    node: 'Only runtime/, runner/, init/, cli/ and api/ may import node:*; the other modules also run in browsers.',
     package: '{{ from }} may not import the package {{ to }}; the list is in tools/module-imports.js.',
     dynamic: 'Dynamic imports are not allowed here: simulation code must be loaded before a run starts.',
   },

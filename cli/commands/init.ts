@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { initLines } from '../../report/text/init-lines.js';
 import type { Terminal } from '../../report/text/terminal.js';
-import type { RecordedTraffic } from '../../runner/tasks/init/client/har.js';
+import type { RecordedTraffic } from '../../init/client/har.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 
@@ -39,7 +39,7 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
     .action(async (folder: string, { json, openapi, har, record }: InitFlags) => {
       const recorded = record === undefined ? undefined : await recordWithNotice(record, folder, terminal);
       terminal.progress('starting the application in the simulator');
-      const { init } = await import('../../runner/tasks/init/init.js');
+      const { init } = await import('../../init/init.js');
       const report = await init(folder, { openapi, har, recorded }, pool);
       terminal.settle();
       terminal.out(json === true ? JSON.stringify(report, null, 2) : initLines(report, terminal).join('\n'));
@@ -52,6 +52,6 @@ async function recordWithNotice(command: string, folder: string, terminal: Termi
     'This runs your command outside the simulator, with your real files, databases and network.\n' +
       'Its HTTP requests are recorded until it ends, or until you press Ctrl-C.',
   );
-  const { recordCommand } = await import('../../runner/tasks/init/record/record-command.js');
+  const { recordCommand } = await import('../../init/record/record-command.js');
   return recordCommand(command, folder);
 }

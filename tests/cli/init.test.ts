@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { initShape, type InitReport } from '../../report/json/init-report.js';
-import { harOf } from '../runner/tasks/init/har-of.js';
+import { harOf } from '../init/har-of.js';
 import { Workplace } from './workplace.js';
 
 const SCENARIO = 'splitbrain/scenario.yaml';

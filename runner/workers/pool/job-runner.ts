@@ -26,6 +26,10 @@ export interface JobContext {
   readonly post: (message: WorkerMessage) => void;
 }
 
+/** The services that a job of the kind `module` gets. */
+export type JobServices = Pick<JobContext, 'load' | 'host'>;
+type ModuleJob = (input: unknown, services: JobServices) => Promise<unknown>;
+
 const ENVIRONMENT = { platform: `${process.platform}-${process.arch}`, node: process.versions.node };
 
 export function jobContext(
@@ -92,10 +96,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/replay-job.js')).executeReplay(job, load, host);
     case 'verify':
       return (await import('../jobs/verify-job.js')).executeVerify(job, load, host);
-    case 'trial-start':
-      return (await import('../../tasks/init/trial-job.js')).executeTrialStart(job, load, host);
-    case 'derive-client':
-      return (await import('../../tasks/init/client/derive-job.js')).executeDerive(job, load, host);
+    case 'module':
+      return ((await import(job.url)) as Record<string, ModuleJob>)[job.name]!(job.input, { load, host });
     case 'seeds':
       return (await import('../jobs/seeds-job.js')).executeSeeds(job, load, host, progress, post);
     case 'invariants':

@@ -27,8 +27,6 @@ import type { MutantList } from '../../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../../search/mutate/trial.js';
 import type { ModelSource } from '../../tasks/explore/load-model.js';
 import type { Assignment, Findings } from '../../tasks/grade/assignment.js';
-import type { Derivation, DeriveJob } from '../../tasks/init/client/derive-job.js';
-import type { TrialStart } from '../../tasks/init/trial-start.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import type { MaelstromOptions } from '../../real/maelstrom/options.js';
 import type { LogFlags } from '../../real/maelstrom/trace-log.js';
@@ -122,14 +120,8 @@ export type Job =
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
   | { readonly kind: 'part-names'; readonly target: string; readonly settings: Settings }
   | { readonly kind: 'protocol-traits'; readonly target: string; readonly source: string; readonly settings: Settings }
-  /** Starts an application for `init`. The `excused` modules and executables get substitutes if they are missing. */
-  | {
-      readonly kind: 'trial-start';
-      readonly target: string;
-      readonly source: string;
-      readonly excused: readonly string[];
-    }
-  | DeriveJob
+  /** Calls the function `name` of a module that the runner may not import, with `input` and `JobServices`. */
+  | { readonly kind: 'module'; readonly url: string; readonly name: string; readonly input: unknown }
   /** Lists the files of a scenario's programs. */
   | { readonly kind: 'program-files'; readonly target: string }
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
@@ -327,8 +319,7 @@ export interface JobResults {
   /** The digest of the run, or null if the execution modes disagree. */
   confirm: string | null;
   counterexample: Confirmation;
-  'trial-start': TrialStart;
-  'derive-client': Derivation;
+  module: unknown;
   verify: VerifyReport;
   check: CheckedHistory;
   cap: CapReport;

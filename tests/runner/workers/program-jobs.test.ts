@@ -11,6 +11,7 @@ import type { Repro } from '../../../diagnosis/index.js';
 import { folderWith } from '../../runtime/programs.js';
 
 const YAML = 'name: test\nsummary: A test.\nprograms: main.js\nnodes: 1\nuntil: 1s\n';
+const INIT_JOBS = new URL('../../../init/worker-jobs.ts', import.meta.url).href;
 const REPRO = { format: 'splitbrain-repro', version: 1, scenario: 'test', seed: '1' };
 
 /** Writes a scenario whose program uses the clock and randomness, prints a line and throws. */
@@ -47,7 +48,10 @@ const JOBS: {
   'fix-plan': [({ repro }) => ({ repro }), 'programs'],
   variation: [({ repro }) => ({ repro }), 'boom'],
   verify: [({ target }) => ({ target, ...ONE }), 'boom'],
-  'trial-start': [({ target }) => ({ target, source: YAML, excused: [] }), 'boom'],
+  module: [
+    ({ target }) => ({ url: INIT_JOBS, name: 'startOnTrial', input: { target, source: YAML, excused: [] } }),
+    'boom',
+  ],
   script: [({ folder }) => ({ file: `${folder}/script.txt` }), 'boom'],
   measure: [({ target }) => ({ target, listedAs: 'scenario', timers: [], ...ONE }), 'violation'],
   'program-files': [({ target }) => ({ target }), 'main.js'],

@@ -1,0 +1,4 @@
+// The functions that `init` runs in a worker, because an application may hang. `submitJob` calls them by name.
+
+export { deriveClient } from './client/derive-job.js';
+export { startOnTrial } from './trial-job.js';

@@ -15,7 +15,7 @@ export function keyView(server: RedisServer): () => { role: string; keys: Record
   return () => {
     if (changes !== server.changes) keys = asConstant(Object.fromEntries(first(KEYS_MAX, entriesOf(server))));
     changes = server.changes;
-    return { role: server.upstream === null ? 'primary' : 'replica', keys };
+    return { role: server.replication.upstream === null ? 'primary' : 'replica', keys };
   };
 }
 

@@ -22,7 +22,7 @@ export class LostKeys implements Device {
     const { previous, host } = this;
     this.previous = server;
     // A replica gets its data from its primary, and with `always` only a faulty disk loses any.
-    if (previous?.upstream !== null || server.settings.appendFsync === 'always') return;
+    if (previous?.replication.upstream !== null || server.settings.appendFsync === 'always') return;
     const [first, ...others] = changedKeys(previous, server);
     if (first === undefined) return;
     const keys =

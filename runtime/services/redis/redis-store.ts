@@ -66,7 +66,7 @@ export class RedisStore implements Device, Store {
       const elapsedMs = BigInt(this.nowMs - savedAtMs);
       for (const [, [, deadlines]] of contents)
         for (const [key, deadline] of deadlines) deadlines.set(key, deadline + elapsedMs);
-      file?.replace(fileWith(contents, server?.offset));
+      file?.replace(fileWith(contents, server?.replication.offset));
       this.dump?.replace(savedDump ?? fileWith([]));
       server?.restore(new Map(contents), dirty);
       return server !== undefined || file !== undefined || contents.every(([, [values]]) => values.size === 0);

@@ -18,10 +18,12 @@ export interface Follower {
   readonly env: Environment;
   readonly settings: { readonly port: number; readonly promoteAfterMs?: number | undefined };
   readonly config: ReadonlyMap<string, string>;
-  readonly offset: number;
-  /** Applies a FULLRESYNC or REPLICATE record. */
-  apply(record: string[]): void;
-  follow(primary: null): void;
+  readonly replication: {
+    readonly offset: number;
+    /** Applies a FULLRESYNC or REPLICATE record. */
+    apply(record: string[]): void;
+    follow(primary: null): void;
+  };
   /** Runs `body` in the next iteration of the server's event loop. */
   turn(body: () => void): void;
   /** Calls `turn` after a delay, and returns a function that cancels `body`. */
@@ -58,10 +60,10 @@ export class ReplicaLink {
     const { promoteAfterMs = Infinity } = server.settings;
     const nowMs = server.env.uptimeMs();
     const untilPromotionMs = this.lastContactMs + promoteAfterMs - nowMs;
-    if (untilPromotionMs <= 0) return server.follow(null);
+    if (untilPromotionMs <= 0) return server.replication.follow(null);
     if (nowMs - Math.max(this.lastContactMs, this.connectedAtMs) > TIMEOUT_MS) this.disconnect();
     if (this.link === null) this.connect();
-    else if (this.isSynced) this.link.write(encode(['REPLCONF', 'ACK', String(server.offset), 'PING']));
+    else if (this.isSynced) this.link.write(encode(['REPLCONF', 'ACK', String(server.replication.offset), 'PING']));
     const delayMs = Math.min(HEARTBEAT_MS, promoteAfterMs / HEARTBEATS_PER_PROMOTION, untilPromotionMs);
     this.stopHeartbeat = server.after(Math.ceil(delayMs), 'a replication check', () => this.beat());
   }
@@ -100,10 +102,10 @@ export class ReplicaLink {
     const { server } = this;
     const [name] = record;
     this.lastContactMs = server.env.uptimeMs();
-    if (name === 'FULLRESYNC' || name === 'REPLICATE') server.apply(record);
+    if (name === 'FULLRESYNC' || name === 'REPLICATE') server.replication.apply(record);
     if (name === 'FULLRESYNC') this.isSynced = true;
     if (name === 'FULLRESYNC' || name === 'GETACK')
-      this.link!.write(encode(['REPLCONF', 'ACK', String(server.offset)]));
+      this.link!.write(encode(['REPLCONF', 'ACK', String(server.replication.offset)]));
   }
 
   private disconnect(): void {

@@ -3,13 +3,13 @@ import { Client } from './client.js';
 import type { Args, CommandInfo, CommandTable } from './command.js';
 import { DATABASE_COUNT, initialConfig, type Settings } from './config.js';
 import { Database, type Contents, type DatabaseOwner, type EventClass } from './database.js';
+import { dispatch, type Dispatcher } from './dispatch.js';
 import type { Environment, Link, Receiver } from './environment.js';
+import { ExpiryCycle, type ExpiryOwner } from './expiry-cycle.js';
 import { examineFailure, handshakeCommand, noteUnknown } from './newer-features.js';
-import { ReplicaLink, type Address, type Follower } from './replica-link.js';
-import { encode, fail, orError, RedisError, status, type Reply } from './reply.js';
-import { RequestParser } from './request-parser.js';
+import { Replication, type ReplicationOwner } from './replication.js';
+import { fail, orError, RedisError, type Reply } from './reply.js';
 import { Snapshots, type SnapshotOwner } from './snapshots.js';
-import { deserialize, serialize } from './values.js';
 
 /** One execution of a command. */
 export interface Call {
@@ -27,46 +27,20 @@ export interface Command extends CommandInfo {
   run(call: Call, args: Args): Reply;
 }
 
-/** A primary's knowledge of one replica. */
-export interface ReplicaState {
-  readonly port: string;
-  offset: number;
-  ackedAtMs: number;
-}
-
-/** Redis looks for expired keys ten times a second. This server skips the cycles that would find none. */
-const EXPIRY_CYCLE_MS = 100;
-/** The longest time between cycles while keys have deadlines, in case the wall clock jumps. */
-const EXPIRY_DELAY_MAX_MS = 10_000;
-
-const NEVER_QUEUED = ['exec', 'discard', 'multi', 'watch', 'quit', 'reset'];
-const NOT_IN_TRANSACTIONS = ['save', 'shutdown'];
-const WITHOUT_LOGIN = ['auth', 'hello', 'quit', 'reset'];
-const WHILE_SUBSCRIBED = /^([ps]?(un)?subscribe|ping|quit|reset)$/;
-const SAVE_FAILURE =
-  "Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify " +
-  'the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting ' +
-  'fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.';
-
 /** A Redis server without I/O of its own: bytes arrive through `accept`, and all else comes from its environment. */
-export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
+export class RedisServer implements DatabaseOwner, Dispatcher<Command>, ExpiryOwner, ReplicationOwner, SnapshotOwner {
   readonly config: Map<string, string>;
   readonly snapshots: Snapshots;
+  readonly replication: Replication = new Replication(this);
+  readonly expiryCycle: ExpiryCycle = new ExpiryCycle(this);
   readonly broker = new Broker();
   readonly clients = new Set<Client>();
   /** The databases that have been used, by index. */
   readonly databases = new Map<number, Database>();
   /** The source of each loaded script, by SHA-1 digest. */
   readonly scripts = new Map<string, string>();
-  readonly replicas = new Map<Client, ReplicaState>();
-  /** The clients that are blocked in WAIT. */
-  readonly awaitingReplicas = new Set<Client>();
   /** The clients that were blocked, and may have further commands in their buffers. */
   readonly unblocked = new Set<Client>();
-  /** The link to the primary, if this server is a replica. */
-  upstream: ReplicaLink | null = null;
-  /** The number of bytes of effects in the history of the data. */
-  offset = 0;
   nowMs: number;
   changes = 0;
   dirty = 0;
@@ -75,14 +49,9 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
   private lastClientId = 0;
   private readonly unflushed = new Set<Client>();
   private readonly ready: (readonly [Database, string])[] = [];
-  /** The encoded effects of the current command, and the database that they have selected. */
-  private effects = '';
-  private effectsDb = 0;
-  private isApplying = false;
   /** The events that have arrived while the event loop is blocked in a flush of the append-only file. */
   private readonly events: (() => void)[] = [];
   private isFlushing = false;
-  private expiryTimer: { readonly atMs: number; readonly cancel: () => void } | null = null;
 
   constructor(
     readonly env: Environment,
@@ -93,11 +62,10 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
     this.nowMs = env.wallMs();
     this.snapshots = new Snapshots(this);
     this.configure(this.config);
-    if (env.file) env.file.load((record) => this.replay(record));
-    else this.loadSnapshot();
+    this.replication.load();
     this.isLoading = false;
     this.dirty = 0;
-    if (settings.replicaOf) this.follow(settings.replicaOf);
+    if (settings.replicaOf) this.replication.follow(settings.replicaOf);
     this.snapshots.schedule();
   }
 
@@ -109,8 +77,8 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
 
   /** Ends the process, as SHUTDOWN and SIGTERM do. If the snapshot cannot be saved, it returns false instead. */
   shutDown({ saves = this.snapshots.hasSavePoints, isForced = false, waitsForReplicas = true } = {}): boolean {
-    const { env, snapshots } = this;
-    const isReplicaBehind = [...this.replicas.values()].some(({ offset }) => offset < this.offset);
+    const { env, snapshots, replication } = this;
+    const isReplicaBehind = [...replication.replicas.values()].some(({ offset }) => offset < replication.offset);
     if (waitsForReplicas && isReplicaBehind) env.noteLimit('Redis shutdown');
     snapshots.stopBackground();
     env.file?.sync();
@@ -123,7 +91,9 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
   }
 
   get expiryPolicy(): DatabaseOwner['expiryPolicy'] {
-    return this.isApplying ? 'keep' : this.upstream === null ? 'delete' : 'hide';
+    const { isApplying, upstream } = this.replication;
+    if (isApplying) return 'keep';
+    return upstream === null ? 'delete' : 'hide';
   }
 
   database(index: number): Database {
@@ -153,7 +123,7 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
     client.blocked?.cancel();
     this.unwatch(client);
     this.broker.unsubscribeAll(client);
-    this.replicas.delete(client);
+    this.replication.replicas.delete(client);
     client.close();
   }
 
@@ -226,29 +196,17 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
     return reply;
   }
 
+  /** Executes a command that this server or its primary has accepted before, so no checks apply. */
+  executeEffect(client: Client, words: string[]): void {
+    this.execute(client, this.commands.resolve(words), words);
+  }
+
   /** Runs part of a command, and propagates the command if that part has changed anything. */
   recordEffect<T>(call: Call, body: () => T): T | RedisError {
     const before = this.changes;
     const reply = orError(body);
     if (call.command.isWrite && this.changes !== before) this.propagate(call.db, call.effect);
     return reply;
-  }
-
-  /** @throws RedisError if the server does not accept writes now */
-  requireWritable(): void {
-    this.requireWorkingDisk();
-    if (this.upstream !== null) fail("You can't write against a read only replica.", 'READONLY');
-    const needed = Number(this.config.get('min-replicas-to-write'));
-    const lagMax = Number(this.config.get('min-replicas-max-lag'));
-    if (needed === 0 || lagMax === 0) return;
-    const good = [...this.replicas.values()].filter(({ ackedAtMs }) => this.secondsSince(ackedAtMs) <= lagMax);
-    if (good.length < needed) fail('Not enough good replicas to write.', 'NOREPLICAS');
-  }
-
-  private requireWorkingDisk(): void {
-    if (this.snapshots.hasFailed && this.snapshots.hasSavePoints) fail(SAVE_FAILURE, 'MISCONF');
-    const error = this.env.file?.writeError ?? null;
-    if (error !== null) fail(`Errors writing to the AOF file: ${error}`, 'MISCONF');
   }
 
   secondsSince(uptimeMs: number): number {
@@ -263,43 +221,9 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
         client.send(words);
         return this.disconnect(client);
       }
-      client.send(this.dispatch(client, words));
+      client.send(dispatch(this, client, words));
       this.finishCommand(client);
     }
-  }
-
-  private dispatch(client: Client, words: string[]): Reply {
-    const { transaction } = client;
-    const command = orError(() => this.admit(client, words));
-    if (command instanceof RedisError) {
-      if (transaction !== null) transaction.isRejected = true;
-      if (words[0]!.toLowerCase() !== 'exec') return command;
-      client.transaction = null;
-      this.unwatch(client);
-      return new RedisError(`EXECABORT Transaction discarded because of: ${command.message.replace(/^ERR /, '')}`);
-    }
-    if (transaction === null || NEVER_QUEUED.includes(command.name)) return this.execute(client, command, words, true);
-    transaction.queued.push(words);
-    return status('QUEUED');
-  }
-
-  private admit(client: Client, words: string[]): Command {
-    const command = this.resolve(words);
-    const { name } = command;
-    client.lastCommand = name;
-    if (!client.isAuthenticated && this.config.get('requirepass') !== '' && !WITHOUT_LOGIN.includes(name))
-      fail('Authentication required.', 'NOAUTH');
-    if (client.transaction !== null && NOT_IN_TRANSACTIONS.includes(name))
-      fail('Command not allowed inside a transaction');
-    // Health checks use PING, so Redis lets it fail together with the writes.
-    if (name === 'ping') this.requireWorkingDisk();
-    const writes = (queued: string[]): boolean => this.resolve(queued).isWrite;
-    if (command.isWrite || (name === 'exec' && client.transaction?.queued.some(writes))) this.requireWritable();
-    if (client.resp === 2 && client.isSubscribed && !WHILE_SUBSCRIBED.test(name)) {
-      const allowed = '(P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET';
-      fail(`Can't execute '${name}': only ${allowed} are allowed in this context`);
-    }
-    return command;
   }
 
   /** Serves the blocked clients whose keys have changed, in the order in which they blocked, and commits. */
@@ -312,9 +236,9 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
       }
     }
     this.ready.length = 0;
-    this.commit();
-    for (const writer of served) writer.writeOffset = this.offset;
-    if (client?.blocked === null) client.writeOffset = this.offset;
+    this.replication.commit();
+    for (const writer of served) writer.writeOffset = this.replication.offset;
+    if (client?.blocked === null) client.writeOffset = this.replication.offset;
   }
 
   // Key events.
@@ -332,38 +256,17 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
   }
 
   scheduleExpiry(deadlineMs: number): void {
-    const nowMs = this.env.wallMs();
-    const cycleMs = (Math.floor(Math.max(deadlineMs, nowMs) / EXPIRY_CYCLE_MS) + 1) * EXPIRY_CYCLE_MS;
-    const atMs = Math.min(cycleMs, nowMs + EXPIRY_DELAY_MAX_MS);
-    if (this.upstream !== null || atMs >= (this.expiryTimer?.atMs ?? Infinity)) return;
-    this.expiryTimer?.cancel();
-    const cancel = this.after(atMs - nowMs, 'the expiry cycle', () => this.expireKeys());
-    this.expiryTimer = { atMs, cancel };
+    this.expiryCycle.schedule(deadlineMs);
   }
 
-  private expireKeys(): void {
-    this.expiryTimer?.cancel();
-    this.expiryTimer = null;
-    let nextMs = Infinity;
-    for (const db of this.databases.values())
-      for (const [key, deadline] of db.deadlines) if (db.has(key)) nextMs = Math.min(nextMs, Number(deadline));
-    if (nextMs < Infinity) this.scheduleExpiry(nextMs);
+  // Data.
+
+  propagate(db: Database, command: string[]): void {
+    this.replication.propagate(db, command);
   }
 
-  // Replication and persistence share two kinds of record. `FULLRESYNC offset snapshot` replaces all data.
-  // `REPLICATE time commands` holds the effects of one command, script or transaction. A replica executes them with
-  // the primary's time, so that relative deadlines and stream IDs come out the same.
-
-  propagate({ index }: Database, command: string[]): void {
-    if (this.isApplying || this.upstream !== null) return;
-    if (index !== this.effectsDb) this.effects += encode(['select', String((this.effectsDb = index))]);
-    this.effects += encode(command);
-  }
-
-  /** Returns a FULLRESYNC record. */
   snapshot(): string[] {
-    const contents = [...this.databases].map(([index, db]) => [index, [db.values, db.deadlines]]);
-    return ['FULLRESYNC', String(this.offset), serialize(contents)];
+    return this.replication.snapshot();
   }
 
   /** Replaces all data between steps. Watchers, waiters and the expiry cycle learn of it in the next turn. */
@@ -376,80 +279,4 @@ export class RedisServer implements DatabaseOwner, Follower, SnapshotOwner {
       this.events.push(() => db.replace([db.values, db.deadlines]));
     }
   }
-
-  apply(record: string[]): void {
-    const { file } = this.env;
-    // The default of `replica-ignore-disk-write-errors` is `no`.
-    if (record[0] === 'REPLICATE' && file?.writeError) file.exit('Replica was unable to write command to disk.');
-    this.replay(record);
-    if (record[0] === 'REPLICATE') return this.distribute(encode(record));
-    file?.rewrite(record);
-    // A replica loads a snapshot by way of its dump file, which then stays on the disk.
-    if (this.settings.hasSnapshots) this.snapshots.save();
-    for (const replica of this.replicas.keys()) this.disconnect(replica);
-  }
-
-  /** Becomes a replica, or with null a primary. */
-  follow(primary: Address | null): void {
-    this.commit();
-    this.upstream?.stop();
-    this.upstream = primary && new ReplicaLink(this, primary);
-    this.env.log(primary ? `replicating ${primary.host}:${primary.port}` : 'promoted to primary');
-    if (primary === null) return this.expireKeys();
-    const error = 'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
-    for (const client of this.clients) {
-      if (client.blocked === null) continue;
-      client.blocked.interrupt(new RedisError(error));
-      this.disconnect(client);
-    }
-  }
-
-  /** Sends the effects so far to the append-only file and the replicas, as one record. */
-  commit(): void {
-    const { effects } = this;
-    if (effects === '') return;
-    this.effects = '';
-    this.effectsDb = 0;
-    this.offset += effects.length;
-    this.distribute(encode(['REPLICATE', String(this.nowMs), effects]));
-  }
-
-  private distribute(record: string): void {
-    this.env.file?.append(record);
-    for (const replica of this.replicas.keys()) replica.write(record);
-  }
-
-  /** A primary skips the keys that have expired, and a replica waits for its primary to delete them. */
-  private loadSnapshot(): void {
-    const snapshot = this.env.dump.load();
-    if (snapshot === undefined) return;
-    this.replay(snapshot);
-    if (this.settings.replicaOf) return;
-    for (const db of this.databases.values())
-      for (const [key, deadline] of db.deadlines) if (deadline < this.nowMs) db.delete(key);
-  }
-
-  private replay([kind, number, payload]: string[]): void {
-    if (kind === 'FULLRESYNC') {
-      for (const db of this.databases.values()) db.replace();
-      for (const [index, contents] of deserialize<[number, Contents][]>(payload!))
-        this.database(index).replace(contents);
-      this.offset = Number(number);
-      return;
-    }
-    const { nowMs } = this;
-    const client = new Client();
-    this.nowMs = Number(number);
-    this.isApplying = true;
-    for (const words of commandsIn(payload!)) this.execute(client, this.commands.resolve(words), words);
-    this.isApplying = false;
-    this.nowMs = nowMs;
-    this.offset += payload!.length;
-  }
-}
-
-function* commandsIn(bytes: string): Iterable<string[]> {
-  const parser = new RequestParser();
-  parser.feed(bytes);
-  for (let words = parser.next(); words !== undefined; words = parser.next()) yield words;
 }

@@ -11,7 +11,7 @@ const SIMULATED_ONLY = 'lists only the values that the simulation has';
 type Section = Record<string, string | number | undefined>;
 
 function replicationSection(server: RedisServer): Section {
-  const { upstream, offset } = server;
+  const { upstream, offset } = server.replication;
   const replicas = replicasOf(server).map(([ip, port, acked, lag], index): [string, string] => [
     `slave${index}`,
     `ip=${ip},port=${port},state=online,offset=${acked},lag=${lag}`,
@@ -48,7 +48,7 @@ function sectionsOf(server: RedisServer): Record<string, Section> {
       uptime_in_seconds: server.secondsSince(0),
     },
     Clients: {
-      connected_clients: clients.size - server.replicas.size,
+      connected_clients: clients.size - server.replication.replicas.size,
       blocked_clients: count([...clients], ({ blocked }) => blocked !== null),
     },
     Memory: { maxmemory: config.get('maxmemory'), maxmemory_policy: config.get('maxmemory-policy') },

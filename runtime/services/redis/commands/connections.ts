@@ -44,7 +44,7 @@ const hello: Handler = (call, args) => {
     fail(message, 'NOAUTH');
   }
   client.resp = resp;
-  const role = server.upstream === null ? 'master' : 'replica';
+  const role = server.replication.upstream === null ? 'master' : 'replica';
   return record({
     server: 'redis',
     version: VERSION,
@@ -68,12 +68,17 @@ const reset: Handler = ({ server, client }) => {
 };
 
 function typeOf(server: RedisServer, client: Client): string {
-  return server.replicas.has(client) ? 'replica' : client.isSubscribed ? 'pubsub' : 'normal';
+  return server.replication.replicas.has(client) ? 'replica' : client.isSubscribed ? 'pubsub' : 'normal';
 }
 
 function describe(server: RedisServer, client: Client): string {
   const { id, address, name, dbIndex, subscriptions, transaction, blocked, lastCommand, resp } = client;
-  const flags = [server.replicas.has(client) && 'S', client.isSubscribed && 'P', transaction && 'x', blocked && 'b'];
+  const flags = [
+    server.replication.replicas.has(client) && 'S',
+    client.isSubscribed && 'P',
+    transaction && 'x',
+    blocked && 'b',
+  ];
   return (
     `id=${id} addr=${address} name=${name} flags=${flags.filter(Boolean).join('') || 'N'} db=${dbIndex} ` +
     `sub=${subscriptions.channel.size} psub=${subscriptions.pattern.size} ssub=${subscriptions.shard.size} ` +

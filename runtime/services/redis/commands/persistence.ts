@@ -22,7 +22,7 @@ const shutDown: Handler = ({ server }, args) => {
   if ((flags.has('abort') && flags.size > 1) || (flags.has('save') && flags.has('nosave'))) failSyntax();
   if (flags.has('abort')) fail('No shutdown in progress.');
   const saves = flags.has('save') || (server.snapshots.hasSavePoints && !flags.has('nosave'));
-  for (const replica of server.replicas.keys()) replica.flush();
+  for (const replica of server.replication.replicas.keys()) replica.flush();
   const hasExited = server.shutDown({ saves, isForced: flags.has('force'), waitsForReplicas: !flags.has('now') });
   return hasExited ? NO_REPLY : fail('Errors trying to SHUTDOWN. Check logs.');
 };

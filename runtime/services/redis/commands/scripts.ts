@@ -1,4 +1,5 @@
 import { Client } from '../client.js';
+import { requireWritable } from '../dispatch.js';
 import { interpreter } from '../lua/interpreter.js';
 import { sha1, type LuaContext } from '../lua/redis-library.js';
 import { NEWLY_SCRIPTABLE, refuseNewer } from '../newer-features.js';
@@ -50,7 +51,7 @@ function contextOf({ server, db }: Call, isReadOnly: boolean): LuaContext {
       if (!command.isScriptable) fail('This Redis command is not allowed from script');
       if (isReadOnly && (command.isWrite || command.name.endsWith('publish')))
         fail('Write commands are not allowed from read-only scripts.');
-      if (command.isWrite) server.requireWritable();
+      if (command.isWrite) requireWritable(server);
       client.resp = context.resp;
       return server.execute(client, command, words);
     },
@@ -73,7 +74,7 @@ function evaluate(isBySha: boolean, isReadOnly: boolean): Handler {
     const { body, flags } = parseShebang(server.scripts.get(sha) ?? failNoScript());
     if (flags?.includes('no-writes') === false) {
       if (isReadOnly) fail('Can not execute a script with write flag using *_ro command.');
-      server.requireWritable();
+      requireWritable(server);
     }
     const context = contextOf(call, isReadOnly || flags?.includes('no-writes') === true);
     return interpreter().run(body, sha, words.slice(0, keyCount), words.slice(keyCount), context);

@@ -1,3 +1,4 @@
+import { requireWritable } from '../dispatch.js';
 import { fail, NULL_ARRAY, OK, orError } from '../reply.js';
 import { control, type Definitions, type Handler } from './define.js';
 
@@ -14,7 +15,7 @@ const exec: Handler = ({ server, client }) => {
     orError(() => {
       const command = server.resolve(words);
       // An earlier command of the transaction may have been REPLICAOF.
-      if (command.isWrite) server.requireWritable();
+      if (command.isWrite) requireWritable(server);
       return server.execute(client, command, words);
     }),
   );

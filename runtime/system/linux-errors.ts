@@ -30,11 +30,18 @@ const ERRORS = new Map<string, LinuxError>(
   }),
 );
 
+const ERRORS_BY_NUMBER = new Map([...ERRORS.values()].map((error) => [error.errno, error]));
+
 /** Returns the error with a code such as `ECONNRESET`. */
 export function linuxError(code: string): LinuxError {
   const error = ERRORS.get(code);
   if (error === undefined) throw new Error(`libuv has no error ${code}`);
   return error;
+}
+
+/** Returns the error with a negated number such as -104, if there is one. */
+export function linuxErrorWithNumber(errno: number): LinuxError | undefined {
+  return ERRORS_BY_NUMBER.get(errno);
 }
 
 /** Returns what `util.getSystemErrorMap` returns on Linux. */

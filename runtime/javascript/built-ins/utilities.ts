@@ -7,7 +7,7 @@ import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { realModule, type BuiltInModules } from './built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy } from './module-copy.js';
-import { linuxErrorMap } from '../../system/linux-errors.js';
+import { linuxErrorMap, linuxErrorWithNumber } from '../../system/linux-errors.js';
 
 /** The modules that are real, apart from a few functions that would read the real process or the real clock. */
 export const utilityModules: BuiltInModules = {
@@ -59,8 +59,8 @@ function utilModule(process: SimulatedProcess): object {
     debug: debuglog,
     log: (...args: unknown[]) => process.local(consoleObject).log(...args),
     getSystemErrorMap: () => linuxErrorMap(),
-    getSystemErrorName: (errno: number) => linuxErrorMap().get(errno)?.[0] ?? unknownError(errno),
-    getSystemErrorMessage: (errno: number) => linuxErrorMap().get(errno)?.[1] ?? unknownError(errno),
+    getSystemErrorName: (errno: number) => linuxErrorWithNumber(errno)?.code ?? unknownError(errno),
+    getSystemErrorMessage: (errno: number) => linuxErrorWithNumber(errno)?.description ?? unknownError(errno),
     styleText: (_format: unknown, text: string) => text,
     parseArgs: (config?: util.ParseArgsConfig) =>
       util.parseArgs({ ...config, args: config?.args ?? process.local(processObject).argv.slice(2) }),

@@ -24,7 +24,7 @@ import { storedResult } from './stored-result.js';
 import { parse } from './syntax-tree.js';
 import { toJavaScript } from './typescript/to-javascript.js';
 import { nativePath, withSlashes } from '../fs/native-paths.js';
-import { rewritePowers } from './rewrite-powers.js';
+import { MAYBE_OPERATOR, rewritePowers } from './rewrite-powers.js';
 
 const COMMONJS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname'];
 /** V8's messages for code that is valid only in an ES module. */
@@ -145,7 +145,7 @@ function compileSource(file: string, source: string, declared: Format): Compiled
 
 /** Packages keep the real operator, because finding it would mean parsing most of their files. */
 function withPortablePowers(file: string, text: string): string {
-  if (file.includes('/node_modules/')) return text;
+  if (file.includes('/node_modules/') || !MAYBE_OPERATOR.test(text)) return text;
   return rewritten(file, text, () => rewritePowers(file, text));
 }
 

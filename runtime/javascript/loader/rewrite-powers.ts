@@ -8,7 +8,7 @@ export const POWER = '$sbPower';
 /** Matches the text between two operands, up to the operator. */
 const BEFORE_OPERATOR = /(?:[\s)]|\/\/.*|\/\*[^]*?\*\/)*/y;
 /** Matches `**` unless it opens a doc comment. Most files have no other, and need not be parsed. */
-const MAYBE_OPERATOR = /(?<!\/)\*\*|\*\/\*\*/;
+export const MAYBE_OPERATOR = /(?<!\/)\*\*|\*\/\*\*/;
 
 export type PowerOperator = (base: unknown, exponent: unknown) => unknown;
 

@@ -25,6 +25,7 @@ const buildScripts = [
   'tools/inline-facades.js',
   'tools/licences.js',
   'tools/require-entries.js',
+  'tools/script-lines.js',
   'tools/start-up-chunks.js',
   'tools/style-sheets.js',
 ];

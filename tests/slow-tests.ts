@@ -222,7 +222,7 @@ const LONG_RUNNING = [
   'tests/runner/tasks/explore/search-on-workers.test.ts',
   'tests/runner/tasks/planner-versions.test.ts',
   'tests/runner/tasks/stored-version-5.test.ts',
-  'tests/runner/workers/code-cache/chunk-to-script.test.ts',
+  'tests/runner/workers/code-cache/script-lines.test.ts',
   'tests/runner/workers/distributed/connection.test.ts',
   'tests/runner/workers/distributed/data-files.test.ts',
   'tests/runner/workers/distributed/faults.test.ts',

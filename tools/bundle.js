@@ -10,6 +10,7 @@ import { build, rolldown } from 'rolldown';
 import { inlineFacades } from './inline-facades.js';
 import { licenceNotices } from './licences.js';
 import { writeRequireEntries } from './require-entries.js';
+import { writeScriptLines } from './script-lines.js';
 import { startUpChunks } from './start-up-chunks.js';
 import { styleSheets } from './style-sheets.js';
 
@@ -158,6 +159,7 @@ if (!bench) {
   await writeRequireEntries(output, root);
   // The script loader replaces Node's loader of ES modules. The code that it has cached is out of date.
   rmSync(`${root}dist/.code-cache`, { recursive: true, force: true });
+  writeScriptLines(output, root);
   await writeCommonJs('runner/workers/code-cache/script-loader.ts');
   await writeCommonJs('init/record/recorder.ts');
   const libraries = await writeLibraries();

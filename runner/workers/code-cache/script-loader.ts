@@ -6,10 +6,13 @@ import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { isMainThread, Worker, type WorkerOptions } from 'node:worker_threads';
 import type { ActiveLoader } from './active-loader.js';
-import { chunkToScript } from './chunk-to-script.js';
 import { CodeCache } from './code-cache.js';
 
 // This file is built as dist/workers/script-loader.cjs, apart from the bundle that it loads.
+
+const DIST = new URL('../', import.meta.url);
+/** For each chunk, the lines in which its script differs from it, by index. `tools/script-lines.js` writes them. */
+type ScriptLines = Readonly<Record<string, Readonly<Record<number, string>>>>;
 
 /** The offsets of the hash of V8's flags, in the header of stored bytecode (`SerializedCodeData`). */
 const FLAG_HASH = { start: 12, end: 16 };
@@ -20,8 +23,7 @@ const KNOWN_NODES = [20, 22, 24, 26];
  * Loads the bundle's ES modules as scripts, because only a script lets V8 cache the functions that it has compiled
  * during a run. Compiling takes a fifth of a short command.
  *
- * The modules are not those that `import` would give, so this
- * thread must not load any code that imports splitbrain.
+ * The modules are not those that `import` would give, so this thread must not load any code that imports splitbrain.
  */
 export class ScriptLoader implements ActiveLoader {
   private readonly require = createRequire(import.meta.url);
@@ -73,11 +75,17 @@ export class ScriptLoader implements ActiveLoader {
       process.env['NODE_OPTIONS'],
     ]);
     const cached = this.cache?.read(name, version);
-    const source = cached?.source ?? chunkToScript(readFileSync(path, 'utf8'));
+    const source = cached?.source ?? this.scriptOf(url);
     const script = new Script(source, { filename: url.href, cachedData: cached && withCurrentFlags(cached.bytecode) });
     if (cached === undefined || script.cachedDataRejected === true)
       this.unsaved.push(() => this.cache?.write(name, version, { source, bytecode: script.createCachedData() }));
     return script;
+  }
+
+  private scriptOf(url: URL): string {
+    const table = this.require('../chunks/script-lines.json') as ScriptLines;
+    const lines = readFileSync(url, 'utf8').split('\n');
+    return Object.assign(lines, table[url.href.slice(DIST.href.length)]).join('\n');
   }
 }
 
@@ -91,7 +99,7 @@ function withCurrentFlags(bytecode: Buffer): Buffer {
 }
 
 function openCache(): CodeCache | undefined {
-  return CodeCache.open(fileURLToPath(new URL('../.code-cache', import.meta.url)));
+  return CodeCache.open(fileURLToPath(new URL('.code-cache', DIST)));
 }
 
 /** Returns undefined if there is no usable cache, because Node's own loader is then faster. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { runInThisContext, Script } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { chunkToScript } from '../../../../runner/workers/code-cache/chunk-to-script.js';
+import { scriptLines } from '../../../../tools/script-lines.js';
 
 const CHUNK = `import { t as one, two } from "./numbers.js";
 import path, { sep as separator } from "node:path";
@@ -14,11 +14,13 @@ export { x };
 import("./x.js", import.meta.url)\`;
 const parts = { import(name) { return name; } };
 const found = [one, two, path.sep, separator, whole.two, parts.import("method"), import.meta.url, import("./late.js")];
-export { found as n, template };
+export { found as n, template, one as again };
 
 //# sourceMappingURL=chunk.js.map`;
 
-describe('chunkToScript', () => {
+const scriptOf = (code: string): string => Object.assign(code.split('\n'), scriptLines('chunk.js', code)).join('\n');
+
+describe('scriptLines', () => {
   it('links imports and exports, and leaves strings and methods that look like them', () => {
     const loaded: string[] = [];
     const now = (specifier: string): object => {
@@ -26,7 +28,8 @@ describe('chunkToScript', () => {
       return { t: 1, two: 2, sep: '/' };
     };
     const importer = Object.assign((specifier: string) => `later ${specifier}`, { now, meta: { url: 'own URL' } });
-    expect((runInThisContext(chunkToScript(CHUNK)) as (given: unknown) => unknown)(importer)).toEqual({
+    expect((runInThisContext(scriptOf(CHUNK)) as (given: unknown) => unknown)(importer)).toEqual({
+      again: 1,
       first: 1,
       two: 2,
       n: [1, 2, '/', '/', 2, 'method', 'own URL', 'later ./late.js'],
@@ -35,12 +38,16 @@ describe('chunkToScript', () => {
     expect([...new Set(loaded)]).toEqual(['./numbers.js', 'node:path', './effect.js']);
   });
 
+  it('refuses an export that it cannot convert', () => {
+    expect(() => scriptOf('export * from "./numbers.js";')).toThrow('chunk.js has an export without a name');
+  });
+
   it('keeps lines and columns', () => {
     const positionIn = (code: string): number[] => {
       const lines = code.slice(0, code.indexOf('"./late.js"')).split('\n');
       return [lines.length, lines.at(-1)!.length];
     };
-    expect(positionIn(chunkToScript(CHUNK))).toEqual(positionIn(CHUNK));
+    expect(positionIn(scriptOf(CHUNK))).toEqual(positionIn(CHUNK));
   });
 });
 
@@ -59,7 +66,7 @@ describe('the chunks that the command and its workers can load', () => {
 
   it('are valid as scripts', () => {
     expect(chunks.size).toBeGreaterThan(100);
-    for (const [url, code] of chunks) expect(() => new Script(chunkToScript(code)), url).not.toThrow();
+    for (const [url, code] of chunks) expect(() => new Script(scriptOf(code)), url).not.toThrow();
   });
 
   it('export no variable that can change', () => {

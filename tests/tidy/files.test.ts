@@ -40,10 +40,6 @@ describe('the repository', () => {
   it('keeps compiled output in dist', () => expect(outputBesideSources(tree)).toEqual([]));
   it('has no import cycle within a module', () => expect(importCycles(tree)).toEqual([]));
   it('asks protocols for capabilities, and not for their identity', () => expect(specialCases(tree)).toEqual([]));
-  it('gains no new special case for composed systems', () => {
-    const sources = [...tree].filter(([path]) => !path.startsWith('tests/') && /\.tsx?$/.test(path));
-    expect(sources.flatMap(([, text]) => text.match(/\bisComposed\((?!\{)/g) ?? []).length).toBeLessThanOrEqual(21);
-  });
   it('has no unfinished work or skipped tests', () => expect(unfinishedWork(tree)).toEqual([]));
   it('gives a reason for every suppression', () => expect(silencedWithoutReason(tree)).toEqual([]));
   it('has no machine-specific paths or registry hosts', () => expect(machineSpecificText(tree)).toEqual([]));

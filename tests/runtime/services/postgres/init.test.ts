@@ -57,7 +57,9 @@ describe.skipIf(lacksPostgres)('scripts', () => {
       pg_dump -Fc >${folder}/custom.dump
       pg_dumpall --clean | grep -v 'ON PARAMETER' >${folder}/all.sql
       psql -Atc "select string_agg(line, ' ') from log"`);
-    expect(real).toContain('nownow35s');
+    // script.sql logs what only looks like a use of the clock, and must not be rewritten, beside a real time limit.
+    const stamped = { enumLabel: 'now', textDefault: 'now', variableNamedCurrentTime: 3, statementTimeout: '5s' };
+    expect(real).toContain(Object.values(stamped).join(''));
     const rows = (user: string, ...init: string[]) =>
       linesOf(query('select * from log', { user }), { db: { init }, define: { env: { NAMES } } });
     expect(await rows('postgres', `${FIXTURES}/entrypoint.sh`)).toEqual([real.trim()]);

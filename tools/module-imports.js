@@ -44,7 +44,7 @@ export const mayImport = {
     ],
     node: true,
   },
-  harness: { modules: ['collections', 'engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
+  harness: { modules: ['collections', 'engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml', 'acorn'] },
   scenarios: { modules: ['collections', 'engine', 'protocols', 'checkers', 'harness'], packages: [] },
   'failure-logs': { modules: ['collections', 'engine', 'checkers', 'harness'], packages: [] },
   diagnosis: { modules: sandbox.slice(0, sandbox.indexOf('diagnosis')), packages: ['immer'] },
@@ -53,7 +53,7 @@ export const mayImport = {
     modules: withLogs.slice(0, withLogs.indexOf('report')),
     packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'],
   },
-  teaching: { modules: [...sandbox, 'report'], packages: ['acorn', 'marked', 'zod'] },
+  teaching: { modules: [...sandbox, 'report'], packages: ['marked', 'zod'] },
   visualizer: {
     modules: portable,
     packages: [

@@ -2,7 +2,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 import { clone, invariant, ms, plainEquals, toJson } from '../../engine/index.js';
 import type { AnyProtocol, Invariant, Micros, NodeView, Plain } from '../../engine/index.js';
 import { findStore, isStore, type LabStore } from './find-store.js';
-import { growthOfVariables } from './instances/variables-size.js';
+import { growthOfVariables } from './variables-size.js';
 import { updatesCheck } from './update-checks.js';
 
 /** Requirements on the state of a student's nodes, which clients cannot observe. */

@@ -9,7 +9,7 @@ import {
   type Plain,
   type Session,
 } from '../../engine/index.js';
-import { ModuleInstance, type ObservedStep, type Update } from './instances/module-instance.js';
+import { ModuleInstance, type ObservedStep, type Update } from '../../harness/instances/module-instance.js';
 
 /*
  * Checks of the calls of the labs' `execute`. A correct answer may replay its log after a restart, or execute a command

@@ -27,6 +27,14 @@ beforeAll(() => {
   place.write('property.ts', scenarioOf('on-node'));
   place.write('good.ts', scenarioOf('inside'));
   place.write('waits.ts', `${scenarioOf('outside')}await 1;\n`);
+  place.write('node_modules/counting/package.json', '{ "name": "counting", "type": "module", "main": "index.js" }');
+  place.write('node_modules/counting/index.js', protocol('node.durable.starts'));
+  place.write('packaged.ts', scenarioOf('inside').replace('./inside.js', 'counting'));
+  const builtIn = "import { raft as counting } from 'splitbrain/protocols/raft';";
+  place.write('built-in.ts', scenarioOf('inside').replace(/import \{ counting .*/, builtIn));
+  place.write('program.js', 'splitbrain.serve({ work: () => 1 });');
+  const parts = { own: { protocol: './outside.ts' }, app: { programs: './program.js', requests: ['work'] } };
+  place.write('mixed.yaml', JSON.stringify({ name: 'c', summary: 'Counts.', parts, until: '1s' }));
 });
 afterAll(() => place.remove());
 
@@ -49,6 +57,9 @@ it.each([
   ['property.ts', 1, /state is kept outside the nodes: .*started 2.* versus .*started 1/],
   ['good.ts', 0, /identical in all three runs\n$/],
   ['waits.ts', 0, /not checked: state outside the nodes, because waits\.ts .*await/],
+  ['packaged.ts', 0, /not checked: state outside the nodes, because counting is not defined in the scenario's own/],
+  ['mixed.yaml', 0, /not checked: state outside the nodes, because another part of the system runs programs/],
+  ['built-in.ts', 0, /identical in all three runs\n$/],
 ])('verify gives each restart in %s its own modules', async (file, status, output) => {
   expect(await place.run(['verify', file, '--seeds', '1'])).toMatchObject({
     status,

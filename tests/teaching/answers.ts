@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { parse } from 'acorn';
 import { transform } from 'sucrase';
 import * as engine from '../../engine/index.js';
-import { asFunction, withHooks } from '../../teaching/exercises/instances/instrument.js';
-import { ModuleInstance, type OwnModule } from '../../teaching/exercises/instances/module-instance.js';
-import { withOwnInstances } from '../../teaching/exercises/instances/own-instances.js';
+import { asFunction, withHooks } from '../../harness/instances/instrument.js';
+import { ModuleInstance, type OwnModule } from '../../harness/instances/module-instance.js';
+import { withOwnInstances } from '../../teaching/exercises/own-instances.js';
 
 /** Changes to a model answer. Each key is a fragment that occurs exactly once, and its value replaces it. */
 export type Edits = Readonly<Record<string, string>>;

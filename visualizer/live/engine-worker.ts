@@ -1,5 +1,5 @@
 import { readYamlScenario } from '../../harness/index.js';
-import type { OwnModule } from '../../teaching/exercises/instances/module-instance.js';
+import type { OwnModule } from '../../harness/instances/module-instance.js';
 import { LiveEngine } from './live-engine.js';
 import { protocolsIn, scenarioIn, type ProtocolFile } from './own-scenario.js';
 import type { CodePosition } from '../playground/code-problem.js';

@@ -7,8 +7,8 @@ import { protocolModules } from '../../protocols/built-in.js';
 import * as harness from '../../harness/index.js';
 import * as scenarios from '../../scenarios/index.js';
 import * as exercises from '../../teaching/exercises/index.js';
-import { ModuleInstance, type Exported, type OwnModule } from '../../teaching/exercises/instances/module-instance.js';
-import { ANSWER_EXPORT, withOwnInstances } from '../../teaching/exercises/instances/own-instances.js';
+import { ModuleInstance, type Exported, type OwnModule } from '../../harness/instances/module-instance.js';
+import { ANSWER_EXPORT, withOwnInstances } from '../../teaching/exercises/own-instances.js';
 import { isProtocol } from '../../harness/schema/is-protocol.js';
 
 /** The splitbrain modules that user code can import in the browser. */

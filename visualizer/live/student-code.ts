@@ -1,7 +1,7 @@
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { exercises, scenarioOfGoal, type Exercise } from '../../teaching/exercises/index.js';
-import { ModuleInstance, type OwnModule } from '../../teaching/exercises/instances/module-instance.js';
-import { withOwnInstances } from '../../teaching/exercises/instances/own-instances.js';
+import { ModuleInstance, type OwnModule } from '../../harness/instances/module-instance.js';
+import { withOwnInstances } from '../../teaching/exercises/own-instances.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
 import type { Scenario } from '../../harness/index.js';
 import type { CodePosition } from '../playground/code-problem.js';

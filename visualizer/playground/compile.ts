@@ -1,7 +1,7 @@
 import { LEAST_UPPER_BOUND, originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { parse } from 'acorn';
 import { transform, type TransformResult } from 'sucrase';
-import { withHooks } from '../../teaching/exercises/instances/instrument.js';
+import { withHooks } from '../../harness/instances/instrument.js';
 import { CodeProblem, type CodePosition } from './code-problem.js';
 import { countLoops } from './count-loops.js';
 

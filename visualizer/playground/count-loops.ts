@@ -1,5 +1,5 @@
 import { parse, type Statement } from 'acorn';
-import { instrument, type InstrumentedCode } from '../../teaching/exercises/instances/instrument.js';
+import { instrument, type InstrumentedCode } from '../../harness/instances/instrument.js';
 
 /**
  * Instruments a program so that every loop iteration calls `onLoopIteration` with the loop's line number.

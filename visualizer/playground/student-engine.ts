@@ -1,4 +1,4 @@
-import { asFunction } from '../../teaching/exercises/instances/instrument.js';
+import { asFunction } from '../../harness/instances/instrument.js';
 import type { EngineAnswer } from '../live/engine-worker.js';
 import type { SeedVerdict } from '../live/live-engine.js';
 import { EngineInPage } from '../source/engine-in-page.js';

@@ -7,7 +7,7 @@ import { UsageError } from '../../../engine/errors.js';
 import type { Experiment, Scenario } from '../../../harness/index.js';
 import { bridgeToMainRealm } from '../../../runtime/realms/from-main-realm.js';
 import { compileActivity, type CompiledScript } from '../../../runtime/system/tool-activity.js';
-import { ANSWER_EXPORT, withOwnInstances } from '../../../teaching/exercises/instances/own-instances.js';
+import { ANSWER_EXPORT, withOwnInstances } from '../../../teaching/exercises/own-instances.js';
 import { codeProblem } from './code-problem.js';
 import { compileCached } from './compile-cache.js';
 import { isFolder, shown } from '../files/files.js';

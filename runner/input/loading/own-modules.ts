@@ -4,8 +4,8 @@ import { compileFunction } from 'node:vm';
 import type { Jiti } from 'jiti';
 import { UsageError } from '../../../engine/errors.js';
 import { library } from '../../../runtime/javascript/loader/libraries.js';
-import { asFunction, withHooks } from '../../../teaching/exercises/instances/instrument.js';
-import type { OwnModule } from '../../../teaching/exercises/instances/module-instance.js';
+import { asFunction, withHooks } from '../../../harness/instances/instrument.js';
+import type { OwnModule } from '../../../harness/instances/module-instance.js';
 import { isFolder, readText, shown } from '../files/files.js';
 import { POWER, rewritePowers, type PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
 

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { createJiti } from 'jiti';
-import { asFunction } from '../../../teaching/exercises/instances/instrument.js';
-import { ANSWER_EXPORT } from '../../../teaching/exercises/instances/own-instances.js';
+import { asFunction } from '../../../harness/instances/instrument.js';
+import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { isScript, isYaml, readText, shown } from '../files/files.js';
 import { compileModules, hookedFunction } from './own-modules.js';
 import { yamlOfScript } from '../files/script-file.js';

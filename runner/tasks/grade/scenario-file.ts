@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { inputOfGoal, type Exercise, type Goal } from '../../../teaching/exercises/index.js';
-import { ANSWER_EXPORT } from '../../../teaching/exercises/instances/own-instances.js';
+import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { oneLine } from '../../../diagnosis/repro/repro-text.js';
 import { quoted, typescriptOf } from '../../../diagnosis/repro/typescript-text.js';
 import { writeAtomically } from '../../input/files/files.js';

@@ -54,19 +54,14 @@ export async function executeVerify(
   };
   if (!report.same) return report;
   const powers = new PowerWatch();
-  const instantiated = await withInstances(scenario, job.target, powers).catch((error: unknown) => {
-    if (error instanceof UsageError) return error;
-    throw error;
-  });
-  if (instantiated === undefined) return report;
-  if (instantiated instanceof UsageError) return { ...report, notChecked: instantiated.message };
-  const outside = describeDifference(
-    await inMacrotask(() => verifyInstances(scenario, instantiated, job.seed, options)),
-  );
+  const { protocol, notChecked } = await withInstances(scenario, job, powers);
+  const passed = { ...report, ...(notChecked !== undefined && { notChecked }) };
+  if (protocol === undefined) return passed;
+  const outside = describeDifference(await inMacrotask(() => verifyInstances(scenario, protocol, job.seed, options)));
   if (powers.first !== undefined)
     return { ...report, same: false, rule: 'determinism', difference: describePower(powers.first) };
   return outside === null
-    ? report
+    ? passed
     : { ...report, same: false, difference: `state is kept outside the nodes: ${outside}` };
 }
 

@@ -1,7 +1,7 @@
-import type { AnyProtocol, AnyRequest } from '../../../engine/index.js';
-import { REPEATABLE, type AnyHandler } from '../../../engine/protocol/runtime.js';
-import { ModuleInstance, type OwnModule } from './module-instance.js';
-import { withNodeProperties, wrapHandlers } from './node-properties.js';
+import type { AnyProtocol, AnyRequest } from '../../engine/index.js';
+import { REPEATABLE, type AnyHandler } from '../../engine/protocol/runtime.js';
+import { ModuleInstance, type OwnModule } from '../../harness/instances/module-instance.js';
+import { withNodeProperties, wrapHandlers } from '../../harness/instances/node-properties.js';
 
 /** A goal's scenario file exports under this name the path by which it imports the student's `protocol`. */
 export const ANSWER_EXPORT = 'answerFile';

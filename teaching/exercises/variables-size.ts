@@ -1,6 +1,6 @@
-import { StepNode } from '../../../engine/nodes/step.js';
-import type { NodeView } from '../../../engine/index.js';
-import { ModuleInstance } from './module-instance.js';
+import { StepNode } from '../../engine/nodes/step.js';
+import type { NodeView } from '../../engine/index.js';
+import { ModuleInstance } from '../../harness/instances/module-instance.js';
 
 /** The quotes and the separator of a value in JSON. */
 const PUNCTUATION = 2;

@@ -1,5 +1,5 @@
-import type { AnyProtocol } from '../../../engine/index.js';
-import type { AnyHandler } from '../../../engine/protocol/runtime.js';
+import type { AnyProtocol } from '../../engine/index.js';
+import type { AnyHandler } from '../../engine/protocol/runtime.js';
 
 /** Returns the protocol with a wrapper around `onStart` and each handler of a message, a timer or a request. */
 export function wrapHandlers(

@@ -1,5 +1,5 @@
 import type { AnyNode, parse as acornParse } from 'acorn';
-import { isObject } from '../../../collections/objects.js';
+import { isObject } from '../../collections/objects.js';
 
 type Parse = typeof acornParse;
 

@@ -1,4 +1,4 @@
-import type { AnyRequest, Plain } from '../../../engine/index.js';
+import type { AnyRequest, Plain } from '../../engine/index.js';
 import { GLOBAL_NAMES } from './instrument.js';
 
 export type Exported = Record<string, unknown>;

@@ -9,6 +9,7 @@ import { readLesson } from '../teaching/reader/read-lesson.js';
 import { documentPages, lessonNameOf, readFile, ROOT } from './pages/documents.js';
 import { frontPage } from './pages/front-page.js';
 import { withLiveRuns } from './pages/live-run.js';
+import { forwardingScript, movesByPage, redirectPage } from './pages/moved-pages.js';
 import { scenarioPicture } from './pages/picture.js';
 import { protocolIndex, protocolPage, startersOf } from './pages/protocol-pages.js';
 import { searchIndex } from './pages/search-index.js';
@@ -47,4 +48,10 @@ for (const protocol of protocols) {
 pages.set('protocols/index.md', protocolIndex(protocols, protocolTable));
 pages.set('lessons.md', teachingPage(overview));
 pages.set('index.md', frontPage(overview));
+for (const [address, targets] of movesByPage()) {
+  const path = address.replace(/\.html$/, '.md');
+  const frontMatter = JSON.stringify({ head: [['script', {}, forwardingScript(targets)]] });
+  if (pages.has(path)) pages.set(path, `---\n${frontMatter}\n---\n\n${pages.get(path)}`);
+  else write(`public/${address}`, redirectPage(targets));
+}
 for (const [path, markdown] of pages) write(path, withLiveRuns(path, markdown, overview));

@@ -13,6 +13,7 @@ import { protocols } from '../../protocols/built-in.js';
 import { exercises } from '../../teaching/exercises/index.js';
 import { CHROMIUM_FLAGS, CHROMIUM_PATH } from '../../tests/browser/chromium-flags.js';
 import { lessonNameOf, readFile, ROOT, titleOf } from '../pages/documents.js';
+import { MOVED } from '../pages/moved-pages.js';
 import { deadLinks } from './dead-links.js';
 
 const names = protocols.map(({ name }) => name);
@@ -99,14 +100,13 @@ void test('the first screen has the pitch, the code, the install command, the cl
   assert.deepEqual(hidden, []);
 });
 
-void test('the navigation has a menu for each group of the manual', async () => {
-  const groups = readFile('docs/README.md')
-    .toLowerCase()
-    .match(/(?<=^## (for )?)\w+$/gm);
-  const menus = await page.locator('.VPNavBar nav button').allInnerTexts();
+void test('the navigation has a menu with the pages of the guide, and a link to the reference', async () => {
+  const [guide] = readFile('docs/README.md').split('## More');
+  const titles = Array.from(guide!.matchAll(/^- \[(.+?)\]/gm), ([, title]) => title);
+  const links = await page.locator('.VPNavBar nav a').allTextContents();
   assert.deepEqual(
-    menus.map((text) => text.trim().toLowerCase()),
-    groups,
+    links.slice(0, titles.length + 1).map((text) => text.trim()),
+    [...titles, 'Reference'],
   );
 });
 
@@ -125,6 +125,28 @@ void test('no control of the front page is covered', async () => {
     document.body.insertAdjacentHTML('beforeend', '<p style="position:fixed;inset:0;z-index:99">'),
   );
   assert.notDeepEqual(await coveredControls(), []);
+});
+
+void test('the old addresses of pages and sections lead to the new ones', async () => {
+  const moves = Object.entries(MOVED);
+  const hasAnchor = (address: string): boolean => {
+    const [file, anchor] = address.split('#');
+    return anchor === undefined || readFile(`site/dist/${file}`).includes(` id="${anchor}"`);
+  };
+  assert.deepEqual(
+    moves.filter(([, to]) => !hasAnchor(to)),
+    [],
+  );
+  // A page, a section that has kept its anchor, a section that has left a moved page, and one whose page has stayed.
+  for (const [from, to] of [
+    ['guides/course.html', 'guides/teaching.html#a-twelve-week-course'],
+    ['guides/course.html#the-labs', 'guides/teaching.html#the-labs'],
+    ['guides/fixes.html#the-budget', 'reference/failures.html#the-budget'],
+    ['guides/failure-traces.html#statistics', 'reference/trace-inputs.html#statistics'],
+  ]) {
+    await page.goto(`${home}docs/${from}`, { waitUntil: 'commit' });
+    await page.waitForURL(`${home}docs/${to}`);
+  }
 });
 
 void test('a guide embeds a run', async () => {
@@ -161,7 +183,7 @@ void test('a protocol page shows its picture and invariants, and opens a planted
 });
 
 void test('the course page opens every lesson, and each lab in the playground', async () => {
-  await page.goto(`${home}docs/guides/course.html`);
+  await page.goto(`${home}docs/guides/teaching.html`);
   const links = await page
     .locator('.vp-doc a')
     .evaluateAll((all) => all.map((link) => (link as HTMLAnchorElement).href));

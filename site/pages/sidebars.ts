@@ -12,25 +12,30 @@ function itemFor(path: string, text: string): Item {
   return { text, link: `/${path.replace(/\.md$/, '.html')}` };
 }
 
-/** Turns each section of docs/README.md into a group, with the link that starts each of its list items. */
-function manualGroups(contents: string): { text: string; collapsed: boolean; items: Item[] }[] {
-  const [, ...sections] = contents.split(/^## /m);
+const MANUAL = 'docs/index.md';
+const REFERENCE = 'docs/reference/index.md';
+
+/** Turns each section of an index into a group, with the link that starts each of its list items. */
+function groupsOf(index: string, pages: Pages): { text: string; collapsed: boolean; items: Item[] }[] {
+  const [, ...sections] = pages.get(index)!.split(/^## /m);
   return sections.map((section) => ({
     text: section.slice(0, section.indexOf('\n')),
-    collapsed: false,
+    collapsed: index === REFERENCE,
     items: [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].map(([, text, link]) =>
-      itemFor(posix.join('docs', link!), text!),
+      itemFor(posix.join(posix.dirname(index), link!), text!),
     ),
   }));
 }
 
-/** Returns the top navigation: a menu for each group of the manual, and the visualizer. */
+/** Returns the top navigation: a menu for the guide, the manual's other links, the lessons and the visualizer. */
 export function navigation(pages: Pages): DefaultTheme.NavItem[] {
-  const menus = manualGroups(pages.get('docs/index.md')!).map(({ text, items }) => ({
-    text: text.replace(/^For (.)/, (_, initial: string) => initial.toUpperCase()),
-    items: text === 'For teachers' ? [itemFor('lessons.md', 'All lessons'), ...items] : items,
-  }));
-  return [...menus, { text: 'Visualizer', link: '/visualizer.html', target: '_self' }];
+  const [guide, more] = groupsOf(MANUAL, pages);
+  return [
+    { text: guide!.text, items: guide!.items },
+    ...more!.items,
+    itemFor('lessons.md', 'Lessons'),
+    { text: 'Visualizer', link: '/visualizer.html', target: '_self' },
+  ];
 }
 
 /** Returns the sidebars of the manual, the protocols and the API reference. */
@@ -48,6 +53,6 @@ export function sidebars(pages: Pages): DefaultTheme.SidebarMulti {
       { ...item('docs/reference/api/index.md'), items: api.filter((one) => !isProtocol(one)) },
       { text: 'Protocols', collapsed: true, items: api.filter(isProtocol) },
     ],
-    '/': manualGroups(pages.get('docs/index.md')!),
+    '/': [...groupsOf(MANUAL, pages), ...groupsOf(REFERENCE, pages)],
   };
 }

@@ -5,8 +5,8 @@ import { VisualizerLink } from './live-run.js';
 export function teachingPage({ lessons, exercises }: CatalogueOverview): string {
   return [
     '# Lessons and exercises',
-    'Everything here runs in the browser. [The guide for teachers](./docs/guides/lessons.md) explains how to present ' +
-      'a lesson, write your own and grade exercises.',
+    'Everything here runs in the browser. [The guide for teachers](./docs/guides/teaching.md) explains how to present ' +
+      'a lesson and grade exercises.',
     '## Lessons',
     cardsOf('lesson', lessons),
     '## Exercises',

@@ -3,7 +3,7 @@ import type { LogicalClock } from '../../report/model/logical-clocks.js';
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import type { TextNode } from './rich-text.js';
 
-/** A step-by-step walkthrough of one or more runs, written in Markdown (see docs/guides/lessons.md). */
+/** A step-by-step walkthrough of one or more runs, written in Markdown (see docs/reference/lessons.md). */
 export interface Lesson {
   /** Identifies the lesson in URLs. */
   readonly name: string;

@@ -11,12 +11,12 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const place = new Workplace();
 afterAll(() => place.remove());
 
-describe('docs/guides/lessons.md', () => {
+describe('docs/guides/teaching.md', () => {
   place.write('class/anna.ts', answerTo('election'));
   const electsOnce = { "node.setTimer('election'": "if (node.durable.term === 0) node.setTimer('election'" };
   place.write('class/ben.ts', answerTo('election', electsOnce));
   place.write('class/carla.ts', exercises[0]!.start);
-  const fences = fencesOf('docs/guides/lessons.md', readFileSync(`${root}docs/guides/lessons.md`, 'utf8'));
+  const fences = fencesOf('docs/guides/teaching.md', readFileSync(`${root}docs/guides/teaching.md`, 'utf8'));
   it('shows the grades of a class', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
   for (const fence of fences) itMatchesShownOutput(fence, place);
 

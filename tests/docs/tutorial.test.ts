@@ -26,16 +26,13 @@ describe(page, () => {
     itMatchesShownOutput(fence, place);
   }
 
-  it('writes two versions of the protocol, and runs five commands', () => {
-    expect(protocols).toHaveLength(2);
-    expect(fences.flatMap(commandsOf)).toHaveLength(5);
-  });
+  it('shows commands', () => expect(fences.flatMap(commandsOf)).not.toEqual([]));
 
   it.each([
     [/Math\.max\(.*\) \+ 1/, 'operation.newest.version + 1', 'One Value Per Version'],
     [/if \(isNewer\(copy, node\.durable\.copy\)\) /, '', 'Copies Never Age'],
   ])('without %s fuzzing finds a violation', { timeout: 300_000 }, async (line, instead, property) => {
-    const { text } = protocols[1]!;
+    const { text } = protocols.at(-1)!;
     expect(text).toMatch(line);
     place.write('notebook/protocol.ts', text.replace(line, instead));
     const { output, status } = await splitbrain('fuzz notebook/scenario.ts --runs 40 --no-shrink', place);

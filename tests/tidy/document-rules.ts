@@ -17,10 +17,13 @@ export function brokenLinks(tree: Tree, exists: (path: string) => boolean): stri
   );
 }
 
-/** Reports the hand-written pages in docs/ that are missing from docs/README.md, and so from the site's sidebar. */
+const INDEXES = ['docs/README.md', 'docs/reference/README.md'];
+
+/** Reports the hand-written pages in docs/ that are missing from both indexes, and so from the site's sidebar. */
 export function unlistedPages(tree: Tree): string[] {
-  const items = tree.get('docs/README.md')!.matchAll(/^- \[.+?\]\((.+?)\)/gm);
-  const listed = new Set(['docs/README.md', ...[...items].map(([, link]) => posix.join('docs', link!))]);
+  const pagesIn = (index: string): string[] =>
+    [...(tree.get(index) ?? '').matchAll(/^- \[.+?\]\((.+?)\)/gm)].map(([, link]) => posix.join(index, '..', link!));
+  const listed = new Set([...INDEXES, ...INDEXES.flatMap(pagesIn)]);
   return [...tree.keys()].filter((path) => /^docs\/(?!reference\/api\/).*\.md$/.test(path) && !listed.has(path));
 }
 

@@ -12,7 +12,7 @@ const known = (files: Tree) => (path: string) =>
 
 describe('the documents', () => {
   it('have no broken links', () => expect(brokenLinks(tree, (path) => existsSync(root + path))).toEqual([]));
-  it('are all listed in docs/README.md', () => expect(unlistedPages(tree)).toEqual([]));
+  it('are all listed in an index', () => expect(unlistedPages(tree)).toEqual([]));
   it("map each paper's steps to code and tests", () => expect(protocolsWithoutTable(tree)).toEqual([]));
 });
 
@@ -32,7 +32,7 @@ describe('links', () => {
   );
 });
 
-it('detects a page that docs/README.md does not list', () => {
+it('detects a page that no index lists', () => {
   const pages = planted({ 'docs/README.md': '- [A](guides/a.md)\n', 'docs/guides/a.md': '', 'docs/guides/b.md': '' });
   expect(unlistedPages(pages)).toEqual(['docs/guides/b.md']);
 });

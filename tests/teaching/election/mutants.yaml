@@ -1,4 +1,4 @@
-# Mutants of the model answer that meet every goal, with the reason why each is safe (see docs/guides/lessons.md).
+# Mutants of the model answer that meet every goal, with the reason why each is safe (see docs/reference/lessons.md).
 
 - file: election.ts
   code: volatile.role === 'leader'

@@ -1,7 +1,8 @@
+import { nearestName } from '../checkers/values.js';
 import { UsageError } from '../engine/index.js';
 import type { Experiment } from '../harness/experiment/experiment.js';
 import { definitions } from './generated/catalogue.js';
-import { nearest } from '../harness/nearest.js';
+import { similarNames } from '../harness/nearest.js';
 import { withBuiltInProtocols } from '../harness/built-in-protocols.js';
 import { defineScenario, type Scenario } from '../harness/schema/scenario.js';
 import { FRONT_PARTS, genericName } from './shared/front-parts.js';
@@ -50,5 +51,13 @@ export function scenarioNamed(name: string): Scenario | Experiment {
   const generic = name === genericName(protocol, behind) ? genericScenario(protocol, {}, behind) : null;
   if (generic !== null) return generic;
   const names = definitions.map((definition) => definition.name);
-  throw new UsageError('unknown-scenario', `unknown scenario ${JSON.stringify(name)}`, nearest(name, names));
+  throw new UsageError('unknown-scenario', `unknown scenario ${JSON.stringify(name)}`, hintFor(name, names));
+}
+
+function hintFor(name: string, names: readonly string[]): string {
+  const folders = new Set(names.map((known) => known.slice(0, known.indexOf('/'))));
+  if (folders.has(name)) return `\`splitbrain list ${name}\` shows its scenarios`;
+  const folder = name.includes('/') ? undefined : nearestName(name, folders);
+  if (folder !== undefined) return `did you mean ${folder}?`;
+  return similarNames(name, names) ?? '`splitbrain list` shows the protocols and their scenarios';
 }

@@ -100,6 +100,7 @@ const LONG_RUNNING = [
   'tests/cli/programs.test.ts',
   'tests/cli/replay-command.test.ts',
   'tests/cli/request-matrix.test.ts',
+  'tests/cli/scenario-names.test.ts',
   'tests/cli/screens.test.ts',
   'tests/cli/search-from-script.test.ts',
   'tests/cli/seeds-and-files.test.ts',

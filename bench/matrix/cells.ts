@@ -19,6 +19,8 @@ export interface Cell {
 export type Judgement = 'caught' | 'limit named' | 'FALSE ✓' | 'correct' | 'FALSE ALARM';
 
 const HEADING = '  not checked';
+/** The line that counts the entries which are not shown. */
+const OMITTED = /.*--full lists all/;
 const RUNS = { handlers: 60, node: 20, go: 20 };
 
 /**
@@ -59,7 +61,10 @@ export function runCells(checkout: string, systems: string, way: Way, defects: r
 function notCheckedIn(report: string): string[] {
   const section = report.split(/\n(?= {2}\S)/).find((lines) => lines.startsWith(HEADING)) ?? HEADING;
   // An entry starts with a name and a colon, and may continue on further lines.
-  const entries = section.slice(HEADING.length).split(/\n(?=[^:\n]+: )/);
+  const entries = section
+    .slice(HEADING.length)
+    .replace(OMITTED, '')
+    .split(/\n(?=[^:\n]+: )/);
   return entries.map((entry) => entry.trim().replaceAll(/\s+/g, ' '));
 }
 

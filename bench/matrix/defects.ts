@@ -1,6 +1,6 @@
 /** The words with which a result names a limit, under "not checked". */
 const LIMITS = {
-  requests: /no request was sent$/,
+  requests: /no request was sent(?! again)/,
   writes: /\badd.*(never succeeded|always failed)/,
   replies: /^replies:/,
   faults: /no fault was/,

@@ -4,6 +4,7 @@ import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
 import type { CapSettings } from '../../runner/tasks/catalogue/cap.js';
 import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import { capScreen } from '../../report/text/cap-screen.js';
+import { chosenProtocolOrScenario } from '../chosen-scenario.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { capSeedsOption, seedOption, settingOption, varyOption, workersOption } from '../options.js';
@@ -37,7 +38,8 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       'after',
       '\nExamples:\n  splitbrain cap\n  splitbrain cap abd --seeds 10\n  splitbrain cap my-store.yaml raft --html cap.html',
     )
-    .action(async (names: string[], flags: CapFlags) => {
+    .action(async (given: string[], flags: CapFlags) => {
+      const names = await Promise.all(given.map((name) => chosenProtocolOrScenario(name, context.terminal)));
       const { measureStores } = await import('../../runner/tasks/catalogue/cap.js');
       checkOutputs([flags.html]);
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);

@@ -9,6 +9,7 @@ import { pngOf } from '../../runner/input/files/png.js';
 import { runTask } from '../../runner/tasks/task.js';
 import type { CapacityReport } from '../../report/json/capacity-report.js';
 import { capacityScreen } from '../../report/text/capacity-screen.js';
+import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import {
@@ -43,7 +44,7 @@ export function addCapacity(program: Command, context: CommandContext, done: (co
     .description(
       'Varies clients.rate to find, to within 5 %, the lowest load at which a scenario does not recover from its faults and spikes, and the lowest at which it fails without them. Exits with status 3 if a configuration recovers at every load that was tried, or at none. See docs/guides/overload.md.',
     )
-    .argument('<scenario...>', 'catalogue names or files')
+    .argument('<scenario...>', SCENARIO_HELP)
     .optionsGroup(COMMON_OPTIONS)
     .option('--set <key=value>', 'override a field of every scenario (repeatable)', settingOption)
     .option('--vary <key=a,b>', 'compare these values of a field (repeatable)', varyOption)
@@ -55,7 +56,8 @@ export function addCapacity(program: Command, context: CommandContext, done: (co
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--json', 'print the result as JSON')
     .addHelpText('after', '\nExample:\n  splitbrain capacity outages/slack-2022 --max-rate 300 --plot slack.svg')
-    .action(async (scenarios: string[], { set = {}, vary = {}, plot, ...flags }: CapacityFlags) => {
+    .action(async (names: string[], { set = {}, vary = {}, plot, ...flags }: CapacityFlags) => {
+      const scenarios = await Promise.all(names.map((name) => chosenScenario(name, 'capacity', undefined, terminal)));
       const configurations = configurationsOf(scenarios, set, vary);
       if (plot !== undefined) await checkPlot(plot, configurations.length);
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);

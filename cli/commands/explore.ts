@@ -4,6 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { ExplorationBounds } from '../../engine/index.js';
 import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../../runner/tasks/defaults.js';
 import type { ExploreOptions } from '../../runner/tasks/explore/explore.js';
+import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';
@@ -47,7 +48,7 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .description(
       "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it raises the bounds step by step while time remains, reports the largest that it completed, and then samples deep runs at the scenario's real size.",
     )
-    .argument('[scenario]', 'a scenario name or file, or a script to continue')
+    .argument('[scenario]', `${SCENARIO_HELP}; or a script to continue`)
     .optionsGroup(COMMON_OPTIONS)
     .option('-t, --time <time>', `time limit, e.g. 10s or 5m (default: ${EXPLORE_MS / 1_000}s)`, timeOption)
     .option('--bound <name=value>', `search exactly these bounds (repeatable): ${BOUNDS.join(', ')}`, boundOption)
@@ -78,7 +79,9 @@ Examples:
   splitbrain explore mine.ts --bound requests=3 --bound faultKinds=crash,lose --time 10m
   splitbrain explore --from .splitbrain/mine-ts-17.json --at 120`,
     )
-    .action(async (scenario: string | undefined, flags: ExploreFlags) => {
+    .action(async (name: string | undefined, flags: ExploreFlags) => {
+      const scenario =
+        name === undefined ? undefined : await chosenScenario(name, 'explore', flags.bug, context.terminal);
       done(await runExplore(targetOf(scenario, flags), flags, context));
     });
 }

@@ -11,6 +11,7 @@ import { addedLines } from '../../report/text/added-lines.js';
 import { foundLines, foundText, fuzzScreen, unfinishedLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
+import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
 import { type CommandContext, type TaskFlags, taskOptions, withPool } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure, rememberRun } from '../latest-failure.js';
@@ -50,7 +51,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .description(
       'Runs a scenario with many seeds on all cores. Each seed enables a random subset of the fault families (a swarm) and injects its own faults. Stops at the first failure, then shrinks and explains it.',
     )
-    .argument('<scenario>', 'a scenario name or file')
+    .argument('<scenario>', SCENARIO_HELP)
     .optionsGroup(COMMON_OPTIONS)
     .option(
       '-n, --runs <n>',
@@ -62,7 +63,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
     .option('-k, --keep-going', 'continue after failures, and group them by cause')
-    .option('--full', FULL_HELP)
+    .option('--full', `${FULL_HELP}; if nothing fails, list every check, gap and mark`)
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
     .option(
@@ -95,6 +96,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
       'after',
       `
 Examples:
+  splitbrain fuzz paxos
   splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters
   splitbrain fuzz raft/stormy --time 5m --keep-going
   splitbrain fuzz raft/stormy --time 5m --keep-going --resume
@@ -102,7 +104,8 @@ Examples:
   splitbrain fuzz mine.ts --time 48h --pool redis://queue.internal
   splitbrain fuzz mine.ts --watch`,
     )
-    .action(async (target: string, flags: FuzzFlags) => {
+    .action(async (name: string, flags: FuzzFlags) => {
+      const target = await chosenScenario(name, 'fuzz', flags.bug, context.terminal);
       checkOutputs([flags.junit, flags.html], [target]);
       if (flags.watch === true) done(await watchFuzz(target, flags, context));
       else done(await withPool(flags.pool, context, (pooled) => runFuzz(target, flags, pooled, null)));

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { listScreen } from '../../report/text/list-screen.js';
+import { folderNamed } from '../../scenarios/folder-named.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 
@@ -8,9 +9,12 @@ export function addList(program: Command, { terminal }: CommandContext, done: (c
     .command('list')
     .summary('list scenarios, protocols, planted bugs, models and formats')
     .description(
-      'Lists the scenarios, the protocols with their options and planted bugs, and the models, consistency levels and history formats.',
+      'Lists the protocols. With a name or other text, it lists the matching scenarios, options, planted bugs, models and consistency levels. The JSON output has all of them, and the history formats.',
     )
-    .argument('[text...]', 'search names and summaries for this text; "bug" lists all planted bugs')
+    .argument(
+      '[text...]',
+      'search names and summaries for this text; "bug" lists all planted bugs, and "models" all models',
+    )
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
@@ -21,7 +25,8 @@ Examples:
   splitbrain list bug`,
     )
     .action(async (words: readonly string[], flags: { readonly json?: boolean }) => {
-      const text = words.length === 0 ? undefined : words.join(' ');
+      const phrase = words.join(' ');
+      const text = words.length === 0 ? undefined : (folderNamed(phrase) ?? phrase);
       const { listCatalogue, matchingChecks } = await import('../../runner/tasks/catalogue/listing.js');
       const checks = matchingChecks(text);
       const listing = listCatalogue(text, checks.length > 0);

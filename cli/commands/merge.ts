@@ -9,6 +9,7 @@ import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 interface MergeFlags {
   readonly out: string;
   readonly html?: string;
+  readonly full?: boolean;
   readonly json?: boolean;
 }
 
@@ -22,6 +23,7 @@ export function addMerge(program: Command, context: CommandContext, done: (code:
     .argument('<files...>', "the .campaign file from each shard's --out folder")
     .option('-o, --out <dir>', 'folder for repros', CAMPAIGN_FOLDER)
     .option('--html <file>', MATRIX_HELP)
+    .option('--full', 'list every check, gap and mark')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', '\nExample:\n  splitbrain merge machine-*/*.campaign')
     .action(async (files: readonly string[], flags: MergeFlags) => done(await merge(files, flags, context)));
@@ -32,7 +34,7 @@ async function merge(files: readonly string[], flags: MergeFlags, context: Comma
   checkOutputs([flags.html], files);
   const { mergeCampaigns } = await import('../../runner/tasks/campaign/merge.js');
   const report = await mergeCampaigns(files, { out: flags.out, onLog: (text) => terminal.err(text) });
-  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : mergeScreen(report, terminal));
+  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : mergeScreen(report, terminal, flags.full));
   const isDrawn = await writeMatrix(report, flags, context);
   if (report.failures.length > 0) return EXIT.violation;
   if (!isDrawn) return EXIT.usage;

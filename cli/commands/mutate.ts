@@ -4,6 +4,7 @@ import { shown } from '../../runner/input/files/files.js';
 import type { MutationPlan, MutationSite } from '../../runner/tasks/mutate/mutate.js';
 import type { MutateReport } from '../../report/json/mutate-report.js';
 import { KINDS, type Kind } from '../../search/mutate/mutant.js';
+import { chosenProtocolOrScenario } from '../chosen-scenario.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, POOL_HELP, workersOption } from '../options.js';
@@ -37,7 +38,8 @@ Examples:
   splitbrain mutate my-protocol/scenario.ts
   splitbrain mutate raft --only protocols/raft/election.ts --kinds compare,skip`,
     )
-    .action(async (targets: string[], flags: MutateFlags) => {
+    .action(async (names: string[], flags: MutateFlags) => {
+      const targets = await Promise.all(names.map((name) => chosenProtocolOrScenario(name, context.terminal)));
       done(await withPool(flags.pool, context, (pooled) => runMutate(targets, flags, pooled)));
     });
 }

@@ -5,6 +5,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { PageOptions } from '../../runner/input/files/page-for.js';
 import { builtSite, HTML_TYPE, type ServedFile } from '../../runner/input/files/site-files.js';
 import { withPlantedBug } from '../../runner/input/loading/planted-bug.js';
+import { chosenScenario } from '../chosen-scenario.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { BUG_HELP, portOption, seedOption, settingOption } from '../options.js';
@@ -22,7 +23,10 @@ export function addOpen(program: Command, context: CommandContext, done: (code: 
       'Serves the visualizer on localhost until you press Ctrl-C. Without an argument, it shows the site if ' +
         '`npm run site` has built it, and otherwise the scenario catalogue.',
     )
-    .argument('[run]', 'a scenario (a name or a file), a trace (.jsonl), a repro (.json), a lesson (.md) or `cap`')
+    .argument(
+      '[run]',
+      'a protocol, a scenario (a name, a file or its folder), a trace (.jsonl), a repro (.json), a lesson (.md) or `cap`',
+    )
     .option('-s, --seed <seed>', 'seed, if the argument is a scenario', seedOption, '1')
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
@@ -32,13 +36,16 @@ export function addOpen(program: Command, context: CommandContext, done: (code: 
       `
 Examples:
   splitbrain open cap
+  splitbrain open 2pc
   splitbrain open raft/leader-crash --seed 42
   splitbrain open .splitbrain/raft-leader-crash-counts-votes-not-voters-7.json`,
     )
-    .action(async (target: string | undefined, asked: OpenFlags) => {
-      const flags = target === undefined ? asked : await withPlantedBug(target, asked);
+    .action(async (name: string | undefined, asked: OpenFlags) => {
       const { terminal } = context;
-      const { pageFor } = await import('../../runner/input/files/page-for.js');
+      const { CAP_LESSON, pageFor } = await import('../../runner/input/files/page-for.js');
+      const target =
+        name === undefined || name === CAP_LESSON ? name : await chosenScenario(name, 'open', asked.bug, terminal);
+      const flags = target === undefined ? asked : await withPlantedBug(target, asked);
       if (target !== undefined) terminal.progress(`loading ${target}`);
       const onNote = (note: string): void => terminal.err(`note: ${note}`);
       const page = await pageFor(target, { ...flags, onNote }, context.pool);

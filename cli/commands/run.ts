@@ -9,11 +9,12 @@ import { commandLine } from '../../report/reproduce.js';
 import { experimentScreen } from '../../report/text/experiment-screen.js';
 import { copyLines, counted, widthOf, wrapped } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
-import { runScreen } from '../../report/text/run-screen.js';
+import { briefRunScreen, runScreen } from '../../report/text/run-screen.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
 import type { Settings } from '../../harness/index.js';
 import { nearest } from '../../harness/nearest.js';
 import type { SeedOutcome } from '../../search/index.js';
+import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberRun } from '../latest-failure.js';
@@ -31,7 +32,7 @@ import { RunProgress } from '../run-progress.js';
 import { runawayReport, warnOfUnwritten } from '../runaway-report.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 import { addedReach } from '../../harness/reach/reach.js';
-import { uncheckedLines } from '../../report/text/coverage-lines.js';
+import { mainUncheckedLines, uncheckedLines } from '../../report/text/coverage-lines.js';
 import { addedTotals, concludedTotals } from '../../search/fuzz/check-tally.js';
 import { codeCoverageLines } from '../../report/text/code-coverage-lines.js';
 import type { Terminal } from '../../report/text/terminal.js';
@@ -55,6 +56,7 @@ interface RunFlags {
   readonly history?: string;
   readonly evidence?: string;
   readonly html?: string;
+  readonly full?: boolean;
   readonly json?: boolean;
 }
 
@@ -67,7 +69,7 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     .description(
       'Runs a scenario from the catalogue, or from a .yaml, .ts or .js file, and checks its invariants and its history.',
     )
-    .argument('<scenario>', 'a name (see `splitbrain list`), a file, or - for YAML on standard input')
+    .argument('<scenario>', `${SCENARIO_HELP}; - reads YAML from standard input`)
     .optionsGroup(COMMON_OPTIONS)
     .option('-s, --seed <seed>', 'seed for all random choices: a number or any string', seedOption, '1')
     .option('-n, --seeds <n>', 'run this many seeds, starting from --seed', seedsOption)
@@ -77,6 +79,7 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
       '--html <file>',
       'write a single HTML file that works offline: the visualizer, or the plots of an experiment',
     )
+    .option('--full', 'for a run that passes, also print its timeline, its statistics and every gap in its checks')
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
     .option('--online', 'check during the run and stop at the first violation, as fuzz does')
@@ -99,13 +102,15 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
       'after',
       `
 Examples:
+  splitbrain run raft
   splitbrain run raft/leader-crash --seed 42
   splitbrain run raft/leader-crash --seeds 100 --set nodes=7 --set network.loss=0.1
   splitbrain run raft/bug-stale-read --html stale-read.html
   splitbrain run quorum/pbs --set n=5 --set latency=lnkd-disk --html pbs.html
   splitbrain run mine.yaml --trace run.jsonl && splitbrain replay run.jsonl`,
     )
-    .action(async (target: string, asked: RunFlags) => {
+    .action(async (name: string, asked: RunFlags) => {
+      const target = await chosenScenario(name, 'run', asked.bug, context.terminal);
       const flags = await withPlantedBug(target, asked);
       if (!LEVELS.includes(flags.traceLevel)) {
         const message = `--trace-level: expected ${LEVELS.join(' or ')}, got ${JSON.stringify(flags.traceLevel)}`;
@@ -160,14 +165,21 @@ async function runOne(
     terminal.err('splitbrain: warning: --coverage does not apply to an experiment');
   const report = ended.kind === 'scenario' ? await completed(ended, flags, terminal) : ended;
   terminal.settle();
-  if (json === true) terminal.out(JSON.stringify(publicReport(report), null, 2));
-  else if (report.kind === 'stray') terminal.out(runawayScreen(report, terminal));
-  else
-    terminal.out(
-      report.kind === 'experiment' ? experimentScreen(report, terminal) : runScreen(report, terminal, flags.logs),
-    );
+  terminal.out(json === true ? JSON.stringify(publicReport(report), null, 2) : screenOf(report, flags, terminal));
   if (report.kind === 'stray') warnOfUnwritten([trace, history, evidence, html], terminal);
   return exitOf(report);
+}
+
+function screenOf(
+  report: RunReport | ExperimentRunReport | RunawayReport,
+  flags: RunFlags,
+  terminal: Terminal,
+): string {
+  if (report.kind === 'stray') return runawayScreen(report, terminal);
+  if (report.kind === 'experiment') return experimentScreen(report, terminal);
+  // These flags ask for something that only the full report has.
+  const isFull = [flags.full, flags.logs, flags.slowest, flags.skipSteady].includes(true);
+  return isFull ? runScreen(report, terminal, flags.logs) : briefRunScreen(report, terminal);
 }
 
 async function completed(
@@ -208,8 +220,8 @@ export function publicReport(report: JobResults['run'] | RunawayReport): object 
 
 const SHOWN_MAX = 10;
 
-async function runMany(target: string, flags: RunFlags, count: number, context: CommandContext): Promise<ExitCode> {
-  const { terminal } = context;
+/** @throws UsageError if the target or a flag is meant for a single run */
+function checkManySeeds(target: string, flags: RunFlags, count: number): void {
   if (target === '-')
     throw new UsageError('option', '--seeds cannot read its scenario from standard input: pass a name or a file');
   for (const option of ['slowest', 'logs', 'trace', 'history', 'evidence', 'html'] as const) {
@@ -218,6 +230,11 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   }
   if (flags.skipSteady === true)
     throw new UsageError('option', '--skip-steady applies to a single run', 'for many seeds, use a study');
+}
+
+async function runMany(target: string, flags: RunFlags, count: number, context: CommandContext): Promise<ExitCode> {
+  const { terminal } = context;
+  checkManySeeds(target, flags, count);
   const { bug, online } = flags;
   const { runSeeds } = await import('../../runner/tasks/campaign/run-seeds.js');
   const job = { target, settings: flags.set ?? {}, ...(bug !== undefined && { bug }), ...(online && { online }) };
@@ -232,15 +249,15 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const idle = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
   const { runGaps } = await import('../../harness/reach/gaps.js');
   const reaches = outcomes.flatMap(({ reach }) => reach ?? []);
-  const hasGaps = failures.length === 0 && reaches.length > 0;
+  const reach = failures.length === 0 && reaches.length > 0 ? reaches.reduce(addedReach) : undefined;
   const listed = {
     checked: totals.flatMap(({ check, runs }) => (runs > 0 ? check : [])),
-    notChecked: hasGaps ? [...idle, ...runGaps(reaches.reduce(addedReach), idle)] : idle,
+    notChecked: reach ? [...idle, ...runGaps(reach, idle)] : idle,
   };
   const { tryInvariants } = await import('../../runner/tasks/campaign/try-invariants.js');
   const { withDoubts } = await import('../../search/invariants/doubted-invariant.js');
   const task = { executor: context.pool, log: (text: string) => terminal.err(text) };
-  const doubts = hasGaps ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
+  const doubts = reach ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
   const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
   const isIdle = checksNothing(checked);
 
@@ -252,6 +269,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     failures: failures.map(publicOutcome),
     undecided,
     ...(notChecked.length > 0 && { notChecked }),
+    ...(reach && { reach }),
     ...doubted,
     ...(await writeCoverage(measured.reduce<CodeCoverage | undefined>(addedCoverage, undefined), terminal)),
     outcomes: outcomes.map(publicOutcome),
@@ -275,7 +293,8 @@ function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
 }
 
 function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { terminal }: CommandContext): string {
-  const { scenario, failures, undecided, runs, outcomes, notChecked = [], coverage } = legibleReport(report);
+  const shown = legibleReport(report);
+  const { scenario, failures, undecided, runs, outcomes, coverage } = shown;
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
@@ -295,7 +314,7 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
   }
   if (failures.length > SHOWN_MAX) lines.push(`    and ${failures.length - SHOWN_MAX} more`);
   for (const { seed, warning } of warned.slice(0, SHOWN_MAX)) lines.push(`    seed ${seed}   ${warning}`);
-  if (failures.length === 0) lines.push(...uncheckedLines(notChecked, terminal));
+  if (failures.length === 0) lines.push(...gapLines(shown, flags, terminal));
   lines.push(...codeCoverageLines(coverage, runs, terminal));
   for (const note of noteOf(flags)) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
   const [first] = failures;
@@ -304,4 +323,9 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
     lines.push(...copyLines(commandLine('run', ...run, flags.online), commandLine('open', ...run, false), terminal));
   }
   return lines.join('\n');
+}
+
+function gapLines(report: SeedsReport, { full }: RunFlags, terminal: Terminal): string[] {
+  const isFull = full === true || report.undecided > 0;
+  return isFull ? uncheckedLines(report.notChecked ?? [], terminal) : mainUncheckedLines(report, 'run', terminal);
 }

@@ -7,6 +7,7 @@ import { RunawayHandler } from '../../runner/workers/pool/executor.js';
 import type { VerifyReport } from '../../report/json/reports.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Settings } from '../../harness/index.js';
+import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { BUG_HELP, seedOption, seedsOption, settingOption } from '../options.js';
@@ -26,7 +27,7 @@ export function addVerify(program: Command, context: CommandContext, done: (code
     .description(
       'Runs a scenario three times (twice in direct mode and once in recorded mode), and treats any use of the real clock or of ambient randomness as an error. Your own handlers also run with a new instance of their modules for each node and restart, which reveals state outside the nodes. Prints the digest if the runs are identical, and otherwise the first event that differs.',
     )
-    .argument('<scenario>', 'a scenario name or file')
+    .argument('<scenario>', SCENARIO_HELP)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-n, --seeds <n>', 'number of seeds', seedsOption, 3)
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
@@ -39,7 +40,8 @@ Examples:
   splitbrain verify raft/stormy --seeds 20
   splitbrain verify my-protocol/scenario.ts`,
     )
-    .action(async (target: string, asked: VerifyFlags) => {
+    .action(async (name: string, asked: VerifyFlags) => {
+      const target = await chosenScenario(name, 'fuzz', asked.bug, context.terminal);
       const flags = await withPlantedBug(target, asked);
       const { terminal, pool } = context;
       const reports: VerifyReport[] = [];

@@ -6,6 +6,7 @@ import type { ZooPlan } from '../../runner/tasks/catalogue/zoo.js';
 import { isWrong } from '../../report/json/zoo-verdict.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
 import { FRONT_PARTS } from '../../scenarios/shared/front-parts.js';
+import { folderNamed } from '../../scenarios/folder-named.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import {
@@ -88,7 +89,8 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
       'after',
       '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink\n  splitbrain zoo --generic raft --baseline',
     )
-    .action(async (names: string[], flags: ZooFlags, command: Command) => {
+    .action(async (given: string[], flags: ZooFlags, command: Command) => {
+      const names = given.map((name) => folderNamed(name) ?? name);
       const misplaced = GENERIC_ONLY.find((name) => command.getOptionValueSource(name) === 'cli');
       if (flags.generic !== true && misplaced !== undefined)
         throw new UsageError('option', `--${misplaced} applies only to the generic benchmark`, 'add --generic');

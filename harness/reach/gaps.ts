@@ -4,6 +4,24 @@ import { SCALE_METRICS, type Reach, type ReachDimension, type ScaleMetric } from
 
 const NAMES_SHOWN_MAX = 12;
 
+/**
+ * Decides whether a short report shows a gap:
+ * - `major`: always, because the gap can hide a common bug;
+ * - `idle`: a check that had no input, of which the first few are shown;
+ * - `middle`: if it has a remedy, and a campaign has few other gaps;
+ * - `minor`: never, because most results have the gap. It is only counted.
+ */
+export type GapRank = 'major' | 'idle' | 'middle' | 'minor';
+
+/** The source of a result: runs without fuzzing, a campaign with random faults, or the sweep of `model: self`. */
+export type GapSubject = 'run' | 'campaign' | 'sweep';
+
+export interface Gap extends NotChecked {
+  readonly rank: GapRank;
+  /** The way to close the gap, unless the reason already includes it. */
+  readonly remedy?: string | undefined;
+}
+
 interface GapRule {
   readonly dimension: ReachDimension;
   /** The name of the gap under `not checked`. */
@@ -14,9 +32,13 @@ interface GapRule {
   readonly applies?: (reach: Reach) => boolean;
   /** Selects the names for this rule, if a dimension has several. */
   readonly only?: (name: string, reach: Reach) => boolean;
-  readonly some: (names: string) => string;
+  readonly some: (names: string, missing: readonly string[], reach: Reach) => string;
   /** Replaces `some` if nothing was done in the dimension. */
   readonly none?: string;
+  readonly rank: GapRank;
+  /** Raises the rank to `major`. */
+  readonly isMajor?: (missing: readonly string[], reach: Reach) => boolean;
+  readonly remedy?: string | Readonly<Partial<Record<GapSubject, string>>>;
 }
 
 const hasHistory = ({ scale }: Reach): boolean => scale.overlappingRequests !== undefined;
@@ -25,9 +47,23 @@ const hasCrashes = ({ done }: Reach): boolean => done.faults?.includes('crash') 
 
 /** True for a variant within a family that was injected, as `slow` is of `pause`. The planner seldom draws those. */
 function isRareFault(name: string, { done }: Reach): boolean {
-  const family = isFaultKind(name) ? kindOf({ do: name }).family : name;
+  const family = familyOfKind(name);
   return family !== name && done.faults?.includes(family) === true;
 }
+
+function familyOfKind(name: string): string {
+  return isFaultKind(name) ? kindOf({ do: name }).family : name;
+}
+
+/** Reports count faults by family, so `pause ×1` may be a `slow` fault, although no `pause` fault was injected. */
+function variantsText(missing: readonly string[], { done }: Reach): string {
+  const variants = (done.faults ?? []).filter((name) => missing.includes(familyOfKind(name)));
+  const texts = variants.map((name) => `the ${familyOfKind(name)} variant ${name}`);
+  return texts.length === 0 ? '' : `, apart from ${nameList(texts, 'and')}`;
+}
+
+/** The faults that expose most bugs: those of durability, of retries and of reconnecting. */
+const BASIC_FAULTS = new Set(['crash', 'link', 'partition']);
 
 /** The most important gap comes first. */
 const RULES: readonly GapRule[] = [
@@ -36,30 +72,42 @@ const RULES: readonly GapRule[] = [
     among: 'succeeded',
     check: 'replies',
     some: () => 'no check compares the replies that the clients got (add "check")',
+    rank: 'major',
   },
-  { dimension: 'succeeded', among: 'sent', check: 'successful requests', some: (names) => `${names} never succeeded` },
+  {
+    dimension: 'succeeded',
+    among: 'sent',
+    check: 'successful requests',
+    some: (names) => `${names} never succeeded`,
+    rank: 'major',
+    remedy: 'check the arguments',
+  },
   {
     dimension: 'setAside',
     check: 'requests set aside',
     some: (names) => `no client sent ${names}, which never succeeded (see check.neverSucceeded)`,
+    rank: 'major',
   },
   {
     dimension: 'effects',
     among: 'succeeded',
     check: 'effects',
     some: (names) => `no result depended on an update by ${names} (check its arguments)`,
+    rank: 'major',
   },
   {
     dimension: 'repeatedEffects',
     among: 'effects',
     check: 'later updates',
     some: (names) => `no result depended on any ${names} after the first of its key (vary the values with $unique)`,
+    rank: 'major',
   },
   {
     dimension: 'transactions',
     applies: (reach) => hasHistory(reach) && reach.done.succeeded !== undefined,
     check: 'transactions',
     some: (patterns) => `no transaction ${patterns} (each $key of an operation is the same key)`,
+    rank: 'major',
   },
   {
     dimension: 'sent',
@@ -67,13 +115,28 @@ const RULES: readonly GapRule[] = [
     check: 'requests',
     some: (names) => `no client sent ${names}`,
     none: 'no request was sent',
+    rank: 'middle',
+    isMajor: (_, { done }) => done.sent === undefined,
+    remedy: 'add to clients.operations',
   },
-  { dimension: 'logMarks', check: 'log lines', some: (names) => `no line matched the pattern for ${names} in "logs"` },
+  {
+    dimension: 'logMarks',
+    check: 'log lines',
+    some: (names) => `no line matched the pattern for ${names} in "logs"`,
+    rank: 'major',
+  },
   {
     dimension: 'faults',
     only: (name, reach) => !isRareFault(name, reach),
     check: 'faults',
-    some: (names) => `no ${names} fault was injected`,
+    some: (names, missing, reach) => `no ${names} fault was injected${variantsText(missing, reach)}`,
+    rank: 'middle',
+    isMajor: (missing) => missing.some((name) => BASIC_FAULTS.has(name)),
+    remedy: {
+      run: 'use fuzz',
+      campaign: 'allow more in swarm.families, or run more seeds',
+      sweep: 'with a swarm, model: self injects crash and link; the others need a model',
+    },
   },
   {
     dimension: 'succeededAfterFault',
@@ -82,12 +145,16 @@ const RULES: readonly GapRule[] = [
     check: 'requests after a fault',
     some: (names) => `no ${names} succeeded after a fault`,
     none: 'no request succeeded after a fault',
+    rank: 'middle',
+    remedy: { campaign: 'let the clients outlast the faults' },
   },
   {
     dimension: 'temporaryFaults',
     among: 'faults',
     check: 'ends of faults',
     some: (names) => `no ${names} fault ended`,
+    rank: 'middle',
+    remedy: { campaign: 'raise "until"' },
   },
   {
     dimension: 'restarted',
@@ -95,12 +162,16 @@ const RULES: readonly GapRule[] = [
     check: 'restarts',
     some: (names) => `no restart of ${names} happened`,
     none: 'no node restarted',
+    rank: 'middle',
+    isMajor: (_, { done }) => done.restarted === undefined,
+    remedy: { run: 'give a crash a "for"', campaign: 'run more seeds' },
   },
   {
     dimension: 'permanentFaults',
     among: 'faults',
     check: 'permanent faults',
     some: (names) => `no ${names} was permanent`,
+    rank: 'minor',
   },
   {
     dimension: 'failed',
@@ -109,6 +180,7 @@ const RULES: readonly GapRule[] = [
     applies: (reach) => hasHistory(reach) && reach.done.failed === undefined,
     check: 'errors',
     some: () => 'no request failed',
+    rank: 'minor',
   },
   {
     dimension: 'retried',
@@ -116,12 +188,14 @@ const RULES: readonly GapRule[] = [
     check: 'retries',
     some: (names) => `no ${names} was sent again after a fault`,
     none: 'no request was sent again after a fault',
+    rank: 'minor',
   },
   {
     dimension: 'faults',
     only: isRareFault,
     check: 'rare faults',
     some: (names) => `no ${names} fault was injected (see swarm.kinds)`,
+    rank: 'minor',
   },
 ];
 
@@ -134,23 +208,54 @@ const SCALE_WORDS: Readonly<Record<ScaleMetric, readonly [one: string, many: str
   keys: ['only one key', 'keys'],
 };
 
+/** The gap for a maximum of one. A single client cannot overlap its requests, so that gap covers both. */
+const MINIMAL_SCALE: Readonly<Record<ScaleMetric, Omit<Gap, 'reason'>>> = {
+  servers: { check: 'replication', rank: 'major', remedy: 'add one to "nodes"' },
+  answeringServers: { check: 'replication', rank: 'major', remedy: 'set clients.target to random' },
+  clients: { check: 'clients', rank: 'minor' },
+  overlappingRequests: { check: 'concurrency', rank: 'major', remedy: 'raise clients.count' },
+  keys: { check: 'keys', rank: 'minor' },
+};
+
 /**
  * Subtracts what was done from what was possible.
  *
  * @param listed the checks that the report already lists, such as `request pay` with the error that it always got
  */
 export function reachGaps(reach: Reach, listed: readonly NotChecked[]): NotChecked[] {
+  return ruleGaps(reach, listed, 'campaign').map(({ check, reason }) => ({ check, reason }));
+}
+
+/** Returns the gaps of `reachGaps` and those of a minimal scale, each with its rank and remedy. */
+export function rankedGaps(reach: Reach, listed: readonly NotChecked[], subject: GapSubject): Gap[] {
+  return [...ruleGaps(reach, listed, subject), ...minimalScaleGaps(reach)];
+}
+
+function ruleGaps(reach: Reach, listed: readonly NotChecked[], subject: GapSubject): Gap[] {
   const { possible, done } = reach;
   const isListed = (request: string): boolean => listed.some(({ check }) => check === `request ${request}`);
-  return RULES.flatMap(({ dimension, check, among, only, applies, some, none }) => {
+  return RULES.flatMap((rule) => {
+    const { dimension, check, among, only, applies, some, none, isMajor, remedy } = rule;
     const missing = (possible[dimension] ?? [])
       .filter((name) => done[dimension]?.includes(name) !== true && only?.(name, reach) !== false)
       .filter((name) => among === undefined || done[among]?.includes(name) === true)
       .filter((name) => dimension !== 'succeeded' || !isListed(name));
     if (missing.length === 0 || applies?.(reach) === false) return [];
     const isEmpty = none !== undefined && done[dimension] === undefined;
-    return { check, reason: isEmpty ? none : some(nameList(missing, dimension === 'succeeded' ? 'and' : 'or')) };
+    const names = nameList(missing, dimension === 'succeeded' ? 'and' : 'or');
+    return {
+      check,
+      reason: isEmpty ? none : some(names, missing, reach),
+      rank: isMajor?.(missing, reach) === true ? 'major' : rule.rank,
+      remedy: typeof remedy === 'object' ? remedy[subject] : remedy,
+    };
   });
+}
+
+function minimalScaleGaps(reach: Reach): Gap[] {
+  return scaleMetrics(reach)
+    .filter((metric) => reach.scale[metric] === 1)
+    .map((metric) => ({ ...MINIMAL_SCALE[metric], reason: SCALE_WORDS[metric][0] }));
 }
 
 /** Describes the largest runs, such as `only one client; at most 3 servers and 2 keys`. */
@@ -166,11 +271,16 @@ export function runGaps(reach: Reach, listed: readonly NotChecked[]): NotChecked
   return reasons.length === 0 ? [] : [{ check: 'reach', reason: reasons.join('; ') }];
 }
 
-function scaleWords({ scale }: Reach): Record<'minimal' | 'larger', string[]> {
+function scaleMetrics({ scale }: Reach): ScaleMetric[] {
   const { servers = 0, answeringServers = 0 } = scale;
   const isRedundant = (metric: ScaleMetric): boolean =>
     metric === 'answeringServers' && (answeringServers > 1 || servers === 1);
-  const metrics = SCALE_METRICS.filter((metric) => (scale[metric] ?? 0) > 0 && !isRedundant(metric));
+  return SCALE_METRICS.filter((metric) => (scale[metric] ?? 0) > 0 && !isRedundant(metric));
+}
+
+function scaleWords(reach: Reach): Record<'minimal' | 'larger', string[]> {
+  const { scale } = reach;
+  const metrics = scaleMetrics(reach);
   return {
     minimal: metrics.filter((metric) => scale[metric] === 1).map((metric) => SCALE_WORDS[metric][0]),
     larger: metrics

@@ -69,11 +69,14 @@ export const fuzzShape = z.object({
   setAside: count
     .optional()
     .describe('The number of runs in which a failure with a cause from --set-aside was passed over'),
+  checkedRuns: count.describe(
+    'The number of decided runs in which the required check with the fewest runs had data. Without a required check, the one with the most runs counts',
+  ),
   failingAtMost: z
     .number()
     .nullable()
     .describe(
-      'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 runs, if a failure was set aside, or with model: self',
+      'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 checked runs, if a failure was set aside, or with model: self',
     ),
   checked: objects({
     check: z.string(),

@@ -16,13 +16,14 @@ const ERRORS_MAX = 3;
  */
 export function checksReport(
   run: ScenarioRun,
-): Pick<RunReport, 'checked' | 'notChecked' | 'warnings' | 'errors' | 'stalls' | 'online'> {
+): Pick<RunReport, 'checked' | 'notChecked' | 'reach' | 'warnings' | 'errors' | 'stalls' | 'online'> {
   const errors = commonErrors(run);
   const idle = notCheckedIn(run.coverage);
-  const gaps = run.verdict === 'violation' ? [] : runGaps(new ReachRecord(run.scenario).takeRun(run).reach(), idle);
+  const reach = run.verdict === 'violation' ? undefined : new ReachRecord(run.scenario).takeRun(run).reach();
   return {
     checked: checkedBy(run),
-    notChecked: [...idle, ...gaps],
+    notChecked: [...idle, ...(reach === undefined ? [] : runGaps(reach, idle))],
+    ...(reach && { reach }),
     ...(run.warnings.length > 0 && { warnings: run.warnings }),
     ...(errors.length > 0 && { errors }),
     ...(run.stalls.length > 0 && { stalls: run.stalls }),

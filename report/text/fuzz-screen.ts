@@ -6,7 +6,7 @@ import type { FuzzReport } from '../json/campaign-reports.js';
 import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
 import { codeCoverageLines } from './code-coverage-lines.js';
-import { coverageLines, warningAdvice } from './coverage-lines.js';
+import { coverageLines, mainCheckedLines, mainUncheckedLines, warningAdvice } from './coverage-lines.js';
 import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
@@ -30,23 +30,23 @@ export function shrunkText({
  * Formats the summary of a campaign: its failures, its coverage and, if nothing failed, a bound on the failure rate.
  *
  * @param shown the number of failures already printed above the summary
- * @param isFull true to list the strategies, marks and faults even if the campaign has failed
+ * @param isFull true to list the strategies, the marks, and every check and gap
  */
 export function fuzzScreen(campaign: Summary, terminal: Terminal, shown = 0, isFull = false): string {
   const report = legibleReport(campaign);
   const { runs, failed, failures, warnings = [] } = report;
   const hasFailed = failures.length > 0;
-  const isDetailed = isFull || !hasFailed;
   const lines = [headline(report, terminal, shown)];
   if (failed > shown || report.causes.length > shown) lines.push(...causeLines(report, terminal));
-  if (isDetailed) lines.push(...strategyLines(report, terminal));
+  if (isFull) lines.push(...strategyLines(report, terminal));
   lines.push(...problemLines(report, terminal));
   if (warnings.length > 0 && !hasFailed) lines.push(...warningAdvice(terminal));
   if (runs === 0) return lines.join('\n');
   // A finding in one pair of requests says nothing about the other pairs.
   const isSweep = report.matrix !== undefined;
-  if (!hasFailed || isSweep) lines.push(...checkLines(report, terminal));
-  if (isDetailed) lines.push(...reachLines(report, terminal));
+  if (!hasFailed || isSweep) lines.push(...checkLines(report, terminal, isFull));
+  if (isFull) lines.push(...markLines(report, terminal));
+  if (isFull || !hasFailed) lines.push(...faultLines(report, terminal));
   lines.push(...codeCoverageLines(report.coverage, runs, terminal));
   const isRandomSample = !isSweep && report.setAside === undefined;
   if (!hasFailed && isRandomSample && !isUnchecked(report) && !isIdle(report))
@@ -119,16 +119,15 @@ export function campaignWarnings({
   return warnings ?? stalled.map(({ reason, ...runs }) => ({ kind: 'stall', message: reason, ...runs }));
 }
 
-function reachLines(report: Pick<FuzzReport, 'marks' | 'faults'>, terminal: Terminal): string[] {
-  const [marks, faults] = [tallies(report.marks), tallies(report.faults.struck)];
-  return [
-    ...wrapped(
-      'reached',
-      marks.length > 0 ? marks : ['no marks: the protocol has none, or no run reached one'],
-      terminal,
-    ),
-    ...wrapped('faults', faults.length > 0 ? faults : ['none injected in any run'], terminal),
-  ];
+function markLines(report: Summary, terminal: Terminal): string[] {
+  const marks = tallies(report.marks);
+  const items = marks.length > 0 ? marks : ['no marks: the protocol has none, or no run reached one'];
+  return wrapped('reached', items, terminal);
+}
+
+function faultLines(report: Summary, terminal: Terminal): string[] {
+  const faults = tallies(report.faults.struck);
+  return wrapped('faults', faults.length > 0 ? faults : ['none injected in any run'], terminal);
 }
 
 function strategyLines({ failures }: Pick<FuzzReport, 'failures'>, terminal: Terminal): string[] {
@@ -146,9 +145,21 @@ function rateText(rate: number): string {
   return `${rate < 1 ? Number(rate.toPrecision(2)) : Math.round(rate)} runs/s`;
 }
 
-function checkLines({ runs, checked, notChecked }: Summary, terminal: Terminal): string[] {
-  const names = checked.map((one) => (one.runs === runs ? one.check : `${one.check} (${many(one.runs, 'run')})`));
-  return coverageLines(names, notChecked, terminal);
+function checkLines(report: Summary, terminal: Terminal, isFull: boolean): string[] {
+  const { runs, checked, notChecked, matrix } = report;
+  const withRuns = (total: Summary['checked'][number]): string => `${total.check} (${many(total.runs, 'run')})`;
+  // An undecided campaign must show the check that had no input.
+  if (isFull || isUnchecked(report)) {
+    const names = checked.map((total) => (total.runs === runs ? total.check : withRuns(total)));
+    return coverageLines(names, notChecked, terminal);
+  }
+  // Each seed of a sweep tries one pair of requests. The check that they all serve comes first, and the pairs follow.
+  if (matrix !== undefined) {
+    const names = checked.map(({ check }) => check);
+    return [...mainCheckedLines(names, terminal, 'first'), ...mainUncheckedLines(report, 'sweep', terminal)];
+  }
+  const names = checked.map((total) => (total.runs < runs / 2 ? withRuns(total) : total.check));
+  return [...mainCheckedLines(names, terminal), ...mainUncheckedLines(report, 'campaign', terminal)];
 }
 
 function causeLines(
@@ -192,12 +203,13 @@ function signatureLines({ signature, isHidden }: FuzzReport['failures'][number],
   return prose('', parts.join('; '), terminal);
 }
 
-function failureBoundLines({ runs, undecided, failingAtMost }: Summary, terminal: Terminal): string[] {
+function failureBoundLines({ runs, checkedRuns, failingAtMost }: Summary, terminal: Terminal): string[] {
   const bound =
     failingAtMost === null
       ? 'too few to estimate a failure rate'
       : `the failure rate is below ${(100 * failingAtMost).toPrecision(2)} % with 95 % confidence`;
-  return dimParagraph(`no failures in ${many(runs - undecided, 'run')}: ${bound}`, 2, terminal);
+  const sample = many(checkedRuns, checkedRuns === runs ? 'run' : 'fully checked run');
+  return dimParagraph(`no failures in ${sample}: ${bound}`, 2, terminal);
 }
 
 /**

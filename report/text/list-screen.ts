@@ -5,9 +5,16 @@ import type { Terminal } from './terminal.js';
 import { linesOf, widthOf } from './layout.js';
 
 const NAME_WIDTH_MAX = 44;
+const CORE_PROTOCOLS = ['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-generals', 'two-phase-commit'];
+/** The folders of the catalogue that do not belong to one protocol. */
+const COLLECTIONS = {
+  cap: 'Consistency or availability during one partition.',
+  compare: 'Experiments that measure several protocols side by side.',
+  outages: 'Published outages, each with its repair.',
+};
 
 /**
- * Formats the output of `list`. Without a search term, the output is an overview of all names. With a search term, it
+ * Formats the output of `list`. Without a search term, the output is an overview of the protocols. With a search term, it
  * gives the details of each match.
  *
  * @param judges the models and consistency levels that match the search term
@@ -29,43 +36,37 @@ function byProtocol(scenarios: Scenarios): [protocol: string, Scenarios][] {
   return [...groupBy(scenarios, (scenario) => scenario.protocol)];
 }
 
-/** Lists all protocols and their scenario names. */
-function overview(listing: Listing, terminal: Terminal): string[] {
+/** Lists each protocol on one line, and then the folders that span protocols and the commands that show more. */
+function overview({ protocols, scenarios }: Listing, terminal: Terminal): string[] {
   const { paint } = terminal;
-  const wide = widthOf(terminal);
-  const lines: string[] = [];
-  const scenarios = listing.scenarios.filter(({ name }) => !isBugScenario(name));
-  for (const [protocol, here] of byProtocol(scenarios)) {
-    lines.push(...headline(protocol, listing, terminal), ...names(protocol, here, wide), '');
-  }
-  lines.push(
-    `${paint('bold', 'Models')}${paint('dim', '   splitbrain check FILE --model NAME')}`,
-    ...indented(listing.models.map(({ name }) => name).join(', '), wide),
+  const width = Math.max(...protocols.map(({ name }) => name.length));
+  const row = (name: string, about: string): string =>
+    `  ${name.padEnd(width)}  ${paint('dim', shortened(about, widthOf(terminal) - width - 4))}`;
+  const rowsOf = (some: Listing['protocols']): string[] => some.map(({ name, summary }) => row(name, summary));
+  const core = CORE_PROTOCOLS.flatMap((coreName) => protocols.filter(({ name }) => name === coreName));
+  const planted = protocols.reduce((sum, { bugs }) => sum + bugs.length, 0);
+  const experiments = scenarios.filter(({ kind }) => kind === 'experiment').length;
+  return [
+    paint('bold', 'Core protocols'),
+    ...rowsOf(core),
     '',
-    `${paint('bold', 'Consistency and isolation')}${paint('dim', '   splitbrain check FILE --consistency NAME')}`,
-    ...indented(listing.consistency.map(({ name }) => name).join(', '), wide),
+    paint('bold', 'Other protocols and components'),
+    ...rowsOf(protocols.filter((protocol) => !core.includes(protocol))),
     '',
-  );
-  const planted = listing.protocols.reduce((sum, { bugs }) => sum + bugs.length, 0);
-  const rows: [string, string][] = [
-    ['splitbrain list raft', `raft’s options and scenarios (${scenarios.length} in all)`],
-    ['splitbrain list bug', `planted bugs that can be enabled (${planted})`],
-    ['splitbrain run raft/leader-crash', 'run a scenario'],
+    paint('bold', 'Across protocols'),
+    ...Object.entries(COLLECTIONS).map(([name, about]) => row(name, about)),
+    '',
+    `${protocols.length} protocols, ${scenarios.length - experiments} scenarios, ${experiments} experiments and ${planted} planted bugs`,
+    row('splitbrain run raft', 'run one of a protocol’s scenarios'),
+    row('splitbrain list raft', 'its scenarios, options and planted bugs'),
+    row('splitbrain list bug', 'all planted bugs'),
+    row('splitbrain list models', 'the models and levels for `splitbrain check`'),
   ];
-  const width = Math.max(...rows.map(([command]) => command.length));
-  lines.push(...rows.map(([command, about]) => `  ${command.padEnd(width)}   ${paint('dim', about)}`));
-  return lines;
 }
 
-/** Lists a protocol's scenarios without the `protocol/` prefix. Scenarios from other folders keep their full name. */
-function names(protocol: string, scenarios: Scenarios, wide: number): string[] {
-  const prefix = `${protocol}/`;
-  const short = scenarios.map(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : name));
-  return indented(`${prefix} ${short.join(', ')}`, wide);
-}
-
-function indented(text: string, wide: number): string[] {
-  return linesOf(text, wide - 2).map((line) => `  ${line}`);
+/** Cuts prose after the last word that fits. */
+function shortened(text: string, width: number): string {
+  return text.length <= width ? text : `${linesOf(text, width - 2)[0]!} …`;
 }
 
 function details(listing: Listing, text: string, judges: Listing['models'], terminal: Terminal): string[] {

@@ -5,7 +5,7 @@ import { violationName } from '../model/shown-verdict.js';
 import type { Terminal } from './terminal.js';
 import { addedLines } from './added-lines.js';
 import { codeCoverageLines } from './code-coverage-lines.js';
-import { coverageLines, warningAdvice } from './coverage-lines.js';
+import { coverageLines, mainCheckedLines, mainUncheckedLines, warningAdvice } from './coverage-lines.js';
 import { eventLines } from './explain-screen.js';
 import {
   copyLines,
@@ -24,12 +24,15 @@ import {
 import { latencyPicture, timeSpentLines } from './latency-lines.js';
 import { legibleReport } from './legible-report.js';
 import { partLines } from './part-lines.js';
-import { serviceLines } from './service-lines.js';
-import { storyLines } from './story-lines.js';
+import { serviceLines, uptimeLines } from './service-lines.js';
+import { briefTimelineLines, storyLines } from './story-lines.js';
 import { originText } from '../../diagnosis/repro/origin.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 
 const PHASES_MAX = 12;
+/** The width of a row of the availability table without its faults, and their indent if they need their own line. */
+const PHASE_COLUMNS = 62;
+const PHASE_FAULTS_INDENT = 17;
 const WARNINGS_MAX = 8;
 /** A gap between responses is highlighted if it takes up more than this fraction of the phase in which it occurs. */
 const LONG_SILENCE = 0.15;
@@ -50,6 +53,29 @@ export function runScreen(
   const failed = shown.verdict === 'violation';
   const lines = failed ? failureScreen(shown, terminal, logs) : summaryScreen(shown, terminal, logs);
   return [...lines, ...details, ...closing(shown, terminal)].join('\n');
+}
+
+/**
+ * Formats the output of `run` without `--full`. Only a run that simply passed is shortened. The timeline and the
+ * statistics are needed to understand any other result, and are the point of a scenario that reproduces an outage.
+ */
+export function briefRunScreen(report: RunReport, terminal: Terminal): string {
+  const { verdict, expected, warnings, service, published } = report;
+  const hasPassed = verdict === 'ok' && expected && warnings === undefined && !service?.stopped;
+  if (!hasPassed || published !== undefined) return runScreen(report, terminal);
+  const shown = legibleReport(report);
+  return [
+    headline(shown, terminal),
+    ...dimParagraph(shown.summary, 2, terminal),
+    ...briefTimelineLines(shown.story, terminal),
+    ...mainCheckedLines(shown.checked, terminal),
+    ...mainUncheckedLines(shown, 'run', terminal),
+    ...onlineLines(shown, terminal),
+    ...briefClientLines(shown, terminal),
+    ...flowed('run', figures(shown, terminal), terminal),
+    ...additions(shown, terminal),
+    ...(shown.look === null ? [] : [`  ${terminal.paint('dim', 'visualize:')} ${shown.look}`]),
+  ].join('\n');
 }
 
 function headline(report: RunReport, terminal: Terminal): string {
@@ -210,14 +236,32 @@ function onlineLines({ online }: RunReport, terminal: Terminal): string[] {
   return flowed('online', `${at}; the run stopped at ${formatDuration(timeUs)}${phase}${rest}`, terminal);
 }
 
+function outcomesText({ total, ok, failed, unknown }: RunReport['operations']): string {
+  return `${counted(total, 'operation')}: ${ok} ok, ${failed} failed, ${unknown} unknown`;
+}
+
+function errorLines({ errors = [] }: RunReport, terminal: Terminal): string[] {
+  return errors.flatMap(({ error, operations }, i) =>
+    prose(i === 0 ? 'errors' : '', `${operations} × ${error}`, terminal),
+  );
+}
+
+function briefClientLines(report: RunReport, terminal: Terminal): string[] {
+  const { operations, latency } = report;
+  if (operations.total === 0) return [];
+  const latencies = latency === null ? '' : `   p50 ${durationText(latency.p50)}, p99 ${durationText(latency.p99)}`;
+  return [
+    ...flowed('clients', outcomesText(operations) + latencies, terminal),
+    ...errorLines(report, terminal),
+    ...uptimeLines(report, terminal),
+  ];
+}
+
 function clientLines(report: RunReport, terminal: Terminal): string[] {
-  const { total, ok, failed, unknown } = report.operations;
   const { throughput } = report;
   const rate = `${throughput >= 0.1 ? throughput.toFixed(1) : roundText(throughput)} ok/s`;
-  const outcomes = `${counted(total, 'operation')}: ${ok} ok, ${failed} failed, ${unknown} unknown`;
-  const lines = flowed('clients', `${outcomes}   ${rate}`, terminal);
-  for (const [i, { error, operations }] of (report.errors ?? []).entries())
-    lines.push(...prose(i === 0 ? 'errors' : '', `${operations} × ${error}`, terminal));
+  const lines = flowed('clients', `${outcomesText(report.operations)}   ${rate}`, terminal);
+  lines.push(...errorLines(report, terminal));
   if (report.latency !== null) {
     const { p50, p90, p99, max } = report.latency;
     const parts = Object.entries({ p50, p90, p99, max }).map(([name, us]) => `${name} ${durationText(us)}`);
@@ -267,8 +311,11 @@ function phaseLines(phase: Phase, terminal: Terminal): string[] {
     const faults = phase.faults.flatMap((fault) => paragraph(fault, 6, terminal));
     return [`  ${time.padEnd(15)} ${asked}  ${share.padEnd(5)} ${painted}`, ...faults];
   }
-  const row = `${time.padEnd(19)}  ${asked}  ${share.padEnd(6)}  ${painted}${gap}  ${phase.faults.join('; ')}`;
-  return [label('', row.trimEnd(), terminal)];
+  const row = label('', `${time.padEnd(19)}  ${asked}  ${share.padEnd(6)}  ${painted}`, terminal);
+  const faults = phase.faults.join('; ');
+  if (faults === '') return [row];
+  if (PHASE_COLUMNS + faults.length <= terminal.columns) return [`${row}${gap}  ${faults}`];
+  return [row, ...paragraph(faults, PHASE_FAULTS_INDENT, terminal)];
 }
 
 function network({ messages, syncs }: RunReport): string {
@@ -290,9 +337,16 @@ export function noteLines({ files, notes }: RunReport, terminal: Terminal): stri
   ];
 }
 
+function additions(report: RunReport, terminal: Terminal): string[] {
+  return [
+    ...addedLines(report.added, terminal),
+    ...codeCoverageLines(report.coverage, 1, terminal),
+    ...noteLines(report, terminal),
+  ];
+}
+
 function closing(report: RunReport, terminal: Terminal): string[] {
-  const lines = [...addedLines(report.added, terminal), ...codeCoverageLines(report.coverage, 1, terminal)];
-  lines.push(...noteLines(report, terminal));
+  const lines = additions(report, terminal);
   if ('repro' in report && report.verdict !== 'violation') lines.push(...warningAdvice(terminal));
   return [...lines, ...copyLines(report.reproduce, report.look, terminal)];
 }

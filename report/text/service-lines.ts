@@ -23,9 +23,9 @@ export function fractionText(fraction: number): string {
 }
 
 /** Formats the time in service of a run, unless it had no outage and always a quorum. */
-export function serviceLines({ service }: RunReport, terminal: Terminal): string[] {
+export function uptimeLines({ service }: RunReport, terminal: Terminal): string[] {
   if (service === undefined) return [];
-  const { servedTime, servedRequests, quorumTime, outages, outageAfter, from } = service;
+  const { servedTime, quorumTime, outages, outageAfter, from } = service;
   const isUneventful = outages.every((outage) => outage.from === from && outage.recovery !== null);
   if (isUneventful && service.quorumLosses.length === 0) return [];
   const longest = outages.reduce((most, { length }) => Math.max(most, length), 0);
@@ -34,13 +34,21 @@ export function serviceLines({ service }: RunReport, terminal: Terminal): string
   const figures =
     `${fractionText(servedTime)} of the time${quorum}; ${counted(count, 'outage')} of more than ` +
     `${formatLongDuration(outageAfter)}${count === 0 ? '' : `, the longest ${formatLongDuration(longest)}`}`;
+  return prose('uptime', figures, terminal);
+}
+
+/** Formats the time in service, with any remarks on it and the reason why service stopped. */
+export function serviceLines(report: RunReport, terminal: Terminal): string[] {
+  const { service } = report;
+  const uptime = uptimeLines(report, terminal);
+  if (service === undefined || uptime.length === 0) return [];
   const remarks = [
-    fractionsDiffer(servedRequests, service) &&
-      `this differs from the fraction of requests that were served, ${fractionText(servedRequests)}`,
+    fractionsDiffer(service.servedRequests, service) &&
+      `this differs from the fraction of requests that were served, ${fractionText(service.servedRequests)}`,
     exceedsQuorum(service) && `The uptime exceeds the time with a quorum. ${SERVICE_ADVICE.exceedsQuorum}`,
   ];
   return [
-    ...prose('uptime', figures, terminal),
+    ...uptime,
     ...remarks.flatMap((remark) => (remark === false ? [] : prose('', remark, terminal))),
     ...(service.stopped === null ? [] : prose('stopped', service.stopped.message, terminal)),
   ];

@@ -5,6 +5,8 @@ import type { Terminal } from './terminal.js';
 import { counted, linesOf, proseWidth } from './layout.js';
 
 const LINES_MAX = 14;
+/** The number of events, and of lines of console output, in a short report. */
+const BRIEF_LINES_MAX = 3;
 /** The amount of console output that is shown without `--logs`: the last lines, and the start of each. */
 const OUTPUT_LINES_MAX = 12;
 const OUTPUT_CHARACTERS_MAX = 200;
@@ -82,6 +84,23 @@ function omissions(story: readonly StoryLine[]): { omitted: Set<StoryLine>; note
 
 function isOutput({ kind }: StoryLine): boolean {
   return kind === 'output';
+}
+
+/** Formats the start of a timeline and the end of the console output, for the short report of a run that passed. */
+export function briefTimelineLines(story: readonly StoryLine[], terminal: Terminal): string[] {
+  const notable = story.filter(({ isMinor }) => isMinor !== true);
+  const events = notable.filter((line) => !isOutput(line));
+  // A line that says "1 more" would take as much space as the event itself.
+  const first = events.length > BRIEF_LINES_MAX + 1 ? events.slice(0, BRIEF_LINES_MAX) : events;
+  const kept = new Set([...first, ...notable.filter(isOutput).slice(-BRIEF_LINES_MAX)]);
+  const lines = storyLines(
+    story.filter((line) => kept.has(line)),
+    undefined,
+    terminal,
+  );
+  const omitted = story.length - kept.size;
+  if (omitted === 0) return lines;
+  return [...lines, terminal.paint('dim', `     …       ${omitted} more; --logs shows all`)];
 }
 
 type PublishedEvent = NonNullable<RunReport['published']>['events'][number];

@@ -1,4 +1,4 @@
-import type { NotChecked } from '../../engine/index.js';
+import type { FaultFamily, NotChecked } from '../../engine/index.js';
 import { nameList, reachGaps, scaleGap } from '../../harness/reach/gaps.js';
 import type { CampaignTally } from './campaign-tally.js';
 
@@ -20,6 +20,7 @@ export function campaignGaps(tally: CampaignTally, listed: readonly NotChecked[]
     ...idleFaults,
     ...(reach === undefined ? [] : reachGaps(reach, listed)),
     ...gap('fault families', idleFamilies(tally), (names) => `no ${names} fault was injected`),
+    ...gap('fault targets', skippedFamilies(tally), (names) => `no node was eligible for any ${names} fault`),
     ...gap('handlers', handlers, (names) => `no run called ${names}`),
     ...gap('marks', missed?.marks ?? [], (names) => `no run reached ${names}`),
     ...(reach === undefined ? [] : [scaleGap(reach)]),
@@ -28,12 +29,19 @@ export function campaignGaps(tally: CampaignTally, listed: readonly NotChecked[]
 }
 
 /** Returns the families that the swarm allows and no run injected, unless the reach already names their kinds. */
-function idleFamilies({ faults: { own, swarm }, reach }: CampaignTally): string[] {
-  const isInjected = (family: string): boolean => own.some((one) => one.family === family && one.struck > 0);
-  const isNamed = (family: string): boolean => reach?.possible.faults?.includes(family) === true;
-  return Object.entries(swarm)
-    .filter(([family, { struck }]) => struck === 0 && !isInjected(family) && !isNamed(family))
-    .map(([family]) => family)
+function idleFamilies({ faults, reach }: CampaignTally): string[] {
+  return uninjectedFamilies(faults).filter((family) => reach?.possible.faults?.includes(family) !== true);
+}
+
+/** Returns the families whose faults were drawn, but always skipped. */
+function skippedFamilies({ faults }: CampaignTally): string[] {
+  return uninjectedFamilies(faults).filter((family) => faults.swarm[family]!.planned > 0);
+}
+
+function uninjectedFamilies({ own, swarm }: CampaignTally['faults']): FaultFamily[] {
+  const isOwn = (family: FaultFamily): boolean => own.some((fault) => fault.family === family && fault.struck > 0);
+  return (Object.keys(swarm) as FaultFamily[])
+    .filter((family) => swarm[family]!.struck === 0 && !isOwn(family))
     .sort((a, b) => (a < b ? -1 : 1));
 }
 

@@ -1,4 +1,5 @@
 import type { CheckCoverage } from '../../harness/check/coverage.js';
+import { isRequestCoverage } from '../../harness/check/request-coverage.js';
 import { seedIndex } from './seed-index.js';
 
 /** The coverage of one check over many runs. */
@@ -74,6 +75,18 @@ export function concludedTotals(totals: readonly CheckTotal[]): CheckTotal[] {
     const isRequired = corrupted.runs >= UNNOTICED_RUNS_MIN;
     return { ...total, runs: 0, reason: corrupted.whyUnnoticed, isRequired };
   });
+}
+
+/**
+ * Returns the number of runs that support a claim about the failure rate. If `progress` had data in only 40 of 100
+ * runs, the other 60 could not have shown a lack of progress, so the result is 40. Optional checks count only if
+ * nothing is required, and then the one with the most runs does.
+ */
+export function checkedRunsOf(totals: readonly CheckTotal[]): number {
+  const checks = totals.filter((total) => !isRequestCoverage(total));
+  const required = checks.filter(({ isRequired }) => isRequired);
+  if (required.length > 0) return Math.min(...required.map(({ runs }) => runs));
+  return Math.max(0, ...checks.map(({ runs }) => runs));
 }
 
 /**

@@ -96,8 +96,10 @@ it('runs a JavaScript scenario that imports splitbrain/runtime, and verifies it'
 it('shows the last lines of output, and all of them with --logs', async () => {
   const file = scenarioWith('chatty', 'for (let i = 1; i <= 10; i++) setTimeout(() => console.log(`line ${i}.`), i);');
   const brief = (await place.run(['run', file])).stdout;
-  expect(brief).toContain('8 earlier lines of output');
-  expect(brief).not.toContain('line 4.');
+  expect(brief).toMatch(/line 10\.\n.* 17 more; --logs shows all/);
+  const full = (await place.run(['run', file, '--full'])).stdout;
+  expect(full).toContain('8 earlier lines of output');
+  expect(full).not.toContain('line 4.');
   expect((await place.run(['run', file, '--logs'])).stdout).toMatch(/0\.001 s {2}n2 │ line 1\./);
   const { story } = JSON.parse((await place.run(['run', file, '--json'])).stdout) as RunReport;
   expect(story.filter(({ kind, node }) => kind === 'output' && node === 'n1')).toHaveLength(10);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { protocols } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -19,7 +19,9 @@ describe('terminal output', () => {
     expect((await place.run(['run', 'raft/bug-stale-read', '--bug', 'reads-local'])).stdout).toMatchSnapshot();
   });
   it('for a run fits a narrow terminal, except for commands to copy', async () => {
-    const { stdout } = await place.run(['run', 'raft/leader-crash', '--seed', '42'], { env: { COLUMNS: '40' } });
+    const { stdout } = await place.run(['run', 'raft/leader-crash', '--seed', '42', '--full'], {
+      env: { COLUMNS: '40' },
+    });
     const [figures] = stdout.slice(stdout.indexOf('  clients ')).split('  reproduce:');
     expect(figures!.split('\n').filter((line) => line.length > 43)).toEqual([]);
     expect(figures).toMatch(
@@ -33,7 +35,15 @@ describe('terminal output', () => {
     expect(stdout.replace(/\s+/g, ' ')).toContain('lacks the latest entries');
   });
   it('for a storm shows only the worst phases for clients, in time order', async () => {
-    const { stdout } = await place.run(['run', 'raft/stormy', '--set', 'until=4s', '--set', 'clients.stop=4s']);
+    const { stdout } = await place.run([
+      'run',
+      'raft/stormy',
+      '--set',
+      'until=4s',
+      '--set',
+      'clients.stop=4s',
+      '--full',
+    ]);
     const phases = [...stdout.matchAll(/(\S+) s – \S+ s +\d+  .*? {2}(\d\S*) ms/g)];
     expect(phases.length).toBe(12);
     expect(phases.map(([, from]) => Number(from))).toEqual(
@@ -54,11 +64,24 @@ describe('terminal output', () => {
       'commits-old-term-entries caused no violation in this run; raft/bug-figure-8 is designed to expose it',
     );
   });
-  it('for the full list shows only names, wrapped to fit', async () => {
+  it.each([['run raft'], ['fuzz paxos --runs 8 --workers 1']])(
+    'for a passing %s has at most twelve lines',
+    async (line) => {
+      const brief = (await place.run(line.split(' '))).stdout.trimEnd().split('\n');
+      expect(brief[0]).toMatch(/^✓/);
+      expect(brief.length).toBeLessThanOrEqual(12);
+      expect(brief.join('\n')).toMatch(/and \d+ more; --full lists all/);
+      expect(brief.join('\n')).not.toContain('permanent');
+      expect((await place.run([...line.split(' '), '--full'])).stdout).toContain('permanent');
+    },
+  );
+  it('for the full list has one line for each protocol, with the core ones first', async () => {
     const lines = (await place.run(['list'], { env: { COLUMNS: '80' } })).stdout.split('\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
-    expect(lines.length).toBeLessThan(10 * protocols.length);
-    expect(lines.join(' ').replace(/\s+/g, ' ')).toContain('raft/ happy-path, leader-crash, ');
+    const names = lines.map((line) => line.trim().split(' ')[0]);
+    expect(names.slice(1, 5)).toEqual(['raft', 'paxos', 'bully', 'zab']);
+    const folders = new Set(catalogue.map(({ name }) => name.split('/')[0]));
+    expect(names.filter((name) => folders.has(name)).sort()).toEqual([...folders].sort());
   });
   it('for a model shows its description', async () =>
     expect((await place.run(['list', 'kv-text'])).stdout).toMatch(/^Models and levels .*\n {2}kv-text /));

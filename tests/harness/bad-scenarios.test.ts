@@ -198,10 +198,6 @@ describe('the hint for an unknown name', () => {
     ['leader-crash', ['raft/leader-crash', 'raft/pre-vote'], 'did you mean raft/leader-crash?'],
     ['zzzzzzzz', ['raft', 'paxos'], 'available: raft, paxos'],
     ['x', [], 'none are defined'],
-    [
-      'zzzzzzzz',
-      Array.from({ length: 20 }, (_, i) => `${i % 2 === 0 ? 'raft' : 'paxos'}/${i}`),
-      'available: raft/…, paxos/… (`splitbrain list` shows all 20)',
-    ],
+    ['zzzzzzzz', [...'abcdefghijklmnop'], 'available: a, b, c, d, e, f, g, h, i, j, k, l, m, n, and 2 more'],
   ])('such as %s', (name, known, hint) => expect(nearest(name, known)).toBe(hint));
 });

@@ -20,7 +20,7 @@ describe.each([
   test.skipIf(isMissing)(`violates ${property}, and its control does not`, async () => {
     const failing = await fuzz('--runs', '1');
     expect(failing.stdout).toContain(`violation: ${property}`);
-    const passing = await fuzz('--runs', '5', '--set', `options.${control}=true`);
+    const passing = await fuzz('--runs', '5', '--set', `options.${control}=true`, '--full');
     expect(passing.stdout).toContain(`checked      ${property}`);
     expect(passing.status).toBe(0);
   });

@@ -2,7 +2,7 @@ import { definedFields } from '../../../collections/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { campaignGaps } from '../../../search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../search/fuzz/causes.js';
-import { concludedTotals, whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
+import { checkedRunsOf, concludedTotals, whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
 import type { CampaignState } from '../../../search/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
@@ -25,8 +25,8 @@ export function fuzzReport(
 ): Omit<FuzzReport, 'interrupted' | 'campaign'> {
   const { scenario, bug } = key;
   const { runs, undecided, events, failed, marks, faults, seconds, tally } = state;
-  const decided = runs - undecided;
   const checks = concludedTotals(tally.checks ?? []);
+  const checkedRuns = Math.min(runs - undecided, checkedRunsOf(checks));
   const isUnchecked = runs === 0 || whyCampaignUndecided(checks) !== null;
   const idle = notCheckedIn(checks.filter((one) => one.runs === 0));
   return {
@@ -44,12 +44,13 @@ export function fuzzReport(
     ...(tally.matrix && { matrix: tally.matrix as FuzzReport['matrix'] }),
     failures: failures.map((failure) => failureReport(key, failure, small.get(failure))),
     causes: byRankedCause(failures).map((alike) => causeReport(alike, tally)),
+    checkedRuns,
     // Rule of three: with no failure in n runs, the failure rate for this fault distribution is below 3/n at 95%
     // confidence. The seeds of a matrix are a sweep, and no random sample.
     failingAtMost:
-      failures.length > 0 || isUnchecked || tally.matrix || tally.setAside || decided < RULE_OF_THREE_RUNS_MIN
+      failures.length > 0 || isUnchecked || tally.matrix || tally.setAside || checkedRuns < RULE_OF_THREE_RUNS_MIN
         ? null
-        : 3 / decided,
+        : 3 / checkedRuns,
     checked: checks
       .filter((one) => one.runs > 0 && !isRequestCoverage(one))
       .map(({ check, runs }) => ({ check, runs })),

@@ -8,7 +8,7 @@ import { validText } from '../../../harness/experiment/parameter-text.js';
 import { type Experiment, protocols, type Scenario } from '../../../harness/index.js';
 import { catalogueWhere } from '../../../scenarios/catalogue.js';
 import { definitions } from '../../../scenarios/generated/catalogue.js';
-import { nearest } from '../../../harness/nearest.js';
+import { similarNames } from '../../../harness/nearest.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';
 import { TextQuery } from '../../../scenarios/text-search.js';
 import { CONSISTENCY, MODELS } from './checker-names.js';
@@ -24,7 +24,7 @@ export function listCatalogue(text: string | undefined, checkFound: boolean): Li
   const bugNames = protocols.flatMap(({ bugs }) => Object.keys(bugs));
   // If the query is the name of a protocol, scenario or bug, search only names. Otherwise, search descriptions too.
   const isName =
-    text === 'bug' || text?.includes('/') || [...protocols.map(({ name }) => name), ...bugNames].includes(text ?? '');
+    text?.includes('/') || ['bug', 'models', ...protocols.map(({ name }) => name), ...bugNames].includes(text ?? '');
   const wanted = (name: string, ...texts: (string | undefined)[]): boolean =>
     search === undefined || search.inName(name) || (!isName && search.inTexts(name, ...texts));
   const scenarios = catalogueWhere(({ name, summary }) => wanted(name, summary));
@@ -60,8 +60,8 @@ export function listCatalogue(text: string | undefined, checkFound: boolean): Li
     formats: Object.entries(historyFormats).map(([name, summary]) => ({ name, summary })),
   };
   if (checkFound || listing.scenarios.length + listing.protocols.length > 0) return listing;
-  const near = nearest(text ?? '', [...definitions.map(({ name }) => name), ...bugNames]);
-  const hint = near.startsWith('did you mean') ? near : 'run `splitbrain list` to see everything';
+  const near = similarNames(text ?? '', [...definitions.map(({ name }) => name), ...bugNames]);
+  const hint = near ?? 'run `splitbrain list` to see everything';
   throw new UsageError('nothing', `no name or summary matches ${JSON.stringify(text)}`, hint);
 }
 
@@ -101,11 +101,11 @@ function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options
 }
 
 /**
- * Returns the models and consistency levels that match `text`. These are filtered separately, because a `Listing`
- * always includes the full lists.
+ * Returns the models and consistency levels that match `text`, or all of them for `models`. These are filtered
+ * separately, because a `Listing` always includes the full lists.
  */
 export function matchingChecks(text: string | undefined): Listing['models'] {
-  const search = text === undefined ? undefined : new TextQuery(text);
+  const search = text === undefined || text === 'models' ? undefined : new TextQuery(text);
   const all = [...MODELS, ...CONSISTENCY];
   return all.filter(({ name, summary }) => search === undefined || search.inName(name) || search.inTexts(summary));
 }

@@ -41,7 +41,7 @@ describe.skipIf(lacksExamples).each([
 
   test(`violates "${property}", and its control does not`, async () => {
     expect((await fuzz('--runs', '30')).stdout).toContain(`violation: ${property}`);
-    const passing = await fuzz('--runs', '3', '--set', `options.${control}=true`);
+    const passing = await fuzz('--runs', '3', '--set', `options.${control}=true`, '--full');
     expect(passing.stdout).toContain(`checked      ${property}`);
     expect(passing.status).toBe(0);
   });

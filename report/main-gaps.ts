@@ -1,0 +1,66 @@
+import type { NotChecked } from '../engine/index.js';
+import { isRequestCoverage } from '../harness/check/request-coverage.js';
+import { rankedGaps, type Gap, type GapRank, type GapSubject } from '../harness/reach/gaps.js';
+import type { Reach } from '../harness/reach/reach.js';
+
+/** A short report is filled up to this many entries with gaps of the middle rank. */
+const ENTRIES_MAX = 3;
+/** The number of reasons for which a short report names the checks without input. */
+const IDLE_REASONS_MAX = 3;
+
+/** The entries that are not rules of `rankedGaps`, by their names. An entry that is missing here has the rank `idle`. */
+const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
+  ['agreement between servers', { rank: 'major', remedy: 'check against a model to compare them' }],
+  ['known causes', { rank: 'major' }],
+  ['fault families', { rank: 'major', remedy: 'add them to "faults", or run more seeds' }],
+  ['fault targets', { rank: 'major', remedy: 'add nodes, since "survivable" keeps a majority intact' }],
+  ['handlers', { rank: 'middle', remedy: 'change the options or the operations' }],
+  ['marks', { rank: 'minor' }],
+  ['larger scale', { rank: 'minor' }],
+  // These limits are the same in every result of their kind, and no change to a scenario removes them.
+  ['data races', { rank: 'minor' }],
+  ['task schedules', { rank: 'minor' }],
+  ['blocked tasks', { rank: 'minor' }],
+  ["misuse of Bolt's memory", { rank: 'minor' }],
+  ['distant states', { rank: 'minor' }],
+  ['values of generated ids and times', { rank: 'minor' }],
+  ['expiry times of Redis keys', { rank: 'minor' }],
+  ['order of messages to stand-ins', { rank: 'minor' }],
+]);
+
+/** The fields of a report from which its gaps follow. */
+export interface ReportedGaps {
+  readonly notChecked?: readonly NotChecked[] | undefined;
+  readonly reach?: Reach | undefined;
+}
+
+/** Selects the entries of `notChecked` that a short report shows, each with its remedy, and counts the others. */
+export function mainGaps(
+  { notChecked = [], reach }: ReportedGaps,
+  subject: GapSubject,
+): { readonly shown: NotChecked[]; readonly others: number } {
+  const ofReach = reach === undefined ? [] : rankedGaps(reach, notChecked, subject);
+  // A run joins the gaps of its reach into one entry, and a campaign lists them one by one.
+  const isOfReach = ({ check, reason }: NotChecked): boolean =>
+    (subject === 'run' && check === 'reach') || ofReach.some((gap) => gap.check === check && gap.reason === reason);
+  const listed = notChecked.filter((entry) => !isOfReach(entry)).map((entry) => ({ ...entry, ...rankOf(entry) }));
+  const all = [...listed, ...ofReach];
+  const ranked = (rank: GapRank): Gap[] => all.filter((gap) => gap.rank === rank);
+
+  const idleReasons = [...new Set(ranked('idle').map(({ reason }) => reason))].slice(0, IDLE_REASONS_MAX);
+  const idle = ranked('idle').filter(({ reason }) => idleReasons.includes(reason));
+  const major = ranked('major');
+  const closable = ranked('middle').filter(({ remedy }) => remedy !== undefined);
+  // A run without fuzzing is expected to leave most things untried.
+  const room = subject === 'run' ? 0 : Math.max(0, ENTRIES_MAX - idleReasons.length - major.length);
+  const shown = [...idle, ...major, ...closable.slice(0, room)];
+  return { shown: shown.map(withRemedy), others: all.length - shown.length };
+}
+
+function rankOf(entry: NotChecked): Pick<Gap, 'rank' | 'remedy'> {
+  return RANKS.get(entry.check) ?? { rank: isRequestCoverage(entry) ? 'major' : 'idle' };
+}
+
+function withRemedy({ check, reason, remedy }: Gap): NotChecked {
+  return { check, reason: remedy === undefined ? reason : `${reason} (${remedy})` };
+}

@@ -94,6 +94,8 @@ const INTRODUCED_IN = {
   loopbackDelays: 6,
   /** The clock may tick between the starts of two timers in one step. */
   clockTicks: 6,
+  /** `model: self` knows logouts, so two that both succeed are a minor difference. Otherwise, they are a wrong reply. */
+  knownLogouts: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -1,5 +1,6 @@
 import { flatRows } from '../../checkers/outcomes/outcome.js';
-import type { OrderMismatch } from './find-serial-order.js';
+import type { OrderMismatch, OrderQuestion } from './find-serial-order.js';
+import { isLogout } from './is-logout.js';
 import { isMissing, isSuccess, replyTable, type CheckedRequest } from './requests.js';
 
 /** The word `delete` in `deleteNote`, `notesDelete` or `delete-note`, but not `del` in `deliver`. */
@@ -12,16 +13,18 @@ const ACKNOWLEDGEMENTS = ['', 'null', 'true', 'ok', 'OK'];
  * nothing to delete. Each client has then got what it asked for.
  *
  * A request such as `cancel` counts as a deletion if its reply has no data, and the later one gets status 404 or 410.
- * Two requests that both read a one-time secret do not count, because their replies have the secret.
+ * Two requests that both read a one-time secret do not count, because their replies have the secret. A logout deletes
+ * a session.
  */
-export function isDoubleDeletion(requests: readonly CheckedRequest[], mismatch: OrderMismatch): boolean {
+export function isDoubleDeletion({ requests, runtime }: OrderQuestion, mismatch: OrderMismatch): boolean {
   const overlapping = requests.filter(({ isDisturbed }) => isDisturbed);
   const tableOf = (request: CheckedRequest) => replyTable(request.reply, requests.indexOf(request));
   const ownTables = overlapping.map((request) => tableOf(request).node);
   const differsOnlyThere = mismatch.difference.flat().every(({ table }) => ownTables.includes(table.node));
   const haveSucceeded = overlapping.length > 1 && overlapping.every(({ reply }) => isSuccess(reply));
   if (!mismatch.isStateEqual || !differsOnlyThere || !haveSucceeded) return false;
-  if (overlapping.every(({ reply }) => DELETION.test(reply.operation.request))) return true;
+  const isDeletion = (name: string): boolean => DELETION.test(name) || (runtime.knownLogouts && isLogout(name));
+  if (overlapping.every(({ reply }) => isDeletion(reply.operation.request))) return true;
   const cells = flatRows(overlapping.map(tableOf)).flatMap((row) => row.cells);
   const hasNoData = cells.every(({ path, text }) => path === 'status' || ACKNOWLEDGEMENTS.includes(text));
   const serialReplies = mismatch.replies.filter((_, i) => mismatch.order[i]!.isDisturbed);

@@ -4,11 +4,14 @@ import { requestsOf } from '../../engine/clients/requests-of.js';
 import { filledIn } from '../../engine/clients/template.js';
 import { usualArguments } from '../../engine/clients/workload.js';
 import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
+import { rulesOf } from '../../engine/programs/runtime-version.js';
 import { seconds } from '../../engine/time.js';
 import type { Added } from '../run/added.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { SelfCheck } from '../schema/self-check-schema.js';
+import { plannerOf, rulesOfPlanner, type PlannerRules } from '../swarm/planner-version.js';
 import { SeededDraws } from '../swarm/seeded-draws.js';
+import { isLogout } from './is-logout.js';
 import { GAP, LATENCY } from './serial-runs.js';
 
 export type Step = Omit<ScriptedOperation, 'at'>;
@@ -24,6 +27,8 @@ export interface RequestKind {
   steps(client: string, instance: number, user?: 1 | 2): Step[];
   /** True if `check.twoUsers` names the request. */
   readonly hasTwoUsers: boolean;
+  /** True if it or an earlier step is a logout. Restoring the stored data may not undo that, so later requests may fail. */
+  readonly endsSession: boolean;
 }
 
 /** A few operations and faults, with times that count from its start. */
@@ -37,14 +42,28 @@ export function hasExperiments({ selfCheck, clients, script = [] }: Scenario): b
   return selfCheck !== undefined && clients!.operations.length > 0 && script.length === 0;
 }
 
+/**
+ * Returns the rules by which seeds become experiments. A scenario without `swarm` names no planner, and the experiments
+ * of a planner need the runtime version of its release, so that version limits the planner.
+ */
+export function experimentRules(scenario: Scenario): PlannerRules {
+  const { laterWorkIsJudged, knownLogouts } = rulesOf(scenario.runtimeVersion);
+  const planner = plannerOf(scenario);
+  if (!laterWorkIsJudged) return rulesOfPlanner(4);
+  return rulesOfPlanner(knownLogouts || planner < 5 ? planner : 5);
+}
+
 /** Lists the requests of the workload. An operation with `then` gives one kind for each of its steps. */
-export function requestKinds({ clients, selfCheck }: Scenario): RequestKind[] {
+export function requestKinds(scenario: Scenario): RequestKind[] {
+  const { clients, selfCheck } = scenario;
+  const { isolatedLogouts } = experimentRules(scenario);
   const twoUsers = selfCheck?.twoUsers ?? [];
   return clients!.operations.flatMap((first, index) => {
     const course = requestsOf([first]);
     return course.map(({ request: name }, position) => ({
       name,
       hasTwoUsers: twoUsers.includes(name),
+      endsSession: isolatedLogouts && course.slice(0, position + 1).some(({ request }) => isLogout(request)),
       steps(client, instance, user = 1) {
         // The third operation has the values 311, 312, … in instance 1, and 321, 322, … in instance 2.
         let unique = 100 * (index + 1) + 10 * instance;
@@ -63,10 +82,16 @@ export function requestKinds({ clients, selfCheck }: Scenario): RequestKind[] {
   });
 }
 
+/** Selects the requests after which a client can still send others. */
+export function withoutLogouts<Kind extends RequestKind>(kinds: readonly Kind[]): Kind[] {
+  return kinds.filter(({ endsSession }) => !endsSession);
+}
+
 /** Returns each request twice, so that each has a chance to show the effects of any other. */
 export function everyRequestTwice(scenario: Scenario): Step[] {
-  const once = requestKinds(scenario).map((kind) => kind.steps('c1', 0).at(-1)!);
-  return [...once, ...once];
+  const kinds = requestKinds(scenario);
+  const logoutsLast = [...kinds, ...kinds].sort((a, b) => Number(a.endsSession) - Number(b.endsSession));
+  return logoutsLast.map((kind) => kind.steps('c1', 0).at(-1)!);
 }
 
 /** Returns the time of the first request. Without a set-up phase, the programs get a second to start. */
@@ -119,7 +144,8 @@ export function plainRun(scenario: Scenario, seed: string): Added {
   const kinds = requestKinds(scenario);
   const draws = new SeededDraws(seed);
   const pair = ['c1', 'c2'].map((client) => draws.pick(client, kinds).steps(client, 1));
-  const prefix = [...kinds.map((kind) => kind.steps('c1', 0).at(-1)!), ...pair.flatMap((steps) => steps.slice(0, -1))];
+  const once = withoutLogouts(kinds).map((kind) => kind.steps('c1', 0).at(-1)!);
+  const prefix = [...once, ...pair.flatMap((steps) => steps.slice(0, -1))];
   const script = pair.map((steps) => ({ ...steps.at(-1)!, at: 0 }));
   return asRun(scenario, prefix, GAP, { script, faults: [] }, settleTime(scenario.selfCheck!, false));
 }

@@ -18,5 +18,8 @@ export const WARNING_OF_FINDING: Partial<Record<(typeof FINDING_KINDS)[number], 
   'minor difference': 'side-effect',
 };
 
+/** The reason for each pair of requests, burst or kind of fault that a campaign has not reached. */
+export const NOT_TRIED = 'not tried; run more seeds';
+
 /** The results of experiments, in the order in which they decide a cell of the request matrix. */
 export const CELL_STATUSES = ['violation', 'warning', 'undecided', 'accepted', 'ok', 'not compared'] as const;

@@ -108,7 +108,7 @@ function firstFinding(
   const found = finding(kind, answer, detail && `, but ${detail}`);
   // A scenario may have accepted two deletions under the name of a wrong reply.
   const mayBeMinor = kind === 'wrong reply' && question.runtime.minorDoubleDeletions && !accept.includes(found.name);
-  const isMinor = mayBeMinor && answer.mismatches.some((one) => isDoubleDeletion(question.requests, one));
+  const isMinor = mayBeMinor && answer.mismatches.some((one) => isDoubleDeletion(question, one));
   return isMinor ? finding('minor difference', answer, ', but there only the first of the deletions succeeds') : found;
 }
 

@@ -64,6 +64,10 @@ const INTRODUCED_IN = {
   convergenceReads: 6,
   /** Unless a scenario asks for permanent outages, a system without code for a failover may need its only server. */
   sparedSoleServer: 6,
+  /** `model: self` starts with the experiments that are likely to corrupt data, and an error does not end a seed. */
+  harmFirst: 6,
+  /** `model: self` sends a logout only in its own experiments, and never as a preparation for other requests. */
+  isolatedLogouts: 6,
 } satisfies Record<string, PlannerVersion>;
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */

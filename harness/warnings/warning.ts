@@ -39,6 +39,11 @@ export function strictProperty(kind: WarningKind): string {
   return `strict/${kind}`;
 }
 
+/** True if a property only forbids an error status or a side effect, and so says nothing about the stored data. */
+export function isMinorProperty(property: string | null | undefined): boolean {
+  return property === strictProperty('error') || property === strictProperty('side-effect');
+}
+
 /** The inverse of `strictProperty`. Returns undefined for any other property. */
 export function warningKindOf(property: string | undefined): WarningKind | undefined {
   return WARNING_KINDS.find((kind) => strictProperty(kind) === property);

@@ -1,4 +1,5 @@
 import { failedIn, NO_RUNS, TallySum, type CampaignTally } from './campaign-tally.js';
+import { isMinorFailure } from './causes.js';
 import { FaultTally, type FaultTotals } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { keepRunning } from './keep-running.js';
@@ -38,7 +39,10 @@ export interface CampaignOptions {
   readonly runs: number;
   /** The wall-clock time limit, in milliseconds. */
   readonly timeMs: number;
-  /** The number of failures after which the campaign stops, or `Infinity` for no limit. */
+  /**
+   * The number of failures after which the campaign stops, or `Infinity` for no limit. An error or a side effect that
+   * `model: self` finds in a strict scenario does not count, because corrupted data may follow.
+   */
   readonly failuresMax: number;
   /** The state of an earlier campaign with the same seeds, to resume from. */
   readonly from?: Pick<CampaignState, 'tally' | 'seconds'>;
@@ -135,18 +139,31 @@ function seedAt(index: number, { prefix, first, shard, of }: CampaignOptions): s
   return `${prefix}${first + shard + index * of}`;
 }
 
+function isCounted(outcome: SeedOutcome): boolean {
+  return outcome.verdict === 'violation' && !isMinorFailure(outcome);
+}
+
+/** Returns the number of failures in a tally that count towards `failuresMax`. */
+export function countedFailures(tally: CampaignTally): number {
+  const minor = tally.failures.filter(isMinorFailure);
+  return minor.reduce((count, { seed }) => count - 1 - (tally.alike?.[seed] ?? 0), failedIn(tally));
+}
+
 /** Accumulates outcomes in seed order, buffering any that arrive out of order. */
 class OrderedOutcomes {
   private readonly waiting = new Map<number, SeedOutcome>();
   private readonly failedAt: number[];
   private readonly sum: TallySum;
+  /** The accumulated failures that count towards `failuresMax`. */
+  private counted: number;
 
   constructor(
     before: CampaignTally,
     private readonly failuresMax: number,
   ) {
     this.sum = new TallySum(before);
-    this.failedAt = Array.from({ length: Math.min(this.sum.failed, failuresMax) }, () => -1);
+    this.counted = countedFailures(before);
+    this.failedAt = Array.from({ length: Math.min(this.counted, failuresMax) }, () => -1);
   }
 
   /** The number of leading seeds that have been accumulated. */
@@ -156,16 +173,17 @@ class OrderedOutcomes {
 
   arrive(index: number, outcome: SeedOutcome): void {
     this.waiting.set(index, outcome);
-    if (outcome.verdict === 'violation' && this.failuresMax < Infinity) {
+    if (isCounted(outcome) && this.failuresMax < Infinity) {
       this.failedAt.push(index);
       this.failedAt.sort((a, b) => a - b);
     }
     for (;;) {
-      const { runs, failed } = this.sum;
+      const { runs } = this.sum;
       const following = this.waiting.get(runs);
-      if (following === undefined || failed >= this.failuresMax) return;
+      if (following === undefined || this.counted >= this.failuresMax) return;
       this.waiting.delete(runs);
       this.sum.take(following);
+      if (isCounted(following)) this.counted++;
     }
   }
 

@@ -6,6 +6,7 @@ import { haveSameCause, type Signature, type SignedFailure } from '../../diagnos
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { campaignCause, type GroupedFailure } from '../../diagnosis/shrink/cause.js';
 import { FINDING_KINDS } from '../../harness/self/finding-kinds.js';
+import { isMinorProperty } from '../../harness/warnings/warning.js';
 
 /** The results of `failuresInRun`, by seed. */
 export type Examinations = Readonly<Record<string, readonly ExaminedFailure[]>>;
@@ -48,7 +49,12 @@ export function byRankedCause<Failure extends CampaignFailure>(
     if (!byMessage.has(message)) byMessage.set(message, group);
   }
   const rankOf = ({ finding }: Failure): number => FINDING_KINDS.findIndex((kind) => kind === finding?.kind);
-  return groups.sort(([a], [b]) => rankOf(a) - rankOf(b));
+  return groups.sort(([a], [b]) => Number(isMinorFailure(a)) - Number(isMinorFailure(b)) || rankOf(a) - rankOf(b));
+}
+
+/** True if an experiment of `model: self` has left the data intact, and has failed only because the scenario is strict. */
+export function isMinorFailure({ matrix, property }: SeedOutcome): boolean {
+  return matrix !== undefined && isMinorProperty(property);
 }
 
 function isSigned(failure: CampaignFailure): failure is CampaignFailure & SignedFailure {

@@ -4,7 +4,13 @@ import type { Micros, SimulationConfig } from '../../engine/index.js';
 import type { StoredState } from '../../engine/programs/stored-state.js';
 import { seconds } from '../../engine/time.js';
 import type { Scenario } from '../../harness/index.js';
-import { firstRequestTime, requestKinds, type RequestKind, type Step } from '../../harness/self/experiment.js';
+import {
+  firstRequestTime,
+  requestKinds,
+  withoutLogouts,
+  type RequestKind,
+  type Step,
+} from '../../harness/self/experiment.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import { runSerially, spaced, undisturbed } from '../../harness/self/serial-runs.js';
 
@@ -54,11 +60,20 @@ function rowsOf({ tables }: StoredState): Map<string, string> {
   );
 }
 
+/** Serial requests that prepare for a race of one request. */
+export interface PromisingPrefix {
+  readonly steps: Step[];
+  /** The request that succeeds after them. */
+  readonly request: string;
+  /** True if they leave room for only one more such request. Otherwise, the request fails without them. */
+  readonly isLimit: boolean;
+}
+
 /**
  * Finds serial requests after which a race is likely, and which random ones would rarely be: those that make a request
  * possible, as payment does for a refund, and those that leave room for exactly one more, as before the last seat.
  */
-export function promisingPrefixes(scenario: Scenario, config: SimulationConfig): Step[][] {
+export function promisingPrefixes(scenario: Scenario, config: SimulationConfig): PromisingPrefix[] {
   return SteeredRun.open(undisturbed(config, 'prefixes'), (run) => {
     run.advanceTo(firstRequestTime(scenario));
     if (run.failure !== null) return [];
@@ -67,14 +82,15 @@ export function promisingPrefixes(scenario: Scenario, config: SimulationConfig):
       const seen = runSerially(run, spaced(steps));
       return typeof seen !== 'string' && isSuccess(seen.replies.at(-1)!);
     };
-    const kinds = requestKinds(scenario);
-    const prefixes: Step[][] = [];
+    const kinds = withoutLogouts(requestKinds(scenario));
+    const prefixes: PromisingPrefix[] = [];
     const blocked = new Set<RequestKind>();
     for (const kind of kinds) {
       const repeats = Array.from({ length: REPEATS_MAX + 1 }, (_, i) => kind.steps('c1', PREFIX_INSTANCE + i));
       const refused = run.failure === null && restore() ? repeats.findIndex((steps) => !succeeds(steps)) : -1;
       if (refused === 0) blocked.add(kind);
-      else if (refused > 1) prefixes.push(repeats.slice(0, refused - 1).flat());
+      else if (refused > 1)
+        prefixes.push({ steps: repeats.slice(0, refused - 1).flat(), request: kind.name, isLimit: true });
     }
     if (run.failure === null) restore();
     const sent: Step[] = [];
@@ -84,10 +100,10 @@ export function promisingPrefixes(scenario: Scenario, config: SimulationConfig):
       for (const kind of next) {
         const steps = kind.steps('c1', PREFIX_INSTANCE);
         if (!succeeds(steps)) continue;
-        if (blocked.delete(kind)) prefixes.push([...sent]);
+        if (blocked.delete(kind)) prefixes.push({ steps: [...sent], request: kind.name, isLimit: false });
         sent.push(...steps);
       }
     }
-    return prefixes.filter(({ length }) => length <= PREFIX_STEPS_MAX);
+    return prefixes.filter(({ steps }) => steps.length <= PREFIX_STEPS_MAX);
   });
 }

@@ -15,6 +15,7 @@ import {
   firstRequestTime,
   requestKinds,
   settleTime,
+  withoutLogouts,
   type RequestKind,
   type Step,
 } from '../../harness/self/experiment.js';
@@ -61,12 +62,32 @@ export interface Profile {
 }
 
 /**
- * Runs each request alone after the prefix, in one start. Returns null if that run fails.
+ * Runs each request alone after the prefix. The requests share one start, but each logout gets its own, because the
+ * session may be in memory. Returns null if a run fails.
  * @param settle undefined to measure it
  */
 export function profileRequests(
   scenario: Scenario,
   config: SimulationConfig,
+  prefix: readonly Step[],
+  settle: Micros | undefined,
+): Profile | null {
+  const kinds = requestKinds(scenario);
+  const shared = profileInOneStart(scenario, config, withoutLogouts(kinds), prefix, settle);
+  if (shared === null) return null;
+  const requests = [...shared.requests];
+  for (const logout of kinds.filter(({ endsSession }) => endsSession)) {
+    const own = profileInOneStart(scenario, config, [logout], prefix, shared.settle);
+    if (own === null) return null;
+    requests.push(...own.requests);
+  }
+  return { ...shared, requests };
+}
+
+function profileInOneStart(
+  scenario: Scenario,
+  config: SimulationConfig,
+  kinds: readonly RequestKind[],
   prefix: readonly Step[],
   settle: Micros | undefined,
 ): Profile | null {
@@ -76,9 +97,7 @@ export function profileRequests(
     const restore = run.state.save();
     const servers = run.targets;
     const rules = new FieldRules([], scenario.selfCheck!.ignore);
-    const requests = requestKinds(scenario).flatMap(
-      (kind) => (restore(), profileRequest(run, kind, servers[0]!, rules) ?? []),
-    );
+    const requests = kinds.flatMap((kind) => (restore(), profileRequest(run, kind, servers[0]!, rules) ?? []));
     if (run.failure !== null) return null;
     return { servers, requests, settle: settle ?? (backgroundTime(run, requests, restore) || settleTime({}, false)) };
   });

@@ -1,48 +1,73 @@
 import { getOrInsert } from '../../collections/maps.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
 import type { Micros, SimulationConfig } from '../../engine/index.js';
-import { rulesOf } from '../../engine/programs/runtime-version.js';
 import type { Scenario } from '../../harness/index.js';
 import { LOST_REPLY_DELAY } from '../../harness/self/holds.js';
-import { firstRequestTime, requestKinds, settleTime, type Step } from '../../harness/self/experiment.js';
+import {
+  experimentRules,
+  firstRequestTime,
+  requestKinds,
+  settleTime,
+  withoutLogouts,
+  type Step,
+} from '../../harness/self/experiment.js';
 import { GAP } from '../../harness/self/serial-runs.js';
 import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
 import { PlanRandom } from '../../harness/swarm/plan-random.js';
-import { plannerOf, rulesOfPlanner } from '../../harness/swarm/planner-version.js';
 import { burstSubjects } from './bursts.js';
 import { profileRequests } from './profile.js';
 import { faultSubjects } from './fault-subjects.js';
 import { pairSubjects, type Round, type Subject } from './subjects.js';
-import { PREFIX_INSTANCE, promisingPrefixes } from './probes.js';
-import { seedIndex } from '../fuzz/seed-index.js';
+import { PREFIX_INSTANCE, promisingPrefixes, type PromisingPrefix } from './probes.js';
 
 const PREFIX_MAX = 4;
 const ROUNDS_KEPT_MAX = 16;
 
 export interface PlannedRound extends Round {
+  /** In the order of their seeds. */
   readonly subjects: readonly Subject[];
 }
 
 /** A round depends only on the scenario and the code, so every worker plans the same one. */
 const planned = new WeakMap<Scenario, Map<number, PlannedRound | null>>();
-const promising = new WeakMap<Scenario, Step[][]>();
+const promising = new WeakMap<Scenario, PromisingPrefix[]>();
+const previews = new WeakMap<Scenario, PlannedRound[]>();
 
-/**
- * Returns a seed's round and subject, or null if the requests cannot even run one at a time. Seeds that end in
- * consecutive numbers sweep the subjects of one round after another.
- */
-export function subjectOf(scenario: Scenario, config: SimulationConfig): readonly [PlannedRound, Subject] | null {
+/** Returns the round with a zero-based number, or null if the requests cannot even run one at a time. */
+export function roundAt(scenario: Scenario, config: SimulationConfig, number: number): PlannedRound | null {
   const rounds = getOrInsert(planned, scenario, () => new Map());
   if (rounds.size > ROUNDS_KEPT_MAX) rounds.clear();
-  const roundAt = (number: number): PlannedRound | null =>
-    getOrInsert(rounds, number, () =>
-      planRound(scenario, config, number, number === 0 ? scenario.selfCheck!.settle : roundAt(0)!.settle),
-    );
-  const length = roundAt(0)?.subjects.length;
-  if (length === undefined) return null;
-  const index = seedIndex(config.seed);
-  const round = roundAt(Math.floor(index / length));
-  return round && [round, round.subjects[(index % length) % round.subjects.length]!];
+  return getOrInsert(rounds, number, () => {
+    const settle = number === 0 ? scenario.selfCheck!.settle : roundAt(scenario, config, 0)!.settle;
+    const random = new PlanRandom(`round ${number}`);
+    return planRound(scenario, config, { number, random, prefix: prefixOf(scenario, config, number, random) }, settle);
+  });
+}
+
+/**
+ * Returns a short round for each promising prefix, with only the pairs for which that prefix was made. They need not
+ * wait for the end of the first round, which can take a thousand seeds.
+ */
+export function previewRounds(scenario: Scenario, config: SimulationConfig): PlannedRound[] {
+  const first = roundAt(scenario, config, 0);
+  if (first === null || !first.rules.harmFirst) return [];
+  return getOrInsert(previews, scenario, () =>
+    promisingPrefixesOf(scenario, config).flatMap((prefix) => {
+      // In the second round, two equal requests differ in `$unique`, as two bookings of the last seat would.
+      const start = { number: 1, random: new PlanRandom(`preview of ${prefix.request}`), prefix: prefix.steps };
+      const round = planRound(scenario, config, start, first.settle);
+      if (round === null) return [];
+      const state = prefix.isLimit ? 'near a limit' : 'after other requests';
+      const subjects = round.subjects.filter((subject) => isPreparedBy(prefix, subject));
+      return { ...round, subjects: subjects.map((subject) => ({ ...subject, name: `${subject.name} ${state}` })) };
+    }),
+  );
+}
+
+function isPreparedBy({ request, isLimit }: PromisingPrefix, { cell, priority }: Subject): boolean {
+  if (cell.fault !== undefined || !cell.requests.includes(request)) return false;
+  // The check of a limit may read other data than the request writes.
+  return priority === 'first' || (isLimit && cell.requests.every((name) => name === request));
 }
 
 /** Returns the time within which a lost reply arrives, and a crashed server starts again. */
@@ -53,17 +78,13 @@ export function recoveryTime(scenario: Scenario): Micros {
 function planRound(
   scenario: Scenario,
   config: SimulationConfig,
-  number: number,
+  { number, random, prefix }: Pick<Round, 'number' | 'random' | 'prefix'>,
   settle: Micros | undefined,
 ): PlannedRound | null {
-  const random = new PlanRandom(`round ${number}`);
-  const prefix = prefixOf(scenario, config, number, random);
   const profile = profileRequests(scenario, config, prefix, settle);
   if (profile === null) return null;
   const gap = GAP * (1 + Math.round((3 * Math.max(...profile.requests.map(({ duration }) => duration))) / GAP));
-  // Only runtime version 5 can judge the experiments of planner 5, and a scenario without `swarm` names no planner.
-  const planner = rulesOf(config.runtimeVersion).laterWorkIsJudged ? plannerOf(scenario) : 4;
-  const round = { ...profile, number, rules: rulesOfPlanner(planner), random, prefix, gap };
+  const round = { ...profile, number, rules: experimentRules(scenario), random, prefix, gap };
   const families = scenario.swarm === undefined ? [] : allowedFaults(scenario).families;
   const retryAt = (request: string): Micros | undefined =>
     scenario.selfCheck!.idempotent?.includes(request) ? recoveryTime(scenario) : undefined;
@@ -76,18 +97,24 @@ function planRound(
   const hasBursts = round.rules.bursts && !scenario.faults?.length;
   const concurrent = [...pairSubjects(round), ...(hasBursts ? burstSubjects(round) : [])];
   // A later round has only as many seeds as the first.
-  return { ...round, subjects: [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))] };
+  const all = [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))];
+  const subjects = ['first', undefined, 'last'].flatMap((rank) => all.filter(({ priority }) => priority === rank));
+  return { ...round, subjects };
 }
 
 /** The first round starts from the set-up, the next ones after the promising prefixes, and the rest mostly at random. */
 function prefixOf(scenario: Scenario, config: SimulationConfig, number: number, random: PlanRandom): Step[] {
-  if (number === 0) return [];
-  const kinds = requestKinds(scenario);
-  const found = getOrInsert(promising, scenario, () => promisingPrefixes(scenario, config));
+  const kinds = withoutLogouts(requestKinds(scenario));
+  if (number === 0 || kinds.length === 0) return [];
+  const found = promisingPrefixesOf(scenario, config).map(({ steps }) => steps);
   if (number <= found.length + 1) return found[number - 1] ?? kinds[0]!.steps('c1', 0);
   if (found.length > 0 && random.chance(0.5)) return random.pick(found);
   const length = random.integer(0, PREFIX_MAX);
   return Array.from({ length }, (_, i) =>
     random.pick(kinds).steps(random.pick(['c1', 'c2']), PREFIX_INSTANCE + i),
   ).flat();
+}
+
+function promisingPrefixesOf(scenario: Scenario, config: SimulationConfig): PromisingPrefix[] {
+  return getOrInsert(promising, scenario, () => promisingPrefixes(scenario, config));
 }

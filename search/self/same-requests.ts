@@ -4,8 +4,7 @@ import { familyOf } from '../../engine/faults/fault.js';
 import type { HostServices } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
 import { simulationConfig } from '../../harness/run/run.js';
-import { seedIndex } from '../fuzz/seed-index.js';
-import { subjectOf } from './rounds.js';
+import { seedsOfTwoRounds, subjectOf } from './seed-order.js';
 
 /**
  * Lists the seeds that try a repro's requests at every point, in the round of its origin and in the next. An edit that
@@ -16,12 +15,8 @@ export function seedsOfSameRequests(scenario: Scenario, repro: Repro, host: Host
   const requests = new Set(script.map(({ request }) => request));
   const families = new Set(faults.map(familyOf));
   const config = simulationConfig(scenario, { seed: '1', host });
-  const [firstRound] = subjectOf(scenario, config) ?? [];
-  if (firstRound === undefined) return [];
-  const { length } = firstRound.subjects;
-  const first = 1 + length * Math.floor(seedIndex(originOf(repro).seed) / length);
-  return Array.from({ length: 2 * length }, (_, i) => String(first + i)).filter((seed) => {
-    const [, subject] = subjectOf(scenario, { ...config, seed }) ?? [];
+  return seedsOfTwoRounds(scenario, { ...config, seed: originOf(repro).seed }).filter((seed) => {
+    const subject = subjectOf(scenario, { ...config, seed })?.subject;
     if (subject === undefined) return false;
     const hasSameFault = subject.family === undefined || families.has(subject.family);
     return hasSameFault && subject.cell.requests.every((request) => requests.has(request));

@@ -11,7 +11,7 @@ import type { Finding, OutcomeVerdict } from '../../harness/self/finding.js';
 import { judgeOutcome } from '../../harness/self/judge-outcome.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import { runSerially, spaced, undisturbed, type SerialRunner } from '../../harness/self/serial-runs.js';
-import type { PlannedRound } from './rounds.js';
+import type { Stage } from './seed-order.js';
 import { isScreenedRound, type Subject } from './subjects.js';
 import type { Reply } from '../../engine/clients/clients.js';
 import { BATCH } from '../fuzz/seed-index.js';
@@ -39,16 +39,17 @@ const screened = new WeakMap<Subject, readonly ScreenedVerdict[]>();
  * Makes the experiments of several subjects and their serial orders in one start, and restores the stored data between
  * them. The memory of the programs is not restored, so this only selects the experiments that are worth a fresh start.
  */
-export function screen(scenario: Scenario, config: SimulationConfig, round: PlannedRound, subject: Subject): Screening {
+export function screen(scenario: Scenario, config: SimulationConfig, stage: Stage, subject: Subject): Screening {
+  const { round, subjects, from } = stage;
   const { experiments, laterFrom = Infinity } = subject;
   if (!subject.isScreened || scenario.faults?.length || !isScreenedRound(round))
     return { suspects: experiments, passed: new Map() };
-  const startOf = (position: number): number => Math.floor((round.number * round.subjects.length + position) / BATCH);
-  const start = startOf(round.subjects.indexOf(subject));
+  const startOf = (position: number): number => Math.floor((from + position) / BATCH);
+  const start = startOf(subjects.indexOf(subject));
   while (!screened.has(subject)) {
-    const left = round.subjects.filter((one, i) => startOf(i) === start && one.isScreened && !screened.has(one));
+    const left = subjects.filter((one, i) => startOf(i) === start && one.isScreened && !screened.has(one));
     SteeredRun.open(undisturbed(config, `screen ${start}`), (run) =>
-      screenInTurn(run, scenario, left, start === 0 && left[0] === round.subjects[0]),
+      screenInTurn(run, scenario, left, start === 0 && left[0] === subjects[0]),
     );
   }
   const verdicts = new Map(screened.get(subject)!.map((verdict, i) => [experiments[i]!, verdict]));

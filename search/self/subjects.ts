@@ -3,7 +3,7 @@ import type { Fault, FaultFamily, Micros } from '../../engine/index.js';
 import type { Trigger } from '../../engine/faults/fault.js';
 import { ms } from '../../engine/time.js';
 import { HOLD_MAX } from '../../harness/self/holds.js';
-import { oneByOne, type SelfExperiment, type Step } from '../../harness/self/experiment.js';
+import { oneByOne, withoutLogouts, type SelfExperiment, type Step } from '../../harness/self/experiment.js';
 import { isSuccess } from '../../harness/self/requests.js';
 import type { PlanRandom } from '../../harness/swarm/plan-random.js';
 import type { PlannerRules } from '../../harness/swarm/planner-version.js';
@@ -27,6 +27,8 @@ export interface Subject {
   readonly isScreened: boolean;
   /** The requests that succeed when they run alone. */
   readonly succeeding: readonly string[];
+  /** Set for a pair that is tried before or after all other subjects of its round. */
+  readonly priority?: 'first' | 'last' | undefined;
 }
 
 /** One sweep over all pairs and fault points, from one state. */
@@ -64,16 +66,35 @@ export function pairSubjects(round: Round): Subject[] {
       const cell = { requests: [a.name, b.name].sort(compareText) };
       const name = `${a.name} + ${b.name}`;
       const own = score([a, b]);
-      const byOneUser = { score: own, subject: { ...concurrently(round, together), name, cell } };
+      const priority = round.rules.harmFirst ? priorityOf(a, b, requests) : undefined;
+      const byOneUser = { score: own, subject: { ...concurrently(round, together), name, cell, priority } };
       const secondUserAt = together.slice(0, 2).findLastIndex(({ hasTwoUsers }) => hasTwoUsers);
       // Requests that touch different data cannot compete, whoever sends them.
       const mayCompete = a === b || Math.max(conflictOf(a, b), conflictOf(b, a)) >= CONFLICT.usesItsData;
       if (secondUserAt < 0 || !mayCompete) return [byOneUser];
-      const subject = { ...concurrently(round, together, secondUserAt), name: `${name} by two users`, cell };
+      const subject = { ...concurrently(round, together, secondUserAt), name: `${name} by two users`, cell, priority };
       // It follows the equally promising pairs of one user.
       return [byOneUser, { score: own - 0.5, subject }];
     });
   return planned.sort((p, q) => q.score - p.score).map(({ subject }) => subject);
+}
+
+/** A pair comes first if one request can overwrite or invalidate what the other has read, and last if both only read. */
+function priorityOf(a: RequestProfile, b: RequestProfile, all: readonly RequestProfile[]): Subject['priority'] {
+  const shared = a.writes.filter((name) => b.writes.includes(name));
+  if (shared.some((name) => mayReadBeforeWriting(a, name) || mayReadBeforeWriting(b, name))) return 'first';
+  // If nothing is ever stored, the data is in memory, and any request may change it.
+  const showsWrites = all.some(({ writes }) => writes.length > 0);
+  return showsWrites && onlyReads(a) && onlyReads(b) ? 'last' : undefined;
+}
+
+/** False if a single statement makes the whole change. Files and SQLite take no messages, so their reads do not show. */
+function mayReadBeforeWriting({ effects }: RequestProfile, name: string): boolean {
+  return effects.filter(({ words }) => words.has(name)).length !== 1;
+}
+
+function onlyReads({ writes, shouldWrite, endsSession }: RequestProfile): boolean {
+  return writes.length === 0 && !shouldWrite && !endsSession;
 }
 
 /** Rates how likely `a` is to interfere with `b`. */
@@ -157,7 +178,7 @@ function holdersOf(round: Round, isScreened: boolean): (typeof delayedReply)[] {
  * memory, and a repeated `PATCH` would repair a lost update. So from planner 5 on, requests such as `GET` come first.
  */
 export function laterRequests({ requests, random, servers, rules }: Round, tried: readonly RequestProfile[]): Step[] {
-  const reads = requests.filter(
+  const reads = withoutLogouts(requests).filter(
     (one) => one.writes.length === 0 && isSuccess(one.reply) && one.steps('', 0).length === 1,
   );
   const chosen = new Set([...reads.filter((one) => tried.includes(one)), ...random.shuffled(reads)]);

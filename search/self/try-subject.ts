@@ -12,17 +12,21 @@ import {
   everyRequestTwice,
   firstRequestTime,
   settleTime,
+  withoutLogouts,
   type SelfExperiment,
   type Step,
 } from '../../harness/self/experiment.js';
+import { NOT_TRIED, WARNING_OF_FINDING } from '../../harness/self/finding-kinds.js';
 import { whyLostEffectsGoUnnoticed } from '../../harness/self/lost-effects.js';
 import { freshRunner } from '../../harness/self/serial-runs.js';
 import { errorOf, isSuccess } from '../../harness/self/requests.js';
+import { isMinorProperty } from '../../harness/warnings/warning.js';
 import { reproOf } from '../../diagnosis/repro/repro.js';
 import type { RequestMatrix } from './request-matrix.js';
-import { subjectOf, type PlannedRound } from './rounds.js';
+import type { PlannedRound } from './rounds.js';
 import { screen, type Screening } from './screen.js';
 import { screenedCell, seedMatrix, startedCell } from './seed-matrix.js';
+import { subjectOf, type SeedSubject } from './seed-order.js';
 import type { Subject } from './subjects.js';
 import { getOrInsert, groupBy } from '../../collections/maps.js';
 import type { OutcomeVerdict } from '../../harness/self/finding.js';
@@ -45,14 +49,16 @@ export interface SubjectResult {
 /** Makes the experiments of one seed of a scenario with `model: self`. */
 export function trySubject(scenario: Scenario, seed: string, host: HostServices, reach: ReachRecord): SubjectResult {
   const config = simulationConfig(scenario, { seed, host });
-  const [round, subject] = subjectOf(scenario, config) ?? [];
-  if (round === undefined || subject === undefined) {
+  const planned = subjectOf(scenario, config);
+  if (planned === null) {
     const run = runScenario(scenario, { seed, host });
     reach.takeRun(run);
     return { run, coverage: run.coverage };
   }
+  const { subject, stage } = planned;
+  const { round } = stage;
   const { family, prefix, settle } = subject;
-  const screening = screen(scenario, config, round, subject);
+  const screening = screen(scenario, config, stage, subject);
   const start = (experiment: SelfExperiment, warmUp: readonly Step[] = []): ScenarioRun =>
     runScenario(scenario, {
       ...asRun(scenario, [...warmUp, ...prefix], round.gap, experiment, settle),
@@ -62,9 +68,9 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
       requireChecks: false,
     });
   const unstarted = new Map(screening.passed);
-  const runs = confirm(screening, (experiment) => (unstarted.delete(experiment), start(experiment)));
+  const runs = confirm(screening, round, (experiment) => (unstarted.delete(experiment), start(experiment)));
   for (const warmUp of screening.isRepeated ? warmUpsOf(round, subject) : [])
-    if (!runs.some(({ finding }) => finding)) runs.push(start(screening.suspects[0]!, warmUp));
+    if (!isConfirmed(screening, round, runs)) runs.push(start(screening.suspects[0]!, warmUp));
   for (const run of runs) reach.takeRun(run);
   const replies = round.requests.map(({ reply }) => reply);
   for (const experiment of unstarted.keys()) reach.takeScreened(experiment, replies);
@@ -79,15 +85,16 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
   const entries = [
     ...[...screening.passed.values()].flatMap((one) => outcomeCoverage({ ...one, unstable: [] }, scenario.selfCheck!)),
     ...runs.flatMap(({ coverage }) => coverage),
-    ...openDoubts(screening, [...unstarted.values()], runs),
+    ...openDoubts(screening, round, [...unstarted.values()], runs),
     ...replicationCoverage(scenario),
     ...backgroundCoverage(scenario, round),
-    ...faultPointCoverage(round, subject),
+    ...faultPointCoverage(planned),
+    ...previewCoverage(planned),
     // A seed that is only screened has no run that lists these.
     ...Object.entries(scenario.notChecked ?? {}).map(([check, reason]) => ({ check, reason, isRequired: false })),
   ];
   // A run takes a result with status 400 for a success, so the round's entries for requests replace its own.
-  const ofRound = roundCoverage(round);
+  const ofRound = roundCoverage(round, planned.previews ?? []);
   const idle = whyNothingChanges(scenario, config, round);
   const others = entries
     .filter(({ check }) => !ofRound.some((one) => one.check === check))
@@ -95,14 +102,22 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
   const own = others.filter(({ check }) => check === LINEARIZABLE);
   const isChecked = own.some((one) => one.reason === null) || isListed(DEADLOCKS, runs);
   const reason = isChecked ? null : (own[0]?.reason ?? 'the run failed');
-  const severity = ({ verdict, warnings }: ScenarioRun): number =>
-    verdict === 'violation' ? 3 : warnings.length > 0 ? 2 : Number(verdict !== 'ok');
   return {
-    run: runs.toSorted((a, b) => severity(b) - severity(a))[0],
+    run: runs.toSorted((a, b) => severityOf(b) - severityOf(a))[0],
     coverage: merged([...others, { check: subject.name, reason, isRequired: false }, ...ofRound]),
     family,
     matrix,
   };
+}
+
+function severityOf(run: ScenarioRun): number {
+  if (run.verdict === 'violation') return isSerious(run) ? 4 : 3;
+  return run.warnings.length > 0 ? 2 : Number(run.verdict !== 'ok');
+}
+
+/** True for a violation other than the errors and side effects that a strict scenario forbids. */
+function isSerious({ violations }: ScenarioRun): boolean {
+  return violations.length > 0 && !isMinorProperty(violations[0]!.property);
 }
 
 /** Returns the reason why the round would also pass for a server that drops every request's effects, or null. */
@@ -116,15 +131,21 @@ function whyNothingChanges(scenario: Scenario, config: SimulationConfig, round: 
   }).reason;
 }
 
-/** Gives a fresh start to each experiment about which screening has left a doubt, up to the first finding. */
+/**
+ * Gives a fresh start to each experiment about which screening has left a doubt, up to the first finding. From planner 6
+ * on, an error ends the search only if screening has seen nothing worse.
+ */
 function confirm(
   { suspects, passed, worst }: Screening,
+  { rules }: PlannedRound,
   start: (experiment: SelfExperiment) => ScenarioRun,
 ): ScenarioRun[] {
   const runs: ScenarioRun[] = [];
   const isFinding = (experiment: SelfExperiment): boolean => {
     const run = start(experiment);
     runs.push(run);
+    const mayFindWorse = worst === undefined || !isWarning(worst);
+    if (rules.harmFirst && mayFindWorse) return isSerious(run);
     return run.verdict === 'violation' || (worst !== undefined && run.warnings.length > 0);
   };
   if (suspects.some(isFinding)) return runs;
@@ -135,16 +156,28 @@ function confirm(
   return runs;
 }
 
+/** True if a fresh start has a finding. From planner 6 on, a mere warning does not confirm a violation. */
+function isConfirmed({ worst }: Screening, { rules }: PlannedRound, runs: readonly ScenarioRun[]): boolean {
+  const needsViolation = rules.harmFirst && worst !== undefined && !isWarning(worst);
+  return runs.some(({ finding }) => finding !== undefined && !(needsViolation && isWarning(finding)));
+}
+
+function isWarning({ kind }: { readonly kind: string }): boolean {
+  return kind in WARNING_OF_FINDING;
+}
+
 /**
  * Returns requests to send before further starts, because screening runs in programs that have already served some. For
  * example, two requests may overlap only once the pool has opened its connections. Reads leave the data as it is, but
  * only the pair's own requests are certain to reach its code. Each length also leads to other random choices.
  */
 function warmUpsOf({ requests }: PlannedRound, { cell }: Subject): Step[][] {
-  const own = requests.filter(({ name }) => cell.requests.includes(name));
-  const reads = requests.filter(({ writes, reply }) => writes.length === 0 && isSuccess(reply));
+  const own = withoutLogouts(requests).filter(({ name }) => cell.requests.includes(name));
+  const reads = withoutLogouts(requests).filter(({ writes, reply }) => writes.length === 0 && isSuccess(reply));
+  if (own.length === 0 && reads.length === 0) return [];
   return Array.from({ length: WARM_STARTS_MAX }, (_, attempt) => {
-    const sent = attempt % 2 === 0 && reads.length > 0 ? reads : own;
+    const prefersReads = attempt % 2 === 0 || own.length === 0;
+    const sent = prefersReads && reads.length > 0 ? reads : own;
     const stepsAt = (i: number): Step[] => sent[i % sent.length]!.steps(`c${1 + (i % 2)}`, PREFIX_INSTANCE + i);
     return Array.from({ length: attempt + 1 }, (__, i) => stepsAt(i)).flat();
   });
@@ -156,12 +189,14 @@ function isListed(name: string, runs: readonly ScenarioRun[]): boolean {
 
 /** Lists the doubts of screening that no fresh start has settled. */
 function openDoubts(
-  { worst, isRepeated = false }: Screening,
+  screening: Screening,
+  round: PlannedRound,
   unstarted: readonly OutcomeVerdict[],
   runs: readonly ScenarioRun[],
 ): CheckCoverage[] {
+  const { worst, isRepeated = false } = screening;
   const fields = unstarted.flatMap(({ unstable }) => unstable).filter((field) => !isListed(field, runs));
-  const unconfirmed = worst && !runs.some(({ finding }) => finding) ? [worst.name] : [];
+  const unconfirmed = worst && !isConfirmed(screening, round, runs) ? [worst.name] : [];
   return [
     ...fields.map((check) => ({
       check,
@@ -195,13 +230,23 @@ function backgroundCoverage({ runtimeVersion }: Scenario, { requests, settle }: 
 }
 
 /** One seed makes `pay + crash` count as checked, although each point of the crash needs a seed of its own. */
-function faultPointCoverage({ subjects }: PlannedRound, subject: Subject): CheckCoverage[] {
-  if (subjects.every(({ family }) => family === undefined)) return [];
-  const reason = subject === subjects.at(-1) ? null : `not reached; a round takes ${subjects.length} seeds`;
-  return [{ check: 'the last fault points', reason, isRequired: false }];
+function faultPointCoverage({ subject, stage, previews }: SeedSubject): CheckCoverage[] {
+  const { subjects } = stage.round;
+  const last = subjects.findLast(({ family }) => family !== undefined);
+  if (last === undefined) return [];
+  const advice = previews === undefined ? 'run more seeds' : `a round takes ${subjects.length + previews.length} seeds`;
+  return [
+    { check: 'the last fault points', reason: subject === last ? null : `not reached; ${advice}`, isRequired: false },
+  ];
 }
 
-function roundCoverage({ subjects, requests, servers }: PlannedRound): CheckCoverage[] {
+function previewCoverage({ stage, previews }: SeedSubject): CheckCoverage[] {
+  if (!stage.round.rules.harmFirst) return [];
+  const reason = previews === undefined ? 'not reached; run more seeds' : null;
+  return [{ check: 'the search for limits', reason, isRequired: false }];
+}
+
+function roundCoverage({ subjects, requests, servers }: PlannedRound, previews: readonly Subject[]): CheckCoverage[] {
   const reason = 'serial runs use the same servers, so a cache that is stale without any race passes';
   return [
     ...(servers.length > 1 ? [{ check: 'agreement between servers', reason, isRequired: false }] : []),
@@ -210,7 +255,7 @@ function roundCoverage({ subjects, requests, servers }: PlannedRound): CheckCove
       reason: `a limit is found only if ${REPEATS_MAX} equal requests reach it; approach others in the set-up`,
       isRequired: false,
     },
-    ...subjects.map(({ name }) => ({ check: name, reason: 'not tried; run more seeds', isRequired: false })),
+    ...[...subjects, ...previews].map(({ name }) => ({ check: name, reason: NOT_TRIED, isRequired: false })),
     ...requests.map(({ name, reply, writes, shouldWrite }) => ({
       check: `request ${name}`,
       reason: !isSuccess(reply)

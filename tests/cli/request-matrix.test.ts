@@ -50,3 +50,40 @@ it('adds up resumed shards to a matrix in which each cell opens its run', async 
   const links = new Set(page.match(/(?<=href=")[^"#]+/g));
   expect([...links].map((link) => readFileSync(place.path(link), 'utf8').length > 0)).toEqual([true, true, true]);
 });
+
+it('continues after an error status, reports the corrupted state, and counts the untried pairs', async () => {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  const refusesOverlaps = `let isBusy = false;
+${SERVER.replace(
+  '  const file',
+  `  if (url === '/pay' && isBusy) return response.writeHead(500).end();
+  isBusy = url === '/pay';
+  response.on('finish', () => (isBusy = false));
+  const file`,
+)}`;
+  const client = `for (const name of ['pay', 'like']) exports[name] = async () => ({ status: (await fetch('http://web/' + name)).status });`;
+  const scenario = {
+    name: 'shop',
+    summary: 'One counter refuses to race, and the other races.',
+    nodes: ['web'],
+    until: '5s',
+    strict: true,
+    programs: `./${place.write('server.cjs', refusesOverlaps)}`,
+    client: `./${place.write('client.cjs', client)}`,
+    clients: { count: 2, operations: ['pay', 'like'].map((request) => ({ request, args: {} })) },
+    check: { consistency: 'linearizable', model: 'self' },
+  };
+  place.write('shop.yaml', JSON.stringify(scenario));
+  const fuzz = (flags: string) => place.run(`fuzz shop.yaml --no-shrink ${flags}`.split(' '));
+  const { runs, causes, notChecked } = fuzzShape.parse(JSON.parse((await fuzz('-n 5 --json')).stdout));
+  expect(causes.map(({ property, seeds }) => [property, seeds])).toEqual([
+    ['linearizable', ['2']],
+    ['strict/error', ['1']],
+  ]);
+  expect(runs).toBe(2);
+  expect(notChecked.map(({ check }) => check)).toContain('pay + like');
+  const { stdout } = await fuzz('-n 1');
+  expect(stdout).toMatch(/^✗.*error in pay \+ pay.*4 pairs of requests or faults: not tried/s);
+  expect(stdout).not.toContain('pay + like');
+});

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runScenario, withSettings } from '../../harness/index.js';
+import { isLogout } from '../../harness/self/is-logout.js';
 import { http, inMacrotask, redis as redisService } from '../../runtime/index.js';
 import { fuzzSeed } from '../../search/index.js';
 import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
@@ -189,7 +190,38 @@ describe('concurrent requests', () => {
 
   it('compete for the last place below a limit', async () => {
     const scenario = service(server('if (get("n") >= 7) throw 410; await sleep(); set("n", get("n") + 1);'));
-    expect(await search(scenario, 6, 6)).toBe('corrupted state in add + add');
+    expect(await search(scenario, 2, 2)).toBe('corrupted state in add + add');
+    // Planner 5 first finishes a round of three pairs and two bursts.
+    expect(await search({ ...scenario, runtimeVersion: 5 }, 6, 6)).toBe('corrupted state in add + add');
+  });
+
+  it('that only read come last, and the seeds before them say so', async () => {
+    const scenario = service(server('if (get("n") >= 3) throw 410; set("n", get("n") + 1);'));
+    const outcomes = await inMacrotask(() =>
+      [1, 2, 3, 4, 5, 6].map((seed) => fuzzSeed(scenario, `${seed}`, { settings: {} })),
+    );
+    const pairsOf = ({ checks }) => checks.filter(({ check }) => check.includes(' + '));
+    expect(outcomes.map((outcome) => pairsOf(outcome).find(({ runs }) => runs > 0).check)).toEqual([
+      'add + add',
+      'add + add near a limit',
+      'add + read',
+      'add + burst',
+      'read + burst',
+      'read + read',
+    ]);
+    expect(pairsOf(outcomes[2]).filter(({ runs }) => runs === 0)).toHaveLength(5);
+    expect(outcomes[0].checks.find(({ check }) => check === 'the search for limits').runs).toBe(0);
+  });
+
+  it('are tried further after an error, which may hide corrupted data', async () => {
+    // Requests that start together get an error. One that starts during the other's second pause loses an update.
+    const add = `if (memory) throw 500; memory = 1; await sleep(); memory = 0; set("m", get("m") + 1);
+const n = get("n"); await sleep(20); set("n", n + 1);`;
+    // The scenario's fault rules out screening, which would put the worst experiment first.
+    const more = { strict: true, faults: [{ do: 'pause', target: 'bank', at: '1h', for: '1s' }] };
+    const scenario = service(server(add), {}, more);
+    expect(await search(scenario, 1, 1)).toBe('corrupted state in add + add');
+    expect(await search({ ...scenario, runtimeVersion: 5 }, 1, 1)).toBe('error in add + add');
   });
 
   it('are undecided if nothing can be compared', async () => {
@@ -198,6 +230,49 @@ describe('concurrent requests', () => {
       'nothing could be compared',
     );
   });
+});
+
+describe('a logout', () => {
+  /** The session is in memory, so restoring the stored data does not undo a logout. */
+  const withSession = (add) =>
+    `let isLoggedIn = true;
+${server(`if (!isLoggedIn) throw 401; ${add}`, 'if (!isLoggedIn) throw 401; return get("n");')}
+handlers.logout = async () => { if (!isLoggedIn) throw 401; await sleep(); isLoggedIn = false; return { bye: 1 }; };`;
+  const scenarioWith = (add) =>
+    scenarioOf(
+      { 'server.cjs': withSession(add), 'client.mjs': `${CLIENT} export const postLogout = call('logout');` },
+      {
+        define: { client: 'client.mjs' },
+        clients: { count: 2, operations: [{ request: 'postLogout', args: {} }, ADD, { request: 'read', args: {} }] },
+        check: { consistency: 'linearizable', model: 'self' },
+      },
+    );
+
+  it('does not spoil the requests that are listed after it', async () => {
+    const scenario = scenarioWith(RACY);
+    expect(await search(scenario, 1, 1)).toBe('corrupted state in add + add');
+    expect((await inMacrotask(() => runScenario(scenario, { seed: '1' }))).undecided).toBeNull();
+  });
+
+  it('competes with a request that stores the session again', async () => {
+    const scenario = scenarioWith('await sleep(9); isLoggedIn = true; set("n", get("n") + 1);');
+    expect(await search(scenario, 1, 3)).toBe('wrong reply in add + postLogout');
+  });
+
+  it('that succeeds twice is a minor difference', async () => {
+    expect(await search(scenarioWith('set("n", get("n") + 1);'), 1, 6)).toBe(
+      '! minor difference in postLogout + postLogout',
+    );
+  });
+
+  it.each([
+    ['logout', true],
+    ['postUsersSignOut', true],
+    ['log-off', true],
+    ['deleteApiSession', true],
+    ['catalogOutlet', false],
+    ['deleteSessionsById', false],
+  ])('is recognized by its name: %s, %s', (name, expected) => expect(isLogout(name)).toBe(expected));
 });
 
 describe('a burst', () => {

@@ -3,8 +3,8 @@ import { UsageError } from '../../../engine/errors.js';
 import type { FuzzReport } from '../../../report/json/campaign-reports.js';
 import { foundText, fuzzProgress } from '../../../report/text/fuzz-screen.js';
 import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../../harness/swarm/earlier-rules.js';
-import { runCampaign, type CampaignState } from '../../../search/fuzz/campaign.js';
-import { byCause, withCurrentMessages, withExaminations } from '../../../search/fuzz/causes.js';
+import { countedFailures, runCampaign, type CampaignState } from '../../../search/fuzz/campaign.js';
+import { byCause, byRankedCause, withCurrentMessages, withExaminations } from '../../../search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../defaults.js';
 import { checkFolder } from '../../input/files/files.js';
@@ -160,7 +160,9 @@ export function fuzzKnownFirst(
       if (file.doubtedInvariants.length > 0) save();
     }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
-    const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task, budget);
+    // Minor failures may have preceded the one that has ended the campaign.
+    const explained = options.keepGoing === true ? failures : (byRankedCause(failures)[0] ?? []);
+    const small = options.shrink === false ? undefined : await shrinkFailures(explained, repros, task, budget);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const { writeErrors } = folder;
     return {
@@ -302,7 +304,7 @@ async function search(
         found: (failure) => void repros.save(failure),
         progress: (state) => {
           // The result is final, so do not wait for later batches, one of which may be with a dead worker.
-          if (isRemote && state.failed >= failuresMax) stop();
+          if (isRemote && countedFailures(state.tally) >= failuresMax) stop();
           report(state);
           file.saveAtTimes(state);
           const text = fuzzProgress(key.scenario, state, { runs, timeMs });

@@ -1,7 +1,9 @@
+import { counted } from '../checkers/values.js';
 import type { NotChecked } from '../engine/index.js';
 import { isRequestCoverage } from '../harness/check/request-coverage.js';
 import { rankedGaps, type Gap, type GapRank, type GapSubject } from '../harness/reach/gaps.js';
 import type { Reach } from '../harness/reach/reach.js';
+import { NOT_TRIED } from '../harness/self/finding-kinds.js';
 
 /** A short report is filled up to this many entries with gaps of the middle rank. */
 const ENTRIES_MAX = 3;
@@ -43,7 +45,9 @@ export function mainGaps(
   // A run joins the gaps of its reach into one entry, and a campaign lists them one by one.
   const isOfReach = ({ check, reason }: NotChecked): boolean =>
     (subject === 'run' && check === 'reach') || ofReach.some((gap) => gap.check === check && gap.reason === reason);
-  const listed = notChecked.filter((entry) => !isOfReach(entry)).map((entry) => ({ ...entry, ...rankOf(entry) }));
+  const listed = withUntriedCounted(notChecked)
+    .filter((entry) => !isOfReach(entry))
+    .map((entry) => ({ ...entry, ...rankOf(entry) }));
   const all = [...listed, ...ofReach];
   const ranked = (rank: GapRank): Gap[] => all.filter((gap) => gap.rank === rank);
 
@@ -57,8 +61,17 @@ export function mainGaps(
   return { shown: shown.map(withRemedy), others: all.length - shown.length };
 }
 
+/** Replaces the pairs that `model: self` has not tried, of which there can be hundreds, with their number. */
+export function withUntriedCounted(notChecked: readonly NotChecked[]): NotChecked[] {
+  const others = notChecked.filter(({ reason }) => reason !== NOT_TRIED);
+  const untried = notChecked.length - others.length;
+  if (untried === 0) return others;
+  return [{ check: `${counted(untried, 'pair')} of requests or faults`, reason: NOT_TRIED }, ...others];
+}
+
 function rankOf(entry: NotChecked): Pick<Gap, 'rank' | 'remedy'> {
-  return RANKS.get(entry.check) ?? { rank: isRequestCoverage(entry) ? 'major' : 'idle' };
+  const isMajor = isRequestCoverage(entry) || entry.reason === NOT_TRIED;
+  return RANKS.get(entry.check) ?? { rank: isMajor ? 'major' : 'idle' };
 }
 
 function withRemedy({ check, reason, remedy }: Gap): NotChecked {

@@ -3,6 +3,7 @@ import { shorten } from '../../engine/content/format-plain.js';
 import { partsText } from '../../diagnosis/explain/explanation.js';
 import type { WarnedRuns } from '../../search/index.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
+import { withUntriedCounted } from '../main-gaps.js';
 import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
 import { codeCoverageLines } from './code-coverage-lines.js';
@@ -151,7 +152,7 @@ function checkLines(report: Summary, terminal: Terminal, isFull: boolean): strin
   // An undecided campaign must show the check that had no input.
   if (isFull || isUnchecked(report)) {
     const names = checked.map((total) => (total.runs === runs ? total.check : withRuns(total)));
-    return coverageLines(names, notChecked, terminal);
+    return coverageLines(names, isFull ? notChecked : withUntriedCounted(notChecked), terminal);
   }
   // Each seed of a sweep tries one pair of requests. The check that they all serve comes first, and the pairs follow.
   if (matrix !== undefined) {

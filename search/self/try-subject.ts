@@ -234,9 +234,13 @@ function faultPointCoverage({ subject, stage, previews }: SeedSubject): CheckCov
   const { subjects } = stage.round;
   const last = subjects.findLast(({ family }) => family !== undefined);
   if (last === undefined) return [];
-  const advice = previews === undefined ? 'run more seeds' : `a round takes ${subjects.length + previews.length} seeds`;
+  const length = previews === undefined ? `at least ${subjects.length}` : subjects.length + previews.length;
   return [
-    { check: 'the last fault points', reason: subject === last ? null : `not reached; ${advice}`, isRequired: false },
+    {
+      check: 'the last fault points',
+      reason: subject === last ? null : `not reached; a round takes ${length} seeds`,
+      isRequired: false,
+    },
   ];
 }
 

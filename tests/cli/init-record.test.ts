@@ -155,7 +155,7 @@ it('keeps each purpose of a route, finds a second user without a login, and stat
   expect(readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8')).toMatch(/twoUsers: .*postPayments/);
   const report = place.spawn(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--workers', '1', '--json']).stdout;
   expect(report).toContain('other routes and arguments');
-  expect(report).toMatch(/not reached; a round takes \d+ seeds/);
+  expect(report).toMatch(/not reached; a round takes at least \d+ seeds/);
   expect(report).toContain('Data in memory is compared only through replies');
 });
 

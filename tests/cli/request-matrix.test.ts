@@ -78,11 +78,11 @@ ${SERVER.replace(
   const fuzz = (flags: string) => place.run(`fuzz shop.yaml --no-shrink ${flags}`.split(' '));
   const { runs, causes, notChecked } = fuzzShape.parse(JSON.parse((await fuzz('-n 5 --json')).stdout));
   expect(causes.map(({ property, seeds }) => [property, seeds])).toEqual([
-    ['linearizable', ['2']],
+    ['linearizable', ['3']],
     ['strict/error', ['1']],
   ]);
-  expect(runs).toBe(2);
-  expect(notChecked.map(({ check }) => check)).toContain('pay + like');
+  expect(runs).toBe(3);
+  expect(notChecked.map(({ check }) => check)).toContain('like + burst');
   const { stdout } = await fuzz('-n 1');
   expect(stdout).toMatch(/^✗.*error in pay \+ pay.*4 pairs of requests or faults: not tried/s);
   expect(stdout).not.toContain('pay + like');

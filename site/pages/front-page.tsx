@@ -21,7 +21,11 @@ const ENTRY_POINTS = [
     text: 'Find, explain and fix a bug in a Node service.',
     href: 'docs/getting-started.html',
   },
-  { title: 'For researchers', text: 'Study replication under a failure trace.', href: 'docs/guides/failure-traces.html' },
+  {
+    title: 'For researchers',
+    text: 'Study replication under a failure trace.',
+    href: 'docs/guides/failure-traces.html',
+  },
   { title: 'For teachers', text: 'Project a lesson, and let the class break it.', href: 'lessons.html' },
 ];
 

@@ -8,7 +8,8 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/guides/explaining.html': 'docs/guides/failures.html',
   'docs/guides/explaining.html#how-the-steps-are-found': 'docs/reference/failures.html#how-the-steps-are-found',
   'docs/guides/explaining.html#limits': 'docs/guides/failures.html#when-the-report-is-not-enough',
-  'docs/guides/failure-traces.html#a-year-of-a-thousand-nodes': 'docs/reference/trace-inputs.html#a-year-of-a-thousand-nodes',
+  'docs/guides/failure-traces.html#a-year-of-a-thousand-nodes':
+    'docs/reference/trace-inputs.html#a-year-of-a-thousand-nodes',
   'docs/guides/failure-traces.html#jepsen-histories': 'docs/reference/trace-inputs.html#jepsen-histories',
   'docs/guides/failure-traces.html#latency-matrices': 'docs/reference/trace-inputs.html#latency-matrices',
   'docs/guides/failure-traces.html#statistics': 'docs/reference/trace-inputs.html#statistics',
@@ -25,9 +26,11 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/guides/lessons.html#writing-a-lesson': 'docs/reference/lessons.html#writing-a-lesson',
   'docs/guides/lessons.html#writing-an-exercise': 'docs/reference/lessons.html#writing-an-exercise',
   'docs/guides/live-runs.html': 'docs/guides/node.html#live-runs',
-  'docs/guides/studies.html#how-many-replicas-where-and-when-to-replace-one': 'docs/guides/failure-traces.html#how-many-replicas-where-and-when-to-replace-one',
+  'docs/guides/studies.html#how-many-replicas-where-and-when-to-replace-one':
+    'docs/guides/failure-traces.html#how-many-replicas-where-and-when-to-replace-one',
   'docs/guides/testing.html#jest-and-vitests-vm-pools': 'docs/reference/test-runners.html#jest-and-vitests-vm-pools',
-  'docs/guides/testing.html#property-tests-with-fast-check': 'docs/reference/test-runners.html#property-tests-with-fast-check',
+  'docs/guides/testing.html#property-tests-with-fast-check':
+    'docs/reference/test-runners.html#property-tests-with-fast-check',
   'docs/guides/which-command.html': 'docs/concepts.html#which-command-to-use',
 };
 

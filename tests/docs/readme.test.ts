@@ -69,14 +69,13 @@ describe('docs/concepts.md', () => {
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
 });
 
-describe.each(['failures', 'programs', 'systems', 'overload', 'pipelines', 'exploring'].map((name) => `docs/guides/${name}.md`))(
-  '%s',
-  (guide) => {
-    const fences = fencesOf(guide, readFileSync(root + guide, 'utf8'));
-    writeFilesOf(fences, place);
-    for (const fence of fences) itMatchesShownOutput(fence, place);
-  },
-);
+describe.each(
+  ['failures', 'programs', 'systems', 'overload', 'pipelines', 'exploring'].map((name) => `docs/guides/${name}.md`),
+)('%s', (guide) => {
+  const fences = fencesOf(guide, readFileSync(root + guide, 'utf8'));
+  writeFilesOf(fences, place);
+  for (const fence of fences) itMatchesShownOutput(fence, place);
+});
 
 describe('docs/reference/scenarios.md', () => {
   const fences = fencesOf('docs/reference/scenarios.md', readFileSync(`${root}docs/reference/scenarios.md`, 'utf8'));

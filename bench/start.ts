@@ -1,4 +1,6 @@
 // Measures the CPU time of whole commands: relative to `node -e 0`, or to another built checkout with `--against`.
+//
+// In a profile of a short run, the unoptimized simulation and its checks take half, and the main thread a fifth.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

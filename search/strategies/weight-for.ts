@@ -4,7 +4,10 @@ import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 import { tiersOf } from './probes/tiers.js';
 
-/** A strategy's weights for each kind of system. */
+/**
+ * A strategy's weights for each kind of system: its number of seeds in each round of the portfolio. For handlers, for
+ * example, a round has 6 seeds of `dense` and 1 of `sweep`. `npm run bench -- strategies` compares the strategies.
+ */
 interface Weights {
   readonly handlers: number;
   /** For an application and its services, whose bugs are mostly in the handling of errors and timeouts. */

@@ -11,7 +11,7 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/guides/failure-traces.html#a-year-of-a-thousand-nodes':
     'docs/reference/trace-inputs.html#a-year-of-a-thousand-nodes',
   'docs/guides/failure-traces.html#jepsen-histories': 'docs/reference/trace-inputs.html#jepsen-histories',
-  'docs/guides/failure-traces.html#latency-matrices': 'docs/reference/trace-inputs.html#latency-matrices',
+  'docs/guides/failure-traces.html#latency-matrices': 'docs/reference/trace-inputs.html#networks-from-latency-tables',
   'docs/guides/failure-traces.html#statistics': 'docs/reference/trace-inputs.html#statistics',
   'docs/guides/failure-traces.html#typescript-api': 'docs/reference/trace-inputs.html#typescript-api',
   'docs/guides/fixes.html': 'docs/guides/failures.html#confirming-a-fix',
@@ -31,6 +31,7 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/guides/testing.html#jest-and-vitests-vm-pools': 'docs/reference/test-runners.html#jest-and-vitests-vm-pools',
   'docs/guides/testing.html#property-tests-with-fast-check':
     'docs/reference/test-runners.html#property-tests-with-fast-check',
+  'docs/reference/strategies.html#adding-a-strategy': 'CONTRIBUTING.html#add-a-search-strategy',
   'docs/guides/which-command.html': 'docs/concepts.html#which-command-to-use',
 };
 

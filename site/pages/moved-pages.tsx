@@ -61,6 +61,6 @@ export function forwardingScript(targets: Targets): string {
 
 /** Returns the HTML that stands at the address of a page that has moved. Its link also works without scripts. */
 export function redirectPage(targets: Targets): string {
-  const link = markupOf(<a href={targets['']}>This page has moved.</a>);
+  const link = markupOf(<a href={targets['']!}>This page has moved.</a>);
   return `<!doctype html><meta charset="utf-8"><title>Moved</title><script>${forwardingScript(targets)}</script>${link}\n`;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { consistencyLevels, models } from '../../checkers/index.js';
+import { consistencyLevels } from '../../checkers/index.js';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
 import { splitbrain } from './shown-output.js';
@@ -56,8 +56,6 @@ const WORDS = ['fifteen', 'sixteen', 'seventeen', 'eighteen', 'nineteen', 'twent
 const inWords = (count: number): string => WORDS[count - 15] ?? String(count);
 
 it.each([
-  ['README.md', `${inWords(models.length)} models`],
-  ['README.md', `${inWords(LEVELS.length - 2)} weaker levels`],
   ['docs/comparison.md', `${inWords(LEVELS.length)} levels of consistency`],
   ['docs/reference/checkers-consistency.md', `which of ${inWords(LEVELS.length)} levels`],
 ])('%s mentions %s', (path, count) => expect(page(path).replaceAll(/\s+/g, ' ')).toContain(count));

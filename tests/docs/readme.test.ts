@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { newProgramFiles } from '../../cli/templates/new-program.js';
@@ -30,9 +30,10 @@ async function itRuns(line: string): Promise<string> {
 
 describe('README.md', () => {
   const fences = fencesOf('README.md', readme);
+  cpSync(`${root}examples/trace-study`, place.path('examples/trace-study'), { recursive: true });
   for (const fence of fences) itMatchesShownOutput(fence, place);
 
-  it('shows one example', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
+  it('shows commands', () => expect(fences.flatMap(commandsOf)).not.toEqual([]));
   it('gives the test command', () => expect(readme).toMatch(/^npm ci && npm test\b/m));
 
   const lines = linesOf(fences);

@@ -3,8 +3,12 @@ import { WorkerPool } from '../../runner/workers/pool/pool.js';
 import { terminalOf } from '../../cli/terminal.js';
 import { withSettings } from '../../harness/index.js';
 import { CAP_LESSON } from '../../runner/input/files/page-for.js';
+import { chooseScenario, type ScenarioUse } from '../../runner/input/loading/choose-scenario.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';
+
+/** The commands whose argument is checked, and the way in which each chooses a scenario for a protocol's name. */
+const SCENARIO_USES: Readonly<Record<string, ScenarioUse>> = { run: 'run', fuzz: 'fuzz', verify: 'fuzz', open: 'open' };
 
 /** A command that appears in a document, with its location. */
 export interface ShownCommand {
@@ -48,10 +52,11 @@ export async function problemWith({ words, named }: ShownCommand): Promise<strin
   const program = await makeProgram({ terminal, pool, signal: new AbortController().signal }, () => undefined);
   let complaint: string | null = null;
   for (const command of program.commands) {
-    command.action((target: unknown, flags: Flags) => {
-      const runs = ['run', 'fuzz', 'verify', 'open'].includes(command.name());
-      const isLesson = command.name() === 'open' && target === CAP_LESSON;
-      if (runs && !isLesson && typeof target === 'string') complaint = wrongName(target, flags);
+    const use = SCENARIO_USES[command.name()];
+    command.action(async (target: unknown, flags: Flags) => {
+      const isLesson = use === 'open' && target === CAP_LESSON;
+      if (use !== undefined && !isLesson && typeof target === 'string')
+        complaint = wrongName(await chooseScenario(target, use, flags.bug), flags);
     });
   }
   try {

@@ -21,6 +21,7 @@ import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { EXIT, type ExitCode } from './exit.js';
 import { OptimizerTuning } from './optimizer-tuning.js';
+import { acceptedForm } from './option-hint.js';
 import { MORE_OPTIONS } from './options.js';
 import { printInputError } from './print-input-error.js';
 
@@ -142,7 +143,7 @@ export async function makeProgram(
   argv: readonly string[] = [],
 ): Promise<Command> {
   const { terminal } = context;
-  const program = new Command('splitbrain')
+  const program: Command = new Command('splitbrain')
     .description(
       'Deterministic simulation testing for distributed systems: runs a whole cluster in one process, injects faults, and explains any failure.',
     )
@@ -153,11 +154,12 @@ export async function makeProgram(
     .configureOutput({
       writeOut: (text) => terminal.out(text.trimEnd()),
       writeErr: (text) => terminal.err(text.trimEnd()),
-      outputError: (text, write) => write(`splitbrain: ${masked(shortenError(text), argv)}`),
+      outputError: (text, write) =>
+        write(`splitbrain: ${masked(withAcceptedForm(shortenError(text), argv, program), argv)}`),
     })
     .addHelpText(
       'after',
-      '\nGetting started:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters\n  splitbrain explain',
+      '\nGetting started:\n  splitbrain list\n  splitbrain run raft\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters\n  splitbrain explain',
     );
   await addCommands(argv[0] ?? '', program, context, done);
   for (const command of program.commands) {
@@ -173,6 +175,14 @@ function shortenError(text: string): string {
   return text
     .replace(/^error: /, '')
     .replace(/^option '[^']*(--[\w-]+)[^']*' argument '[^]*?' is invalid\. ([^]*?)\.?(?=\n*$)/, '$1: $2');
+}
+
+/** Replaces commander's guess for an unknown option, if the right form is known. */
+function withAcceptedForm(text: string, argv: readonly string[], program: Command): string {
+  const [message, word] = /^unknown option '(.*)'/.exec(text) ?? [];
+  const command = program.commands.find((known) => known.name() === argv[0]);
+  const form = word === undefined ? undefined : acceptedForm(word, argv, command);
+  return form === undefined ? text : `${message}\n  use ${form}`;
 }
 
 /** Prints an error and returns the exit status. Only internal errors get a stack trace. */

@@ -1,9 +1,10 @@
 import { availableParallelism } from 'node:os';
-import { dirname, relative, sep } from 'node:path';
+import { dirname } from 'node:path';
 import { Option, type Command } from 'commander';
 import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import { label } from '../../report/text/layout.js';
 import { mermaidOf } from '../../diagnosis/explain/mermaid.js';
+import { relativePath } from '../../runtime/javascript/fs/native-paths.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
@@ -46,7 +47,7 @@ Examples:
 
 /** Returns the address of a file, relative to a page. */
 function hrefFrom(page: string, file: string): string {
-  return relative(dirname(page), file).split(sep).map(encodeURIComponent).join('/');
+  return relativePath(dirname(page), file).split('/').map(encodeURIComponent).join('/');
 }
 
 async function explain(file: string, flags: ExplainFlags, context: CommandContext): Promise<ExitCode> {

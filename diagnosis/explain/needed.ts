@@ -130,7 +130,8 @@ function manualParts(repro: Repro): {
     } else rest.push(one);
   }
   const kinds = [...new Set(rest.map((one) => one.do))].join(', ');
-  if (rest.length > 0) parts.settings.push({ says: `interventions: ${kinds}`, without: lacking(rest) });
+  const says = `an exact order of events, which the repro lists under "interventions" (${kinds})`;
+  if (rest.length > 0) parts.settings.push({ says, without: lacking(rest) });
   return parts;
 }
 

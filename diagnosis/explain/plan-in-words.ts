@@ -1,3 +1,4 @@
+import { filledIn } from '../../engine/clients/template.js';
 import { keptInWords } from '../../engine/faults/kinds/reset.js';
 import type { FaultField } from '../../engine/faults/fault-kind.js';
 import { kindOf } from '../../engine/faults/fault.js';
@@ -57,8 +58,16 @@ function lengthInWords({ for: lasts }: Fault): string {
   return lasts === undefined || lasts === 1 ? '' : ` for ${formatLongDuration(lasts)}`;
 }
 
+/** A script may have variables, which get their values only when the request is sent. */
+const VARIABLES = new Map([
+  ['$key', '<one of the keys>'],
+  ['$unique', '<a new value>'],
+  ['$seen', '<the value last seen>'],
+]);
+
 export function operationInWords({ client, request, args, target, at }: ScriptedOperation): string {
-  const what = [request, valueInWords(args)].filter((part) => !/^(undefined|{})$/.test(part)).join(' ');
+  const shown = filledIn(args, (variable) => VARIABLES.get(variable) ?? variable);
+  const what = [request, valueInWords(shown)].filter((part) => !/^(undefined|{})$/.test(part)).join(' ');
   const asked = target === undefined ? '' : ` to ${[target].flat().join(', then ')}`;
   return `${client} sends ${what}${asked}, ${timeInWords(at)}`;
 }

@@ -15,6 +15,9 @@ import type { ScenarioInput } from './schema.js';
  */
 export type Settings = Readonly<Record<string, string>>;
 
+/** The fields whose keys users often give to `--set` without a path. */
+const MAPPINGS = ['network', 'clients', 'swarm', 'disk', 'clocks', 'check'];
+
 /**
  * Returns a copy of a scenario with the settings applied. The original is not changed. `swarm.options` does not vary
  * an option that a setting names.
@@ -36,7 +39,7 @@ export function withSettings(scenario: Scenario, settings: Settings): Scenario {
   try {
     return { ...applied(scenario, settings), ...(fixedOptions.length > 0 && { fixedOptions }) };
   } catch (error) {
-    throw error instanceof UsageError ? withJsonHint(error, settings) : error;
+    throw error instanceof UsageError ? withJsonHint(withPathHint(error, scenario, settings), settings) : error;
   }
 }
 
@@ -44,6 +47,25 @@ export function withSettings(scenario: Scenario, settings: Settings): Scenario {
 function optionAt(path: string): string[] {
   const [, part, option] = /^(?:parts\.([^.]+)\.)?options\.([^.]+)/.exec(path) ?? [];
   return option === undefined ? [] : [part === undefined ? option : qualified(part, option)];
+}
+
+/** Suggests the full path for a key that belongs to one of the scenario's mappings, as `loss` does to `network`. */
+function withPathHint(error: UsageError, scenario: Scenario, settings: Settings): UsageError {
+  const isValid = (path: string, text: string): boolean => {
+    try {
+      applied(scenario, { [path]: text });
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  for (const [key, text] of Object.entries(settings)) {
+    if (key.includes('.') || isValid(key, text)) continue;
+    const parents = Object.hasOwn(scenario.protocol.options as Container, key) ? ['options'] : MAPPINGS;
+    const parent = parents.find((name) => isValid(`${name}.${key}`, text));
+    if (parent !== undefined) return Object.assign(error, { hint: `did you mean --set ${parent}.${key}=${text}?` });
+  }
+  return error;
 }
 
 /** A value such as `[a, b]` is a valid string, so it counts as a mistake only once its field has been rejected. */

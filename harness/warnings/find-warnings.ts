@@ -1,7 +1,8 @@
 import { groupBy } from '../../collections/maps.js';
 import { TIMED_OUT, type Silence, type UnknownOutcome } from '../../engine/clients/operation-ledger.js';
 import type { Continuation } from '../../engine/control/aftermath.js';
-import type { StackFrame } from '../../engine/index.js';
+import { kindOf } from '../../engine/faults/fault.js';
+import type { Micros, StackFrame } from '../../engine/index.js';
 import type { ProgramTrouble, Wait } from '../../engine/programs/wait.js';
 import { FRAMES_MAX } from '../../engine/stack-frames.js';
 import { withoutNames } from '../without-names.js';
@@ -53,7 +54,7 @@ export function stallWarning({ part, request, message }: Stall): Warning {
 }
 
 export function healedNote({ hasActiveFault }: Outstanding): string {
-  return hasActiveFault ? ', once the faults had healed' : '';
+  return hasActiveFault ? ', but only after splitbrain had ended the permanent faults' : '';
 }
 
 /** True for a request that takes longer than the whole run, such as a long poll, but then succeeds in time. */
@@ -184,7 +185,7 @@ function unknownOutcomes(findings: Findings): Warning[] {
     const { error, node, endedAt: time, startedAt, event, stack: frames } = all[0]!;
     const { at, ...stack } = located(frames, findings);
     const requests = names(all.map(({ request }) => request));
-    const often = `${all.length === 1 ? 'once' : `${all.length} times`} with no fault to explain it`;
+    const often = `${all.length === 1 ? 'once' : `${all.length} times`} ${circumstancesAt(time, run)}`;
     if (error !== TIMED_OUT || frames !== undefined)
       return {
         kind: 'error',
@@ -198,6 +199,16 @@ function unknownOutcomes(findings: Findings): Warning[] {
     const first = `the first was sent to ${node} at ${roughly(startedAt)}${settled === undefined ? '' : `, and settled at ${roughly(settled)}`}`;
     return { kind: 'timeout', message: `${requests} timed out ${often}; ${first}`, cause, node, time };
   });
+}
+
+/** A fault excuses errors only for a while, but the damage that it did to a disk stays, and may well be their cause. */
+function circumstancesAt(time: Micros, { result }: JudgedRun): string {
+  const damage = result.struckFaults.findLast(
+    (fault) => fault.do === 'disk' && kindOf(fault).lasts?.(fault) === false && (fault.at ?? 0) <= time,
+  );
+  return damage === undefined
+    ? 'with no fault to explain it'
+    : `after a disk was damaged at ${roughly(damage.at ?? 0)}`;
 }
 
 /** A node that the scenario had left down for good need not be able to restart, so its failure does not count. */

@@ -2,7 +2,12 @@ import { percentAnswered } from '../../scenarios/cap/availability.js';
 import { EACH_ALONE } from '../../scenarios/cap/cuts.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
 import type { Terminal } from './terminal.js';
-import { counted, durationText, label, paragraph, table } from './layout.js';
+import { aligned, counted, durationText, paragraph, prose } from './layout.js';
+import { table } from './table.js';
+
+/** The terminal width from which the table has room for the stores and their configurations. */
+const ONE_LINE_COLUMNS_MIN = 110;
+const RESULT_HEADINGS = ['class', '', 'no fault', 'majority', 'minority', 'lost writes'];
 
 /**
  * Formats the output of `cap`, with one row per store. For one or two stores, it also lists each partition and the
@@ -15,20 +20,7 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
     '',
   ];
   lines.push(
-    ...table(
-      ['store', 'configuration', 'class', '', 'no fault', 'majority', 'minority', 'lost writes'],
-      rows.map((row) => [
-        row.store,
-        row.configuration,
-        row.class,
-        row.pacelc,
-        answeredText(row.noFault),
-        answeredText(row.majority),
-        answeredText(row.minority),
-        row.losses === null ? '–' : `${row.losses.lost} of ${row.losses.acknowledged}`,
-      ]),
-      terminal,
-    ),
+    ...storeLines(rows, terminal),
     '',
     ...paragraph(
       `Each pair is the percentage of reads/writes answered within ${durationText(boundUs)}, for the worst seed. Only requests sent at least ${durationText(settlingUs)} after the partition began are counted. The class is the worst result over all partitions. AP: always available, but consistency was violated. CP: no violation was found, but not always available. EL and EC: whether the store favours latency or consistency when there are no faults. Lost writes: acknowledged additions that later went missing; – if the store can only overwrite values. See docs/guides/cap.md for the method.`,
@@ -47,6 +39,34 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
     if (body.length > 0) lines.push('', `  ${paint('bold', row.store)}   ${row.configuration}`, ...body);
   }
   return lines.join('\n');
+}
+
+/** In a narrow terminal, each store's name and configuration get a line of their own, above its results. */
+function storeLines(rows: readonly CapRow[], terminal: Terminal): string[] {
+  if (terminal.columns >= ONE_LINE_COLUMNS_MIN) {
+    const cells = rows.map((row) => [row.store, row.configuration, ...resultCells(row)]);
+    return table(['store', 'configuration', ...RESULT_HEADINGS], cells, terminal);
+  }
+  const { paint } = terminal;
+  const isLeft = RESULT_HEADINGS.map(() => true);
+  const [headings, ...results] = aligned([RESULT_HEADINGS, ...rows.map(resultCells)], isLeft, '  ').map((line) =>
+    `    ${line}`.trimEnd(),
+  );
+  return [
+    paint('dim', headings!),
+    ...rows.flatMap(({ store, configuration }, i) => [`  ${paint('bold', store)}   ${configuration}`, results[i]!]),
+  ];
+}
+
+function resultCells(row: CapRow): string[] {
+  return [
+    row.class,
+    row.pacelc,
+    answeredText(row.noFault),
+    answeredText(row.majority),
+    answeredText(row.minority),
+    row.losses === null ? '–' : `${row.losses.lost} of ${row.losses.acknowledged}`,
+  ];
 }
 
 function details(row: CapRow, terminal: Terminal): string[] {
@@ -80,14 +100,14 @@ function details(row: CapRow, terminal: Terminal): string[] {
       cuts,
       terminal,
     ),
-    label(
+    ...prose(
       'lost writes',
       row.losses === null
         ? `not counted: ${row.lossesBy}`
         : `${row.losses.lost} of ${row.losses.acknowledged}, by ${row.lossesBy}`,
       terminal,
     ),
-    label(
+    ...prose(
       'no fault',
       (row.else.medians?.length ?? 2) < 2
         ? 'too few requests succeeded to measure the effect of delays'

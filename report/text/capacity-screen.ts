@@ -1,6 +1,7 @@
 import type { CapacityReport, GoodputCurve } from '../json/capacity-report.js';
 import { commandLine } from '../reproduce.js';
-import { aligned, counted, indentedTable } from './layout.js';
+import { counted, dimParagraph } from './layout.js';
+import { fittedTable } from './table.js';
 import type { Terminal } from './terminal.js';
 
 const NOT_CHECKED = 'Not checked: the history, and warnings such as hangs. `splitbrain run` checks them.';
@@ -10,7 +11,7 @@ export function capacityScreen({ seeds, configurations }: CapacityReport, termin
   const headings = ['', 'holds at', 'fails at', 'seed', 'part', 'peak goodput'];
   const sections = configurations.flatMap(({ label, scenario, settings, withFault, withoutFault }) => {
     const rows = [headings, rowOf('after the fault', withFault), rowOf('without it', withoutFault)];
-    const table = indentedTable(aligned(rows, [true, false, false, false, true], '  '), terminal);
+    const table = fittedTable(rows, [true, false, false, false, true], terminal, '  ');
     const { seed, failsAt } = withFault;
     const failing = { ...settings, 'clients.rate': String(failsAt) };
     const command = seed === null ? [] : [`    reproduce: ${commandLine('run', scenario, seed, failing)}`];
@@ -23,7 +24,7 @@ export function capacityScreen({ seeds, configurations }: CapacityReport, termin
     ];
   });
   const note = `Rates are operations per second. Each was run with ${counted(seeds.length, 'seed')}, and holds if all passed.`;
-  return [...sections, terminal.paint('dim', note), terminal.paint('dim', NOT_CHECKED)].join('\n');
+  return [...sections, ...dimParagraph(note, 0, terminal), ...dimParagraph(NOT_CHECKED, 0, terminal)].join('\n');
 }
 
 /** Describes the result of the search with the fault. */

@@ -1,6 +1,7 @@
 import type { ExperimentRunReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
-import { copyLines, dimParagraph, label, paragraph, roundText, table } from './layout.js';
+import { copyLines, dimParagraph, label, paragraph, roundText } from './layout.js';
+import { table } from './table.js';
 import { legibleReport } from './legible-report.js';
 
 /** The maximum number of comparisons to list in full. If there are more, only the failing comparisons are listed. */

@@ -55,7 +55,7 @@ export function explanationLines(explanation: Explanation, terminal: Terminal, i
   const more = `    ${terminal.paint('dim', 'full chain:')} npx splitbrain explain ${shellWord(file)} --full`;
   return [
     ...section('key steps', [...located(briefSteps(explanation)), ...(isFull || file === '' ? [] : [more])]),
-    ...section('suspects', suspectLines(suspects, terminal)),
+    ...(suspects.length === 0 ? [] : ['', ...suspectLines(suspects, terminal)]),
     ...section('faults sufficient to cause the failure', sufficient ? setLines(sufficient, terminal) : []),
     ...section('needed to reproduce', neededLines(needed, terminal)),
     ...section('turning point', turning ? turningLines(turning, turned, terminal) : []),
@@ -76,7 +76,7 @@ export function briefStoryLines(story: BriefStory, terminal: Terminal): string[]
     heading('key steps', terminal) + more,
     ...(settings[0] === '' ? [] : labelled('needs', settings, terminal)),
     ...briefSteps(story).flatMap((link) => briefStepLines(link, terminal)),
-    ...(suspects.length === 0 ? [] : [heading('suspects', terminal), ...suspectLines(suspects, terminal)]),
+    ...(suspects.length === 0 ? [] : suspectLines(suspects, terminal)),
   ];
 }
 
@@ -110,12 +110,13 @@ function stepLines(link: ChainLink, position: string | undefined, terminal: Term
 }
 
 function suspectLines(suspects: readonly Suspect[], terminal: Terminal): string[] {
-  return suspects.flatMap(({ file, line, says, code }) => [
+  const entries = suspects.flatMap(({ file, line, says, code }) => [
     ...paragraph(legible(`${file}:${line}  ${says}`), 4, terminal),
     ...(code === undefined
       ? []
       : [`      ${terminal.paint('dim', '│')} ${shorten(legible(code), widthOf(terminal, 9))}`]),
   ]);
+  return [heading('suspects', terminal) + terminal.paint('dim', '   guesses, the most likely first'), ...entries];
 }
 
 /**

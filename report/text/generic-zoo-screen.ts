@@ -3,7 +3,8 @@ import { genericName } from '../../scenarios/shared/front-parts.js';
 import type { BugMeasurement, GenericZooControl, GenericZooReport, GenericZooRow } from '../json/generic-zoo-report.js';
 import { timeRatio } from '../json/generic-zoo-summary.js';
 import { commandLine } from '../reproduce.js';
-import { counted, dimParagraph, durationText, grouped, many, paragraph, table } from './layout.js';
+import { counted, dimParagraph, durationText, grouped, many, paragraph } from './layout.js';
+import { table } from './table.js';
 import type { Terminal } from './terminal.js';
 import { markdownTable } from './zoo-screen.js';
 

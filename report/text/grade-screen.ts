@@ -2,7 +2,8 @@ import type { GradedStudent, GradeReport } from '../json/grade-report.js';
 import { decisiveGoal } from '../decisive-goal.js';
 import { silentTerminal, type Terminal } from './terminal.js';
 import { eventLines, explanationLines, isNotable } from './explain-screen.js';
-import { counted, paragraph, table } from './layout.js';
+import { counted, paragraph } from './layout.js';
+import { table } from './table.js';
 import { legibleReport } from './legible-report.js';
 
 /** The number of events from the causal chain that the class summary shows for each student. */

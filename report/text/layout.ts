@@ -127,22 +127,6 @@ export function roundText(value: number): string {
   return Number.isInteger(value) ? String(value) : String(Number(value.toPrecision(4)));
 }
 
-/** Formats a table. Columns fit their content, and numeric columns are right-aligned. */
-export function table(
-  columns: readonly string[],
-  rows: readonly (readonly (string | number)[])[],
-  terminal: Terminal,
-): string[] {
-  const cells = rows.map((row) => row.map((cell) => (typeof cell === 'number' ? roundText(cell) : cell)));
-  const isText = columns.map((_, i) => rows.length === 0 || rows.some((row) => typeof row[i] !== 'number'));
-  return indentedTable(aligned([columns, ...cells], isText), terminal);
-}
-
-/** Indents aligned rows, and dims the first, which holds the headings. */
-export function indentedTable(lines: readonly string[], { paint }: Terminal): string[] {
-  return lines.map((line) => `    ${line}`.trimEnd()).map((line, i) => (i === 0 ? paint('dim', line) : line));
-}
-
 /** Aligns rows in columns. A column is right-aligned unless its entry in `isLeft` is true. */
 export function aligned(rows: readonly (readonly string[])[], isLeft = [true], gap = '   '): string[] {
   const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));

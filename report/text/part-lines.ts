@@ -2,7 +2,8 @@ import type { PartFigures } from '../../engine/index.js';
 import { formatLongDuration } from '../../engine/time.js';
 import type { PartReport } from '../json/reports.js';
 import { plottedWindows, TOTALS_HEADINGS, totalsRows } from '../model/parts.js';
-import { aligned, indentedTable, label, proseWidth } from './layout.js';
+import { label, proseWidth } from './layout.js';
+import { fittedTable } from './table.js';
 import { inColumns, logSparkline, sparkline } from './sparkline.js';
 import type { Terminal } from './terminal.js';
 
@@ -15,7 +16,7 @@ export function partLines(parts: readonly PartReport[] | undefined, terminal: Te
   if (parts === undefined) return [];
   return [
     label('parts', terminal.paint('dim', 'goodput counts the replies that arrived in time'), terminal),
-    ...indentedTable(aligned([TOTALS_HEADINGS, ...parts.flatMap(totalsRows)], [true, true], GAP), terminal),
+    ...fittedTable([TOTALS_HEADINGS, ...parts.flatMap(totalsRows)], [true, true], terminal, GAP),
     ...overTime(parts, terminal),
   ];
 }
@@ -30,7 +31,7 @@ function overTime(parts: readonly PartReport[], terminal: Terminal): string[] {
   const rows = called.map(({ name }, i) => [name, ...sparklinesOf(columns[i]!)]);
   const headings = [step(columns[0]!), ...SPARKLINES];
   const isLeft = headings.map(() => true);
-  return indentedTable(aligned([headings, ...rows], isLeft, GAP), terminal);
+  return fittedTable([headings, ...rows], isLeft, terminal, GAP);
 }
 
 /** Offered load and goodput have the same scale, so that the gap between them shows the wasted calls. */

@@ -1,7 +1,7 @@
 import { legible } from '../../checkers/report/legible.js';
 import type { Terminal } from './terminal.js';
 import type { ZooReport, ZooRow } from '../json/zoo-report.js';
-import { counted, dimParagraph, table } from './layout.js';
+import { aligned, counted, dimParagraph, widthOf } from './layout.js';
 
 /**
  * Formats the output of `zoo`: one table per protocol, with the number of seeds needed to find each bug and the
@@ -46,9 +46,9 @@ function cleanText({ campaigns, property, says, scenario, seed, undecided }: Zoo
 function bugLines(rows: readonly ZooRow[], budget: number, terminal: Terminal): string[] {
   if (rows.length === 0) return [];
   const { paint } = terminal;
-  const [titles, ...cells] = table(
+  const all = [
     ['bug', 'found', 'seeds', 'time', 'size', 'found in', 'seed'],
-    rows.map((row) => [
+    ...rows.map((row) => [
       row.bug!,
       foundText(row),
       seedsText(row, budget),
@@ -57,13 +57,23 @@ function bugLines(rows: readonly ZooRow[], budget: number, terminal: Terminal): 
       row.scenario ?? '–',
       row.seed ?? '–',
     ]),
-    terminal,
+  ];
+  const isLeft = all[0]!.map(() => true);
+  const wide = aligned(all, isLeft);
+  // Each row is followed by its message, so in a narrow terminal the last two columns move there.
+  const fits = wide[0]!.length <= widthOf(terminal, 4);
+  const narrow = aligned(
+    all.map((row) => row.slice(0, -2)),
+    isLeft,
+    '  ',
   );
+  const [titles, ...cells] = (fits ? wide : narrow).map((line) => `    ${line}`.trimEnd());
+  const origin = ({ scenario, seed }: ZooRow): string => (fits || !scenario ? '' : `${scenario}, seed ${seed}: `);
   return [
-    titles!,
+    paint('dim', titles!),
     ...rows.flatMap((row, i) => [
       cells[i]!,
-      ...dimParagraph(legible(row.says ?? 'not found'), 6, terminal),
+      ...dimParagraph(legible(origin(row) + (row.says ?? 'not found')), 6, terminal),
       ...(row.withoutBug ? [`      ${paint('red', '✗')} this run also fails without the bug`] : []),
     ]),
   ];

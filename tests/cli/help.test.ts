@@ -36,7 +36,7 @@ describe.each(program.commands.map((command) => [command.name(), command] as con
 
 it('run --help shows --seed before --trace-level', () => {
   expect(groupsOf('run')).toEqual([
-    { heading: 'Common options:', flags: ['--seed', '--seeds', '--set', '--bug', '--html', '--json'] },
+    { heading: 'Common options:', flags: ['--seed', '--seeds', '--set', '--bug', '--html', '--full', '--json'] },
     { heading: 'More options:', flags: expect.arrayContaining(['--trace-level', '--help']) as unknown },
   ]);
 });

@@ -39,7 +39,7 @@ ${more}`;
   });
   it.each([
     ['syntax', 'export const a = ;\n', /^splitbrain: syntax\.ts:1:\d+: .*syntax error/],
-    ['throws', '\nthrow new Error("boo");\n', /^splitbrain: throws\.ts:2:\d+: .*it threw Error: boo/],
+    ['throws', '\nthrow new Error("boo");\nexport {};\n', /^splitbrain: throws\.ts:2:\d+: .*it threw Error: boo/],
     ['none', 'export const a = 1;\n', /none\.ts exports no scenario\n.*got a/],
     [
       'two',

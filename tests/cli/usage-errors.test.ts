@@ -7,6 +7,12 @@ beforeAll(() => {
   place = new Workplace();
   place.write('folder.ts/in-it', '');
   place.write('repro.json', '{}');
+  place.write('history.jsonl', '{"index":0,"time":0,"type":"invoke","process":0,"f":"read","value":null}\n');
+  place.write('history.edn', '{:index 0, :time 0, :type :invoke, :process 0, :f :read}\n');
+  // If either file runs, it leaves a trace.
+  const sideEffect = "require('node:fs').writeFileSync('ran.partial', '');";
+  place.write('script.js', `// Does not export anything.\n${sideEffect}`);
+  place.write('server.js', `${sideEffect}\nconst app = { listen() {} };\napp.listen(3000);\nmodule.exports = app;`);
 });
 afterAll(() => place.remove());
 
@@ -29,6 +35,15 @@ describe('invalid usage', () => {
     [['run', 'raft/leader-crash', '--trace', '.'], /cannot write \.: it is a folder/],
     [['run', 'folder.ts'], /cannot read folder\.ts: it is a folder/],
     [['run', 'repro.json'], /repro\.json is not a scenario file\n.* a trace, use: splitbrain replay repro\.json/],
+    [['run', 'script.js'], /script\.js exports no scenario, so it was not run\n.*splitbrain init/],
+    [['fuzz', 'server.js'], /server\.js exports no scenario, so it was not run/],
+    [['run', 'raft/intro', '--nodes', '3'], /unknown option '--nodes'\n {2}use --set nodes=3\n$/],
+    [['fuzz', 'raft/intro', '--seeds=5'], /unknown option '--seeds=5'\n {2}use --runs 5\n$/],
+    [['run', 'raft/intro', '--runs', '5'], /use --seeds 5\n$/],
+    [['run', 'raft/intro', '--set', 'loss=0.1'], /did you mean --set network\.loss=0\.1\?/],
+    [['run', 'raft/intro', '--set', 'preVote=true'], /did you mean --set options\.preVote=true\?/],
+    [['replay', 'history.jsonl'], /is a history.*\n.*splitbrain check history\.jsonl --model/],
+    [['explain', 'history.edn'], /is a history.*\n.*splitbrain check history\.edn --model/],
     [['replay', '-'], /standard input is empty/],
     [['fuzz', 'raft/leader-crash', '--runs', '0'], /^splitbrain: --runs: expected a positive integer, got "0"\n$/],
     [['run', 'raft/leader-crash', '--trace', 'x', '--history', './x'], /two outputs would be written to/],

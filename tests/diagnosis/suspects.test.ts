@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { chainOf, makeRepro, type Suspect } from '../../diagnosis/index.js';
 import { defineProtocol, invariant, type Node } from '../../engine/index.js';
@@ -91,4 +94,13 @@ describe('the suspects of programs', () => {
     const suspects = await suspectsOf(scenarioOf(files, { nodes: 1, define, faults }));
     expect(suspects[1]).toMatchObject({ says: 'changes a file before n1 crashes', code: "require('store')('saved');" });
   });
+});
+
+it('a suspect is never a closing bracket', ({ onTestFinished }) => {
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'server.js');
+  writeFileSync(file, ['serve(() => {', '  if (isReady) {', '    save();', '  } // done', '', '});'].join('\n'));
+  const suspects = [6, 4, 2].map((line) => ({ file, line, says: 'runs' }));
+  expect(locatedSuspects(suspects).map(({ code }) => code)).toEqual(['save();', 'if (isReady) {']);
 });

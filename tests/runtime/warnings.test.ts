@@ -41,6 +41,13 @@ describe('an error', () => {
     ]);
   });
 
+  it('long after a disk was damaged names the damage', async () => {
+    const damage = { faults: [{ do: 'disk', how: 'corrupt', target: 'n1', at: '100ms' }], until: '5s' };
+    expect(await warnings(run('response.writeHead(n % 3 ? 200 : 500).end();', CLIENT, damage))).toEqual([
+      expect.stringMatching(/^error: get failed \d+ times after a disk was damaged at 100 ms, at client.js:3/),
+    ]);
+  });
+
   it.each([
     ['violation', [expect.stringMatching(/^error: a child process crashed on n1, at child.js:1: .*Error: oops$/)]],
     ['restart', []],

@@ -112,7 +112,7 @@ function Code({ steps, coded, clicked }: CodeProps): JSX.Element | null {
       title={shown ? legible(shown.says) : `Step ${steps.indexOf(coded!) + 1}`}
     >
       <div class="suspects" role="group" aria-label="Suspects">
-        {suspects.length === 0 ? null : <strong>Suspects</strong>}
+        {suspects.length === 0 ? null : <strong>Suspects (guesses)</strong>}
         {suspects.map((suspect, i) => (
           <button key={i} type="button" title={suspect.says} aria-pressed={suspect === shown} onClick={() => show(i)}>
             <Location position={suspect} />

@@ -34,7 +34,7 @@ export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (fi
       )}
       {suspects.length === 0 ? null : (
         <>
-          <h2>Suspects</h2>
+          <h2>Suspects (guesses)</h2>
           <ul>
             {suspects.map((suspect) => (
               <li>

@@ -10,7 +10,7 @@ import { compileActivity, type CompiledScript } from '../../../runtime/system/to
 import { ANSWER_EXPORT, withOwnInstances } from '../../../teaching/exercises/own-instances.js';
 import { codeProblem } from './code-problem.js';
 import { compileCached } from './compile-cache.js';
-import { isFolder, shown } from '../files/files.js';
+import { isFolder, shown, textIfReadable } from '../files/files.js';
 import { prepareModules, type OwnModules } from './own-modules.js';
 import { packageModules } from './package-modules.js';
 import { rememberSourceMap } from './user-sources.js';
@@ -24,6 +24,8 @@ const { version: COMPILER_VERSION } = createRequire(import.meta.url)('jiti/packa
 /** Stands for the part of `splitbrain/scenarios` that defines scenarios. Its equal length keeps source maps valid. */
 const DEFINING_ALIAS = 'splitbrain~scenarios';
 const DEFINING_MODULE = new URL('dist/harness/define-scenario.js', PACKAGE_URL);
+/** An `export` statement, or any use of CommonJS's `exports`. */
+const EXPORT = /(^|[;}]|\*\/)\s*export\b|\bexports\b/m;
 
 /**
  * Loads the scenario exported by a TypeScript or JavaScript file.
@@ -50,6 +52,7 @@ export async function exportedScenario(
   file: string,
   load: LoadExports = (path) => importer({ isCached: true }).import(path),
 ): Promise<readonly [name: string, Scenario | Experiment, exported: Readonly<Record<string, unknown>>]> {
+  refuseProgram(file);
   const exported = await loadExports(file, load);
   const runnable = Object.entries(exported).filter((entry): entry is [string, Scenario | Experiment] =>
     isRunnable(entry[1]),
@@ -69,6 +72,23 @@ export async function exportedScenario(
     );
   }
   return [...found[0]!, exported];
+}
+
+/**
+ * Loading a file runs it, so a server would open its port and connect to its real database. This check reads only the
+ * text. If in doubt, it lets the file through.
+ */
+function refuseProgram(file: string): void {
+  const text = textIfReadable(file);
+  // UTF-16 gets an error of its own.
+  if (text === undefined || text.includes('\0')) return;
+  const isServer = /\.listen\s*\(/.test(text) && !/scenario|splitbrain\//i.test(text);
+  if (EXPORT.test(text) && !isServer) return;
+  throw new UsageError(
+    'scenario-code',
+    `${shown(file)} exports no scenario, so it was not run`,
+    'expected export const mine = defineScenario({ … }); to write a scenario for an application, run: splitbrain init',
+  );
 }
 
 /**

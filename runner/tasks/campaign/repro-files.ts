@@ -1,3 +1,4 @@
+import { refuseHistory } from '../../input/files/refuse-history.js';
 import { createHash } from 'node:crypto';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -86,6 +87,7 @@ export async function readReproFile(file: string): Promise<Repro> {
       `${file} is a trace, not a repro`,
       'pass the script or the repro that it was made from',
     );
+  refuseHistory(file, text);
   return readRepro(text, file);
 }
 

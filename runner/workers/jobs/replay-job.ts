@@ -36,6 +36,7 @@ import { fileLines } from '../../../report/reproduce.js';
 import { runWithBreakpoint } from './breakpoint.js';
 import { executionModeNote, silently } from './execution-mode-note.js';
 import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
+import { refuseHistory } from '../../input/files/refuse-history.js';
 import { scenarioOfScript } from '../../input/files/script-file.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import { warningKindOf } from '../../../harness/warnings/warning.js';
@@ -59,6 +60,7 @@ export async function executeReplay(
   const text = job.source ?? new TextPieces(job.file);
   const [beginning = ''] = text;
   if (beginning.trim() === '') throw new UsageError('replay', `${name} is empty (expected a trace or a repro)`);
+  refuseHistory(name, beginning);
   const [firstLine = ''] = linesOf([beginning]);
   return firstLine.includes('splitbrain-trace') || !looksLikeRepro(beginning)
     ? replayTrace(job, text, load, host)

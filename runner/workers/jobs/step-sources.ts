@@ -6,6 +6,8 @@ import { locateFrame, sourceLinesOf } from '../../input/loading/user-sources.js'
 const CODE_MAX = 160;
 /** The number of lines before and after a position that the visualizer shows. */
 const CONTEXT_LINES = 6;
+/** A line with nothing but closing brackets, punctuation and a comment, such as `});` or Go's `}()`. */
+const WITHOUT_STATEMENT = /^[\s)\]};,]*(\(\);?\s*)?(\/\/.*)?$/;
 
 /** Replaces the stack frame positions in links with positions in the source files, and adds the text of each line. */
 export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
@@ -26,11 +28,19 @@ export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
 /** Like `withSourceFiles`, for suspects. */
 export function locatedSuspects(suspects: readonly Suspect[]): Suspect[] {
   const located = suspects.map(({ file, line, column = 1, ...evidence }) => ({
-    ...withCode(locateFrame({ file, line, column })),
+    ...withCode(atStatement(locateFrame({ file, line, column }))),
     ...evidence,
   }));
   // The frames of a violation are already located, so only now can one of them turn out to equal another suspect.
   return located.filter((one) => one === located.find(({ file, line }) => file === one.file && line === one.line));
+}
+
+/** A frame can point to the end of a function or of a long call. The last line with code before it is more useful. */
+function atStatement({ file, line }: SourcePosition): SourcePosition {
+  const lines = sourceLinesOf(file).slice(0, line);
+  if (lines.length < line) return { file, line };
+  const index = lines.findLastIndex((text) => !WITHOUT_STATEMENT.test(text));
+  return { file, line: index < 0 ? line : index + 1 };
 }
 
 function withCode({ file, line }: SourcePosition): SourcePosition {

@@ -4,6 +4,9 @@ import { seedIndex } from '../fuzz/seed-index.js';
 import { previewRounds, roundAt, type PlannedRound } from './rounds.js';
 import type { Subject } from './subjects.js';
 
+/** Twenty requests that all update one table make 210 pairs with priority, and a race at a limit must not wait for all. */
+const LEADING_MAX = 24;
+
 /** Subjects of one round that have consecutive seeds. */
 export interface Stage {
   readonly round: PlannedRound;
@@ -22,14 +25,14 @@ export interface SeedSubject {
 
 /**
  * Returns a seed's subject, or null if the requests cannot even run one at a time. Seeds that end in consecutive numbers
- * try the pairs of the first round that have priority, then the preview rounds, then the rest of the first round, and
+ * try the leading pairs of the first round, then the preview rounds, then the rest of the first round, and
  * then one round after another.
  */
 export function subjectOf(scenario: Scenario, config: SimulationConfig): SeedSubject | null {
   const first = roundAt(scenario, config, 0);
   if (first === null) return null;
   const index = seedIndex(config.seed);
-  const leading = first.subjects.filter(({ priority }) => priority === 'first');
+  const leading = first.subjects.filter(({ priority }) => priority === 'first').slice(0, LEADING_MAX);
   if (index < leading.length) return { subject: leading[index]!, stage: { round: first, subjects: leading, from: 0 } };
 
   const rounds = previewRounds(scenario, config);

@@ -195,6 +195,16 @@ describe('concurrent requests', () => {
     expect(await search({ ...scenario, runtimeVersion: 5 }, 6, 6)).toBe('corrupted state in add + add');
   });
 
+  it('near a limit wait for at most 24 other pairs', async () => {
+    // Seven requests that write files make 28 pairs. Only the last request has a limit.
+    const add =
+      'if (value < 7) return set("m", value); if (get("n") >= 2) throw 410; await sleep(); set("n", get("n") + 1);';
+    const operations = [1, 2, 3, 4, 5, 6, 7].map((value) => ({ request: 'add', args: { value } }));
+    const scenario = service(server(add), {}, { clients: { count: 2, operations } });
+    const { checks } = await inMacrotask(() => fuzzSeed(scenario, '25', { settings: {} }));
+    expect(checks.find(({ check }) => check === 'add + add near a limit').runs).toBe(1);
+  });
+
   it('that only read come last, and the seeds before them say so', async () => {
     const scenario = service(server('if (get("n") >= 3) throw 410; set("n", get("n") + 1);'));
     const outcomes = await inMacrotask(() =>

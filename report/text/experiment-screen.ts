@@ -32,9 +32,9 @@ function comparisons({ comparisons: all }: ExperimentRunReport, terminal: Termin
   const holding = all.filter(({ holds }) => holds).length;
   const shown = all.length > COMPARISONS_MAX ? all.filter(({ holds }) => !holds) : all;
   const summary = `${holding} of ${all.length} measurements are within tolerance`;
-  const rest = shown.length === all.length ? '' : paint('dim', '   (--json lists all of them)');
   const lines = [
-    `  ${paint('bold', 'Measured versus expected')}   ${paint(holding === all.length ? 'green' : 'red', summary)}${rest}`,
+    `  ${paint('bold', 'Measured versus expected')}   ${paint(holding === all.length ? 'green' : 'red', summary)}`,
+    ...(shown.length === all.length ? [] : [paint('dim', '    --json lists all of them')]),
   ];
   if (shown.length === 0) return lines;
   const rows = shown.map(({ name, measured, expected, from, to, unit, holds }) => [

@@ -34,7 +34,8 @@ export function fittedTable(rows: Rows, isLeft: readonly boolean[], terminal: Te
     return tableLines(rows, widths, isLeft, NARROW_GAP, terminal);
 
   const fitting = widths.findLastIndex((_, i) => totalWidth(widths.slice(0, i + 1), NARROW_GAP) <= room) + 1;
-  const split = Math.max(2, fitting);
+  // Parts of similar size avoid a last column that stands alone.
+  const split = Math.max(2, Math.min(fitting, Math.ceil((widths.length + 1) / 2)));
   const front = <Cell>(row: readonly Cell[]): Cell[] => row.slice(0, split);
   const back = <Cell>(row: readonly Cell[]): Cell[] => row.toSpliced(1, split - 1);
   return [

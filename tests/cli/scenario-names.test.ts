@@ -33,6 +33,10 @@ describe('the name of a protocol', () => {
     expect(stdout).toMatch(/^✗ raft\/bug-stale-read .*violation: not linearizable/);
   });
 
+  it('for explore does not depend on the bug', async () => {
+    expect(await chooseScenario('raft', 'explore', 'forgets-vote')).toBe('raft/happy-path');
+  });
+
   it('leaves standard output to the JSON', async () => {
     const { stdout } = await place.run(['verify', '2pc', '--seeds', '1', '--set', 'until=1s', '--json']);
     expect(JSON.parse(stdout)).toMatchObject({ scenario: 'two-phase-commit/stormy' });

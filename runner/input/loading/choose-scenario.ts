@@ -40,7 +40,10 @@ export async function chooseScenario(target: string, use: ScenarioUse, bug?: str
   if (folder === undefined) return (await catalogueName(target)) ?? scenarioInFolder(target) ?? target;
   // The user's own `raft` folder takes precedence over the built-in protocol.
   const own = scenarioInFolder(target, { mayBeEmpty: true });
-  return own ?? (await scenarioForBug(folder, bug)) ?? preferredScenario(await entriesOf(folder), PREFERENCES[use]);
+  if (own !== undefined) return own;
+  // A bug's scenario relies on its timing, which exploration discards, and often has no requests.
+  const exposing = use === 'explore' ? undefined : await scenarioForBug(folder, bug);
+  return exposing ?? preferredScenario(await entriesOf(folder), PREFERENCES[use]);
 }
 
 async function entriesOf(folder: string): Promise<readonly (Definition | Experiment)[]> {

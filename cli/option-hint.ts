@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 
-/** Options that users expect, although each is a field of the scenario. */
+/** Names that users try as options, although each is a field of the scenario. */
 const FIELDS = new Map([
-  ['--nodes', 'nodes'],
-  ['--clients', 'clients.count'],
-  ['--loss', 'network.loss'],
-  ['--until', 'until'],
+  ['nodes', 'nodes'],
+  ['clients', 'clients.count'],
+  ['loss', 'network.loss'],
+  ['until', 'until'],
 ]);
 /** Some commands count seeds, and others count runs. */
 const COUNTERPARTS = new Map([
@@ -21,7 +21,7 @@ const COUNTERPARTS = new Map([
 export function acceptedForm(word: string, argv: readonly string[], command: Command | undefined): string | undefined {
   const [option = '', value = argv[argv.indexOf(word) + 1] ?? 'VALUE'] = word.split('=');
   const accepts = (flag: string): boolean => command?.options.some(({ long }) => long === flag) === true;
-  const field = FIELDS.get(option);
+  const field = FIELDS.get(option.replace(/^--/, ''));
   if (field !== undefined && accepts('--set')) return `--set ${field}=${value}`;
   const counterpart = COUNTERPARTS.get(option);
   return counterpart !== undefined && accepts(counterpart) ? `${counterpart} ${value}` : undefined;

@@ -1,4 +1,5 @@
 import type { Micros } from '../../../engine/time.js';
+import { drawAmount } from '../../system/draw-amount.js';
 import { drawIoDelay } from '../../system/io-delay.js';
 import { fileTracker, trackCode } from '../process/code-tracker.js';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
@@ -144,8 +145,8 @@ export function runNow<T>(process: SimulatedProcess, task: Task<T>): T {
 export function raceThreadPool(process: SimulatedProcess): void {
   const tasks = process.local(submittedTasks);
   while (tasks.size > 0 && process.end === null) {
-    const fraction = 1 - (1 - process.host.machine.draw('fs.early-effect')) / EARLY_EFFECT;
-    if (fraction < 0) return;
+    const fraction = drawAmount(process.host.machine, 'fs.early-effect', EARLY_EFFECT);
+    if (fraction === null) return;
     [...tasks][Math.floor(fraction * tasks.size)]!.takeEffect('before a synchronous call');
   }
 }

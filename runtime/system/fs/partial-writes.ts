@@ -1,4 +1,5 @@
 import type { Machine } from '../../../engine/programs/operating-system.js';
+import { drawAmount } from '../draw-amount.js';
 import { PAGE_BYTES } from './regular-file.js';
 
 // Linux copies a write into its cache one page at a time, and checks for space and for SIGKILL before each page. The
@@ -10,8 +11,8 @@ const FREE_INODE = 0.5;
 
 export function drawLengthBeforeKill(machine: Machine, start: number, length: number): number {
   if (!crossesPage(start, length)) return 0;
-  const fraction = (machine.draw('fs.partial-write') - (1 - KILLED_WITHIN_WRITE)) / KILLED_WITHIN_WRITE;
-  return fraction < 0 ? 0 : lengthToBoundary(start, length, fraction);
+  const fraction = drawAmount(machine, 'fs.partial-write', KILLED_WITHIN_WRITE);
+  return fraction === null ? 0 : lengthToBoundary(start, length, fraction);
 }
 
 /**

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
+import { drawAmount } from '../../system/draw-amount.js';
 import type { GuestHost } from '../guest.js';
 import { ExactStates, GUESSED_STATES } from './goroutine-states.js';
 import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
@@ -153,8 +154,8 @@ export class GoroutineScheduler {
   private randomDelay(point: PreemptionPoint): Micros | null {
     const isIdlePoll = !this.hasNews && this.spins?.isParkingPoint(point) === true;
     if (isIdlePoll || !this.eligible.visit(point)) return null;
-    let fraction = 1 - (1 - this.host.process.host.machine.draw(point.choice)) / PREEMPTION_PROBABILITY;
-    if (fraction < 0) return null;
+    let fraction = drawAmount(this.host.process.host.machine, point.choice, PREEMPTION_PROBABILITY);
+    if (fraction === null) return null;
     // The 16th power: half of the delays are the shortest, and one in ten exceeds a fifth of the longest.
     for (let i = 0; i < 4; i++) fraction *= fraction;
     const delayMax = this.program.isTest ? DELAY_MAX.test : DELAY_MAX.server;

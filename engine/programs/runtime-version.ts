@@ -84,6 +84,10 @@ const INTRODUCED_IN = {
   exactClockReadings: 6,
   /** Under `go test`, goroutines settle after the tests, each test has its own verdict, and its delays are limited. */
   settledGoTests: 6,
+  /** Under `go test`, spinners poll again at once if another goroutine has worked. Otherwise, they wait for 10 ms. */
+  promptSpinners: 6,
+  /** A Go test that misses a deadline because of the time charged for computation is undecided, and no violation. */
+  chargedTestTime: 6,
   /** An asynchronous file call takes effect at any moment up to its callback. Otherwise, both happen in one step. */
   threadPoolGaps: 6,
   /** A disk lists directories in an order of its own, for the calls that do not sort. Otherwise, all are sorted. */

@@ -17,7 +17,7 @@ import {
 } from '../guest.js';
 import { REAL_TIME_ADVICE } from '../toolchain.js';
 import { STDERR, STDIN } from '../wasi/stream-calls.js';
-import { goPanicIn } from './go-panic.js';
+import { goPanicIn, RUNTIME_ERROR } from './go-panic.js';
 import { GoroutineRoles } from './goroutine-roles.js';
 import { GoroutineScheduler } from './goroutine-scheduler.js';
 import { GoroutineTable } from './goroutine-table.js';
@@ -42,12 +42,8 @@ const FRAMES_MAX = 64;
 const NOT_STANDARD = /^main\.|^[\w-]+\.[\w.-]+\//;
 /** The compiler generates these functions to pass the arguments of a `go` statement. */
 const WRAPPER = /\.gowrap\d+$/;
-/**
- * The log entry of net/http or of a middleware. The runtime prints a fatal panic in several writes. The errors of maps,
- * channels and type assertions lack the prefix "runtime error".
- */
-const RECOVERED =
-  /panic[^]{0,2000}?((?:runtime error: |interface conversion: |assignment to entry in nil map|(?:send on|close of) (?:closed|nil) channel)[^\n"]*)/i;
+/** The log entry of net/http or of a middleware. The runtime prints a fatal panic in several writes. */
+const RECOVERED = new RegExp(String.raw`panic[^]{0,2000}?((?:${RUNTIME_ERROR.source})[^\n"]*)`, 'i');
 /** These packages only pass on the system calls of others. */
 const SYSTEM_CALL_PACKAGE = /^syscall\/js$|golang\.org\/x\/sys\/unix$/;
 /** The runtime's own goroutines have no other calls. */
@@ -156,7 +152,7 @@ function resetGlobals(exports: GuestExports): void {
 export class GoGuest implements Guest {
   /** The number of times that the program has been started or resumed. */
   steps = 0;
-  private readonly scheduler: GoroutineScheduler;
+  readonly scheduler: GoroutineScheduler;
   private roles: GoroutineRoles | undefined;
   /** The goroutine that reads the exposed state. If it were preempted, it could see a state that never existed. */
   private observer = 0;
@@ -239,11 +235,6 @@ export class GoGuest implements Guest {
 
   onServed(fd: number, event: ServerEvent): void {
     this.roles?.onServed(fd, event, this.running);
-  }
-
-  /** Called when a test of a test binary begins. */
-  onTestStart(): void {
-    this.scheduler.beginTest();
   }
 
   /** Unlike its address, a goroutine's id is never reused. It is 0 if goroutines cannot be listed. */

@@ -1,5 +1,8 @@
 import type { Panic } from '../guest.js';
 
+/** The panics of the runtime itself. Those of maps, channels and type assertions lack the prefix "runtime error". */
+export const RUNTIME_ERROR =
+  /runtime error: |interface conversion: |assignment to entry in nil map|(?:send on|close of) (?:closed|nil) channel/;
 const START = /(?:panic|fatal error): (.*)/g;
 /** A call with its arguments, and its position on the next line. */
 const FRAME = /^(\S+)\([^()\n]*\)\n\t(.+):(\d+)(?: |$)/gm;

@@ -5,6 +5,7 @@ import { Timeout } from '../../javascript/process/timers.js';
 import { drawAmount } from '../../system/draw-amount.js';
 import type { GuestHost } from '../guest.js';
 import { ExactStates, GUESSED_STATES } from './goroutine-states.js';
+import { ParkedSpinners } from './parked-spinners.js';
 import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
 import { SpinDetector } from './spin-detector.js';
 
@@ -30,22 +31,22 @@ const NONE = 1;
  * Each point is one choice in a stream of the calling function, so removing a preemption hardly disturbs the others.
  *
  * A goroutine that spins is parked too. It polls once more after each message or timer, and otherwise once a slice.
+ * A test has deadlines, so there it also polls whenever another goroutine has worked.
  */
 export class GoroutineScheduler {
+  /** True if a message or a timer of the program has begun this step. */
+  hasNews = false;
   /** The parked goroutines that may continue. */
   private readonly ready: number[] = [];
   private readonly preempted = new Map<number, { readonly timer: Timeout; readonly frame: StackFrame | undefined }>();
   private readonly outOfTime = new Set<number>();
+  /** The time since which `outOfTime` has had members, and the total length of the earlier such periods. */
+  private readonly charge = { since: 0, earlier: 0 };
   private parked = 0;
   private readonly eligible: PreemptionPoints;
   private readonly spins: SpinDetector | undefined;
-  /** The parked goroutines that spin. */
-  private readonly spinners: number[] = [];
-  /** The goroutines that have left `spinners` and have not run yet. */
-  private readonly polling: number[] = [];
+  private readonly spinners: ParkedSpinners;
   private hasSpinTimer = false;
-  /** True if a message or a timer of the program has begun this step. */
-  private hasNews = false;
   /** The points that this step has passed. */
   private points = 0;
   /** The time for which the current test may still be delayed. */
@@ -66,15 +67,27 @@ export class GoroutineScheduler {
     this.eligible = new PreemptionPoints(machine, cluster.rules.sampledPreemption);
     const states = cluster.rules.exactClockReadings ? new ExactStates(host.readings) : GUESSED_STATES;
     this.spins = cluster.rules.parkedSpinners ? new SpinDetector(states) : undefined;
+    this.spinners = new ParkedSpinners(program.isTest && cluster.rules.promptSpinners);
   }
 
   /** True if no goroutine is preempted, syncing or spinning. */
   get isSettled(): boolean {
-    return this.parked === 0 && this.spinners.length === 0;
+    return this.parked === 0 && !this.spinners.hasWaiting;
   }
 
   get hasWork(): boolean {
-    return this.ready.length > 0 || this.polling.length > 0;
+    return this.ready.length > 0 || this.spinners.hasPolling;
+  }
+
+  /** True if a goroutine has used up its slice, and waits for the next. */
+  get isComputing(): boolean {
+    return this.outOfTime.size > 0;
+  }
+
+  /** The total time for which `isComputing` has been true. */
+  get chargedTime(): Micros {
+    const { since, earlier } = this.charge;
+    return this.isComputing ? earlier + this.host.process.host.cluster.now() - since : earlier;
   }
 
   beginStep(): void {
@@ -83,9 +96,9 @@ export class GoroutineScheduler {
     this.hasNews = !this.hasWork;
     if (this.hasNews) {
       this.eligible.beginPeriod();
-      this.letSpinnersPoll();
+      this.spinners.beginRound();
     }
-    if (this.isBusyUntilIdle ? this.parked > 0 : this.outOfTime.size > 0) return;
+    if (this.isBusyUntilIdle ? this.parked > 0 : this.isComputing) return;
     // A loop that has only waited for a lock needs one full slice to count as busy again.
     this.slices = this.host.process.host.cluster.now() < this.busyUntil ? BUSY.slices - 1 : 0;
   }
@@ -114,6 +127,7 @@ export class GoroutineScheduler {
       this.parkSpinner(goroutine);
       return true;
     }
+    this.spinners.notePoint(goroutine);
     const delay = this.endOfSlice(goroutine) ?? this.randomDelay(point);
     if (delay === null) return false;
     this.parked++;
@@ -125,26 +139,25 @@ export class GoroutineScheduler {
 
   /** All spinners share one timer, for the loops that watch the clock or one another. */
   private parkSpinner(goroutine: number): void {
-    this.spinners.push(goroutine);
+    this.spinners.park(goroutine);
     if (this.hasSpinTimer) return;
     this.hasSpinTimer = true;
     const poll = (): void => {
       this.hasSpinTimer = false;
-      this.letSpinnersPoll();
+      this.spinners.beginRound();
       if (this.hasWork) this.host.run();
     };
     void new Timeout(this.host.process.timers, 'timer', SLICE.duration, poll);
-  }
-
-  private letSpinnersPoll(): void {
-    if (this.spinners.length > 0) this.polling.push(...this.spinners.splice(0));
   }
 
   private endOfSlice(goroutine: number): Micros | null {
     // A test that computes for long must not be slowed down until it seems to hang.
     const isBusy = this.slices >= BUSY.slices && !this.program.isTest;
     if (++this.points <= (isBusy ? BUSY.points : SLICE.points)) return null;
-    if (this.outOfTime.size === 0) this.slices++;
+    if (!this.isComputing) {
+      this.slices++;
+      this.charge.since = this.host.process.host.cluster.now();
+    }
     if (this.isBusyUntilIdle && this.slices >= BUSY.slices)
       this.busyUntil = this.host.process.host.cluster.now() + BUSY.memory;
     this.outOfTime.add(goroutine);
@@ -202,9 +215,11 @@ export class GoroutineScheduler {
   next(willPoll: boolean): number {
     const goroutine = this.ready.shift();
     if (goroutine === undefined)
-      return this.polling.shift() ?? (willPoll || this.isSettled ? NONE : this.host.block(() => this.hasWork));
+      return this.spinners.take() ?? (willPoll || this.isSettled ? NONE : this.host.block(() => this.hasWork));
     this.parked--;
+    const { chargedTime } = this;
     this.outOfTime.delete(goroutine);
+    if (!this.isComputing) this.charge.earlier = chargedTime;
     return goroutine;
   }
 

@@ -121,6 +121,46 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     expect((await run('-run Deadline', { choices: {} })).violations).toEqual([]);
   });
 
+  it('does not hold up a loop that forwards equal messages', async () => {
+    expect(await run('-run Forwarding')).toMatchObject({ verdict: 'ok' });
+  });
+
+  describe('with a long computation', () => {
+    const slow = (names: string, flags = '') => run(`-run Slow/^(${names})$ ${flags}`, {}, { until: '300ms' });
+
+    it.each([
+      ['timer', '', 'TestSlow/timer failed: no result, at slow_test.go:'],
+      ['panic', '', 'TestSlow/panic panicked: no result'],
+      ['stopwatch', '', 'TestSlow/stopwatch failed: took '],
+      ['endless', '', 'TestSlow/endless has not ended by the end of the run'],
+      ['endless', '-timeout 50ms', 'TestSlow/endless has not ended within -timeout'],
+    ])('is undecided if Slow/%s %s misses its deadline', async (name, flags, message) => {
+      const { verdict, undecided } = await slow(name, flags);
+      expect(verdict).toBe('undecided');
+      expect(undecided).toContain(message);
+      expect(undecided).toMatch(/the simulator charged \d+ ms of these \d+ ms for computation/);
+    });
+
+    it.each([
+      ['wrong', 'wrong sum'],
+      ['stuck', 'no result'],
+      ['spinning', 'no result'],
+      ['deadlock', 'no result'],
+      ['nil-map', 'assignment to entry in nil map'],
+    ])('still reports Slow/%s', async (name, message) => {
+      expect((await slow(name)).violations).toMatchObject([{ message: expect.stringContaining(message) }]);
+    });
+
+    it('lists an undecided test beside a failed one', async () => {
+      expect((await slow('stopwatch|wrong')).violations).toMatchObject([
+        {
+          message: expect.stringContaining('TestSlow/wrong failed: wrong sum'),
+          details: [expect.stringMatching(/^undecided: TestSlow.stopwatch/)],
+        },
+      ]);
+    });
+  });
+
   it('preempts goroutines in a bubble of testing/synctest', async () => {
     expect(await run('-run Bubble', { choices: {} })).toMatchObject({ verdict: 'ok' });
   });

@@ -38,10 +38,23 @@ export class BlockedGoroutines {
     });
   }
 
+  /** True if goroutines wait for one another's locks in a cycle, or for the lock of a goroutine that has returned. */
+  hasDeadlock(): boolean {
+    const waiters = this.list().filter(({ lock }) => lock !== undefined);
+    const holdersOf = new Map(waiters.map((waiter) => [waiter.id, this.holdsBefore(waiter)]));
+    const isStuck = ({ goroutine }: LockHold): boolean => holdersOf.has(goroutine) || !this.guest.isAlive(goroutine);
+    // A waiter whose holders can all continue can do so too, and that may free further waiters.
+    for (;;) {
+      const [free] = [...holdersOf].find(([, holds]) => !holds.some(isStuck)) ?? [];
+      if (free === undefined) return holdersOf.size > 0;
+      holdersOf.delete(free);
+    }
+  }
+
   /** Completes "it is …", and names the holders of a lock. */
-  stateOf({ id, description, lock }: LocatedGoroutine, all: readonly LocatedGoroutine[]): string {
-    const holds = lock === undefined ? [] : this.locks.blocking(lock.address, lock.awaitsReaders);
-    const holders = new Set(holds.map((hold) => this.holderText(hold, id, all)));
+  stateOf(goroutine: LocatedGoroutine, all: readonly LocatedGoroutine[]): string {
+    const { id, description } = goroutine;
+    const holders = new Set(this.holdsBefore(goroutine).map((hold) => this.holderText(hold, id, all)));
     return holders.size === 0 ? description : `${description}, held by ${[...holders].join(' and by ')}`;
   }
 
@@ -77,6 +90,10 @@ export class BlockedGoroutines {
     });
     const omitted = sentences.splice(GROUPS_SHOWN_MAX).length;
     return omitted === 0 ? sentences : [...sentences, `goroutines are blocked at ${omitted} more lines`];
+  }
+
+  private holdsBefore({ lock }: LocatedGoroutine): readonly LockHold[] {
+    return lock === undefined ? [] : this.locks.blocking(lock.address, lock.awaitsReaders);
   }
 
   private holderText({ goroutine, calls }: LockHold, waiter: number, all: readonly LocatedGoroutine[]): string {

@@ -8,7 +8,9 @@ import { STDOUT } from '../../wasi/stream-calls.js';
 import type { LoadedProgram } from '../../wasm-program.js';
 import { WasmProcess, type WasmEnding, type WasmLaunch } from '../../wasm-process.js';
 import { GoGuest } from '../go-module.js';
-import { BlockedGoroutines } from './blocked-goroutines.js';
+import { RUNTIME_ERROR } from '../go-panic.js';
+import { BlockedGoroutines, positionOf } from './blocked-goroutines.js';
+import { ComputingTime } from './computing-time.js';
 import { Settling } from './settling.js';
 import { TestVerdicts } from './test-verdicts.js';
 import { SETTLING_ACTIONS, type TestEvent } from './testing-overlay.js';
@@ -42,6 +44,9 @@ export class TestProcess {
   private readonly running = new Map<string, number>();
   /** The last message that each goroutine has logged, and for which test. */
   private readonly logs = new Map<number, { readonly test: string; readonly text: string }>();
+  /** The time charged since the start of the process, and since that of each test. */
+  private readonly totalTime: ComputingTime;
+  private readonly testTimes = new Map<string, ComputingTime>();
   private readonly skipped = new Set<string>();
   private panicking: string | undefined;
   /** The id of the first test's goroutine. */
@@ -70,6 +75,7 @@ export class TestProcess {
     assert(this.instance.guest instanceof GoGuest, 'a test binary must be a Go module');
     this.guest = this.instance.guest;
     this.blocked = new BlockedGoroutines(this.guest);
+    this.totalTime = new ComputingTime(process.host, this.guest.scheduler);
     this.instance.onEnd = (ending) => this.end(ending);
     this.instance.onRefusal = (refusal) => this.meetRefusal(refusal);
     process.onDispose(() => {
@@ -100,12 +106,42 @@ export class TestProcess {
     return this.failure ?? this.violation(this.isOverdue ? this.overdue('by the end of the run') : undefined);
   }
 
-  private overdue(limit: string): ProtocolFault {
+  /** Returns undefined if the test is undecided. */
+  private overdue(limit: string): ProtocolFault | undefined {
     const [name, address] = [...this.running].at(-1) ?? [];
     const goroutine = this.guest.goroutines().find((one) => one.address === address);
     const state = goroutine === undefined ? '' : `: it is ${goroutine.description}`;
     const message = `${name ?? 'TestMain'} has not ended ${limit}${state}`;
-    return this.fault(TESTS_END, message, goroutine?.stack, this.blocked.describe(address));
+    const fault = this.fault(TESTS_END, message, goroutine?.stack, this.blocked.describe(address));
+    return this.unlessSlowed(name, fault, this.totalTime, this.guest.scheduler.isComputing);
+  }
+
+  /**
+   * Returns the fault of a test that has failed or panicked, or undefined if the test is undecided.
+   * @param text the test's own words, without its name
+   */
+  private testFault(
+    name: string | undefined,
+    message: string,
+    text: string,
+    frames: readonly StackFrame[],
+  ): ProtocolFault | undefined {
+    const time = this.testTimes.get(name ?? '') ?? this.totalTime;
+    return this.unlessSlowed(name, this.fault(TESTS_PASS, message, frames), time, time.isMissedDeadline(text));
+  }
+
+  /** Records the test as undecided, and returns undefined, if the time charged for computation can explain the fault. */
+  private unlessSlowed(
+    name: string | undefined,
+    fault: ProtocolFault,
+    time: ComputingTime,
+    isMissedDeadline: boolean,
+  ): ProtocolFault | undefined {
+    if (!isMissedDeadline || !time.isSignificant || this.blocked.hasDeadlock()) return fault;
+    const { message, frames = [] } = fault;
+    const position = frames.length === 0 ? '' : `, at ${positionOf(frames)}`;
+    this.verdicts.noteUndecided(name ?? 'TestMain', `${message}${position}, but ${time.describe()}`);
+    return undefined;
   }
 
   /**
@@ -122,7 +158,7 @@ export class TestProcess {
   private settle(hasTimers: boolean): number {
     const { host } = this.process;
     // TestMain may exit with status 0 although a test has failed.
-    if (this.firstId === undefined || this.verdicts.firstFailure !== undefined) return SETTLING_ACTIONS.exit;
+    if (this.firstId === undefined || this.verdicts.hasAnyFailed) return SETTLING_ACTIONS.exit;
     if (this.settling === undefined) {
       const settling = (this.settling = new Settling(host, this.guest, this.blocked, this.firstId));
       this.isFinished = true;
@@ -160,7 +196,8 @@ export class TestProcess {
         return verdicts.note(name, 'not run');
       case 'start':
         this.firstId ??= guest.runningId();
-        guest.onTestStart();
+        guest.scheduler.beginTest();
+        this.testTimes.set(name, new ComputingTime(this.process.host, guest.scheduler));
         verdicts.note(name, 'unfinished');
         return void this.running.set(name, guest.running);
       case 'log':
@@ -193,8 +230,11 @@ export class TestProcess {
   private failTest(name: string): void {
     if (this.verdicts.hasFailed(name)) return;
     const log = this.logs.get(this.guest.running);
-    const message = log?.test === name ? `${name} failed: ${log.text}` : `${name} failed`;
-    this.verdicts.noteFailure(name, this.fault(TESTS_PASS, message, this.guest.frames()));
+    const text = log?.test === name ? log.text : undefined;
+    const message = text === undefined ? `${name} failed` : `${name} failed: ${text}`;
+    const fault = this.testFault(name, message, text ?? '', this.guest.frames());
+    if (fault === undefined) return;
+    this.verdicts.noteFailure(name, fault);
     if (!this.process.host.cluster.rules.settledGoTests) throw this.stop(undefined);
   }
 
@@ -213,10 +253,14 @@ export class TestProcess {
     if (panic?.isOutOfMemory === false) {
       const subject = this.panicking ?? (name === undefined ? 'the test binary' : `a goroutine, during ${name},`);
       const message = `${subject} panicked: ${panic.message.replace(/ \[recovered.*\]$/, '')}`;
-      return void this.stop(this.fault(TESTS_PASS, message, panic.frames));
+      // No deadline ends in a runtime error, such as a nil dereference.
+      const fault = RUNTIME_ERROR.test(panic.message)
+        ? this.fault(TESTS_PASS, message, panic.frames)
+        : this.testFault(name, message, panic.message, panic.frames);
+      return void this.stop(fault);
     }
     if (status === undefined || panic !== undefined) return;
-    if (this.verdicts.firstFailure !== undefined && name === undefined) return void this.stop(undefined);
+    if (this.verdicts.hasAnyFailed && name === undefined) return void this.stop(undefined);
     const [badArgument] = (this.firstId !== undefined || status === 0 ? null : BAD_ARGUMENT.exec(stderr)) ?? [];
     if (badArgument !== undefined)
       this.process.abort(new UsageError('programs', `${this.process.title}: ${badArgument}`));
@@ -239,9 +283,13 @@ export class TestProcess {
     return new ProtocolFault(property, line, { frames: frames.slice(0, FRAMES_MAX), details });
   }
 
-  /** Returns the error, which unwinds the program if an import throws it. */
-  private stop(ending: ProtocolFault | undefined): ProtocolFault {
-    const error = this.violation(ending)!;
+  /** Ends the process. Returns an error, which unwinds the program if an import throws it. */
+  private stop(ending: ProtocolFault | undefined): Error {
+    const error = this.violation(ending);
+    if (error === undefined) {
+      this.process.end ??= { kind: 'exit', code: 0 };
+      return new Error('the tests are undecided');
+    }
     this.process.end ??= { kind: 'exception', error };
     return (this.failure ??= error);
   }
@@ -276,6 +324,7 @@ export const TESTS_INVARIANT: Invariant<object, TestProcess[]> = {
     if (processes.length === 0) return 'no node ran the tests';
     const failure = processes.find(({ verdicts }) => verdicts.firstFailure !== undefined)?.verdicts.firstFailure;
     if (failure !== undefined) return `the run was cut short after ${failure.message}`;
+    for (const { verdicts } of processes) if (verdicts.whyUndecided !== undefined) return verdicts.whyUndecided;
     for (const { host, title } of processes.map(({ process }) => process)) {
       const finished = processes.find((one) => one.process.host === host && one.isFinished);
       if (finished === undefined) return `${host.name} did not finish its tests after a fault`;

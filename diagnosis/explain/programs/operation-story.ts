@@ -13,6 +13,7 @@ import { linkOf, markInWords, Narrator, type ChainLink } from '../narrator.js';
 import { asked, reason } from '../operation-in-words.js';
 import { isCrashFault, StoryFaults } from '../story/story-faults.js';
 import { wholeValue } from '../words.js';
+import { outputAfterRestart } from './output-after-restart.js';
 import { servedOperations, type ServedOperation } from './served-operations.js';
 
 /** A cluster of real servers has this many events within seconds, and nearly all of them are causes of any later one. */
@@ -47,6 +48,7 @@ export function operationStory(run: ScenarioRun): ChainLink[] | undefined {
     ...Array.from(shown, (operation) => operationLink(operation, operation === failing)),
     ...markLinks(trace, members, last),
     ...stopLinks(trace, members, last),
+    ...outputAfterRestart(trace, failing.end?.kind === 'ok' ? last : trace.length),
   ];
   return [...steps, ...faultLinks(trace, members, last, steps)].sort((a, b) => a.event - b.event);
 }
@@ -106,10 +108,11 @@ function markLinks(trace: TraceLog, members: readonly string[], last: number): C
   return shown.map((mark) => linkOf({ event: mark.id, time: mark.time, at: [mark.node!], did: markInWords(mark) }));
 }
 
+/** The members' own stops come first. Those of other nodes matter too, because losing data takes a majority. */
 function stopLinks(trace: TraceLog, members: readonly string[], last: number): ChainLink[] {
-  const stops = [...trace.events(['crash', 'halt', 'start'])]
-    .filter(({ id, node, why }) => id <= last && members.includes(node!) && why !== 'first')
-    .slice(-SHOWN_MAX.stops);
+  const all = [...trace.events(['crash', 'halt', 'start'])].filter(({ id, why }) => id <= last && why !== 'first');
+  const own = all.filter(({ node }) => members.includes(node!));
+  const stops = [...all.filter((stop) => !own.includes(stop)), ...own].slice(-SHOWN_MAX.stops);
   const narrator = new Narrator(trace, new Set());
   return stops.flatMap(({ id }) => narrator.describe(id) ?? []);
 }

@@ -85,6 +85,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
       ...(table.workload && maelstromKind()),
       crashScope,
       files: table.files,
+      recordedStates: table.recording?.states,
       logMarks,
       addressedNodes: table.addresses.nodes.filter(
         (node) => !table.all.some(({ hostName }) => hostName?.name === node),
@@ -96,7 +97,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
         const upstreams = nodes.map((node) => table.programOf(node).standbyOf);
         return nodes.filter((node, i) => upstreams[i] !== undefined || upstreams.includes(node));
       },
-      ...(table.all.some((program) => 'prepare' in program) && {
+      ...((table.recording !== undefined || table.all.some((program) => 'prepare' in program)) && {
         prepare: (machine, rules) => prepare(definition as ProgramsDefinition, table, machine, rules),
       }),
       client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, table)),
@@ -123,9 +124,11 @@ export function definePrograms<State extends object = Record<string, Plain>>(
 function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine, rules: RuntimeRules): void {
   const { name: node } = machine;
   const env = machine.options() as Preparation['env'];
+  const recorded = table.recording?.stateOf(machine);
   table.programOf(node).prepare?.({
     node,
     env,
+    recorded,
     rules,
     programs: new Map(machine.members().map((name) => [name, table.programOf(name)])),
     simulate(server, command, defaults) {

@@ -130,7 +130,7 @@ export class ProgramSystem implements OperatingSystem {
   start(node: AnyNode, table: ProgramTable): void {
     const program = table.programOf(node.id);
     const machine = this.cluster.machine(node.id)!;
-    const process = this.spawn(machine, program);
+    const process = this.spawn(machine, program, table);
     this.tables[machine.index] = table;
     table.configure(process.host);
     if (process.host.starts === 1) this.shareInference(machine, table);
@@ -184,7 +184,7 @@ export class ProgramSystem implements OperatingSystem {
 
   call(client: Machine, call: ClientCall, table: ProgramTable, program = table.client!): void {
     table.configure(this.hostOf(client));
-    this.processes[client.index] ??= this.spawn(client, program);
+    this.processes[client.index] ??= this.spawn(client, program, table);
     this.clientStep(client, (process) => {
       const loaded = process.local(clientExports);
       if (!loaded.has(program)) loaded.set(program, load(process, program));
@@ -274,8 +274,9 @@ export class ProgramSystem implements OperatingSystem {
     for (const name of peers) this.inferences[this.cluster.machine(name)!.index] = inference;
   }
 
-  private spawn(machine: Machine, program: StartableProgram): SimulatedProcess {
+  private spawn(machine: Machine, program: StartableProgram, { recording }: ProgramTable): SimulatedProcess {
     const host = this.hostOf(machine);
+    host.recorded = recording?.stateOf(machine);
     host.isPowered = true;
     host.runsService = program.isService === true;
     host.starts++;
@@ -283,7 +284,7 @@ export class ProgramSystem implements OperatingSystem {
     const env = {
       HOSTNAME: host.name,
       NODES: machine.members().join(','),
-      NODE_ENV: 'production',
+      ...(host.recorded?.variables ?? { NODE_ENV: 'production' }),
       ...Object.fromEntries(options),
     };
     const process = new SimulatedProcess(host, (program.command ?? program.compiled)?.projectFile ?? program.name, env);

@@ -31,6 +31,7 @@ import { goProgram, usesOnlySockets } from './wasm/go/go-program.js';
 import { goTestProgram } from './wasm/go/test/go-test-program.js';
 import { loadWasmProgram, type LoadedProgram } from './wasm/wasm-program.js';
 import { posixPath } from './javascript/fs/native-paths.js';
+import { Recording } from './recording/recording.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -71,6 +72,10 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
     (value) => isRecord(value) && Object.values(value).every(isString),
   ],
   envFile: ['a file', isString],
+  recording: [
+    'an object with a folder and a command',
+    (value) => isRecord(value) && isString(value['folder']) && Object.values(value).every(isString),
+  ],
   addresses: [
     'an object with a node for each address',
     (value) => isRecord(value) && Object.values(value).every(isString),
@@ -110,6 +115,7 @@ export class ProgramTable {
   /** The formats of the decoders, by port. */
   private readonly decoders: ReadonlyMap<number, WireFormat>;
   readonly addresses: AddressMap;
+  readonly recording: Recording | undefined;
   readonly logRules: readonly LogRule[];
   private readonly replacements = new Map<string, string>();
   private readonly modules = new Map<string, LoadedProgram>();
@@ -121,10 +127,10 @@ export class ProgramTable {
     checkFields(definition);
     forgetFiles();
     const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
-    this.env = this.readEnvironment();
+    this.recording = this.readRecording();
+    this.env = { ...this.recording?.defaultOptions, ...this.readEnvironment() };
     for (const [name, file] of Object.entries(definition.replace ?? {})) this.addReplacement(name, this.resolve(file));
     this.logRules = compileLogRules(definition.logs);
-    this.addresses = new AddressMap(definition.addresses);
     const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
     this.workload = this.workloadOf([...entries.map(([, program]) => program), client]);
     const services = this.workload === undefined ? [] : Object.entries(servicePrograms());
@@ -132,6 +138,9 @@ export class ProgramTable {
       ...services,
       ...entries.map(([pattern, program]) => [pattern, this.nodeProgram(program)] as const),
     ];
+    const nodeRunning = (service: string): string | undefined =>
+      this.byPattern.find(([, program]) => program.isService === true && program.name === service)?.[0];
+    this.addresses = new AddressMap({ ...this.recording?.addresses(nodeRunning), ...definition.addresses });
     this.client = client === undefined ? this.workload && clientProgram(this.workload) : this.startable(client);
     this.requests = definition.requests ?? [];
     const decoders = Object.entries(definition.decoders ?? {});
@@ -199,7 +208,16 @@ export class ProgramTable {
     if (envFile === undefined) return env;
     const path = this.resolve(envFile);
     this.files.push(path);
-    return { ...readEnvFile(path, env), ...env };
+    const sample = Object.entries(readEnvFile(path, env)).filter(([name]) => !this.recording?.hasVariable(name));
+    return { ...Object.fromEntries(sample), ...env };
+  }
+
+  private readRecording(): Recording | undefined {
+    const { recording: source } = this.definition;
+    if (source === undefined) return undefined;
+    const recording = new Recording(this.resolve(source.folder), source.command);
+    this.files.push(recording.file);
+    return recording;
   }
 
   private resolve(path: string): string {

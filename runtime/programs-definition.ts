@@ -58,6 +58,11 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
   readonly env?: Readonly<Record<string, string | number | boolean>>;
   /** A `.env` file with further variables. Those in `env` take precedence. */
   readonly envFile?: string;
+  /**
+   * The private folder that `init --record` has written, and the command that records it again. Runs start in one of its
+   * states, with the variables, files, clock and data that the server had in its tests. `env` overrides those variables.
+   */
+  readonly recording?: { readonly folder: string; readonly command?: string };
   /** Files that are loaded in place of packages, such as `{ sharp: './sharp.cjs' }`. The packages need not be installed. */
   readonly replace?: Readonly<Record<string, string>>;
   /**

@@ -6,6 +6,7 @@ import type { BuiltInProgram } from './program.js';
 import type { RealServer } from './real-server.js';
 import type { NodeCall } from './javascript/commands/node-arguments.js';
 import type { GoCommand } from './wasm/go/go-command.js';
+import type { RecordedState } from './system/recorded-state.js';
 
 /** The internal form of every program. It is separate, so that the published types do not need those of Node. */
 export interface StartableProgram extends BuiltInProgram {
@@ -69,6 +70,7 @@ export interface SetupServer extends StartableProgram {
 export interface Preparation {
   readonly node: string;
   readonly env: Environment;
+  readonly recorded: RecordedState | undefined;
   readonly rules: RuntimeRules;
   /** The programs of all nodes. */
   readonly programs: ReadonlyMap<string, StartableProgram>;

@@ -2,7 +2,7 @@ import { getOrInsert, groupBy } from '../../collections/maps.js';
 import { compareText } from '../values.js';
 import { flatRows, type Cell, type ObservedOutcome } from './outcome.js';
 import { SequenceFields, type Pattern } from './sequence-fields.js';
-import { hasRunTime, TIME, TimeGroups } from './times.js';
+import { RUN_START, RunTimes, TimeGroups } from './times.js';
 
 /** A word such as `x8Kq2z` or a UUID. A shorter value, or a fraction, is a quantity rather than an id. */
 const ID = /[\w+=/.$%~-]{6,}/g;
@@ -32,14 +32,22 @@ export class FieldRules {
   /** The objects whose keys have differed between serial runs, such as a map from random names to scores. */
   private readonly maps = new Set<string>();
   private readonly ignored: RegExp;
+  private readonly runTimes: RunTimes;
   private readonly sequences = new SequenceFields();
 
   /**
    * @param groups each group has the outcomes of one serial order
    * @param ignore names of tables and fields, in which `*` matches any text
    * @param isPunctual false if a fault may have delayed work by any time
+   * @param start the wall clock at the start of the runs
    */
-  constructor(groups: readonly (readonly ObservedOutcome[])[], ignore: readonly string[] = [], isPunctual = true) {
+  constructor(
+    groups: readonly (readonly ObservedOutcome[])[],
+    ignore: readonly string[] = [],
+    isPunctual = true,
+    start = RUN_START,
+  ) {
+    this.runTimes = new RunTimes(start);
     this.ignored = patternOfNames(ignore);
     this.known = groupBy(
       flatRows(groups.flat(2)).flatMap(({ cells }) => cells),
@@ -47,7 +55,8 @@ export class FieldRules {
     );
     const samples = groups.filter((group) => group.length > 1).flatMap(cellsByField);
     for (const [field, some] of groupsOf(samples))
-      if (!this.ignored.test(field) && !some.every(isConstant)) this.learnGenerated(field, some, isPunctual);
+      if (!this.ignored.test(field) && !some.every((sample) => isConstant(sample, this.runTimes)))
+        this.learnGenerated(field, some, isPunctual);
   }
 
   get hasGenerated(): boolean {
@@ -70,7 +79,8 @@ export class FieldRules {
     const isStable = (): boolean =>
       samples.every((sample) => agree(sample, (cell) => (cell.sequence ? '' : this.patternOf(cell).text)));
     this.constants.set(field, new Set(samples.flatMap(commonWords)));
-    if (isPunctual) this.times.set(field, new TimeGroups(cells.flatMap(({ text }) => text.match(TIME) ?? [])));
+    const timesIn = ({ text }: Cell): string[] => text.match(this.runTimes.pattern) ?? [];
+    if (isPunctual) this.times.set(field, new TimeGroups(cells.flatMap(timesIn), this.runTimes));
     // A deadline with random jitter falls into different groups, so all times in such a field count as equal.
     const isStableWithAnyTimes = (): boolean => this.times.delete(field) && isStable();
     if (isStable() || isStableWithAnyTimes()) return this.learnPrefix(field, samples);
@@ -114,7 +124,7 @@ export class FieldRules {
       const prefix = this.prefixes.get(field)?.exec(word)?.[0] ?? '';
       return `${prefix}‹id›`;
     };
-    return { text: text.replace(TIME, maskTime).replace(ID, maskId), ids };
+    return { text: text.replace(this.runTimes.pattern, maskTime).replace(ID, maskId), ids };
   }
 }
 
@@ -148,8 +158,8 @@ function groupsOf(samples: readonly [string, Sample][]): Map<string, Sample[]> {
   return groups;
 }
 
-function isConstant(sample: Sample): boolean {
-  return agree(sample, ({ text }) => text) && !sample[0]!.some(({ text }) => hasRunTime(text));
+function isConstant(sample: Sample, runTimes: RunTimes): boolean {
+  return agree(sample, ({ text }) => text) && !sample[0]!.some(({ text }) => runTimes.hasRunTime(text));
 }
 
 /** True if all runs of a sample have the same texts, in any order. */

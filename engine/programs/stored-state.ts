@@ -19,6 +19,15 @@ export interface StoredState {
   readonly tables: readonly StoredTable[];
   /** The data that exists but could not be read. */
   readonly unread: readonly { readonly name: string; readonly reason: string }[];
+  /** The wall clock at the start of the run, if that is not the usual one. */
+  readonly start?: RunStart;
+}
+
+/** The wall clock at the start of a run. */
+export interface RunStart {
+  readonly epochMs: number;
+  /** The first and the last millisecond of the run's first hour, in ISO 8601. */
+  readonly firstHour: readonly [string, string];
 }
 
 /** Access to the data of programs from outside, between steps. */

@@ -6,6 +6,14 @@ import type { Plain } from './shape.js';
 /** Functions that generate request arguments, by the name of a variable such as `$transaction`. */
 export type Variables = Readonly<Record<string, (client: Machine) => Plain>>;
 
+/** The states that a server had in its tests, in any of which a run can start. */
+export interface RecordedStates {
+  /** The option whose value names the state. */
+  readonly option: string;
+  /** For each state, the requests that succeed in it. A state is named after the request that it precedes. */
+  readonly requests: ReadonlyMap<string, readonly string[]>;
+}
+
 /**
  * The capabilities of the nodes of a protocol. Code outside the kind's own folder asks for one of these, and never for
  * the kind's identity. A composed system has the capabilities that all its parts have, so code that concerns one node
@@ -59,6 +67,8 @@ export interface NodeKind {
   readonly crashScope?: CrashScope | undefined;
   /** The absolute paths of the files that the nodes run. An edit to one of them invalidates stored results. */
   readonly files?: readonly string[];
+  /** Set if runs start from a recording. Their events then contain its credentials and data. */
+  readonly recordedStates?: RecordedStates | undefined;
   /** The marks that lines of the nodes' output record. Unlike `Protocol.marks`, they need not be all marks. */
   readonly logMarks?: readonly string[];
   /**

@@ -144,7 +144,7 @@ function compareInTurn(question: OrderQuestion, turns: readonly Turn[]): OrderAn
     if (typeof seen === 'string') return `a serial run failed: ${seen}`;
     observations.push(seen);
     append(outcomes, candidate, outcomeOf(candidate, seen));
-    rules = new FieldRules([...outcomes.values()], ignore, faultsFrom === Infinity);
+    rules = new FieldRules([...outcomes.values()], ignore, faultsFrom === Infinity, state.start);
     const answer = matched();
     if (answer !== undefined) return answer;
   }

@@ -36,7 +36,7 @@ export function whyLostEffectsGoUnnoticed(
   const remainders = omissions.map((omitted) => all.filter((i) => !omitted.includes(i)));
   const [again, ...restored] = run([all, ...remainders].map(planWith), 0);
   if (typeof again !== 'object') return `a serial run failed: ${again}`;
-  const rules = new FieldRules([[outcomeOf(whole, all), outcomeOf(again, all)]], ignore);
+  const rules = new FieldRules([[outcomeOf(whole, all), outcomeOf(again, all)]], ignore, true, whole.state.start);
   const isNoticed = (kept: readonly number[], seen: Observation | string | undefined): boolean => {
     const complete = { ...whole, replies: kept.map((i) => whole.replies[i]!) };
     return (

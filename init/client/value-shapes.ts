@@ -1,6 +1,6 @@
 /** The conventions by which a value shows its purpose, whatever its field is called. */
 
-import { EPOCH_MS } from '../../runtime/system/process.js';
+import { EPOCH_MS } from '../../runtime/system/host.js';
 
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 export const HEXADECIMAL = /^[\da-f]+$/;

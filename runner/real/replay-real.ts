@@ -46,6 +46,7 @@ export async function replayOnRealProcesses(replay: RealReplay): Promise<RealRep
   const { file, runs, traceFile, signal } = replay;
   if (process.platform === 'win32') throw new UsageError('real', '--real needs POSIX signals', 'run it in WSL');
   const { repro, scenario: original } = await loadRepro(file, replay.text, replay.settings, loadScenario);
+  refuseRecording(original);
   const reference = await referenceOfPrograms(original, optionsOf(repro));
   const { scenario, options } = forRealTime(original, optionsOf(repro), reference);
   const config = simulationConfig(scenario, options);
@@ -170,4 +171,13 @@ function attemptOf(
     !failures.some((failure) => expected.has(failure));
   const outcome = same === undefined || isOtherError ? 'different' : 'same';
   return { outcome, message: violation.message, timeUs: violation.time ?? null };
+}
+
+function refuseRecording({ protocol }: Scenario): void {
+  if (nodeKindOf(protocol).recordedStates !== undefined)
+    throw new UsageError(
+      'real',
+      "--real cannot restore a recording's files, clock and data on real processes",
+      "send the repro's requests concurrently in one of the application's own tests",
+    );
 }

@@ -26,7 +26,8 @@ export class ClusterState implements StateAccess {
         }
       }
     }
-    return { tables, unread };
+    const start = this.hosts.find(Boolean)?.recorded?.start;
+    return { tables, unread, ...(start && { start }) };
   }
 
   save(): () => boolean {

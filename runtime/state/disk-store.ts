@@ -20,6 +20,9 @@ const SKIPPED = [
   [/^(.*?\/)?\.?logs?(?=\/)|^.*\.log(?=([-.][-.\d]+)?$)/, 'logs are not compared'],
 ] as const;
 
+/** `/tmp/`, and the `tmp-x8Kq2z/` that may follow it. */
+const TEMPORARY_FOLDER = /^(\/var)?\/tmp\/(te?mp[^/]*\/)?/;
+
 const contents = new WeakMap<FileCopy, string>();
 
 /** The files that a node's programs have changed, and their SQLite and Bolt databases. */
@@ -41,7 +44,8 @@ export class DiskStore implements Store {
     // The path of the project differs between machines, so names are relative to the working directory.
     const shown = (path: string): string => {
       const root = roots.find((one) => path.startsWith(`${one}/`));
-      if (root === undefined) return path;
+      // Without its folder, the name of a recorded file does not look like that of a temporary one.
+      if (root === undefined) return this.isRecordedData(path) ? path.replace(TEMPORARY_FOLDER, '') : path;
       return posix.relative(tree.base.workingDirectory, WORKING_DIRECTORY + path.slice(root.length));
     };
     const rows: StoredRow[] = [];
@@ -60,6 +64,13 @@ export class DiskStore implements Store {
     const tables = this.sqlite.read(tree, shown);
     const name = tables.some((table) => table.name === 'files') ? 'files on disk' : 'files';
     return [...tables, ...buckets, { kind: 'files', name, rows }, ...skipped.values()];
+  }
+
+  /** Tests often give the server a temporary folder for its real data. */
+  private isRecordedData(path: string): boolean {
+    const files = this.host.recorded?.files;
+    if (files === undefined || path === '/') return false;
+    return files.has(path) || this.isRecordedData(posix.dirname(path));
   }
 
   skipSequences(): void {

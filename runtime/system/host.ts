@@ -3,6 +3,7 @@ import type { LostCommit } from '../../engine/programs/wait.js';
 import type { WireFormat } from './labels/wire-format.js';
 import type { LogReader } from './log-rules.js';
 import type { Loopback } from './net/loopback.js';
+import type { RecordedState } from './recorded-state.js';
 import type { Store } from './store.js';
 import { TroubleLog } from './trouble-log.js';
 import { AddressMap } from './net/address-map.js';
@@ -51,6 +52,8 @@ export interface Device {
 
 export type DeviceClass<T extends Device = Device> = new (host: Host) => T;
 
+/** The date at which a run without a recording starts: 2030-01-01T00:00:00Z. */
+export const EPOCH_MS = 1_893_456_000_000;
 const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?|::ffff:127(\.\d+){3})$/;
 /** Hosts have addresses in 198.18.0.0/16, which RFC 2544 reserves for tests. */
 const ADDRESS = /^(?:::ffff:)?198\.18\.(\d+)\.(\d+)$/;
@@ -85,6 +88,8 @@ export class Host {
   /** The real files that the scenario puts in place of packages. */
   replacements: ReadonlyMap<string, string> = new Map();
   fileSystem: 'posix' | 'ext4' = 'posix';
+  /** The state in which the run starts, if the scenario has a recording. */
+  recorded: RecordedState | undefined;
   readonly trouble: TroubleLog = new TroubleLog(this);
   private readonly byClass = new Map<DeviceClass, Device>();
   private readonly resolved = new Map<string, Host>();
@@ -98,6 +103,11 @@ export class Host {
   ) {
     this.name = machine.name;
     this.address = `198.18.${(machine.index + 1) >> 8}.${(machine.index + 1) & 255}`;
+  }
+
+  /** The date that a wall clock without offset shows at the start of the run. */
+  get epochMs(): number {
+    return this.recorded?.start.epochMs ?? EPOCH_MS;
   }
 
   /** Returns the host's instance of a device, creating it on first use. */

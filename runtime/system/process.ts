@@ -5,8 +5,6 @@ import type { Host } from './host.js';
 import { Loopback } from './net/loopback.js';
 import type { Wait } from '../../engine/programs/wait.js';
 
-/** The date that a wall clock without offset shows at the start of a run: 2030-01-01T00:00:00Z. */
-export const EPOCH_MS = 1_893_456_000_000;
 /** Time stands still during a step, so a loop that reads the clock this often is waiting in vain. */
 const CLOCK_READS_MAX = 5_000_000;
 
@@ -62,7 +60,7 @@ export abstract class Process {
   /** The wall clock, in whole milliseconds since 1970. */
   wallMs(): number {
     this.countClockRead();
-    return EPOCH_MS + Math.floor(this.host.machine.wall() / US_PER_MS);
+    return this.host.epochMs + Math.floor(this.host.machine.wall() / US_PER_MS);
   }
 
   /**

@@ -8,7 +8,7 @@ export type Sighting =
   | { readonly kind: 'listen'; readonly port: number; readonly isLoopback: boolean }
   | { readonly kind: 'connect'; readonly host: string; readonly port?: number; readonly error: string | null }
   | { readonly kind: 'database'; readonly name: string; readonly exists: boolean }
-  | { readonly kind: 'variable' | 'module' | 'executable'; readonly name: string };
+  | { readonly kind: 'variable' | 'module' | 'executable' | 'withheld'; readonly name: string };
 
 /** The observer of a trial start, which should show as many of an application's obstacles as possible. */
 export interface Survey {

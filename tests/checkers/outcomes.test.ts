@@ -4,7 +4,7 @@ import { compareOutcomes } from '../../checkers/outcomes/compare-outcomes.js';
 import { FieldRules } from '../../checkers/outcomes/field-rules.js';
 import { serialOrders } from '../../checkers/outcomes/serial-orders.js';
 import { RUN_START } from '../../checkers/outcomes/times.js';
-import { EPOCH_MS } from '../../runtime/system/process.js';
+import { EPOCH_MS } from '../../runtime/system/host.js';
 
 const table = (name, rows, sequences?) => ({ kind: 'table' as const, node: 'db', name, rows, sequences });
 const reply = (node, row) => ({ kind: 'reply' as const, node, name: 'reply', rows: [row] });
@@ -93,7 +93,7 @@ it('any rows equal themselves in another order, and differ from fewer rows', () 
 });
 
 it('knows the time at which the runtime starts its clocks', () => {
-  expect([RUN_START.epochMs, Date.UTC(RUN_START.year, 0, 1)]).toEqual([EPOCH_MS, EPOCH_MS]);
+  expect([RUN_START.epochMs, Date.parse(RUN_START.firstHour[0])]).toEqual([EPOCH_MS, EPOCH_MS]);
 });
 
 it('serial orders respect real time, and may leave out optional requests', () => {

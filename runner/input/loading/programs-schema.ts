@@ -58,6 +58,13 @@ export const programsSchema = z.strictObject({
     .describe('Environment variables of the programs. options and nodeOptions can override them'),
   replace: z.record(z.string(), file).optional().describe('For each package, a file that is loaded in its place'),
   envFile: file.optional().describe('A .env file with further variables. Those in env take precedence'),
+  recording: z
+    .strictObject({
+      folder: file.describe('The private folder that init --record has written'),
+      command: z.string().optional().describe('The command that records it again'),
+    })
+    .optional()
+    .describe('The variables, files, clock and data that the server had in its tests. env overrides those variables'),
   addresses: z
     .record(z.string(), z.string())
     .optional()

@@ -16,6 +16,7 @@ import type { LoadedDecoders } from './yaml-decoders.js';
 import { whyNoMapping } from '../../../runtime/system/net/address-map.js';
 import { isCommandLine, whyNoCommand } from '../../../runtime/command-program.js';
 import { forgetFiles } from '../../../runtime/javascript/loader/file-cache.js';
+import { whyNoRecording } from '../../../runtime/recording/recording-file.js';
 
 type WrittenProgram = string | Readonly<Record<string, unknown>>;
 
@@ -30,6 +31,10 @@ export function yamlPrograms(base: string, decoders: LoadedDecoders = new Map())
 /** @throws ScenarioError if a program's file does not exist, or a decoder is invalid */
 function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): AnyProtocol {
   forgetFiles();
+  const { recording } = fields;
+  // The client is in the same folder, and its absence would only distract.
+  const absence = recording && whyNoRecording(resolve(base, '..', recording.folder), recording.command);
+  if (absence) throw new ScenarioError(shown(base), [{ path: ['recording'], message: absence }]);
   const problems: Problem[] = [];
   const programAt = (path: Problem['path'], written: WrittenProgram): Program => {
     if (typeof written !== 'string') {

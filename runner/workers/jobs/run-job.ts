@@ -196,7 +196,7 @@ export function drawableOutputs(
   return { ...others, notWritten: [warn(`cannot write ${htmlFile}: ${why}`)] };
 }
 
-/** Warns immediately that an output file will not be written, since the report may be printed much later. */
+/** Warns immediately about an output file, since the report may be printed much later. */
 function warn(message: string): string {
   process.stderr.write(`splitbrain: ${message}\n`);
   return message;
@@ -411,6 +411,8 @@ function writeOutputs(
       embedLongRun(pageHtml(), record, (text) => deflateRawSync(text).toString('base64')),
     );
   });
+  if (files.length > 0 && nodeKindOf(run.scenario.protocol).recordedStates !== undefined)
+    warn(`do not share or commit ${files.join(', ')}: the run has the credentials and data of your recorded tests`);
   return notWritten.length === 0 ? { files } : { files, notWritten };
 }
 

@@ -66,7 +66,13 @@ export class Descriptors {
     if (inode instanceof Symlink) throw new Errno('ELOOP');
     if (!isNew) inode.requireAccess(ACCESS_OF_MODE[flags & ACCESS_MODE] ?? R_OK | W_OK);
     if (inode instanceof RegularFile && flags & FS_CONSTANTS.O_TRUNC && !isNew) this.resize(inode, 0);
-    else if (inode instanceof RegularFile && flags & ACCESS_MODE && inode.usage === null && inode.size > 0)
+    else if (
+      inode instanceof RegularFile &&
+      flags & ACCESS_MODE &&
+      inode.usage === null &&
+      inode.size > 0 &&
+      !this.process.host.recorded
+    )
       this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
     const reportedSyncFailures = inode instanceof RegularFile ? inode.reportedSyncFailures : 0;
     this.table[fd] = { inode, path, flags, position: 0, reportedSyncFailures };

@@ -3,7 +3,7 @@ import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { hostImage } from './host-image.js';
-import { SHOW_FILES, withShownFiles } from './shown-files.js';
+import { SHOW_FILES, withShownFiles, withSurvey } from './shown-files.js';
 import { inDirectoryOrder } from '../../system/fs/directory-order.js';
 import { FileSystem } from '../../system/fs/file-system.js';
 import type { EntryUpdate, FileTree, Location } from '../../system/fs/file-tree.js';
@@ -15,6 +15,8 @@ import { imageOf } from './workspace.js';
 import { hidesEnvFiles, withoutEnvFiles } from './private-env.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
 import { drawsFreeInode } from '../../system/fs/partial-writes.js';
+import { withRecordedFiles } from './recorded-files.js';
+import { survey } from '../../system/survey.js';
 
 const NOTED_NAMES_MAX = 6;
 
@@ -31,7 +33,11 @@ export class PathCalls {
   constructor(private readonly process: SimulatedProcess) {
     const project = imageOf(process);
     const image = withShownFiles(hostImage(project, process), project, process.root.env[SHOW_FILES]);
-    this.tree = process.host.device(FileSystem).mount(hidesEnvFiles(process.root.env) ? withoutEnvFiles(image) : image);
+    const visible = hidesEnvFiles(process.root.env) ? withoutEnvFiles(image) : image;
+    const { host } = process;
+    const recorded = host.machine.isClient || host.runsService ? undefined : host.recorded?.files;
+    const base = recorded ? withRecordedFiles(visible, project, recorded) : visible;
+    this.tree = host.device(FileSystem).mount(survey.current === null ? base : withSurvey(base, host));
   }
 
   /** Makes a path absolute, without looking it up. */

@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import type { BaseImage } from '../../system/fs/inodes.js';
 import type { ProjectImage } from './project-image.js';
+import type { Host } from '../../system/host.js';
+import { survey } from '../../system/survey.js';
 
 export const SHOW_FILES = 'SPLITBRAIN_SHOW_FILES';
 
@@ -18,6 +20,18 @@ export function withShownFiles(base: BaseImage, project: ProjectImage, names: st
     find(path) {
       const entry = base.find(path);
       return entry?.kind === 'withheld' && isShown(path) ? base.find(project.realPathOf(path)) : entry;
+    },
+  };
+}
+
+/** Reports to the survey each entry that a program looks for, but that the working directory withholds. */
+export function withSurvey(base: BaseImage, host: Host): BaseImage {
+  return {
+    ...base,
+    find(path) {
+      const entry = base.find(path);
+      if (entry?.kind === 'withheld') survey.current?.note(host, { kind: 'withheld', name: entry.name });
+      return entry;
     },
   };
 }

@@ -6,6 +6,7 @@ import { sqlText } from './statement-tracer.js';
 import { Statement } from './statement.js';
 import { noteLimit } from '../process/limits.js';
 import { substituteFor, withSharedCache } from './omitted-features.js';
+import { MEMORY_DATABASE } from '../../system/recorded-state.js';
 
 /** Creates the error that an API throws for one of SQLite's extended result codes. */
 export type ErrorFactory = (library: SqliteLibrary, code: number, message: string) => Error;
@@ -49,8 +50,10 @@ export class Connection {
     const library = process.local(sqliteLibrary);
     const { c, heap, output } = library;
     [this.library, this.c, this.toError, this.isBusyExact] = [library, c, toError, isBusyExact];
+    const isRecorded = path === ':memory:' && process.host.recorded?.files.has(MEMORY_DATABASE) === true;
+    const file = isRecorded ? MEMORY_DATABASE : path;
     // better-sqlite3 never passes this flag, and its addon has no shared cache either.
-    const target = flags & OPEN.uri ? withSharedCache(process, path) : path;
+    const target = flags & OPEN.uri ? withSharedCache(process, file) : file;
     const code = library.withString(target, (name) => c.open_v2(name, output, flags, 0));
     this.handle = heap.int(output);
     if (code !== RESULT.ok) {

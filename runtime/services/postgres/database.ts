@@ -1,6 +1,5 @@
 import { FileSystem } from '../../system/fs/file-system.js';
 import type { Device, Host } from '../../system/host.js';
-import { EPOCH_MS } from '../../system/process.js';
 import type { Store } from '../../system/store.js';
 import type { CrashScope } from '../../../engine/programs/operating-system.js';
 import { survey } from '../../system/survey.js';
@@ -148,14 +147,18 @@ export class Database implements Device {
     const files = member?.initialFiles(initial) ?? initial;
     this.cluster ??= acquireCluster(files);
     if (member?.discardsFiles()) resetCluster(this.cluster, files);
-    this.running = new RunningCluster(this.cluster, () => EPOCH_MS * US_PER_MS + Math.floor(this.host.machine.wall()), {
-      // An init program must produce the same state for all runtime versions. A login trigger would commit before its
-      // backend is known.
-      hasGate: rules.commitGate && keep === undefined && schema.loginTriggers.size === 0,
-      hasFrozenClock: !rules.commitGate,
-      maxConnections: rules.observerSessions ? realConnectionsMax(this.setup) : maxConnections,
-      synchronousCommit: member?.options.synchronousCommit,
-    });
+    this.running = new RunningCluster(
+      this.cluster,
+      () => this.host.epochMs * US_PER_MS + Math.floor(this.host.machine.wall()),
+      {
+        // An init program must produce the same state for all runtime versions. A login trigger would commit before its
+        // backend is known.
+        hasGate: rules.commitGate && keep === undefined && schema.loginTriggers.size === 0,
+        hasFrozenClock: !rules.commitGate,
+        maxConnections: rules.observerSessions ? realConnectionsMax(this.setup) : maxConnections,
+        synchronousCommit: member?.options.synchronousCommit,
+      },
+    );
     member?.started(this.running, isRestart);
     return this.running;
   }

@@ -135,11 +135,13 @@ function setupOf(definition: Definition, preparation: Preparation, replicates: b
 }
 
 function initialState(
-  { steps, base, options: given }: Definition,
+  { steps: written, base, options: given }: Definition,
   env: InitOptions['env'],
   preparation: Preparation,
   replicates: boolean,
 ): DatabaseSetup {
+  const dump = preparation.recorded?.postgresDump;
+  const steps = dump === undefined ? written : [{ files: [dump] }, ...written];
   const declared = given.database && onWire(given.database);
   const options = { declared, user: onWire(given.user ?? SUPERUSER), base, env, isExact: preparation.rules.exactShell };
   let [snapshot, position] = [firstSnapshot(options, replicates), 0];

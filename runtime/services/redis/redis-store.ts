@@ -2,7 +2,6 @@ import type { StoredRow } from '../../../engine/programs/stored-state.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import type { RegularFile } from '../../system/fs/regular-file.js';
 import type { Device, Host } from '../../system/host.js';
-import { EPOCH_MS } from '../../system/process.js';
 import { hexText, isText, type Store, type StoreTable, type UnreadData } from '../../system/store.js';
 import { APPEND_ONLY_PATH, snapshotRecord } from './append-only-file.js';
 import { formatId } from './commands/stream.js';
@@ -20,7 +19,7 @@ export class RedisStore implements Device, Store {
   constructor(private readonly host: Host) {}
 
   private get nowMs(): number {
-    return EPOCH_MS + Math.floor(this.host.machine.wall() / US_PER_MS);
+    return this.host.epochMs + Math.floor(this.host.machine.wall() / US_PER_MS);
   }
 
   private get file(): RegularFile | undefined {

@@ -11,7 +11,7 @@ import { AppendOnlyFile } from './append-only-file.js';
 import { allCommands } from './commands/all-commands.js';
 import { whyNoSetting, type Settings } from './config.js';
 import { DumpFile } from './dump-file.js';
-import type { Environment, Link, Receiver } from './environment.js';
+import { toBytes, type Environment, type Link, type Receiver } from './environment.js';
 import { keyView } from './key-view.js';
 import { RESP } from './labels.js';
 import { LostKeys } from './lost-keys.js';
@@ -19,6 +19,7 @@ import { realRedis } from './real-redis.js';
 import { RedisStore } from './redis-store.js';
 import { RedisServer } from './server.js';
 import { noteLimit } from '../../javascript/process/limits.js';
+import { encode } from './reply.js';
 
 /** The argument of `redis`. */
 export interface RedisOptions {
@@ -143,7 +144,8 @@ function checkPrimary(process: SimulatedProcess, name: string): void {
 
 function start(process: SimulatedProcess, given: RedisOptions): void {
   const { host } = process;
-  const settings = settingsOf(given);
+  const recorded = host.recorded?.redis;
+  const settings = settingsOf({ ...(recorded?.password !== undefined && { password: recorded.password }), ...given });
   if (settings.replicaOf) checkPrimary(process, settings.replicaOf.host);
   const net = builtIn(process, 'net') as typeof Net;
   const file = settings.appendFsync && new AppendOnlyFile(process, settings.appendFsync);
@@ -171,6 +173,7 @@ function start(process: SimulatedProcess, given: RedisOptions): void {
   };
   const server = new RedisServer(env, settings, allCommands());
   host.device(RedisStore).server = server;
+  if (recorded !== undefined && host.starts === 1 && !settings.replicaOf) loadKeys(server, recorded.commands);
   host.device(LostKeys).started(server);
   // A client that closes its side still gets the replies that wait for a sync.
   net
@@ -178,6 +181,14 @@ function start(process: SimulatedProcess, given: RedisOptions): void {
     .listen(settings.port);
   programHooks(process).expose(keyView(server));
   process.local(processObject).on('SIGTERM', () => server.shutDown());
+}
+
+/** Sends the commands of a recording, as a client that ignores the replies. */
+function loadKeys(server: RedisServer, commands: Buffer): void {
+  const { password } = server.settings;
+  const client = server.accept({ write: () => {}, close: () => {} }, 'recording:0');
+  client.receive((password === undefined ? '' : encode(['AUTH', toBytes(password)])) + commands.toString('latin1'));
+  client.closed();
 }
 
 function peerOf({ remoteAddress = '', remotePort }: Net.Socket): string {

@@ -39,12 +39,14 @@ export class ConnectionLabeller {
    * @param isTraced true if messages are to be described
    * @param own the format that the scenario has given for the server's port
    * @param guess labels a write when no format applies
+   * @param conceal removes private values from a packet's type
    */
   constructor(
     private readonly formats: readonly WireFormat[],
     private readonly isTraced = false,
     own?: WireFormat,
     guess?: Guess,
+    private readonly conceal = (type: string): string => type,
   ) {
     if (guess) this.words = { request: new FirstWords(guess), response: new FirstWords(guess) };
     if (own !== undefined) this.adopt(own);
@@ -68,7 +70,7 @@ export class ConnectionLabeller {
     if (decoding !== typing && decoding?.reader) decoding.scan(chunk);
     const type = typing?.reader ? typing.scan(chunk) : labelDatagram(chunk);
     if (this.isUnknown) this.words?.[direction].add(chunk, type !== DATA);
-    return type === null ? null : limited(this.types, type);
+    return type === null ? null : limited(this.types, this.conceal(type));
   }
 
   /** Receives the data of each new packet, in order. Returns the field to add to the packet, if there is one. */

@@ -143,13 +143,14 @@ export class TcpConnection implements Sender, Probed {
   accept(client: TcpConnection): void {
     this.peer = client;
     client.peer = this;
-    const { wireFormats, cluster, decoders } = this.stack.host;
+    const { wireFormats, cluster, decoders, recorded } = this.stack.host;
     const own = decoders.get(this.local.port) ?? this.remoteHost.decoders.get(this.local.port);
     this.labeller = client.labeller = new ConnectionLabeller(
       wireFormats,
       cluster.isTraced,
       own,
       guessUnder(cluster.rules),
+      recorded?.withoutValues,
     );
     this.direction = 'response';
     this.state = 'open';

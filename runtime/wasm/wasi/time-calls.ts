@@ -1,6 +1,5 @@
 import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
-import { EPOCH_MS } from '../../system/process.js';
 import type { GuestHost, Imports } from '../guest.js';
 import { NS_PER_US } from './clock-readings.js';
 
@@ -64,7 +63,7 @@ export class TimeCalls {
   private timeOn(clock: number): Micros {
     const { process } = this.host;
     const uptime = process.uptime();
-    return clock === REALTIME ? EPOCH_MS * US_PER_MS + process.host.machine.wall() : BOOT_TIME + uptime;
+    return clock === REALTIME ? process.host.epochMs * US_PER_MS + process.host.machine.wall() : BOOT_TIME + uptime;
   }
 
   /** In stored runs, only the wall clock differs between the readings of one instant. */

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { assert } from '../../../../engine/errors.js';
 import { US_PER_MS } from '../../../../engine/time.js';
-import { EPOCH_MS } from '../../../system/process.js';
+import { EPOCH_MS } from '../../../system/host.js';
 import { mainDatabase } from '../database-names.js';
 import { readSchemaSummary, type SchemaSummary } from '../limits/schema-summary.js';
 import { Observers } from '../observers.js';

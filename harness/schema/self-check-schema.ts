@@ -21,6 +21,20 @@ export interface SelfCheck {
   readonly settle?: Micros | undefined;
   /** With false, requests that change nothing do not make the result undecided. */
   readonly requireInput?: boolean | undefined;
+  /** @internal Set in the scenario of one recorded state. */
+  readonly focus?: StateFocus | undefined;
+}
+
+/**
+ * The experiments that belong to one recorded state.
+ * @internal
+ */
+export interface StateFocus {
+  readonly state: string;
+  /** Every experiment includes one of these. */
+  readonly requests: readonly string[];
+  /** The requests whose pairs with these an earlier state tries too. */
+  readonly triedEarlier: readonly string[];
 }
 
 const finding = z

@@ -12,6 +12,7 @@ import type { SelfCheck } from '../schema/self-check-schema.js';
 import { plannerOf, rulesOfPlanner, type PlannerRules } from '../swarm/planner-version.js';
 import { SeededDraws } from '../swarm/seeded-draws.js';
 import { isLogout } from './is-logout.js';
+import { startingStates } from './recorded-states.js';
 import { GAP, LATENCY } from './serial-runs.js';
 
 export type Step = Omit<ScriptedOperation, 'at'>;
@@ -141,11 +142,14 @@ export function asRun(
 
 /** Returns the run of a seed outside a campaign: each request once, and then two at the same time. */
 export function plainRun(scenario: Scenario, seed: string): Added {
-  const kinds = requestKinds(scenario);
+  const states = startingStates(scenario);
+  const state = new SeededDraws(`${seed} state`).pick('state', states);
+  const kinds = requestKinds(state.scenario);
   const draws = new SeededDraws(seed);
   const pair = ['c1', 'c2'].map((client) => draws.pick(client, kinds).steps(client, 1));
   const once = withoutLogouts(kinds).map((kind) => kind.steps('c1', 0).at(-1)!);
   const prefix = [...once, ...pair.flatMap((steps) => steps.slice(0, -1))];
   const script = pair.map((steps) => ({ ...steps.at(-1)!, at: 0 }));
-  return asRun(scenario, prefix, GAP, { script, faults: [] }, settleTime(scenario.selfCheck!, false));
+  const run = asRun(scenario, prefix, GAP, { script, faults: [] }, settleTime(scenario.selfCheck!, false));
+  return { ...run, ...state.added };
 }

@@ -75,12 +75,18 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
     const afterReply = targeted({ do: 'crash', target: server, scope: 'process', at: gap, for: GAP });
     const unsent = request.effects.map((effect): Fault => ({ do: 'reset', when: whenSent(server, effect, gap) }));
     return inTurns([
-      [...subjects('crash', 'crash', [afterReply]), ...crashed],
+      [...subjects('crash', 'crash', [afterReply]), ...(round.rules.harmFirst ? fromMiddle(crashed) : crashed)],
       unanswered,
       subjects('link', 'lost statement', unsent),
       failedOver,
     ]);
   });
+}
+
+/** A crash at the first calls precedes every write, and one at the last calls follows them all. */
+function fromMiddle(crashes: readonly Subject[]): Subject[] {
+  const distance = (subject: Subject): number => Math.abs(crashes.indexOf(subject) - crashes.length / 2);
+  return crashes.toSorted((a, b) => distance(a) - distance(b));
 }
 
 /** Takes one subject from each list in turn, so that a short campaign tries every family. */

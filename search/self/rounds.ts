@@ -19,6 +19,7 @@ import { profileRequests } from './profile.js';
 import { faultSubjects } from './fault-subjects.js';
 import { pairSubjects, type Round, type Subject } from './subjects.js';
 import { PREFIX_INSTANCE, promisingPrefixes, type PromisingPrefix } from './probes.js';
+import type { StateFocus } from '../../harness/schema/self-check-schema.js';
 
 const PREFIX_MAX = 4;
 const ROUNDS_KEPT_MAX = 16;
@@ -97,9 +98,21 @@ function planRound(
   const hasBursts = round.rules.bursts && !scenario.faults?.length;
   const concurrent = [...pairSubjects(round), ...(hasBursts ? burstSubjects(round) : [])];
   // A later round has only as many seeds as the first.
-  const all = [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))];
+  const listed = [...concurrent, ...(number === 0 ? faults : random.shuffled(faults))];
+  const all = inFocus(listed, scenario.selfCheck!.focus);
+  if (all.length === 0) return null;
   const subjects = ['first', undefined, 'last'].flatMap((rank) => all.filter(({ priority }) => priority === rank));
   return { ...round, subjects };
+}
+
+/** Selects the subjects of a recorded state. A pair that another state tries as well can wait. */
+function inFocus(subjects: readonly Subject[], focus: StateFocus | undefined): readonly Subject[] {
+  if (focus === undefined) return subjects;
+  const involves = ({ cell }: Subject, requests: readonly string[]): boolean =>
+    cell.requests.some((request) => requests.includes(request));
+  return subjects
+    .filter((subject) => involves(subject, focus.requests))
+    .map((subject) => (involves(subject, focus.triedEarlier) ? { ...subject, priority: 'last' } : subject));
 }
 
 /** The first round starts from the set-up, the next ones after the promising prefixes, and the rest mostly at random. */

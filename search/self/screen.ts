@@ -44,7 +44,9 @@ export function screen(scenario: Scenario, config: SimulationConfig, stage: Stag
   const { experiments, laterFrom = Infinity } = subject;
   if (!subject.isScreened || scenario.faults?.length || !isScreenedRound(round))
     return { suspects: experiments, passed: new Map() };
-  const startOf = (position: number): number => Math.floor((from + position) / BATCH);
+  // Recorded states take turns, so the consecutive subjects of one state go to different workers.
+  const batch = scenario.selfCheck!.focus === undefined ? BATCH : 1;
+  const startOf = (position: number): number => Math.floor((from + position) / batch);
   const start = startOf(subjects.indexOf(subject));
   while (!screened.has(subject)) {
     const left = subjects.filter((one, i) => startOf(i) === start && one.isScreened && !screened.has(one));

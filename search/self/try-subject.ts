@@ -3,7 +3,6 @@ import { rulesOf } from '../../engine/programs/runtime-version.js';
 import { failoverCoverage, type CheckCoverage } from '../../harness/check/coverage.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
 import type { ReachRecord } from '../../harness/reach/reach-record.js';
-import { simulationConfig } from '../../harness/run/run.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { BACKGROUND_RACES } from '../../harness/self/background-races.js';
 import { DEADLOCKS, LINEARIZABLE, outcomeCoverage } from '../../harness/self/check-run.js';
@@ -31,6 +30,8 @@ import type { Subject } from './subjects.js';
 import { getOrInsert, groupBy } from '../../collections/maps.js';
 import type { OutcomeVerdict } from '../../harness/self/finding.js';
 import { PREFIX_INSTANCE, REPEATS_MAX } from './probes.js';
+import { startingStates } from '../../harness/self/recorded-states.js';
+import { stateOfSeed } from './state-order.js';
 
 /** Bounds the fresh starts for a pair in which a field depends on memory. */
 const MEMORY_STARTS_MAX = 2;
@@ -48,8 +49,8 @@ export interface SubjectResult {
 
 /** Makes the experiments of one seed of a scenario with `model: self`. */
 export function trySubject(scenario: Scenario, seed: string, host: HostServices, reach: ReachRecord): SubjectResult {
-  const config = simulationConfig(scenario, { seed, host });
-  const planned = subjectOf(scenario, config);
+  const { scenario: inState, config, added } = stateOfSeed(scenario, seed, host);
+  const planned = subjectOf(inState, config);
   if (planned === null) {
     const run = runScenario(scenario, { seed, host });
     reach.takeRun(run);
@@ -58,10 +59,11 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
   const { subject, stage } = planned;
   const { round } = stage;
   const { family, prefix, settle } = subject;
-  const screening = screen(scenario, config, stage, subject);
+  const screening = screen(inState, config, stage, subject);
   const start = (experiment: SelfExperiment, warmUp: readonly Step[] = []): ScenarioRun =>
     runScenario(scenario, {
       ...asRun(scenario, [...warmUp, ...prefix], round.gap, experiment, settle),
+      ...added,
       seed,
       host,
       evidence: false,
@@ -79,7 +81,10 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
     seedMatrix(round, subject, [
       ...runs.map((run) => startedCell(run, settings)),
       ...Array.from(unstarted, ([one, verdict]) =>
-        screenedCell(verdict, reproOf(unrun, settings, asRun(scenario, prefix, round.gap, one, settle))),
+        screenedCell(
+          verdict,
+          reproOf(unrun, settings, { ...asRun(scenario, prefix, round.gap, one, settle), ...added }),
+        ),
       ),
     ]);
   const entries = [
@@ -88,14 +93,13 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
     ...openDoubts(screening, round, [...unstarted.values()], runs),
     ...replicationCoverage(scenario),
     ...backgroundCoverage(scenario, round),
-    ...faultPointCoverage(planned),
-    ...previewCoverage(planned),
+    ...stateCoverage(scenario, inState, [...faultPointCoverage(planned), ...previewCoverage(planned)]),
     // A seed that is only screened has no run that lists these.
     ...Object.entries(scenario.notChecked ?? {}).map(([check, reason]) => ({ check, reason, isRequired: false })),
   ];
   // A run takes a result with status 400 for a success, so the round's entries for requests replace its own.
   const ofRound = roundCoverage(round, planned.previews ?? []);
-  const idle = whyNothingChanges(scenario, config, round);
+  const idle = whyNothingChanges(inState, config, round);
   const others = entries
     .filter(({ check }) => !ofRound.some((one) => one.check === check))
     .map((one) => (one.check === LINEARIZABLE && idle !== null ? { ...one, reason: idle } : one));
@@ -241,6 +245,21 @@ function faultPointCoverage({ subject, stage, previews }: SeedSubject): CheckCov
       reason: subject === last ? null : `not reached; a round takes ${length} seeds`,
       isRequired: false,
     },
+  ];
+}
+
+/** A seed knows only the round of its own state, so each recorded state has its own entries. */
+function stateCoverage(scenario: Scenario, inState: Scenario, own: readonly CheckCoverage[]): CheckCoverage[] {
+  const focus = inState.selfCheck!.focus?.state;
+  if (focus === undefined) return [...own];
+  const names = startingStates(scenario).map((state) => state.scenario.selfCheck!.focus!.state);
+  return [
+    ...own.map((entry) => ({ ...entry, check: `${entry.check} of ${focus}`, reason: entry.reason && NOT_TRIED })),
+    ...names.map((name) => ({
+      check: `the state of ${name}`,
+      reason: name === focus ? null : NOT_TRIED,
+      isRequired: false,
+    })),
   ];
 }
 

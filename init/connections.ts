@@ -37,6 +37,17 @@ const OFF = ['false', '0', 'no', 'off'];
 const OWN_URL =
   /^(BASE_|SERVER_|ROOT_)?URL$|(^|_)(APP|SITE|PUBLIC|FRONTEND|BACKEND|CLIENT|WEB|NEXTAUTH|CORS|ORIGINS?|DOMAIN|CALLBACK|REDIRECT|DOCS|LOGO)(_|$)/;
 
+const usualUser = ({ user = 'postgres' }: ServiceNode['options']): string => user;
+const usualDatabase = (options: ServiceNode['options']): string => options.database ?? usualUser(options);
+/** The values for the variables beside `DB_HOST` that a sample has left blank. */
+const USUAL_LOGIN = {
+  USER: usualUser,
+  USERNAME: usualUser,
+  NAME: usualDatabase,
+  DATABASE: usualDatabase,
+  DB: usualDatabase,
+};
+
 /** Returns the backend whose URL a variable such as `REDIS_URL` or `DATABASE_URL` should hold. */
 export function backendOfUrl({ project }: Draft, name: string): Backend | undefined {
   if (!URL_NAME.test(name) || OTHER_DATABASE.test(name)) return undefined;
@@ -131,7 +142,7 @@ export class Connections {
     if (backend !== undefined && backend.service === undefined) return void this.selected.set(backend, [name, value]);
     const url = URL.canParse(value) && !isPlaceholder(value) ? new URL(value) : undefined;
     if (url === undefined || !(isHostName(url.hostname) || url.hostname === '[::1]'))
-      return backend && draft.set(name, draft.urlOf(backend));
+      return backend && draft.set(name, draft.urlOf(backend, scheme));
     const port = Number(url.port) || undefined;
     if (backend !== undefined) {
       const ports = port !== undefined ? [port] : scheme.startsWith('smtp') ? backend.ports.slice(0, 3) : backend.ports;
@@ -163,6 +174,8 @@ export class Connections {
     const isUsable = isHostName(host) && !isPlaceholder(host);
     if (!isUsable) draft.set(name, 'localhost');
     const node = this.reach(backend, isUsable ? host : 'localhost', port ?? backend.ports[0]!);
+    for (const [end, usual] of backend === POSTGRES ? Object.entries(USUAL_LOGIN) : [])
+      if (draft.variables.get(prefix + end) === '') draft.set(prefix + end, usual(node.options));
     configure(node, sibling('USER', 'USERNAME'), sibling('PASSWORD', 'PASS'), sibling('NAME', 'DATABASE', 'DB'));
   }
 

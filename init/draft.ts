@@ -52,6 +52,11 @@ export class Draft {
   /** The commands of the application's node, in order. The last one starts the server. */
   readonly commands: string[] = [];
   envFile: string | undefined;
+  recording: { readonly folder: string; readonly command: string } | undefined;
+  /** The variables that the recording provides, which must not get made-up values. */
+  recordedNames: ReadonlySet<string> = new Set();
+  /** The substitutes for packages, which only an earlier scenario can have. */
+  replace: Readonly<Record<string, unknown>> | undefined;
   /** The nodes that run the application. */
   readonly replicas = [APP_NODE];
   /** The variables that differ from the sample. */
@@ -103,6 +108,7 @@ export class Draft {
   }
 
   set(name: string, value: string): void {
+    if (this.recordedNames.has(name)) return;
     this.merged.set(name, value);
     if (this.sample.get(name) === value) this.env.delete(name);
     else this.env.set(name, value);
@@ -135,13 +141,13 @@ export class Draft {
   }
 
   /** Returns a URL that leads to a backend, and adds its node if there is none. */
-  urlOf(backend: Backend): string {
+  urlOf(backend: Backend, scheme: string = backend.service!.name): string {
     const node = this.find(backend) ?? this.add(backend);
     const { user = 'postgres', database = user } = node.options;
     const address = `${node.name}:${portsOf(node)[0]}`;
     node.isReached = true;
     if (backend !== POSTGRES) return `${backend.service!.name}://${address}`;
-    return `postgres://${encodeURIComponent(user)}:password@${address}/${encodeURIComponent(database)}`;
+    return `${scheme}://${encodeURIComponent(user)}:password@${address}/${encodeURIComponent(database)}`;
   }
 
   stub(host: string, port?: number): void {

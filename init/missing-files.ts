@@ -14,6 +14,9 @@ const MISSING_PATH = /(?:ENOENT[^']*|Cannot find module (?='[./]))'([^']+)'/;
 /** The part of a simulated path that depends on the working directory, as in `/data/a`, `../../a` or `/a`. */
 const LEADING_FOLDERS = /^(\/data\/|\/|(\.\.?\/)*)/;
 
+/** A file such as `.sequelizerc`, or one in a folder above such as `../../workspace.json`. `.npmrc` may have a token. */
+const CONFIGURATION = /^\.(?!npmrc|netrc|envrc)\w+rc$|^(\.\.\/)+[\w-][\w.-]*\.(json|lock)$/;
+
 /** Shows the application the files for lack of which it has failed, if its repository has them. */
 export function showMissingFiles(draft: Draft, trial: TrialStart): void {
   const { project, variables } = draft;
@@ -22,6 +25,7 @@ export function showMissingFiles(draft: Draft, trial: TrialStart): void {
     project.folders.includes(project.path(up)) || project.has(join(up, 'package.json'));
   const folders = possibleWorkspaces.filter(isInRepository);
   const visible = possibleWorkspaces.indexOf(variables.get(WORKSPACE) ?? declaredWorkspace);
+  for (const name of trial.missing.withheld) if (CONFIGURATION.test(name)) showFile(draft, name);
   for (const line of complaints(trial)) {
     const path = MISSING_PATH.exec(line)?.[1];
     if (path === undefined || isPrivateEnvFile(path)) continue;

@@ -23,16 +23,7 @@ const WITHOUT_PRISMA_ENGINE = /^\s*engineType\s*=\s*"client"/m;
  * @throws UsageError if the scenario would have too many variables of its own
  */
 export function readManifests(project: Project, start: Start | undefined): Draft {
-  const draft = new Draft(project);
-  const goCommands = start?.otherGoCommands;
-  draft.read.push(project.path(goCommands || !project.has('package.json') ? 'go.mod' : 'package.json'));
-  if (goCommands === undefined) {
-    checkInstallation(draft, start);
-    checkPrisma(draft);
-  } else if (goCommands.length > 0)
-    draft.notes.push(
-      `The scenario runs "${start!.command}". Other commands: ${goCommands.slice(0, LISTED_MAX).join(', ')}.`,
-    );
+  const draft = emptyDraft(project, start);
   attempt(draft, () => addSample(draft));
   makeUpSecrets(draft);
   const { files = [], services = [] } = attempt(draft, () => findCompose(project, draft.variables)) ?? {};
@@ -59,6 +50,21 @@ export function readManifests(project: Project, start: Start | undefined): Draft
     'the compose file',
     omitted.map(({ name }) => `the service ${name}${draft.stubs.has(name) ? ' (a stub answers for it)' : ''}`),
   );
+  return draft;
+}
+
+/** Returns a draft that has only the obstacles of the project's installation. */
+export function emptyDraft(project: Project, start: Start | undefined): Draft {
+  const draft = new Draft(project);
+  const goCommands = start?.otherGoCommands;
+  draft.read.push(project.path(goCommands || !project.has('package.json') ? 'go.mod' : 'package.json'));
+  if (goCommands === undefined) {
+    checkInstallation(draft, start);
+    checkPrisma(draft);
+  } else if (goCommands.length > 0)
+    draft.notes.push(
+      `The scenario runs "${start!.command}". Other commands: ${goCommands.slice(0, LISTED_MAX).join(', ')}.`,
+    );
   return draft;
 }
 

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { UsageError } from '../engine/errors.js';
-import type { InitReport, Obstacle } from '../report/json/init-report.js';
 import { RunawayHandler, type Executor } from '../runner/workers/pool/executor.js';
 import {
   derivedClientText,
@@ -14,10 +13,13 @@ import {
   type DerivedClient,
 } from './client/client-text.js';
 import type { RequestSources } from './client/derive-job.js';
-import { isAboutAccess } from './client/names.js';
+import type { InitOutcome } from './init-task.js';
+import { requestsReport } from './requests-report.js';
 import { submitJob } from './submit-job.js';
 import { withClient, withRehearsal } from './templates.js';
 import type { TrialStart } from './trial-start.js';
+import type { TriedScenario } from './trials.js';
+import type { Candidate } from './candidates.js';
 
 /** @throws UsageError if a named file is invalid, so that this shows before the application starts */
 export async function checkSources({ openapi, har }: RequestSources): Promise<void> {
@@ -55,9 +57,8 @@ export class Requests {
     return this.derived?.requests.some(({ isListed }) => isListed) === true;
   }
 
-  /** True if an existing client is the unedited starter, lacks one of the sources, or precedes a new recording. */
+  /** True if an existing client is the unedited starter, or lacks one of the sources. */
   supersede(client: string): boolean {
-    if (this.sources.recorded !== undefined) return true;
     const named = [this.sources.har, this.sources.openapi, this.loginUrl && LOGIN_FILE];
     const isStarter = client.replaceAll('\r', '') === starterClientText(portIn(client) ?? 0);
     return isStarter || named.some((source) => source !== undefined && !client.includes(sourceComment(source)));
@@ -66,7 +67,7 @@ export class Requests {
   /** Returns what the requests have shown about the application. */
   async derive(scenario: string, port: number): Promise<TrialStart | undefined> {
     const { scenarioFile: target, folders, sources, loginUrl } = this;
-    const source = withRehearsal(scenario, this.scratchFile(rehearsalClientText(port, loginUrl)));
+    const source = withRehearsal(scenario, this.scratchFile(rehearsalClientText(port, loginUrl)), 'evaluate');
     try {
       const job = { target, source, folders, port, hasLogin: loginUrl !== undefined, ...sources };
       const { client, notes, trial } = await submitJob(this.executor, 'deriveClient', job);
@@ -83,57 +84,30 @@ export class Requests {
     return this.derived ? derivedClientText(port, this.derived, login) : starterClientText(port);
   }
 
-  /** Returns the scenario with a temporary copy of the client. */
-  onTrial(scenario: string, port: number): string {
-    return withClient(scenario, this.scratchFile(this.clientText(port, this.loginUrl)), this.derived);
+  /** Returns a scenario whose trials use a temporary copy of the client. */
+  sentTo(candidate: Candidate): TriedScenario {
+    return {
+      nodes: candidate.nodes,
+      text: () =>
+        withClient(candidate.text(), this.scratchFile(this.clientText(candidate.port, this.loginUrl)), this.derived),
+      learn: (trial) => {
+        candidate.learn(trial);
+        this.withdrawFailures(trial);
+      },
+    };
   }
 
   /** Withdraws the requests that do not succeed in a fresh start. */
-  learn({ requests, crash }: TrialStart): void {
+  private withdrawFailures({ requests, crash }: TrialStart): void {
     for (const request of crash === null ? (this.derived?.requests ?? []) : [])
       request.error ??= requests.get(request.name) ?? null;
   }
 
-  report(): Pick<InitReport, 'read' | 'failed' | 'notes' | 'obstacles'> {
-    const { requests = [], sources = [], isLockedOut = false } = this.derived ?? {};
-    const unlisted = requests.filter(({ error, isListed }) => error === null && !isListed).map(({ name }) => name);
-    const writes = requests.filter(({ isRead }) => !isRead);
-    const essential = writes.length > 0 ? writes : requests;
-    // If no request changes stored data, the application keeps its state in memory.
-    const idle = writes.some((one) => one.changesData)
-      ? writes.filter((one) => one.isListed && !one.changesData && !isAboutAccess(one.name))
-      : [];
-    const obstacles: Obstacle[] = [];
-    if (isLockedOut)
-      obstacles.push({
-        kind: 'request',
-        message: 'the application refuses requests, and the set-up could not log in',
-        remedy: `record a registration and a login with --record or --har, or write ${join(dirname(this.scenarioFile), LOGIN_FILE)}: export default async (send, setup) => { const { body } = await send('POST /login', { … }); setup.headers.authorization = 'Bearer ' + body.token; }`,
-      });
-    else if (essential.length > 0 && essential.every(({ error }) => error !== null))
-      obstacles.push({
-        kind: 'request',
-        message: `none of the ${writes.length > 0 ? 'writing' : 'derived'} requests succeeds`,
-        remedy: 'correct them in the client, and list them under clients.operations',
-      });
-    return {
-      read: [...sources],
-      failed: requests.flatMap(({ name, error }) => (error === null ? [] : { request: name, error })),
-      notes: [
-        ...this.notes,
-        ...(idle.length > 0
-          ? [
-              `These requests succeed but change no stored data, so check their values: ${idle.map(({ name }) => name).join(', ')}.`,
-            ]
-          : []),
-        ...(unlisted.length > 0
-          ? [
-              `The scenario leaves out requests that end the session or would make too many pairs: ${unlisted.join(', ')}.`,
-            ]
-          : []),
-      ],
-      obstacles,
-    };
+  /** @param last the last start */
+  report(last: TrialStart): InitOutcome['requests'] {
+    const report = requestsReport(this.derived, this.scenarioFile);
+    const served = [...last.requests].flatMap(([name, error]) => (error === null ? [name] : [])).sort();
+    return { ...report, served, notes: [...this.notes, ...report.notes] };
   }
 
   close(): void {
@@ -141,7 +115,7 @@ export class Requests {
   }
 
   /** Each text gets its own file, because workers cache modules by name. */
-  private scratchFile(text: string): string {
+  scratchFile(text: string): string {
     const { scratchFiles: files } = this;
     if (!files.has(text))
       writeFileSync(files.set(text, join(this.scratch, `client-${files.size}.mjs`)).get(text)!, text);

@@ -2,6 +2,7 @@ import { basename, posix } from 'node:path';
 import { posixWord } from '../report/shell-words.js';
 import { goCommands } from './go-commands.js';
 import type { Project } from './project.js';
+import { isFolder } from '../runner/input/files/files.js';
 
 const START_SCRIPTS = [
   'start:prod',
@@ -30,6 +31,8 @@ const FINAL_SERVER_COMMAND = /(?<=^|&& )(\w+=\S+ )*(node|next start)\b[^&]*$/g;
 /** A word such as `src/server.ts`, but not `ecosystem.config.js`. */
 const SOURCE_FILE = /[\w./-]+(?<!config)\.[cm]?[jt]s\b/g;
 const JAVASCRIPT_EXTENSION = /\.[cm]?js$/;
+const ENDINGS = ['/index.ts', '/index.js', '.ts', '.js', ''];
+const NOT_MAIN = /node_modules|\.(json|ya?ml|env.*)$/;
 const SOURCE_FOLDERS = ['src', '.', 'app', 'server', 'source', 'lib'];
 const OUTPUT_FOLDERS = ['dist', 'build', 'out', 'lib', '.output', '.next'];
 
@@ -89,6 +92,16 @@ function nodeStart(project: Project): Start | undefined {
   return command === undefined ? undefined : { command };
 }
 
+/** Returns the file, relative to the project, that a start command runs in the end. */
+export function fileStartedBy(project: Project, { command, fromSource }: Start): string | undefined {
+  const lines = withScripts(project, fromSource ?? command).replace(SCRIPT_CALL, '');
+  const words = lines
+    .split(/["'\s]+/)
+    .map((word) => (word === '.' ? project.manifest.main : word.replace(/^\.\.\//, '')));
+  const files = words.flatMap((word) => (/^\.?\/?\w/.test(word) ? ENDINGS.map((ending) => word + ending) : []));
+  return files.findLast((file) => !NOT_MAIN.test(file) && project.has(file) && !isFolder(project.path(file)));
+}
+
 /** Finds the server's file, if every start script needs a wrapper. */
 function mainFile(project: Project, commands: readonly string[]): string | undefined {
   const { main, bin } = project.manifest;
@@ -134,7 +147,7 @@ function outputFolders({ outDir }: Project): string[] {
   return outDir === undefined ? OUTPUT_FOLDERS : [outDir, ...OUTPUT_FOLDERS];
 }
 
-function runFile(file: string): string {
+export function runFile(file: string): string {
   return posixWord(posix.join('..', file));
 }
 

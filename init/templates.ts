@@ -37,6 +37,8 @@ export function scenarioText(draft: Draft, isTrial = false): string {
     nodes: draft.nodes,
     programs,
     addresses: draft.addresses.size > 0 ? draft.addresses : undefined,
+    replace: draft.replace,
+    recording: draft.recording,
     envFile: draft.envFile,
     env: new Map<string, unknown>([...draft.env, [HIDE_ENV_FILES, true]]),
     client: './client.mjs',
@@ -55,7 +57,9 @@ export function scenarioText(draft: Draft, isTrial = false): string {
   });
   const inline = [['nodes'], ['check'], ['clients', 'operations', 0], ...draft.nodes.map((node) => ['programs', node])];
   for (const node of inline.map((path) => document.getIn(path))) if (isCollection(node)) node.flow = true;
-  (document.getIn(['env', HIDE_ENV_FILES], true) as Scalar).comment = ' the application finds an empty .env';
+  (document.getIn(['env', HIDE_ENV_FILES], true) as Scalar).comment = draft.recording
+    ? ' the application finds only the recorded .env'
+    : ' the application finds an empty .env';
   return document.toString(STYLE);
 }
 
@@ -104,13 +108,19 @@ export function withClient(scenario: string, file: string, client: DerivedClient
 }
 
 /** Gives a scenario the client with which requests are tried. */
-export function withRehearsal(scenario: string, file: string): string {
+export function withRehearsal(scenario: string, file: string, request: string): string {
   const document = parseScenario(scenario);
   document.set('client', file);
   document.delete('onFailure');
   document.delete('check');
-  setWorkload(document, [{ request: 'evaluate' }]);
+  setWorkload(document, [{ request }]);
   return document.toString(STYLE);
+}
+
+/** Returns the requests that a scenario lists or has as comments, without those that never succeeded. */
+export function mentionedRequests(scenario: string): Set<string> {
+  const lines = scenario.split('\n').filter((line) => !line.includes(', error: '));
+  return new Set(Array.from(lines.join('\n').matchAll(/\brequest: (\w+)/g), ([, name]) => name!));
 }
 
 export function withoutClient(scenario: string): string {

@@ -14,7 +14,7 @@ export interface TrialStart {
   /** `error` is null if any attempt succeeded. */
   readonly connections: { host: string; port: number | undefined; error: string | null }[];
   /** The names that programs looked for in vain. Most of them are optional. */
-  readonly missing: Record<'variable' | 'module' | 'executable', Set<string>>;
+  readonly missing: Record<'variable' | 'module' | 'executable' | 'withheld', Set<string>>;
   /** The missing executables that were run after a port had opened, and so perhaps for a request. */
   readonly executablesWhileListening: Set<string>;
   /** The missing modules and executables whose substitutes were used. */
@@ -40,7 +40,7 @@ export function emptyTrialStart(): TrialStart {
     errors: [],
     listening: [],
     connections: [],
-    missing: { variable: new Set(), module: new Set(), executable: new Set() },
+    missing: { variable: new Set(), module: new Set(), executable: new Set(), withheld: new Set() },
     executablesWhileListening: new Set(),
     substitutes: new Set(),
     databases: [],

@@ -9,19 +9,14 @@ import { submitJob } from './submit-job.js';
 import { parseScenario } from './templates.js';
 import { hasFailed, hasServed, isUncaughtError, missingCode, missingVariables, unreachable } from './trial-failure.js';
 import { emptyTrialStart, type TrialStart } from './trial-start.js';
+import type { Candidate } from './candidates.js';
 
 const STARTS_MAX = 16;
 const STUB_NODE = 'trial-stub';
 /** A command such as `npm run migrate` or `knex seed:run`. */
 const PREPARES_DATA = /migrat|seed/;
 
-/** A scenario under trial. */
-export interface Candidate {
-  readonly nodes: readonly string[];
-  text(): string;
-  /** Adapts the scenario to a trial. */
-  learn(trial: TrialStart): void;
-}
+export type TriedScenario = Pick<Candidate, 'nodes' | 'text' | 'learn'>;
 
 /** Starts an application until nothing new shows. After an obstacle that ends a start, the next start avoids it. */
 export class Trials {
@@ -51,7 +46,7 @@ export class Trials {
   }
 
   /** Returns the last start. */
-  async run(candidate: Candidate): Promise<TrialStart> {
+  async run(candidate: TriedScenario): Promise<TrialStart> {
     // These concern the client of an earlier candidate.
     this.obstacles = this.obstacles.filter(({ kind }) => kind !== 'request');
     const attempts: Attempt[] = [];

@@ -161,7 +161,7 @@ if (!bench) {
   rmSync(`${root}dist/.code-cache`, { recursive: true, force: true });
   writeScriptLines(output, root);
   await writeCommonJs('runner/workers/code-cache/script-loader.ts');
-  await writeCommonJs('init/record/recorder.ts');
+  await writeCommonJs('init/record/preload/recorder.ts');
   const libraries = await writeLibraries();
   writeLicences([...output, ...libraries.output]);
   writePublishedMaps(output);

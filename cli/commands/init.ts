@@ -1,9 +1,11 @@
 import { Option, type Command } from 'commander';
 import { initLines } from '../../report/text/init-lines.js';
-import type { Terminal } from '../../report/text/terminal.js';
-import type { RecordedTraffic } from '../../init/client/har.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
+
+const RECORDING_NOTICE =
+  'This runs your command outside the simulator, with your real files, databases and network.\n' +
+  "Its HTTP requests and its server's data are recorded until it ends, or until you press Ctrl-C.";
 
 interface InitFlags {
   readonly json?: boolean;
@@ -28,7 +30,7 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
     .addOption(
       new Option(
         '--record <command>',
-        'run this command outside the simulator, and derive the requests from those that its servers receive',
+        "run this command outside the simulator, and record its servers' requests, variables and data",
       ).conflicts('har'),
     )
     .option('--json', 'print the result as JSON')
@@ -37,21 +39,11 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
       '\nExamples:\n  splitbrain init\n  splitbrain init apps/api\n  splitbrain init --record "npm test"\n  splitbrain init --har session.har',
     )
     .action(async (folder: string, { json, openapi, har, record }: InitFlags) => {
-      const recorded = record === undefined ? undefined : await recordWithNotice(record, folder, terminal);
-      terminal.progress('starting the application in the simulator');
+      if (record !== undefined) terminal.err(RECORDING_NOTICE);
       const { init } = await import('../../init/init.js');
-      const report = await init(folder, { openapi, har, recorded }, pool);
+      const report = await init(folder, { openapi, har, record, progress: (text) => terminal.progress(text) }, pool);
       terminal.settle();
       terminal.out(json === true ? JSON.stringify(report, null, 2) : initLines(report, terminal).join('\n'));
       done(report.obstacles.length > 0 ? EXIT.violation : EXIT.ok);
     });
-}
-
-async function recordWithNotice(command: string, folder: string, terminal: Terminal): Promise<RecordedTraffic> {
-  terminal.err(
-    'This runs your command outside the simulator, with your real files, databases and network.\n' +
-      'Its HTTP requests are recorded until it ends, or until you press Ctrl-C.',
-  );
-  const { recordCommand } = await import('../../init/record/record-command.js');
-  return recordCommand(command, folder);
 }

@@ -15,8 +15,7 @@ import { LOGIN_FILE, type DerivedClient } from './client-text.js';
 import { servedApi, storedApi } from './find-openapi.js';
 import { FromHar } from './from-har.js';
 import { FromOpenApi } from './from-openapi.js';
-import { FromSuite } from './from-suite.js';
-import { readRecording, recordingOf, type RecordedTraffic, type Recording } from './har.js';
+import { readRecording, recordingOf, type RecordedEntry, type Recording } from './har.js';
 import { readApi, type Api } from './openapi.js';
 import { shapeOf } from './references.js';
 import { Rehearsal } from './rehearsal.js';
@@ -35,7 +34,7 @@ export interface RequestSources {
   /** A file, or a path that the application serves. */
   readonly openapi?: string | undefined;
   readonly har?: string | undefined;
-  readonly recorded?: RecordedTraffic | undefined;
+  readonly recorded?: readonly RecordedEntry[] | undefined;
 }
 
 export interface DeriveJob extends RequestSources {
@@ -149,8 +148,7 @@ function derive(
   const documented = api && new FromOpenApi(rehearsal, api);
   const register: Register = (...user) => documented?.register(...user);
   if (recording !== undefined) {
-    const FromRecording = job.recorded ? FromSuite : FromHar;
-    parts.push(new FromRecording(rehearsal, recording, job.hasLogin, register).derive());
+    parts.push(new FromHar(rehearsal, recording, job.hasLogin, register).derive());
     sources.push(job.har ?? RECORDED);
   }
   const recordedRoutes = new Set(parts[0]?.proposals.map(routeShape));
@@ -165,6 +163,8 @@ function derive(
   const proposals = parts.flatMap((part) => part.proposals);
   const tried = tryRequests(rehearsal, proposals, parts.at(-1)!.isLoggedIn, register);
   notes.push(...parts.flatMap((part) => part.notes));
+  // The client of `--record` is private, whereas that of a HAR file is meant to be committed.
+  if (job.har !== undefined) notes.push(...parts.flatMap((part) => part.commitNotes ?? []));
   return {
     ...tried,
     sources,

@@ -31,6 +31,9 @@ const NUMERIC_SEGMENT = /^\d[\d-]*$/;
 const givesToken = ({ exchange, path }: RecordedStep): boolean =>
   TOKEN_ROUTE.test(path) && !names.isCsrf(path) && replyValues(exchange.reply).some(({ key }) => TOKEN_FIELD.test(key));
 
+/** Leaves out a reply's body if it has a time, so that equal failures give one note. */
+const briefly = (error: string | null): string => String(error).replace(/: .*\d{10}.*/, '');
+
 /** Derives requests from the recording of one browser. The requests on which others depend become the set-up. */
 export class FromHar {
   private readonly setup: RecordedSetup;
@@ -62,8 +65,12 @@ export class FromHar {
     }
     const entrance = this.steps.findLast(({ identity }) => identity !== undefined);
     const isLoggedIn = this.wasLoggedIn || (entrance !== undefined && this.setup.prepared.has(entrance));
-    this.notes.push(...sessionNotes(this.steps));
-    return { proposals: this.proposals(), isLoggedIn, notes: this.notes };
+    return {
+      proposals: this.proposals(),
+      isLoggedIn,
+      notes: [...new Set(this.notes)],
+      commitNotes: sessionNotes(this.steps),
+    };
   }
 
   /**
@@ -116,7 +123,8 @@ export class FromHar {
       for (const one of skipped.length > 0 ? [...skipped, step] : []) setup.send(one);
     }
     const attempt = setup.prepared.get(step);
-    if (attempt === undefined) this.notes.push(`The set-up leaves out ${step.exchange.method} ${step.path}: ${error}`);
+    if (attempt === undefined)
+      this.notes.push(`The set-up leaves out ${step.exchange.method} ${step.path}: ${briefly(error)}`);
     else if (step.identity !== undefined || givesToken(step)) this.keepLogin(step, attempt);
   }
 
@@ -185,7 +193,7 @@ export class FromHar {
       const preludes = before.map((_, i) => before.slice(-1 - i));
       byStep.set(
         step,
-        getOrInsert(known, callCode('send', call), () => this.setup.proposal([step], isPrepared, preludes)),
+        getOrInsert(known, callCode('send', call), () => this.setup.proposal(step, isPrepared, preludes)),
       );
     }
     return [...new Set(byStep.values())];

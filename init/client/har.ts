@@ -32,7 +32,6 @@ export interface Recording {
   /** The successful requests to the application, without those for static files. */
   readonly exchanges: readonly Exchange[];
   readonly all: readonly Exchange[];
-  readonly prefixes?: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -60,14 +59,6 @@ export interface RecordedEntry {
     cookies?: unknown;
   };
   readonly response: { status: number; headers?: Header[]; content?: Content };
-}
-
-/** The result of `--record`, which stays in memory. */
-export interface RecordedTraffic {
-  readonly entries: readonly RecordedEntry[];
-  /** The paths under which the server may have the recorded routes. */
-  readonly prefixes: readonly string[];
-  readonly notes: readonly string[];
 }
 
 /** The fields that are read. Browsers depart from the format in others, such as the timings. */
@@ -118,15 +109,12 @@ export async function readRecording(file: string): Promise<Recording> {
   return { all, exchanges: useful.filter(({ url }) => url.host === host), notes };
 }
 
-/** Tests send invalid accounts and tokens on purpose. Those requests are never copied, and would only mislead. */
-export async function recordingOf({ entries, prefixes, notes }: RecordedTraffic): Promise<Recording> {
-  const accepted = await Promise.all(entries.filter(({ response }) => response.status < 400).map(exchangeOf));
+/** Converts the successful requests that `--record` has saved. `all` has the same order. */
+export async function recordingOf(entries: readonly RecordedEntry[]): Promise<Recording> {
+  const exchanges = await Promise.all(entries.map(exchangeOf));
   // An empty string would stand for a body that a browser has discarded.
-  const all = accepted.map((one) => (one.reply.body === '' ? { ...one, reply: { ...one.reply, body: null } } : one));
-  const summary =
-    `Requests recorded: ${entries.length}, of which ${entries.length - all.length} were refused and are not used. ` +
-    'Handlers that are called without HTTP cannot be recorded.';
-  return { all, exchanges: all.filter(isUseful), prefixes, notes: [summary, ...notes] };
+  const all = exchanges.map((one) => (one.reply.body === '' ? { ...one, reply: { ...one.reply, body: null } } : one));
+  return { all, exchanges: all.filter(isUseful), notes: [] };
 }
 
 function isUseful({ method, url: { pathname }, reply: { status, headers } }: Exchange): boolean {

@@ -27,12 +27,15 @@ export function redirectDepth({ status, headers }: HttpReply): number | undefine
   return path?.split('/').filter(Boolean).length;
 }
 
+export function reportsFailure(body: unknown): boolean {
+  return isDataRecord(body) && FAILURE_SIGNS.some((isShownBy) => isShownBy(body));
+}
+
 /** Recognizes a failure with a status below 400: a redirect to the login page or back to a list, or an error in the body. */
 export function hiddenError(reply: HttpReply, call: Call): string | null {
   const { status, headers, body } = reply;
   const isSentBack = (redirectDepth(reply) ?? Infinity) < (call.redirectDepth ?? 0);
   if (isSentBack || (isSentToLogin(reply) && !call.isSentToLogin))
     return `status ${status}: redirected to ${headers['location']}`;
-  const hasFailed = isDataRecord(body) && FAILURE_SIGNS.some((isShownBy) => isShownBy(body));
-  return hasFailed ? `status ${status}: ${JSON.stringify(body)}` : null;
+  return reportsFailure(body) ? `status ${status}: ${JSON.stringify(body)}` : null;
 }

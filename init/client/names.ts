@@ -8,6 +8,8 @@ const WORD = /[A-Z]+\d*(?![a-z])|[A-Z]?[a-z]+\d*/g;
 const PARAMETER = /\{[^}]*\}/g;
 /** The ending of a plural: `es` in `boxes` and `batches`, and `s` except in `address` and `status`. */
 const PLURAL_ENDING = /(?<=ss|x|[cs]h)es$|(?<![su])s$/;
+/** The ending of `stories`, but not that of `movies` or `cookies`. */
+const Y_PLURAL = /(?<!mov|cook|self|calor)ies$/i;
 /** The segment before a parameter, such as `orders` in `/orders/{id}`. */
 const COLLECTION = /\w+(?=\/\{)/g;
 const NAME_WORDS_MAX = 6;
@@ -140,7 +142,7 @@ export function camelCase(words: readonly string[]): string {
 }
 
 export function singular(word: string): string {
-  return word.replace(/ies$/, 'y').replace(PLURAL_ENDING, '');
+  return word.replace(Y_PLURAL, 'y').replace(PLURAL_ENDING, '');
 }
 
 /** Returns the words of each segment of a path, except for `{parameters}`. */

@@ -21,4 +21,6 @@ export interface Proposals {
   readonly proposals: readonly Proposal[];
   readonly isLoggedIn: boolean;
   readonly notes: readonly string[];
+  /** The things to check before the client is committed. */
+  readonly commitNotes?: readonly string[];
 }

@@ -51,9 +51,11 @@ export class RecordedSetup {
   readonly prepared = new Map<RecordedStep, Attempt>();
   /** The accounts that replace the recorded ones in registrations and logins. */
   readonly accounts = new Map<RecordedStep, Account>();
-  /** The server's prefix for the recorded paths with each first segment. */
-  readonly prefixes = new Map<string, string>();
   readonly sessions = new Map<number, Code>();
+  /** The replacement of each id that no reply has provided, by its noun and value. */
+  private readonly newObjects = new Map<string, Code | undefined>();
+  /** The recorded value for which each field of the set-up stands. */
+  private readonly meanings = new Map<Code, unknown>();
   /** The words of session requests without which the set-up has failed. */
   private readonly neededWords = new Set<string>();
 
@@ -104,19 +106,10 @@ export class RecordedSetup {
     if (isRegistered) this.send(step);
   }
 
-  /**
-   * Proposes one request, with each of the steps as a way to send it.
-   * @param isRepeated true if the set-up has sent it already, so that its names are probably taken
-   */
-  proposal(steps: readonly RecordedStep[], isRepeated: boolean, preludes: Proposal[][]): Proposal {
-    const first = steps[0]!;
-    const { exchange, operation, identity } = first;
-    const path = this.prefixOf(first) + first.path;
-    const calls = steps.flatMap((step) => {
-      const [same, renamed] = [this.call(step, { unique: 'keys' }), this.call(step, { unique: 'names' })];
-      if (isLogin(step) || !isWrite(step)) return [same];
-      return isRepeated && newPasswordIn(step.exchange) === undefined ? [renamed, same] : [same, renamed];
-    });
+  /** @param isRepeated true if the set-up has sent the request already, so that its names are probably taken */
+  proposal(step: RecordedStep, isRepeated: boolean, preludes: Proposal[][]): Proposal {
+    const { exchange, operation, identity, path } = step;
+    const calls = this.variantsOf(step, isRepeated);
     return {
       name: names.requestName(exchange.method, path, operation),
       method: exchange.method,
@@ -125,11 +118,18 @@ export class RecordedSetup {
       variants: identity === undefined ? calls : calls.flatMap((call) => [{ ...call, session: ANONYMOUS }, call]),
       // If all of these fail, the client gets the first, so that one has no recorded word.
       repair: (failure) => {
-        const repaired = this.wordSets(first, failure).map((words) => this.call(first, { unique: 'keys', words }));
+        const repaired = this.wordSets(step, failure).map((words) => this.call(step, { unique: 'keys', words }));
         return repaired.length > 0 ? [failure.call, ...repaired] : [];
       },
       preludes,
     };
+  }
+
+  private variantsOf(step: RecordedStep, isRepeated: boolean): Call[] {
+    const same = this.call(step, { unique: 'keys' });
+    const renamed = this.call(step, { unique: 'names' });
+    if (isLogin(step) || !isWrite(step)) return [same];
+    return isRepeated && newPasswordIn(step.exchange) === undefined ? [renamed, same] : [same, renamed];
   }
 
   /** Returns the holder of a user's cookies and headers, or undefined for the first user. */
@@ -144,15 +144,8 @@ export class RecordedSetup {
   /** Returns the request without the credentials that its session provides. */
   call(step: RecordedStep, variation: Variation = {}): Call {
     const call = this.rewritten(step, variation);
-    const headers = Object.entries(call.headers!).filter(
-      ([name, value]) => !names.isSessionHeader(name) || (step.values !== undefined && value instanceof Code),
-    );
-    const target = [this.prefixOf(step), ...call.target];
-    return { ...call, target, headers: Object.fromEntries(headers), session: this.session(step) };
-  }
-
-  private prefixOf({ exchange }: RecordedStep): string {
-    return this.prefixes.get(exchange.segments[0]!) ?? '';
+    const headers = Object.entries(call.headers!).filter(([name]) => !names.isSessionHeader(name));
+    return { ...call, headers: Object.fromEntries(headers), session: this.session(step) };
   }
 
   rewritten(step: RecordedStep, { unique, suffix, words = [] }: Variation = {}): Call {
@@ -160,7 +153,7 @@ export class RecordedSetup {
       const isCsrf = names.isCsrf(use.name);
       const isOutdated = isCsrf && unique !== undefined && step.identity !== undefined;
       const origin = step.links.get(useKey(use));
-      const linked = isOutdated ? undefined : (step.values?.get(useKey(use)) ?? (origin && this.saved(origin)));
+      const linked = isOutdated ? undefined : origin && this.saved(origin);
       return linked ?? (isCsrf && !use.isInPath ? this.csrfToken(step, use) : this.newObject(step, use));
     };
     return recordedCall(step.exchange, {
@@ -207,13 +200,22 @@ export class RecordedSetup {
     return sets.slice(1);
   }
 
-  /** Replaces the id of an object that is older than the recording with that of a new one of its kind. */
+  /**
+   * Replaces the id of an object that is older than the recording with that of a new one of its kind. Each such id gets
+   * an object of its own, because a transfer between two accounts must not become one within an account.
+   */
   private newObject(step: RecordedStep, { name, value, isInPath }: Use): Code | undefined {
     if (!(isInPath || names.isId(name)) || !(isDigits(value) || looksRandom(value))) return undefined;
     const from = [...this.prepared.keys()].find(
       (one) => one !== step && isCreation(one) && names.nounOf(one.path) === names.nounOf(name),
     );
-    return from && this.saved({ from });
+    if (from === undefined) return undefined;
+    return getOrInsert(this.newObjects, `${names.nounOf(name)} ${value}`, () => {
+      const copy = { ...from };
+      this.newObjects.set(`${names.nounOf(name)} ${value}`, undefined);
+      this.send(copy, this.newObjects.size + 1);
+      return this.saved({ from: copy });
+    });
   }
 
   /** Finds a token whose origin is a cookie, or a reply that the recording lacks. */
@@ -245,10 +247,12 @@ export class RecordedSetup {
     const similar = found
       ? replyValues(attempt).find((one) => one.key === key && one.owner === owner)
       : fieldOf(attempt, noun);
-    return (
+    const field =
       (found && this.rehearsal.save(attempt, found.code, name)) ??
-      (similar && this.rehearsal.save(attempt, similar.code, name))
-    );
+      (similar && this.rehearsal.save(attempt, similar.code, name));
+    if (field === undefined || found === undefined) return field;
+    // One field never stands for two recorded values.
+    return getOrInsert(this.meanings, field, () => found.value) === found.value ? field : undefined;
   }
 }
 

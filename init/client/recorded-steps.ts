@@ -1,7 +1,7 @@
 import { getOrInsert } from '../../collections/maps.js';
-import { Code, type Text } from './code.js';
+import { Code } from './code.js';
 import type { Credentials } from './credentials.js';
-import { fieldsOf, operationOf, type Exchange } from './har.js';
+import { cookiesIn, cookiesSetBy, fieldsOf, operationOf, type Exchange } from './har.js';
 import * as names from './names.js';
 import { recordedCall, type Use } from './recorded-call.js';
 import { replyValues, type ReplyValue } from './reply-values.js';
@@ -18,6 +18,9 @@ const HANDLE_FIELD = /(slug|code|key|number|ref|reference|handle|address)$/i;
 const VERSION_FIELD = /^_?(rev|revision|version|cursor)$/;
 /** Fields that hold an id without saying so, as in `{ from: 1, to: 2 }`. */
 const PARTY_FIELD = /^(from|to|parent|owner|assignee|source|target)$/;
+
+/** The word before a token, as in `Bearer abc`. */
+const SCHEME = /^\w+ +/;
 
 /** The origin of a value. `found` is missing if the recording lacks the reply's body. */
 export interface Link {
@@ -38,8 +41,6 @@ export interface RecordedStep {
   readonly session: SessionRequest | undefined;
   /** The origins of its values, by `useKey`. */
   readonly links: ReadonlyMap<string, Link>;
-  /** The replacements of its values, by `useKey`, if it is moved from a test to the set-up's users and objects. */
-  readonly values?: ReadonlyMap<string, Text | undefined>;
 }
 
 export const useKey = ({ name, value }: Omit<Use, 'isInPath'>): string => `${name}\n${value}`;
@@ -50,7 +51,7 @@ export function recordedSteps(exchanges: readonly Exchange[], credentials: Crede
   const origins = new Map<string, Required<Link>[]>();
   /** A reply that only repeats what a person has typed is not the origin of that value. */
   const typed = new Set<string>();
-  const users = new Users();
+  const users = new Users(credentials);
   for (const exchange of exchanges) {
     const links = new Map<string, Link>();
     const session = credentials.sessionRequests.get(exchange);
@@ -73,6 +74,7 @@ export function recordedSteps(exchanges: readonly Exchange[], credentials: Crede
     const operation = operationName(exchange, credentials);
     const step = { exchange, path, operation, user, identity, session, links };
     steps.push(step);
+    users.issue(exchange, user);
     for (const found of replyValues(exchange.reply)) {
       const value = String(found.value);
       if (!typed.has(value)) getOrInsert(origins, value, () => []).push({ from: step, found });
@@ -163,16 +165,36 @@ function unrecordedOrigin(
   return from && { from };
 }
 
-/** A session ends with a logout, or when another person registers or logs in. */
+/**
+ * A request belongs to the user to whom its token or cookie was issued. A sanitized recording has neither, so there a
+ * session ends with a logout, or when another person registers or logs in.
+ */
 class Users {
   private current = 0;
   private identities: string[] = [];
+  private readonly holders = new Map<string, number>();
 
-  of(
-    { method, url: { pathname } }: Exchange,
-    route: string,
-    request: SessionRequest | undefined,
-  ): Pick<RecordedStep, 'user' | 'identity'> {
+  constructor(private readonly credentials: Credentials) {}
+
+  /** Notes the tokens and cookies in the reply to a user. */
+  issue(exchange: Exchange, user: number): void {
+    const tokens = replyValues(exchange.reply).filter(({ key }) => names.isCredential(key) && !names.isCsrf(key));
+    const values = [...tokens.map(({ value }) => String(value)), ...cookiesSetBy(exchange).map(([, value]) => value)];
+    for (const value of values) if (this.credentials.has(value)) this.holders.set(value, user);
+  }
+
+  private holderOf({ headers }: Exchange): number | undefined {
+    const sent = Object.entries(headers).flatMap(([name, value]) => {
+      if (name === 'cookie') return cookiesIn(value).map((pair) => pair[1]);
+      return names.isSessionHeader(name) ? value.replace(SCHEME, '') : [];
+    });
+    const holders = sent.flatMap((value) => this.holders.get(value) ?? []);
+    // One browser keeps some cookies of the person before.
+    return holders.length === 0 ? undefined : Math.max(...holders);
+  }
+
+  of(exchange: Exchange, route: string, request: SessionRequest | undefined): Pick<RecordedStep, 'user' | 'identity'> {
+    const { method, url } = exchange;
     const given = valuesOf(request, 'account').map((one) => one.toLowerCase());
     const isFirst = this.identities.length === 0;
     // An administrator who adds a user with POST /users stays logged in.
@@ -182,8 +204,9 @@ class Users {
       valuesOf(request, 'password').length > 0 && (request!.isLogin || (method === 'POST' && entersAccount));
     if (isEntrance && !isFirst && !given.some((one) => this.identities.includes(one))) this.next();
     if (isEntrance) this.identities.push(...given);
-    const result = { user: this.current, identity: isEntrance ? (given[0] ?? '') : undefined };
-    if (names.isLogout(method, pathname) && !isFirst) this.next();
+    const user = isEntrance ? this.current : (this.holderOf(exchange) ?? this.current);
+    const result = { user, identity: isEntrance ? (given[0] ?? '') : undefined };
+    if (names.isLogout(method, url.pathname) && !isFirst) this.next();
     return result;
   }
 

@@ -1,54 +1,64 @@
-import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { realpathSync } from 'node:fs';
 import { UsageError } from '../../engine/errors.js';
-import { posixWord } from '../../report/shell-words.js';
-import type { RecordedTraffic } from '../client/har.js';
-import { Project } from '../project.js';
-import { findPrefixes } from './find-prefixes.js';
-import { readTraffic } from './read-traffic.js';
-import { preloadOption, RECORDER_VARIABLE, type RecorderSettings } from './recorder-files.js';
+import { RECORDING_VERSION, type ServerState } from '../../runtime/recording/recording-file.js';
+import type { Project } from '../project.js';
+import { PrivateFolder, type RecordedExchange, type Traffic } from './private-folder.js';
+import { runRecorded } from './run-recorded.js';
+import { StateReader, type OpenState } from './state-reader.js';
+import { StoredFiles } from './stored-files.js';
+import { TrafficCollector } from './traffic-collector.js';
 
-/** The path is relative to the bundle's chunk. */
-const RECORDER = fileURLToPath(new URL('../workers/recorder.cjs', import.meta.url));
-/** A command that still runs this long after Ctrl-C is killed. */
-const SHUTDOWN_MS = 3000;
-/** `npx` forwards a Ctrl-C that the terminal has delivered too. That echo must not end `init`. */
-const ECHO_MS = 200;
-const HAS_PROCESS_GROUPS = process.platform !== 'win32';
+/** The value in `DB_PASSWORD=secret` or `--token='a b'`, unless it only selects a mode. */
+const ASSIGNED_VALUE = /(?<!\bNODE_(ENV|OPTIONS))=("[^"]*"|'[^']*'|\S+)/g;
+const URL_LOGIN = /(?<=:\/\/)[^\s/]*@/g;
 
 /**
- * Runs a shell command in the application's folder, outside the simulator, until it ends or the user presses Ctrl-C.
- * Returns the HTTP requests that its Node servers have answered.
- * @throws UsageError if the folder has no application, or no request has succeeded
+ * Runs a shell command outside the simulator, and saves the requests that its Node servers have answered, with the
+ * servers' states, in the project's private folder.
+ * @param root the folder in which the command runs
+ * @throws UsageError if no request has succeeded
  */
-export async function recordCommand(command: string, folder: string): Promise<RecordedTraffic> {
-  const project = new Project(folder);
-  const settings: RecorderSettings = {
-    recorder: RECORDER,
-    folder: mkdtempSync(join(tmpdir(), 'splitbrain-record-')),
-    key: randomBytes(32).toString('hex'),
+export async function recordCommand(command: string, root: string, project: Project): Promise<void> {
+  const folder = new PrivateFolder(project);
+  folder.checkReplaceable();
+  const reader = new StateReader(realpathSync(root));
+  const collector = new TrafficCollector(reader);
+  const failure = await runRecorded(command, realpathSync(root), (thread, event) => collector.take(thread, event));
+  const { exchanges, counts } = collector;
+  const states = exchanges.flatMap(({ state }) => state ?? []);
+  if (states.length === 0) throw nothingRecorded(counts.all, failure);
+  const files = new StoredFiles(project, states, reader);
+  const stored = (state: OpenState): ServerState => {
+    const { clockMs, variables, postgres, redis } = state;
+    return { clockMs, variables, files: files.of(state), postgres, redis };
   };
-  const remove = (): void => rmSync(settings.folder, { recursive: true, force: true, maxRetries: 3 });
-  process.once('exit', remove);
-  try {
-    const failure = await run(command, project.folder, environment(settings));
-    const { entries, notes } = readTraffic(settings);
-    if (!entries.some(({ response }) => response.status < 400)) throw nothingRecorded(entries.length, failure);
-    return {
-      entries,
-      prefixes: findPrefixes(project.folder),
-      notes: failure ? [`The recorded command ${failure}, so it may have skipped requests.`, ...notes] : notes,
-    };
-  } finally {
-    process.off('exit', remove);
-    remove();
-  }
+  const recorded = exchanges.map(
+    ({ state, ...rest }) => ({ ...rest, state: state && stored(state) }) as RecordedExchange,
+  );
+  const dataNames = recorded.flatMap(({ state }) => (state === undefined ? [] : dataNamesIn(state)));
+  const traffic: Traffic = {
+    version: RECORDING_VERSION,
+    command: command.replace(ASSIGNED_VALUE, '=…').replace(URL_LOGIN, '…@'),
+    hasStoredData: files.haveData || states.some(({ postgres, redis }) => postgres ?? redis),
+    exchanges: recorded,
+    notes: [...countNotes(counts, failure), ...new Set(states.flatMap(({ notes }) => [...notes]))],
+  };
+  folder.create(traffic, new Map(dataNames.map((name) => [name, reader.data.get(name)])));
+}
+
+function dataNamesIn({ files, postgres, redis }: ServerState): string[] {
+  return [...Object.values(files), postgres?.data, redis?.data].filter((entry) => typeof entry === 'string');
+}
+
+function countNotes(counts: TrafficCollector['counts'], failure: string | undefined): string[] {
+  const { all, refused, tooMany, tooLarge, withoutState } = counts;
+  return [
+    `Requests recorded: ${all}, of which ${refused} were refused and are not used.`,
+    failure !== undefined && `The recorded command ${failure}, so it may have skipped requests.`,
+    tooMany > 0 && `The recording was full before the last ${tooMany} requests.`,
+    tooLarge > 0 && `Requests with a body over 1 MiB are left out: ${tooLarge}.`,
+    withoutState > 0 && `The recording had too many states to save one for the last ${withoutState} writes.`,
+  ].filter((note) => note !== false);
 }
 
 function nothingRecorded(requests: number, failure: string | undefined): UsageError {
@@ -61,58 +71,4 @@ function nothingRecorded(requests: number, failure: string | undefined): UsageEr
       : "handlers that are called without HTTP, as with Hono's app.request(), are not recorded, nor are HTTP/2 and " +
           'servers in containers; record the development server instead, and use it until you press Ctrl-C',
   );
-}
-
-/**
- * A script such as `NODE_OPTIONS=--experimental-vm-modules jest` replaces the variable. Therefore `PATH` begins with a
- * script called `node`, which adds the recorder again.
- */
-function environment(settings: RecorderSettings): NodeJS.ProcessEnv {
-  const { NODE_OPTIONS = '', PATH = '' } = process.env;
-  const option = preloadOption(settings.recorder);
-  const script = `#!/bin/sh
-case "$NODE_OPTIONS" in *${posixWord(option)}*) ;; *) export NODE_OPTIONS="$NODE_OPTIONS "${posixWord(option)} ;; esac
-exec "$(PATH=${posixWord(PATH)}; command -v node)" "$@"
-`;
-  writeFileSync(join(settings.folder, 'node'), script, { mode: 0o700 });
-  return {
-    ...process.env,
-    NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim(),
-    PATH: settings.folder + delimiter + PATH,
-    [RECORDER_VARIABLE]: JSON.stringify(settings),
-  };
-}
-
-/** Returns a phrase such as "ended with status 1", unless the command succeeds or is interrupted. */
-async function run(command: string, cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
-  // The command's output goes to stderr, so that stdout has only the report. Its own process group lets a signal reach
-  // the server behind the shell and npm.
-  const child = spawn(command, { cwd, env, shell: true, stdio: ['inherit', 2, 2], detached: HAS_PROCESS_GROUPS });
-  const send = (signal: NodeJS.Signals): void => {
-    try {
-      process.kill(HAS_PROCESS_GROUPS ? -child.pid! : child.pid!, signal);
-    } catch {
-      // The processes have ended already.
-    }
-  };
-  const kill = (): void => send('SIGKILL');
-  let deadline: NodeJS.Timeout | undefined;
-  const interrupt = (): void => {
-    if (deadline === undefined) send('SIGINT');
-    deadline ??= setTimeout(kill, SHUTDOWN_MS);
-  };
-  // Until the command has ended, Ctrl-C ends only the recording.
-  const listeners = process.listeners('SIGINT');
-  process.on('SIGINT', interrupt).once('exit', kill);
-  for (const listener of listeners) process.off('SIGINT', listener);
-  try {
-    const [status, signal] = (await once(child, 'exit')) as [number | null, string | null];
-    if (deadline !== undefined) await sleep(ECHO_MS).then(() => send('SIGTERM'));
-    if (deadline !== undefined || status === 0) return undefined;
-    return status === null ? `was ended by ${signal}` : `ended with status ${status}`;
-  } finally {
-    clearTimeout(deadline);
-    for (const listener of listeners) process.on('SIGINT', listener);
-    process.off('SIGINT', interrupt).off('exit', kill);
-  }
 }

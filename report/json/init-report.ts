@@ -22,6 +22,16 @@ export const initShape = z.object({
   failed: z
     .array(z.object({ request: z.string(), error: z.string() }))
     .describe('The derived requests that never succeeded, which the scenario leaves out'),
+  recording: z
+    .object({
+      folder: z.string().describe("The private folder, which has the tests' credentials and data"),
+      writingRoutes: z.int().describe('The writing routes that succeeded in the tests'),
+      drivenRoutes: z
+        .int()
+        .optional()
+        .describe('Those that give the recorded status in the simulator. Absent if the requests are not sent verbatim'),
+    })
+    .optional(),
   obstacles: z.array(obstacleShape),
   notes: strings.describe('Choices that were made, and limits that did not affect the start'),
 });

@@ -5,7 +5,8 @@ import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';
 
 export function initLines(report: InitReport, terminal: Terminal): string[] {
-  const { scenario, read, written, kept, listening, served, failed, obstacles, notes } = legibleReport(report);
+  const { scenario, read, written, kept, listening, served, failed, obstacles, notes, recording } =
+    legibleReport(report);
   const { paint } = terminal;
   const lists = { read, wrote: written, kept, listens: listening.map(({ node, port }) => `${node}:${port}`), served };
   const isReady = obstacles.length === 0;
@@ -15,6 +16,7 @@ export function initLines(report: InitReport, terminal: Terminal): string[] {
       : `${paint('red', '✗')} ${many(obstacles.length, 'obstacle')}`,
     ...Object.entries(lists).flatMap(([name, items]) => (items.length > 0 ? wrapped(name, items, terminal) : [])),
     ...failed.map(({ request, error }, i) => label(i === 0 ? 'failed' : '', `${request}: ${error}`, terminal)),
+    ...(recording === undefined ? [] : recordingLines(recording, isReady, terminal)),
     ...notes.flatMap((note) => prose('note', note, terminal)),
     ...obstacles.flatMap(({ message, remedy, output = [] }, i) => [
       '',
@@ -30,6 +32,28 @@ export function initLines(report: InitReport, terminal: Terminal): string[] {
             : 'Next, derive the requests with --record "npm test", --openapi or --har, or write them yourself. Then:',
           `  npx splitbrain fuzz ${shellWord(scenario!)} --coverage`,
         ]
-      : ['Apply the remedies, and run this command again. It keeps your edits.']),
+      : [
+          recording === undefined
+            ? 'Apply the remedies, and run this command again. It keeps your edits.'
+            : 'Apply the remedies, and run splitbrain init without --record. It keeps your edits and the recording.',
+        ]),
+  ];
+}
+
+function recordingLines(
+  recording: NonNullable<InitReport['recording']>,
+  isReady: boolean,
+  terminal: Terminal,
+): string[] {
+  const { folder, writingRoutes, drivenRoutes } = recording;
+  const routes = many(writingRoutes, 'writing route');
+  const result =
+    drivenRoutes === undefined
+      ? `${routes}. The server seems to keep state in memory, so the client logs in and creates its objects again.`
+      : `${routes}, of which ${drivenRoutes} give the recorded status in the simulator`;
+  const privacy = `${folder} has the credentials and data of your tests. Only you can read it, and git ignores it.`;
+  return [
+    ...prose('recorded', isReady || drivenRoutes ? result : routes, terminal),
+    ...prose('private', privacy, terminal),
   ];
 }

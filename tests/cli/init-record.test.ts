@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { initShape } from '../../report/json/init-report.js';
 import { ended, Workplace } from './workplace.js';
@@ -39,13 +39,6 @@ const server = require('http').createServer(async (request, response) => {
   response.end(zipped.subarray(5));
 });
 module.exports = { server, tokenOf, store: (data) => save({ ...empty, ...data }) };`;
-
-/** Only the real server has a prefix. */
-const SERVER = `const { server } = require('./app.js'), options = { prefix: '/shop' };
-server.prependListener('request', (request) => {
-  request.url = request.url.startsWith(options.prefix) ? request.url.slice(options.prefix.length) : '/unknown';
-});
-server.listen(3000);`;
 
 const CALL = `const { server } = require('./app.js');
 module.exports = async (line, body = {}, token) => {
@@ -95,42 +88,146 @@ function application(): { place: Workplace; env: Record<string, string> } {
   const place = new Workplace();
   onTestFinished(() => place.remove());
   place.write('package.json', JSON.stringify({ scripts: { start: 'node server.js' } }));
-  place.write('server.js', SERVER);
+  place.write('server.js', `require('./app.js').server.listen(3000);`);
   place.write('app.js', APPLICATION);
   place.write('call.js', CALL);
   mkdirSync(place.path('tmp'));
   return { place, env: { TMPDIR: place.path('tmp') } };
 }
 
-it('derives a client from a test suite, and says what it cannot repeat', () => {
+it('sends the requests of a suite in their own states, and keeps those private', () => {
   const { place, env } = application();
   place.write('app.test.js', SUITE);
   const command =
-    'NODE_OPTIONS=--no-warnings node --test app.test.js; status=$?; cat "$TMPDIR"/*/*.log > logs; rm data.json; exit $status';
+    'TOKEN=hush-Token NODE_OPTIONS=--no-warnings node --test app.test.js; code=$?; cat "$TMPDIR"/*/*.log > logs; exit $code';
   const { stdout, stderr } = place.spawn(['init', '--json', '--record', command], { env });
   expect(stderr).toMatch(/^This runs your command outside the simulator/);
-  const { served, failed, notes } = initShape.parse(JSON.parse(stdout));
+  const { served, failed, notes, recording } = initShape.parse(JSON.parse(stdout));
+  // Only an administrator can close a venue, and no request creates either.
   expect(served).toEqual([
-    'postShopEventPublish',
-    'postShopEventTickets',
-    'postShopEvents',
-    'postShopFromChild',
-    'postShopFromThread',
-    'postShopLogin',
-    'postShopRegister',
-    'postShopTicketRefund',
-    'putShopEvent',
+    'postEventPublish',
+    'postEventTickets',
+    'postEvents',
+    'postFromChild',
+    'postFromThread',
+    'postLogin',
+    'postRegister',
+    'postTicketRefund',
+    'postVenueClose',
+    'putEvent',
   ]);
-  expect(failed.map(({ request }) => request)).toEqual(['postShopVenueClose']);
-  expect(notes.join('\n')).toMatch(/recorded: 21, of which 1 [^]*status 1[^]*made directly: 2[^]*database: venue\./);
-  expect(readFileSync(place.path('splitbrain/client.mjs'), 'utf8') + stdout).not.toContain('hush');
-  const stored = readFileSync(place.path('logs'), 'utf8').trim().split('\n');
-  expect(stored).toHaveLength(21);
-  expect(stored.map((line) => line + atob(line)).join()).not.toContain('Bearer');
+  expect([failed, recording]).toEqual([[], { folder: 'splitbrain/recording', writingRoutes: 10, drivenRoutes: 10 }]);
+  expect(notes.join('\n')).toMatch(/recorded: 21, of which 1 [^]*status 1/);
+
+  expect(readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8') + stdout).not.toContain('hush');
+  expect(readFileSync(place.path('splitbrain/recording/client.mjs'), 'utf8')).toContain('hush');
+  expect(statSync(place.path('splitbrain/recording')).mode & 0o777).toBe(0o700);
+  expect(readFileSync(place.path('splitbrain/recording/.gitignore'), 'utf8')).toBe('*\n');
+  const temporary = readFileSync(place.path('logs'), 'utf8').trim().split('\n');
+  expect(temporary.length).toBeGreaterThan(21);
+  expect(temporary.map((line) => line + atob(line)).join()).not.toContain('Bearer');
   expect(readdirSync(place.path('tmp')).filter((name) => name.startsWith('splitbrain-record'))).toEqual([]);
+
+  const run = place.spawn(['run', 'splitbrain/scenario.yaml', '--trace', 'run.jsonl']);
+  expect(run.stderr).toContain('do not share or commit run.jsonl');
+  rmSync(place.path('splitbrain/recording'), { recursive: true });
+  expect(place.spawn(['fuzz', 'splitbrain/scenario.yaml']).stderr.replace(/\s+/g, ' ')).toMatch(
+    /scenario\.yaml:\d+:\d+: recording: .* npx splitbrain init --record 'TOKEN=… NODE_OPTIONS=--no-warnings node --test/,
+  );
 });
 
-it('keeps each purpose of a route, finds a second user without a login, and states the limits', () => {
+it('keeps the recording after a failed start, and finds a race with a repro that has none of its values', () => {
+  const { place, env } = application();
+  place.write(
+    'app.js',
+    `const fs = require('fs'), file = process.env.DATA + '/followers.json';
+    exports.server = require('http').createServer(async (request, response) => {
+      const [, , name, verb] = request.url.split('/');
+      const followers = JSON.parse(await fs.promises.readFile(file));
+      if (verb !== 'follow' || !(name in followers)) return response.writeHead(404).end();
+      fs.writeFileSync(file, JSON.stringify({ ...followers, [name]: followers[name] + 1 }));
+      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ name }));
+    });`,
+  );
+  place.write(
+    'use.test.js',
+    `const fs = require('fs');
+    process.env.DATA = fs.mkdtempSync(require('os').tmpdir() + '/tmp-');
+    fs.writeFileSync(process.env.DATA + '/followers.json', '{"hushed":0}');
+    require('./call.js')('POST /users/hushed/follow').then(() => fs.rmSync(process.env.DATA, { recursive: true }));`,
+  );
+  place.write('server.js', 'throw new Error("not yet");');
+  const first = place.spawn(['init', '--record', 'node use.test.js'], { env });
+  expect([first.status, first.stdout]).toEqual([1, expect.stringContaining('run splitbrain init without --record')]);
+
+  place.write('server.js', `require('./app.js').server.listen(3000);`);
+  const { scenario, served } = initShape.parse(JSON.parse(place.spawn(['init', '--json']).stdout));
+  expect([scenario, served]).toEqual(['splitbrain/scenario-2.yaml', ['postUserFollow']]);
+  const { stdout } = place.spawn(['fuzz', scenario!, '--runs', '2', '--workers', '1']);
+  expect(stdout).toContain('corrupted state in postUserFollow + postUserFollow');
+  const repros = readdirSync(place.path('.splitbrain')).filter((name) => /-\d+(-small)?\.json$/.test(name));
+  expect(repros).toHaveLength(2);
+  expect(repros.map((name) => readFileSync(place.path(`.splitbrain/${name}`), 'utf8')).join()).not.toContain('hush');
+});
+
+it('keeps two users apart if the server has its data in memory', () => {
+  const { place, env } = application();
+  place.write(
+    'app.js',
+    `const users = [], random = () => require('crypto').randomUUID();
+    exports.server = require('http').createServer(async (request, response) => {
+      const bytes = Buffer.concat(await request.toArray());
+      const body = JSON.parse(String(request.headers['content-encoding'] ? require('zlib').gunzipSync(bytes) : bytes) || '{}');
+      const sender = users.find(({ token }) => request.headers.authorization === 'Bearer ' + token);
+      const receiver = users.find(({ id }) => id === body.receiverId);
+      const reply = request.url === '/register' ? users[users.push({ id: random(), token: random() }) - 1]
+        : sender && receiver && sender !== receiver && {};
+      response.writeHead(reply ? 200 : 400, { 'content-type': 'application/json' }).end(JSON.stringify(reply || {}));
+    });`,
+  );
+  place.write(
+    'use.test.js',
+    `const call = require('./call.js');
+    (async () => {
+      const ann = await call('POST /register', { username: 'annabel', password: 'hush-Secret1' });
+      const bob = await call('POST /register', { username: 'roberto', password: 'hush-Secret1' });
+      await call('POST /transfer', { receiverId: bob.id }, ann.token);
+      await call('POST /repay', { receiverId: ann.id }, bob.token);
+    })();`,
+  );
+  const report = initShape.parse(
+    JSON.parse(place.spawn(['init', '--json', '--record', 'node use.test.js'], { env }).stdout),
+  );
+  expect(report.served).toEqual(expect.arrayContaining(['postTransfer', 'postRepay']));
+  expect(report.recording).toEqual({ folder: 'splitbrain/recording', writingRoutes: 3 });
+});
+
+it("records Hapi's inject, whose response does not refer to its request", () => {
+  const { place, env } = application();
+  // These two classes have the structure of those in @hapi/shot 6.
+  place.write(
+    'use.test.js',
+    `const { Readable, Writable } = require('stream'), { ServerResponse } = require('http');
+    class Request extends Readable {
+      constructor(body) { super(); Object.assign(this, { method: 'POST', url: '/from-inject', headers: {}, _shot: { body } }); }
+      _read() { this.push(this._shot.body); this.push(null); }
+    }
+    class Response extends ServerResponse {
+      constructor({ method }) {
+        super({ method, httpVersionMajor: 1, httpVersionMinor: 1 });
+        this._shot = {};
+        this.assignSocket(new Writable({ write: (_, __, done) => done() }));
+      }
+    }
+    const request = new Request('{"hush":1}');
+    require('./app.js').server.emit('request', request, new Response(request));`,
+  );
+  const { stdout } = place.spawn(['init', '--json', '--record', 'node use.test.js'], { env });
+  expect(JSON.parse(stdout).served).toEqual(['postFromInject']);
+  expect(readFileSync(place.path('splitbrain/recording/client.mjs'), 'utf8')).toContain('hush');
+});
+
+it('keeps each purpose of a route, and states the limits', () => {
   const { place, env } = application();
   place.write(
     'app.js',
@@ -140,7 +237,6 @@ it('keeps each purpose of a route, finds a second user without a login, and stat
       request.resume().on('end', () => response.end(JSON.stringify(request.url === '/users' ? { id: require('crypto').randomUUID() } : {})));
     });`,
   );
-  place.write('server.js', `require('./app.js').server.listen(3000);`);
   place.write(
     'use.js',
     `const call = require('./call.js');
@@ -151,11 +247,9 @@ it('keeps each purpose of a route, finds a second user without a login, and stat
   );
   const { stdout } = place.spawn(['init', '--json', '--record', 'node use.js; rm users'], { env });
   expect(JSON.parse(stdout).served).toEqual(['patchList', 'patchList2', 'postPayments', 'postPayments2', 'postUsers']);
-  expect(readFileSync(place.path('splitbrain/client.mjs'), 'utf8')).toContain("type: 'withdraw'");
-  expect(readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8')).toMatch(/twoUsers: .*postPayments/);
   const report = place.spawn(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--workers', '1', '--json']).stdout;
   expect(report).toContain('other routes and arguments');
-  expect(report).toMatch(/not reached; a round takes at least \d+ seeds/);
+  expect(report).toMatch(/the state of postUsers[^}]*not tried/);
   expect(report).toContain('Data in memory is compared only through replies');
 });
 
@@ -172,7 +266,6 @@ it('finds a lost update in memory, which repeating the writes would repair', () 
       setTimeout(() => ((list = { ...old, ...changes }), response.end('{}')), 5);
     });`,
   );
-  place.write('server.js', `require('./app.js').server.listen(3000);`);
   place.write(
     'use.js',
     `const call = require('./call.js'), { server } = require('./app.js');
@@ -197,7 +290,7 @@ it('records a development server until Ctrl-C, with the options that Node alread
   for (let output = ''; !output.includes('answered');) output += String(await once(child.stderr!, 'data'));
   child.kill('SIGINT');
   const { status, stdout } = await done;
-  expect([status, JSON.parse(stdout)]).toMatchObject([0, { served: ['postShopFromBrowser'] }]);
+  expect([status, JSON.parse(stdout)]).toMatchObject([0, { served: ['postFromBrowser'] }]);
 });
 
 it.each([

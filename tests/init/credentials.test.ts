@@ -55,7 +55,7 @@ async function derive(file: string, har: string, handle: Handler): Promise<{ cli
     awaitReplies: () => [{ result }],
   };
   const rehearsal = new Rehearsal(run as unknown as SteeredRun, new Map(), new Set(), new Map());
-  const { proposals, isLoggedIn, notes } = new FromHar(
+  const { proposals, isLoggedIn, notes, commitNotes } = new FromHar(
     rehearsal,
     await readRecording(file),
     false,
@@ -63,7 +63,7 @@ async function derive(file: string, har: string, handle: Handler): Promise<{ cli
   ).derive();
   const tried = tryRequests(rehearsal, proposals, isLoggedIn);
   const client = derivedClientText(3000, { sources: [], setup: rehearsal.statements, setupSeconds: 0, ...tried });
-  return { client, notes: notes.join('\n') };
+  return { client, notes: [...notes, ...commitNotes].join('\n') };
 }
 
 it('copies no value of a session request in any language, format or encoding, and still logs in', async () => {

@@ -37,7 +37,7 @@ export function tryRequests(
   const tried = [...search.requests.values()];
   const room = { ...LISTED_MAX };
   const isListed = ({ succeeds, proposal }: TriedRequest): boolean =>
-    succeeds && stageOf(proposal) !== 'logout' && room[groupOf(proposal)]-- > 0;
+    succeeds && (stageOf(proposal) === 'logout' || room[groupOf(proposal)]-- > 0);
   const { secondUser = isLoggedIn ? 'the set-up has no registration to repeat' : undefined } = search;
   return {
     requests: tried.map((one) => clientRequest(one, isListed(one))),

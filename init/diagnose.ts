@@ -18,6 +18,7 @@ import type { TrialStart } from './trial-start.js';
 const OUTPUT_LINES_MAX = 12;
 const LINE_CHARS_MAX = 300;
 const CHILD_FAILURES_MAX = 3;
+const SUBSTITUTION = 'substitute the package: replace: { NAME: ./substitute.cjs }';
 /** An error such as `relation "users" does not exist` or `no such table: users`. */
 const NO_SCHEMA = /relation .* does not exist|(\bno|not|n't|missing) .*\btables?\b/i;
 
@@ -148,7 +149,9 @@ function errorObstacle({ stage, output }: TrialStart, { code, message, hint }: T
     };
   }
   const kind = code === 'program-code' ? 'module' : code === 'not-simulated' ? 'refusal' : 'scenario';
-  return { kind, message, remedy: hint ?? 'correct the scenario' };
+  const remedy = hint ?? 'correct the scenario';
+  const isInPackage = kind === 'refusal' && message.includes('node_modules/') && !remedy.includes('replace');
+  return { kind, message, remedy: isInPackage ? `${remedy}, or ${SUBSTITUTION}` : remedy };
 }
 
 function addressObstacle({ host, port, backend, needsStub }: Unreachable, nodes: readonly string[]): Obstacle {

@@ -25,7 +25,9 @@ export function showMissingFiles(draft: Draft, trial: TrialStart): void {
     project.folders.includes(project.path(up)) || project.has(join(up, 'package.json'));
   const folders = possibleWorkspaces.filter(isInRepository);
   const visible = possibleWorkspaces.indexOf(variables.get(WORKSPACE) ?? declaredWorkspace);
-  for (const name of trial.missing.withheld) if (CONFIGURATION.test(name)) showFile(draft, name);
+  const isNeeded = (name: string): boolean =>
+    CONFIGURATION.test(name) || complaints(trial).some((line) => line.includes(`/${name}'`));
+  for (const name of [...trial.missing.withheld].filter(isNeeded)) showFile(draft, name);
   for (const line of complaints(trial)) {
     const path = MISSING_PATH.exec(line)?.[1];
     if (path === undefined || isPrivateEnvFile(path)) continue;

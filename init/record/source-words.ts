@@ -4,8 +4,8 @@ import { walk } from './walk.js';
 
 const FILE_BYTES_MAX = 2_000_000;
 const SOURCE_FILE = /\.([cm]?[jt]sx?|json|ya?ml)$|(^|[\\/])(bin[\\/]\w+|\.\w+rc)$/;
-/** A path such as `test/users.js`, `users.spec.ts` or `db/seeds/1.js`. */
-const TEST_FILE = /(^|[\\/._-])(tests?|specs?|e2e|mocks?|fixtures?|seed(s|ers)?)[\\/._-]/i;
+/** A path such as `test/users.js`, `users.spec.ts`, `_testCommon.js` or `db/seeds/1.js`. */
+const TEST_FILE = /(^|[\\/._-])([tT]ests?|specs?|e2e|mocks?|fixtures?|seed(s|ers)?)[\\/._A-Z-]/;
 const WORD = /[\w-]+/g;
 
 /** Returns the words in the names and the text of an application's source files, without those of its tests. */

@@ -107,7 +107,8 @@ async function bestClient(
   const { folder, executor, progress } = task;
   const { candidate, trials, trial } = started;
   const scenarioFile = folder.pathOf(folder.latestName);
-  const hasStarted = trials.allowRequests(trial);
+  // A refusal in the first request would recur in every other.
+  const hasStarted = trials.allowRequests(trial) && trial.errors.length === 0;
   const tools = { scenarioFile, executor, progress, scratchFile: (text: string) => requests.scratchFile(text) };
   if (hasStarted && replay.traffic.hasStoredData)
     await learnFromRequests(candidate, trial, (text, port) => replay.tryRequests(text, port, tools));

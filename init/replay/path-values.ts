@@ -4,8 +4,8 @@ import { isDigits } from '../client/value-shapes.js';
 
 /**
  * Finds the segments of paths that are data, such as `ann` in `/users/ann/follow`. Neither a request's name nor a label
- * may contain them. A word of the application's source belongs to a route. Any other segment is data if it does not look
- * like a word, or if a body or a database has it as a value.
+ * may contain them. A segment is data if it does not look like a word, or if a body or a database has it as a value. A
+ * word of the application's source needs both signs.
  * @param dumps the output of `pg_dump`, whose fields are separated by tabs
  */
 export function pathValues(
@@ -16,9 +16,8 @@ export function pathValues(
   const leaves = exchanges.flatMap((exchange) => [...fieldsOf(exchange), ...leavesOf(exchange.reply.body)]);
   const data = new Set([...leaves.map(([, value]) => value), ...dumps.flatMap((dump) => dump.split(/[\t\n]/))]);
   const isValue = (segment: string): boolean => {
-    if (isDigits(segment)) return true;
-    if (segment === '' || sourceWords.has(segment)) return false;
-    return data.has(segment) || routeOf(`/${segment}`) !== `/${segment}`;
+    const signs = [data.has(segment), routeOf(`/${segment}`) !== `/${segment}`].filter(Boolean).length;
+    return segment !== '' && (isDigits(segment) || signs >= (sourceWords.has(segment) ? 2 : 1));
   };
   return new Set(exchanges.flatMap(({ segments }) => segments).filter(isValue));
 }

@@ -9,6 +9,7 @@ import type { QuorumRecord } from './faults/quorum-log.js';
 import type { HistoryEvent } from './history.js';
 import type { Statistics } from './kernel/kernel.js';
 import type { PartResult } from './parts/boundaries.js';
+import type { WrittenDisk } from './programs/operating-system.js';
 import type { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
@@ -108,9 +109,11 @@ export interface Activity {
   readonly retriedRequests: readonly string[];
   /** The functions of the clients' program. */
   readonly offeredRequests: readonly string[];
+  /** The disks on which programs have stored data. */
+  readonly writtenDisks?: readonly WrittenDisk[];
 }
 
-export function activityOf({ nodes, clients }: System): Activity {
+export function activityOf({ nodes, clients, os }: System): Activity {
   const { retried, offered } = clients.seen.ledger;
   // An incarnation ends with a crash, so a node that is down has one more than it has restarts.
   const hasRestarted = (node: number): boolean => nodes.incarnation[node]! > (nodes.isUp(node) ? 0 : 1);
@@ -118,6 +121,7 @@ export function activityOf({ nodes, clients }: System): Activity {
     restartedNodes: nodes.ids.filter((_, node) => hasRestarted(node)),
     retriedRequests: [...retried],
     offeredRequests: [...offered],
+    ...(os !== null && { writtenDisks: os.writtenDisks() }),
   };
 }
 

@@ -13,6 +13,7 @@ import type {
   Packet,
   RoleChange,
   WaitingEvent,
+  WrittenDisk,
 } from '../engine/programs/operating-system.js';
 import type { StateAccess } from '../engine/programs/stored-state.js';
 import type { ProgramTrouble } from '../engine/programs/wait.js';
@@ -96,6 +97,13 @@ export class ProgramSystem implements OperatingSystem {
     entered = null;
     this.codeTracker?.disable();
     this.restoreWorld!();
+  }
+
+  writtenDisks(): WrittenDisk[] {
+    return this.hosts.flatMap((host) => {
+      const disk = host.usedDevice(FileSystem);
+      return disk?.isWritten === true ? { node: host.name, hasLostPower: disk.hasLostPower } : [];
+    });
   }
 
   trouble(): ProgramTrouble {

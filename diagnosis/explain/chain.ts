@@ -40,6 +40,8 @@ export interface CausalChain {
   readonly suspects?: readonly Suspect[];
   /** The violation message. */
   readonly message: string;
+  /** The violation's further sentences, such as the goroutines in a deadlock. */
+  readonly details?: readonly string[];
   /** The step in which a planted bug caused the failure; null if the failure does not depend on a planted bug. */
   readonly mistake: Mistake | null;
 }
@@ -72,7 +74,7 @@ export async function traceFailure(
   const { plan: _, ...rest } = repro;
   if (nodeKindOf(planned.protocol).explainedBy === 'causes') {
     const { run, ...story } = programStory(planned, rest, options);
-    return { ...story, message: messageOf(run), mistake: null };
+    return { ...story, ...violationText(run), mistake: null };
   }
   const run = runRepro(planned, rest, { ...options, ...WITH_STATES });
   const trace = run.result.trace!;
@@ -99,7 +101,7 @@ export async function traceFailure(
     links: isBrief && keySteps.length > 0 ? [] : (await links()).map(located),
     keySteps,
     suspects,
-    message: messageOf(run),
+    ...violationText(run),
     mistake: isBrief ? null : mistakeOf(planned, rest, options),
   };
 }
@@ -120,8 +122,9 @@ export function keyStepsOf(scenario: Scenario, repro: Repro, options: Pick<RunOp
   return keyFindingsOf(scenario, repro, options).keySteps;
 }
 
-function messageOf({ violations: [first] }: ScenarioRun): string {
-  return first === undefined ? '' : diagnosed(first);
+function violationText({ violations: [first] }: ScenarioRun): Pick<CausalChain, 'message' | 'details'> {
+  if (first === undefined) return { message: '' };
+  return { message: diagnosed(first), ...(first.details && { details: first.details }) };
 }
 
 /** Runs a repro and describes one of its events. */

@@ -11,6 +11,8 @@ export interface Explanation {
   readonly property: string | null;
   /** The violation message. */
   readonly message: string;
+  /** The violation's further sentences, such as the goroutines in a deadlock. */
+  readonly details?: readonly string[];
   /** Up to twelve steps and missing messages that matter most, in time order. Empty if the run could not be traced. */
   readonly keySteps?: readonly ChainLink[];
   /** Up to three lines of code that probably contain the mistake, with the most suspect first. */

@@ -24,6 +24,13 @@ export type CrashScope = 'process' | 'machine';
 /** The disk faults that change stored data. */
 export type DiskDamage = 'corrupt' | 'misdirected' | 'unreadable';
 
+/** A disk on which programs have stored data in files. */
+export interface WrittenDisk {
+  readonly node: string;
+  /** True if the machine has crashed, which is the only fault that shows a missing sync. */
+  readonly hasLostPower: boolean;
+}
+
 /** The faults that change the roles of database servers. */
 export type RoleChange = 'failover' | 'promote' | 'rejoin';
 
@@ -204,6 +211,7 @@ export interface OperatingSystem {
   readonly state?: StateAccess;
   /** Called between steps, after the run has ended. */
   trouble?(): ProgramTrouble;
+  writtenDisks?(): WrittenDisk[];
   crashed(node: Machine, scope: CrashScope): void;
   wiped?(node: Machine): void;
   /** Returns false if the node does not replicate. */

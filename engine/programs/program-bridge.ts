@@ -20,6 +20,7 @@ import {
   type Packet,
   type RoleChange,
   type WaitingEvent,
+  type WrittenDisk,
 } from './operating-system.js';
 import { rulesOf, type RuntimeRules } from './runtime-version.js';
 import type { OsHooks } from './os-hooks.js';
@@ -96,6 +97,10 @@ export class ProgramBridge implements OsHooks, MachineContext {
 
   trouble(): ProgramTrouble | undefined {
     return this.booted?.trouble?.();
+  }
+
+  writtenDisks(): WrittenDisk[] {
+    return this.booted?.writtenDisks?.() ?? [];
   }
 
   runsOn(endpoint: Endpoint): boolean {

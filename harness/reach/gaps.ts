@@ -167,6 +167,18 @@ const RULES: readonly GapRule[] = [
     remedy: { run: 'give a crash a "for"', campaign: 'run more seeds' },
   },
   {
+    dimension: 'powerFailures',
+    applies: (reach) => hasCrashes(reach) && reach.done.powerFailures === undefined,
+    check: 'power failures',
+    some: (names) => `no crash cut the power to the files of ${names}, so a missing sync would pass`,
+    rank: 'major',
+    remedy: {
+      run: 'give a crash "scope: machine"',
+      campaign: 'allow crashes with "scope: machine", or run more seeds',
+      sweep: 'model: self kills only processes; also fuzz with a model such as register',
+    },
+  },
+  {
     dimension: 'permanentFaults',
     among: 'faults',
     check: 'permanent faults',
@@ -259,10 +271,11 @@ function minimalScaleGaps(reach: Reach): Gap[] {
 }
 
 /** Describes the largest runs, such as `only one client; at most 3 servers and 2 keys`. */
-export function scaleGap(reach: Reach): NotChecked {
+export function scaleGaps(reach: Reach): NotChecked[] {
   const { minimal, larger } = scaleWords(reach);
   const bounds = larger.length === 0 ? [] : [`at most ${nameList(larger, 'and')} in one run`];
-  return { check: 'larger scale', reason: [...minimal, ...bounds].join('; ') };
+  const reasons = [...minimal, ...bounds];
+  return reasons.length === 0 ? [] : [{ check: 'larger scale', reason: reasons.join('; ') }];
 }
 
 /** Puts the gaps of a single run into one entry. Of its scale, only a lack of concurrency is worth a mention. */
@@ -271,7 +284,9 @@ export function runGaps(reach: Reach, listed: readonly NotChecked[]): NotChecked
   return reasons.length === 0 ? [] : [{ check: 'reach', reason: reasons.join('; ') }];
 }
 
-function scaleMetrics({ scale }: Reach): ScaleMetric[] {
+function scaleMetrics({ scale, possible }: Reach): ScaleMetric[] {
+  // A program that takes neither requests nor faults, such as `go test`, is not a server.
+  if (possible.sent === undefined && possible.faults === undefined) return [];
   const { servers = 0, answeringServers = 0 } = scale;
   const isRedundant = (metric: ScaleMetric): boolean =>
     metric === 'answeringServers' && (answeringServers > 1 || servers === 1);

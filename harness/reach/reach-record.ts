@@ -6,6 +6,7 @@ import { isEndless, kindOf } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOperation } from '../../engine/index.js';
 import { entryOf } from '../../engine/parts/parts-of.js';
+import type { WrittenDisk } from '../../engine/programs/operating-system.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { RemovalResult } from '../check/coverage.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
@@ -21,13 +22,22 @@ import { addTransactionPatterns } from './transaction-patterns.js';
 /** The parts of a result from which its reach follows. */
 export type RunFacts = Pick<RunResult, 'history' | 'operations' | 'struckFaults' | 'virtualTime' | 'activity'>;
 
-const known = new WeakMap<Scenario, { readonly possible: ReachSets; readonly servers: number }>();
+interface ScenarioFacts {
+  readonly possible: ReachSets;
+  readonly servers: readonly string[];
+}
+
+const known = new WeakMap<Scenario, ScenarioFacts>();
+
+function factsOf(scenario: Scenario): ScenarioFacts {
+  return getOrInsert(known, scenario, () => ({ possible: possibleReach(scenario), servers: serversOf(scenario) }));
+}
 
 /** Collects the reach of the runs of one seed. */
 export class ReachRecord {
   private readonly done = new Map<ReachDimension, Set<string>>();
-  /** The requests whose updates were removed from a history. Only the runs show which ones update. */
-  private readonly removed = new Map<ReachDimension, Set<string>>();
+  /** The possibilities that only the runs show: the requests that update, and the servers that write files. */
+  private readonly observed = new Map<ReachDimension, Set<string>>();
   /** True if a check has examined the calls to the part that the clients use. */
   private isEntryChecked = false;
   private readonly offered = new Set<string>();
@@ -62,6 +72,7 @@ export class ReachRecord {
     for (const node of activity?.restartedNodes ?? []) this.set('restarted').add(unitOf(this.scenario.protocol, node));
     for (const request of activity?.retriedRequests ?? []) this.set('retried').add(request);
     for (const request of activity?.offeredRequests ?? []) this.offered.add(request);
+    this.takeDisks(activity?.writtenDisks ?? []);
   }
 
   /**
@@ -80,20 +91,17 @@ export class ReachRecord {
   }
 
   reach(): Reach {
-    const { scenario, offered, removed } = this;
-    const { possible, servers } = getOrInsert(known, scenario, () => ({
-      possible: possibleReach(scenario),
-      servers: serversOf(scenario).length,
-    }));
+    const { scenario, offered, observed } = this;
+    const { possible, servers } = factsOf(scenario);
     if (this.isEntryChecked || (scenario.check ?? scenario.selfCheck) !== undefined)
       this.done.set('compared', this.set('sent'));
     const declared = offered.size === 0 ? possible : possibleReach(scenario, offered);
     return {
       runs: 1,
       possible:
-        removed.size === 0 ? declared : reachSets((dimension) => removed.get(dimension) ?? declared[dimension] ?? []),
+        observed.size === 0 ? declared : reachSets((dimension) => observed.get(dimension) ?? declared[dimension] ?? []),
       done: reachSets((dimension) => this.done.get(dimension) ?? []),
-      scale: { servers, ...this.scale },
+      scale: { servers: servers.length, ...this.scale },
     };
   }
 
@@ -105,10 +113,20 @@ export class ReachRecord {
     if (value > (this.scale[metric] ?? 0)) this.scale[metric] = value;
   }
 
+  private takeDisks(disks: readonly WrittenDisk[]): void {
+    const { scenario } = this;
+    for (const { node, hasLostPower } of disks) {
+      if (!factsOf(scenario).servers.includes(node)) continue;
+      const unit = unitOf(scenario.protocol, node);
+      getOrInsert(this.observed, 'powerFailures', () => new Set()).add(unit);
+      if (hasLostPower) this.set('powerFailures').add(unit);
+    }
+  }
+
   private takeRemovals(removals: readonly RemovalResult[]): void {
     for (const { request, isOfRepeats, isNoticed } of removals) {
       const dimension = isOfRepeats ? 'repeatedEffects' : 'effects';
-      getOrInsert(this.removed, dimension, () => new Set()).add(request);
+      getOrInsert(this.observed, dimension, () => new Set()).add(request);
       if (isNoticed) this.set(dimension).add(request);
     }
   }

@@ -12,6 +12,7 @@ export const REACH_DIMENSIONS = [
   'temporaryFaults',
   'permanentFaults',
   'restarted',
+  'powerFailures',
   'effects',
   'repeatedEffects',
   'transactions',

@@ -13,6 +13,7 @@ import {
   stalledRuns,
   strings,
   warnedRuns,
+  violation,
 } from './fields.js';
 import { added, small } from './reports.js';
 
@@ -63,6 +64,7 @@ export const fuzzShape = z.object({
     seeds: strings.describe('The seeds in `failures` that have this cause'),
     repro: z.string().describe('The repro file of the first failure'),
     rows: strings.optional().describe('With model: self, the first rows that differ from the closest serial order'),
+    details: violation.shape.details,
   }).describe(
     'Failures grouped by cause. Failures are compared by their signatures, or else by their messages, ignoring names and numbers',
   ),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, listOf, objects, strings } from './fields.js';
+import { count, listOf, objects, strings, violation } from './fields.js';
 import { placedEvent } from './reports.js';
 
 const failureRate = z.object({ event: count, failed: count, runs: count });
@@ -31,6 +31,7 @@ export const explainShape = z.object({
   file: z.string(),
   property: z.string().nullable(),
   message: z.string().describe('The violation message'),
+  details: violation.shape.details,
   keySteps: listOf(chainLink)
     .optional()
     .describe('The faults, steps and missing messages that matter most to the failure, in time order'),

@@ -31,12 +31,12 @@ const BARS = '▁▂▃▄▅▆▇█';
  * @param isFull whether to include the full causal chain
  */
 export function explainScreen(explanation: Explanation, terminal: Terminal, isFull = false): string {
-  const { file, property, message } = explanation;
+  const { file, property, message, details = [] } = explanation;
   const { paint } = terminal;
   const title = `${paint('red', '✗')} ${paint('bold', legible(file))}   ${legible(property ?? '')}`;
   return [
     title,
-    ...paragraph(legible(message), 4, terminal),
+    ...[message, ...details].flatMap((text) => paragraph(legible(text), 4, terminal)),
     '',
     ...explanationLines(explanation, terminal, isFull),
   ].join('\n');

@@ -17,6 +17,7 @@ type Summary = Omit<FuzzReport, 'campaign'>;
 const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
 const MESSAGE_MAX = 160;
+const DETAILS_SHOWN_MAX = 4;
 
 /** Formats the size of a minimized failure. */
 export function shrunkText({
@@ -167,19 +168,22 @@ function causeLines(
   { causes, failures, failed }: Pick<FuzzReport, 'causes' | 'failures' | 'failed'>,
   terminal: Terminal,
 ): string[] {
-  const lines = causes.slice(0, CAUSES_SHOWN_MAX).flatMap(({ property, message, runs, repro, rows = [] }, i) => [
-    ...prose(
-      i === 0 ? 'causes' : '',
-      `${many(runs, 'seed')}: ${message?.startsWith(`${property}: `) ? '' : `${property}: `}${shorten(message ?? '', MESSAGE_MAX)}`,
-      terminal,
-    ),
-    ...rows.map((row) => label('', shorten(row, ROW_MAX), terminal)),
-    ...signatureLines(
-      failures.find((failure) => failure.repro === repro)!,
-      terminal,
-    ),
-    label('', terminal.paint('dim', repro), terminal),
-  ]);
+  const lines = causes
+    .slice(0, CAUSES_SHOWN_MAX)
+    .flatMap(({ property, message, runs, repro, rows = [], details = [] }, i) => [
+      ...prose(
+        i === 0 ? 'causes' : '',
+        `${many(runs, 'seed')}: ${message?.startsWith(`${property}: `) ? '' : `${property}: `}${shorten(message ?? '', MESSAGE_MAX)}`,
+        terminal,
+      ),
+      ...rows.map((row) => label('', shorten(row, ROW_MAX), terminal)),
+      ...detailLines(details, terminal),
+      ...signatureLines(
+        failures.find((failure) => failure.repro === repro)!,
+        terminal,
+      ),
+      label('', terminal.paint('dim', repro), terminal),
+    ]);
   const more = causes.length - CAUSES_SHOWN_MAX;
   if (more > 0) lines.push(label('', `and ${more} more, in the same folder`, terminal));
   const examined = failures.filter(({ signature, isHidden }) => signature !== undefined && !isHidden).length;
@@ -191,6 +195,13 @@ function causeLines(
     ...(examined > 0 ? ['to search past a cause, add --set-aside with its repro'] : []),
   ];
   return notes.length === 0 ? lines : [...lines, ...dimParagraph(notes.join('; '), 2, terminal)];
+}
+
+function detailLines(details: readonly string[], terminal: Terminal): string[] {
+  const shown = details.slice(0, DETAILS_SHOWN_MAX);
+  const omitted = details.length - shown.length;
+  if (omitted > 0) shown.push(`… ${counted(omitted, 'more line')}; replay shows all`);
+  return shown.flatMap((detail) => prose('', detail, terminal));
 }
 
 function signatureLines({ signature, isHidden }: FuzzReport['failures'][number], terminal: Terminal): string[] {

@@ -1,5 +1,5 @@
 import type { FaultFamily, NotChecked } from '../../engine/index.js';
-import { nameList, reachGaps, scaleGap } from '../../harness/reach/gaps.js';
+import { nameList, reachGaps, scaleGaps } from '../../harness/reach/gaps.js';
 import type { CampaignTally } from './campaign-tally.js';
 
 /**
@@ -23,7 +23,7 @@ export function campaignGaps(tally: CampaignTally, listed: readonly NotChecked[]
     ...gap('fault targets', skippedFamilies(tally), (names) => `no node was eligible for any ${names} fault`),
     ...gap('handlers', handlers, (names) => `no run called ${names}`),
     ...gap('marks', missed?.marks ?? [], (names) => `no run reached ${names}`),
-    ...(reach === undefined ? [] : [scaleGap(reach)]),
+    ...(reach === undefined ? [] : scaleGaps(reach)),
     ...(unrecorded > 0 ? [{ check: 'reach', reason }] : []),
   ];
 }

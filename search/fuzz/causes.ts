@@ -95,9 +95,9 @@ export function withExaminations(failures: readonly SeedOutcome[], examinations:
 
 /** Returns the outcome of a seed with another failure of its run. */
 export function replacedBy(outcome: SeedOutcome, failure: ExaminedFailure): SeedOutcome {
-  const { cause: _, stack: __, finding: ___, ...run } = outcome;
-  const details = definedFields(failure, ['property', 'message', 'cause', 'stack', 'repro']);
-  return { ...run, ...details, digest: failure.repro.digest! };
+  const { cause: _, stack: __, finding: ___, details: ____, ...run } = outcome;
+  const fields = definedFields(failure, ['property', 'message', 'cause', 'stack', 'repro']);
+  return { ...run, ...fields, digest: failure.repro.digest! };
 }
 
 /**

@@ -60,6 +60,8 @@ export interface SeedOutcome {
   readonly finding?: { readonly kind: string; readonly rows: readonly string[] };
   /** If protocol code threw, its stack frames. */
   readonly stack?: readonly StackFrame[];
+  /** The violation's further sentences, such as the goroutines in a deadlock. */
+  readonly details?: readonly string[];
   /** The digest of the run, or null if a handler hung. */
   readonly digest: string | null;
   readonly events: number;
@@ -357,6 +359,7 @@ function outcome(run: ScenarioRun, swarm: SwarmPlan, settings: Settings, notes: 
     ...(first?.cause !== undefined && { cause: first.cause }),
     ...(first && run.finding && { finding: { kind: run.finding.kind, rows: firstRows(first) } }),
     ...(first?.stack !== undefined && { stack: first.stack }),
+    ...(first?.details !== undefined && { details: first.details }),
     ...warningsOfSeed(run, settings),
     digest: run.result.digest,
     events: run.result.events,

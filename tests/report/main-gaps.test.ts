@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DEFECTS, namesLimitOf, type Defect, type Limit } from '../../bench/matrix/defects.js';
-import { reachGaps, runGaps, scaleGap } from '../../harness/reach/gaps.js';
+import { reachGaps, runGaps, scaleGaps } from '../../harness/reach/gaps.js';
 import type { Reach } from '../../harness/reach/reach.js';
 import { mainGaps } from '../../report/main-gaps.js';
 import { checkedRunsOf } from '../../search/fuzz/check-tally.js';
@@ -19,7 +19,7 @@ function reachWith(done: Reach['done'], scale: Reach['scale'] = {}): Reach {
 const CROWD = Array.from({ length: 10 }, (_, i) => ({ check: `invariant ${i}`, reason: `reason ${i}` }));
 
 function shownFor(reach: Reach, subject: 'run' | 'campaign', listed = CROWD): string[] {
-  const gaps = subject === 'run' ? runGaps(reach, listed) : [...reachGaps(reach, listed), scaleGap(reach)];
+  const gaps = subject === 'run' ? runGaps(reach, listed) : [...reachGaps(reach, listed), ...scaleGaps(reach)];
   const { shown } = mainGaps({ notChecked: [...listed, ...gaps], reach }, subject);
   return shown.map(({ check, reason }) => `${check}: ${reason}`);
 }

@@ -1,5 +1,6 @@
 import { groupBy } from '../../../collections/maps.js';
 import type { StackFrame, TraceEvent, TraceLog } from '../../../engine/index.js';
+import { TESTS_END, TESTS_PASS } from '../../../engine/programs/test-properties.js';
 import { isInPackage, type CodeUse } from '../../../engine/stack-frames.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { runRepro } from '../../repro/run-repro.js';
@@ -31,6 +32,12 @@ const USES: Readonly<Record<CodeUse | 'other', string>> = {
   other: 'runs',
 };
 
+/** The verbs for the violations that have a stack although nothing was thrown. */
+const VERBS_OF_TESTS = new Map([
+  [TESTS_PASS, 'fails the test'],
+  [TESTS_END, 'never returns'],
+]);
+
 /** The order of weak suspects. A client's line and a mark only observe the failure. */
 const RANK = { usesData: 0, runs: 1, observes: 2 } as const;
 
@@ -59,14 +66,15 @@ function firstOfEachLine<Line extends SourcePosition>(lines: readonly Line[]): L
 
 function ofException(failing: FailingRepro): Suspect[] {
   const event = throwingStep(failing.failed);
-  const { stack = [], node } = failing.failed.violations[0]!;
+  const { stack = [], node, property } = failing.failed.violations[0]!;
   const frames = stack.length > 0 || event === undefined ? stack : throwSite(event, failing);
   if (frames.length === 0 || stuckStep(failing.failed).length > 0) return [];
   const own = frames.find((frame) => !isInPackage(frame));
   const step = event === undefined ? {} : { event };
+  const verb = VERBS_OF_TESTS.get(property) ?? 'throws';
   return [
-    { ...positionOf(frames[0]!), says: `throws${node === undefined ? '' : ` at ${node}`}`, ...step },
-    ...(own === undefined ? [] : [{ ...positionOf(own), says: 'calls the code that throws', ...step }]),
+    { ...positionOf(frames[0]!), says: `${verb}${node === undefined ? '' : ` at ${node}`}`, ...step },
+    ...(own === undefined ? [] : [{ ...positionOf(own), says: `calls the code that ${verb}`, ...step }]),
   ];
 }
 

@@ -133,7 +133,7 @@ export async function explainRepro(
   const needed = await (isBrief ? neededSettings : neededParts)(repro, outcome.cause, limited);
   reportStep(task, 'tracing the causal chain');
   const traced = await executor.submit({ kind: 'chain', repro, isBrief });
-  const { events, links: chain, keySteps = [], suspects = [], message, mistake } = traced;
+  const { events, links: chain, keySteps = [], suspects = [], message, details, mistake } = traced;
   const seeksTurning = events <= turningEventsMax && !task.signal.aborted;
   if (seeksTurning) reportStep(task, 'finding the turning point');
   const found = seeksTurning ? await turningPoint(repro, outcome, events, host) : null;
@@ -143,6 +143,7 @@ export async function explainRepro(
     file,
     property: repro.property ?? null,
     message,
+    ...(details && { details }),
     keySteps,
     suspects,
     needed,

@@ -95,7 +95,7 @@ function causeReport(
   alike: readonly [SavedFailure, ...SavedFailure[]],
   tally: CampaignState['tally'],
 ): FuzzReport['causes'][number] {
-  const [{ property, message, file, finding, isHidden }] = alike;
+  const [{ property, message, file, finding, details, isHidden }] = alike;
   const seeds = [...new Set(alike.map(({ seed }) => seed))];
   const unstored = isHidden ? 0 : seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);
   return {
@@ -105,6 +105,7 @@ function causeReport(
     seeds,
     repro: file,
     ...(finding && { rows: finding.rows }),
+    ...(details && { details }),
   };
 }
 

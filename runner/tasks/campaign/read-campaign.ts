@@ -56,6 +56,7 @@ export const failureShape = z.object({
   cause: z.string().optional(),
   finding: z.object({ kind: z.string(), rows: names }).optional(),
   stack: stack.optional(),
+  details: names.optional(),
   digest: z.string().nullable(),
   events: count,
   faults,

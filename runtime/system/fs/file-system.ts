@@ -21,6 +21,8 @@ export class FileSystem implements Device {
   /** The paths of files whose default choice in a power failure is to lose all unsynced writes, instead of none. */
   readonly lostByDefault = new Set<string>();
   tree: FileTree | null = null;
+  /** True once the machine has crashed, and not only its process. */
+  hasLostPower = false;
   private readonly tracer = new FileTracer();
   /** The `fsync` faults that are waiting for a sync. */
   private readonly syncFaults = new Set<{ readonly pattern: string }>();
@@ -34,6 +36,11 @@ export class FileSystem implements Device {
     return (this.tree ??= new FileTree(base, (text) => this.host.machine.print(text)));
   }
 
+  /** True if programs have stored data in files. */
+  get isWritten(): boolean {
+    return (this.tree?.usage.bytes ?? 0) > 0;
+  }
+
   flush(): void {
     const { traceEffects } = this.host.cluster;
     if (traceEffects === undefined) return;
@@ -45,6 +52,7 @@ export class FileSystem implements Device {
     const { tree } = this;
     const { machine, cluster } = this.host;
     if (tree === null) return;
+    this.hasLostPower ||= scope === 'machine';
     const losesUnsynced = scope === 'machine' && cluster.disk?.loseUnsynced !== false;
     if (losesUnsynced) {
       if (this.host.fileSystem === 'ext4') tree.journal.commit(tree.ext4Mark);

@@ -1,10 +1,13 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { chainOf } from '../../../diagnosis/explain/chain.js';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
+import { rankedGaps, scaleGaps } from '../../../harness/reach/gaps.js';
 import { whyNoCommand } from '../../../runtime/command-program.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { testArguments } from '../../../runtime/wasm/go/test/test-arguments.js';
+import { fuzzSeed } from '../../../search/index.js';
 import { printed } from '../programs.js';
 import { BUILD_MS, findsLeaks, lacksGo, lineThat, notChecked } from './probes.js';
 
@@ -35,9 +38,10 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     protocol = definePrograms({ base: FOLDER, programs: 'go test ./lab $FLAGS', env: { FLAGS: '' } });
   }, BUILD_MS);
 
+  const scenarioWith = (FLAGS: string, input: Partial<ScenarioInput> = {}) =>
+    defineScenario({ name: 'test', summary: 'A test.', nodes: 1, until: '5s', protocol, options: { FLAGS }, ...input });
   const run = (FLAGS: string, how: Partial<RunOptions> = {}, input: Partial<ScenarioInput> = {}) => {
-    const fields = { name: 'test', summary: 'A test.', nodes: 1, until: '5s', protocol, options: { FLAGS } };
-    const scenario = defineScenario({ ...fields, ...input });
+    const scenario = scenarioWith(FLAGS, input);
     return inMacrotask(() => runScenario(scenario, { seed: '1', choices: { missing: 'default' }, ...how }));
   };
 
@@ -65,6 +69,21 @@ describe.skipIf(lacksGo)('go test as a program', () => {
       `${first} is at ${at('wants the second')}, ${state} ${second} since ${at('takes the second')}, which waits at ${at('wants the first')}`,
       `${second} is at ${at('wants the first')}, ${state} ${first} since ${at('takes the first')}, which waits at ${at('wants the second')}`,
     ]);
+  });
+
+  it('keeps the holders of locks in a campaign and in an explanation', async () => {
+    const scenario = scenarioWith('-run LockOrder');
+    const outcome = await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }));
+    const { details, suspects } = await inMacrotask(() => chainOf(scenario, outcome.repro!));
+    expect(outcome.details).toEqual([expect.stringContaining('held by'), expect.stringContaining('held by')]);
+    expect(details).toEqual(outcome.details);
+    expect(suspects![0]).toMatchObject({ ...lineOf('wants the second'), says: 'never returns' });
+  });
+
+  it('does not suggest a second server', async () => {
+    const { reach } = await inMacrotask(() => fuzzSeed(scenarioWith('-run TwoAdds'), '1', { settings: {} }));
+    expect(rankedGaps(reach!, [], 'campaign')).toEqual([]);
+    expect(scaleGaps(reach!)).toEqual([]);
   });
 
   it.each([

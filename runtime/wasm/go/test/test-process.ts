@@ -1,6 +1,7 @@
 import { shorten } from '../../../../engine/content/format-plain.js';
 import { assert, ProtocolFault, UsageError } from '../../../../engine/errors.js';
 import type { Invariant } from '../../../../engine/index.js';
+import { TESTS_END, TESTS_PASS } from '../../../../engine/programs/test-properties.js';
 import { FRAMES_MAX, type StackFrame } from '../../../../engine/stack-frames.js';
 import { outputOf } from '../../../javascript/globals/standard-streams.js';
 import type { SimulatedProcess } from '../../../javascript/process/simulated-process.js';
@@ -15,10 +16,6 @@ import { Settling } from './settling.js';
 import { TestVerdicts } from './test-verdicts.js';
 import { SETTLING_ACTIONS, type TestEvent } from './testing-overlay.js';
 
-/** The property of a test that has failed or panicked, and the name of the invariant. */
-const TESTS_PASS = 'go test';
-/** A separate property, so that the shrinker resets the choices of the whole run, as for a failure of safety. */
-const TESTS_END = 'tests-end';
 const MESSAGE_CHARS_MAX = 500;
 const NAMES_SHOWN_MAX = 5;
 /** The errors with which a test binary rejects its arguments. */

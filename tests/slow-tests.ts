@@ -81,6 +81,7 @@ const LONG_RUNNING = [
   'tests/cli/init-states.test.ts',
   'tests/cli/init-record.test.ts',
   'tests/cli/init-record-servers.test.ts',
+  'tests/cli/stored-recording.test.ts',
   'tests/cli/init.test.ts',
   'tests/cli/initial-values.test.ts',
   'tests/cli/interrupts.test.ts',

@@ -49,7 +49,7 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     .command('fuzz')
     .summary('search for a failure by injecting random faults')
     .description(
-      'Runs a scenario with many seeds on all cores. Each seed enables a random subset of the fault families (a swarm) and injects its own faults. Stops at the first failure, then shrinks and explains it.',
+      'Runs a scenario with many seeds on all cores. Each seed enables a random subset of the fault families (a swarm) and injects its own faults. Stops at the first serious failure, then shrinks and explains it.',
     )
     .argument('<scenario>', SCENARIO_HELP)
     .optionsGroup(COMMON_OPTIONS)

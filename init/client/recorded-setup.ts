@@ -35,7 +35,7 @@ export const mayPrepare = (step: RecordedStep): boolean =>
 export const isFormPage = (step: RecordedStep): boolean =>
   !isWrite(step) && (names.isCsrf(step.path) || ENTRANCE_PAGE.test(step.path));
 
-export function madeUpAccount(user: number): Account {
+function madeUpAccount(user: number): Account {
   const name = `person${user + 1}`;
   return { email: `${name}@example.com`, name, password: PASSWORD };
 }
@@ -50,8 +50,8 @@ export class RecordedSetup {
   readonly credentials: Credentials;
   readonly prepared = new Map<RecordedStep, Attempt>();
   /** The accounts that replace the recorded ones in registrations and logins. */
-  readonly accounts = new Map<RecordedStep, Account>();
-  readonly sessions = new Map<number, Code>();
+  private readonly accounts = new Map<RecordedStep, Account>();
+  private readonly sessions = new Map<number, Code>();
   /** The replacement of each id that no reply has provided, by its noun and value. */
   private readonly newObjects = new Map<string, Code | undefined>();
   /** The recorded value for which each field of the set-up stands. */
@@ -83,7 +83,7 @@ export class RecordedSetup {
   }
 
   /** Sends a login with each account that the scenario's variables define, until one succeeds. */
-  logInAsConfigured(step: RecordedStep): boolean {
+  private logInAsConfigured(step: RecordedStep): boolean {
     return configuredAccounts(this.rehearsal).some((account) => {
       this.accounts.set(step, account);
       return this.send(step).error === null;

@@ -9,7 +9,7 @@ import { valuesOf, type SessionRequest } from './session-requests.js';
 import { isDigits } from './value-shapes.js';
 
 /** A value of this length does not occur in two replies by coincidence. */
-export const DISTINCT_ID_CHARS_MIN = 6;
+const DISTINCT_ID_CHARS_MIN = 6;
 /** Matches `A7K2Q9` and `XKQZWP`, but no word. */
 const GENERATED = /\d|^[A-Z]+$/;
 /** A segment such as `orders` or `v2` is taken as part of the route, even if a reply has the same value. */
@@ -84,7 +84,7 @@ export function recordedSteps(exchanges: readonly Exchange[], credentials: Crede
 }
 
 /** Returns the path with `{}` for each number, each credential, and each other segment that `isValue` accepts. */
-export function pathPattern({ segments }: Exchange, credentials: Credentials, isValue: (use: Use) => boolean): string {
+function pathPattern({ segments }: Exchange, credentials: Credentials, isValue: (use: Use) => boolean): string {
   const isParameter = (value: string, i: number): boolean =>
     credentials.isInSegment(value) ||
     isDigits(value) ||
@@ -93,21 +93,16 @@ export function pathPattern({ segments }: Exchange, credentials: Credentials, is
 }
 
 /** Returns the name of a GraphQL or RPC operation, up to any credential in it. */
-export function operationName(exchange: Exchange, credentials: Credentials): string {
+function operationName(exchange: Exchange, credentials: Credentials): string {
   const written = operationOf(fieldsOf(exchange));
   return credentials.isInName(written) ? credentials.split(written)[0]! : written;
 }
 
 /** Chooses the most likely origin of a value among the replies that have it. Ties go to the first. */
-export function originOf<Origin extends Required<Link>>(
-  use: Use,
-  all: readonly Origin[],
-  credentials: Credentials,
-  user: number,
-): Origin | undefined {
+function originOf(use: Use, all: readonly Required<Link>[], credentials: Credentials, user: number): Link | undefined {
   const isSecret = credentials.has(use.value);
   const isAccount = (key: string): boolean => credentials.kindOf(key) === 'account' && !names.isAccountName(key);
-  const score = (origin: Origin): number => {
+  const score = (origin: Required<Link>): number => {
     const { from, found } = origin;
     if (!isSecret && !isPlausibleOrigin(use, origin)) return 0;
     // The expression is copied to the client, and a reply can have a token or an account as a key.
@@ -127,14 +122,14 @@ function isOwnId(key: string): boolean {
 }
 
 /** True for the parameter `taskId` and the `id` in the reply to `POST /tasks`. */
-export function namesAgree({ name }: Use, { from, found: { key, owner } }: Required<Link>): boolean {
+function namesAgree({ name }: Use, { from, found: { key, owner } }: Required<Link>): boolean {
   const isForeignId = names.isId(key) && !isOwnId(key);
   const noun = isForeignId ? names.nounOf(key) : owner || names.nounOf(from.operation || from.path);
   return names.wordsOf(noun).at(-1) === names.wordsOf(names.nounOf(name)).at(-1) || (key === name && name !== 'id');
 }
 
 /** True for a field that identifies its object, such as `id`, `slug` or `orderNumber`, and for a whole body. */
-export function isHandle(key: string): boolean {
+function isHandle(key: string): boolean {
   return names.isId(key) || key === '' || HANDLE_FIELD.test(key);
 }
 

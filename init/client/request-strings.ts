@@ -61,7 +61,7 @@ export function requestStrings(exchange: Exchange): NamedValue[] {
 }
 
 /** Lists the keys of a query that have no `=`. */
-export function bareKeys({ search }: URL): string[] {
+function bareKeys({ search }: URL): string[] {
   const bare = search.split('&').filter((part) => !part.includes('='));
   return [...new URLSearchParams(bare.join('&')).keys()];
 }

@@ -50,7 +50,7 @@ function recordingLines(
   const result =
     drivenRoutes === undefined
       ? `${routes}. The server seems to keep state in memory, so the client logs in and creates its objects again.`
-      : `${routes}, of which ${drivenRoutes} give the recorded status in the simulator`;
+      : `${routes}; the simulator gives the recorded status for ${drivenRoutes}`;
   const privacy = `${folder} has the credentials and data of your tests. Only you can read it, and git ignores it.`;
   return [
     ...prose('recorded', isReady || drivenRoutes ? result : routes, terminal),

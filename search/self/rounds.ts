@@ -118,7 +118,9 @@ function inFocus(subjects: readonly Subject[], focus: StateFocus | undefined): r
 /** The first round starts from the set-up, the next ones after the promising prefixes, and the rest mostly at random. */
 function prefixOf(scenario: Scenario, config: SimulationConfig, number: number, random: PlanRandom): Step[] {
   const kinds = withoutLogouts(requestKinds(scenario));
-  if (number === 0 || kinds.length === 0) return [];
+  // A recorded state was made for its request, which other requests would often use up.
+  const keepsState = scenario.selfCheck!.focus !== undefined && number % 2 === 0;
+  if (number === 0 || keepsState || kinds.length === 0) return [];
   const found = promisingPrefixesOf(scenario, config).map(({ steps }) => steps);
   if (number <= found.length + 1) return found[number - 1] ?? kinds[0]!.steps('c1', 0);
   if (found.length > 0 && random.chance(0.5)) return random.pick(found);

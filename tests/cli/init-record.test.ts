@@ -202,6 +202,27 @@ it('keeps two users apart if the server has its data in memory', () => {
   expect(report.recording).toEqual({ folder: 'splitbrain/recording', writingRoutes: 3 });
 });
 
+it('gives each id of a fixture in memory an object of its own', () => {
+  const { place, env } = application();
+  place.write(
+    'app.js',
+    `const accounts = (exports.accounts = new Set());
+    exports.server = require('http').createServer((request, response) => {
+      const [, , from, , , to] = request.url.split('/'), id = require('crypto').randomUUID();
+      const isValid = from === undefined ? accounts.add(id) : from !== to && accounts.has(from) && accounts.has(to);
+      request.resume().on('end', () => response.writeHead(isValid ? 200 : 400, { 'content-type': 'application/json' }).end(JSON.stringify({ id })));
+    });`,
+  );
+  place.write(
+    'use.test.js',
+    `const call = require('./call.js');
+    require('./app.js').accounts.add('101').add('102');
+    call('POST /accounts').then(() => call('POST /accounts/101/pay/accounts/102'));`,
+  );
+  const { stdout } = place.spawn(['init', '--json', '--record', 'node use.test.js'], { env });
+  expect(JSON.parse(stdout)).toMatchObject({ served: ['postAccountPayAccount', 'postAccounts'], failed: [] });
+});
+
 it("records Hapi's inject, whose response does not refer to its request", () => {
   const { place, env } = application();
   // These two classes have the structure of those in @hapi/shot 6.

@@ -93,3 +93,14 @@ it.skipIf(lacksPostgres)('creates the database for which the application asks', 
   expect(await place.run(['init', folder])).toMatchObject({ status: 0 });
   expect(readFileSync(`${folder}/${SCENARIO}`, 'utf8')).toContain('database: site_live');
 });
+
+it.each([
+  ['.toolrc', "if (!require('fs').existsSync('.toolrc')) throw new Error('no configuration');"],
+  [
+    'database.json',
+    "if (!require('fs').existsSync('database.json')) throw new Error(`no file '${process.cwd()}/database.json'`);",
+  ],
+])('shows %s to an application that fails after looking for it', async (name, check) => {
+  const { problems, text } = await init({ [name]: '{}', 'server.js': check + LISTEN });
+  expect([problems, text]).toEqual(['', expect.stringContaining(`SPLITBRAIN_SHOW_FILES: ${name}`)]);
+});

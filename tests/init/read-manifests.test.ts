@@ -189,3 +189,17 @@ it('finds the server, the database and the schema of a Go module', () => {
   expect(scenario['programs']).toEqual({ web: '../cmd/server', db: { postgres: { init: ['../migrations'] } } });
   expect([draft.obstacles, draft.notes]).toEqual([[], [expect.stringMatching(/commands: \.\.\/cmd\/admin\.$/)]]);
 });
+
+describe('a sample without real values', () => {
+  it('gets a name and a user for its database', () => {
+    const { scenario } = derive(projectWith('pg', { '.env.example': 'DB_HOST=\nDB_NAME=\nDB_USER=' }));
+    expect(scenario['env']).toMatchObject({ DB_HOST: 'localhost', DB_NAME: 'postgres', DB_USER: 'postgres' });
+  });
+
+  it("keeps its URL's scheme", () => {
+    const sample = 'DATABASE_URL=postgresql://xxxx:xxxx@xxxx.example.com:25060/notes';
+    expect(derive(projectWith('pg', { '.env.example': sample })).scenario['env']['DATABASE_URL']).toMatch(
+      /^postgresql:/,
+    );
+  });
+});

@@ -1,0 +1,31 @@
+import { cpSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { Workplace } from './workplace.js';
+
+/** The server accepts only its tests' token, and only in 2001. Its file with one seat exists only in the recording. */
+function application() {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  cpSync(new URL('../golden/recording-1', import.meta.url), place.folder, { recursive: true });
+  return place;
+}
+
+test('a stored recording of version 1 gives its repro the same run, and init the same requests', async () => {
+  const place = application();
+  const { stdout } = await place.run(['replay', 'repro.json']);
+  expect(stdout).toMatch(/wrong reply in postBookings \+ postBookings[^]*76dd055a384a2395/);
+  const report = JSON.parse((await place.run(['init', '--json'])).stdout);
+  expect(report).toMatchObject({ served: ['postBookings'], written: [], obstacles: [] });
+});
+
+test('a damaged recording, an unknown state and real processes are refused without quoting a value', async () => {
+  const place = application();
+  const withState = ['run', 'splitbrain/scenario.yaml', '--set', 'options.SPLITBRAIN_STATE=postSeats'];
+  expect(await place.refusal(withState)).toMatch(/no state called postSeats[^]*its states: postBookings/);
+  expect(await place.refusal(['replay', 'repro.json', '--real'])).toContain('--real cannot restore');
+  const damaged = application();
+  damaged.write('splitbrain/recording/recording.json', '{"version":1,"pathValues":[],"states":[{"clockMs":"hush"}]}');
+  const message = await damaged.refusal(['run', 'splitbrain/scenario.yaml']);
+  expect(message).toMatch(/invalid at states\.0\.clockMs[^]*init --record 'node test\.js'/);
+  expect(message).not.toContain('hush');
+});

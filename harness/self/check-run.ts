@@ -17,7 +17,6 @@ import { judgeOutcome } from './judge-outcome.js';
 import { judgeRecovery } from './judge-recovery.js';
 import { whyLostEffectsGoUnnoticed } from './lost-effects.js';
 import { freshRunner } from './serial-runs.js';
-import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 
 export const LINEARIZABLE = 'linearizable';
 export const DEADLOCKS = 'deadlocks';
@@ -34,10 +33,7 @@ export function withOutcomeCheck(
   const judged = judgeRun(run, seen, config);
   const verdict = triesCorruptions(run.scenario, options) ? withCorruptionTried(judged, run, seen, config) : judged;
   const { finding, unjudged } = verdict;
-  // A recorded request is repeated verbatim, so one that fails as a duplicate would seem to stall for good.
-  const isVerbatim = nodeKindOf(run.scenario.protocol).recordedStates !== undefined;
-  const explained = verdict.coversErrors === true ? ['error', ...(isVerbatim ? ['stall'] : [])] : [];
-  const warnings = run.warnings.filter(({ kind }) => !explained.includes(kind));
+  const warnings = run.warnings.filter(({ kind }) => kind !== 'error' || verdict.coversErrors !== true);
   const found = finding?.kind ?? verdict.accepted;
   const covered = {
     ...run,

@@ -82,7 +82,7 @@ export class Outstanding {
   }
 
   /** Returns the silences that began in the run, and include an attempt that was made after the faults. */
-  silences({ silences, assertions, faults, now }: Trouble): Silence[] {
+  silences({ silences, assertions, faults, now, unknown }: Trouble): Silence[] {
     // A failed assertion makes an outcome unknown although the node has answered.
     if (assertions.some(({ calledAt }) => calledAt <= this.end)) return [];
     const { isLossy, isSlow, quietSince } = this.excuses;
@@ -92,7 +92,13 @@ export class Outstanding {
     const { retry = false } = this.run.scenario.clients ?? {};
     // Attempts have even less time than operations, so a slow network can defeat every one of them.
     if (isSlow && retry) return [];
-    return silences.filter(
+    // A recorded request is repeated verbatim, so it may get status 500 as a duplicate for good. The serial runs of
+    // `model: self` decide whether such a status is right.
+    const isVerbatim = nodeKindOf(this.run.scenario.protocol).recordedStates !== undefined;
+    const hasStatus = ({ request }: Silence): boolean =>
+      unknown.findLast((outcome) => outcome.request === request)?.error.startsWith('status ') === true;
+    const unanswered = isVerbatim ? silences.filter((silence) => !hasStatus(silence)) : silences;
+    return unanswered.filter(
       ({ since, lastAskedAt, attempts, isClient, hasAnswered }) =>
         since <= this.end &&
         lastAskedAt >= quietSince &&

@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Workplace } from './workplace.js';
 
@@ -28,4 +28,26 @@ test('a damaged recording, an unknown state and real processes are refused witho
   const message = await damaged.refusal(['run', 'splitbrain/scenario.yaml']);
   expect(message).toMatch(/invalid at states\.0\.clockMs[^]*init --record 'node test\.js'/);
   expect(message).not.toContain('hush');
+});
+
+test('a request that fails as a duplicate is no stall, but one that a crash keeps failing is a finding', async () => {
+  const findingsWith = async (booking) => {
+    const place = application();
+    const scenario = readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8');
+    place.write('splitbrain/scenario.yaml', `${scenario}swarm: { families: [crash] }\n`);
+    place.write(
+      'server.js',
+      `import fs from 'node:fs';
+      import { createServer } from 'node:http';
+      createServer((_, response) => {
+        try { ${booking}; response.writeHead(201).end(); } catch { response.writeHead(500).end(); }
+      }).listen(3000);`,
+    );
+    const flags = ['--seed', '3', '--runs', '5', '--keep-going', '--no-shrink'];
+    return (await place.run(['fuzz', 'splitbrain/scenario.yaml', ...flags])).stdout;
+  };
+  const duplicate = await findingsWith("fs.unlinkSync('seats.json')");
+  expect([duplicate.includes('crash ×'), duplicate.includes('stall')]).toEqual([true, false]);
+  const lock = "fs.mkdirSync('lock'); fs.appendFileSync('bookings', 'x'); fs.rmdirSync('lock')";
+  expect(await findingsWith(lock)).toContain('no recovery in postBookings');
 });

@@ -126,8 +126,8 @@ export interface ScenarioRun {
   readonly violations: readonly Violation[];
   /** The reason for an `undecided` verdict; null for other verdicts. */
   readonly undecided: string | null;
-  /** With `model: self`, the kind of the run's finding, such as `corrupted state`. */
-  readonly finding?: { readonly kind: string; readonly isAccepted: boolean };
+  /** With `model: self`, the kind of the run's finding, such as `corrupted state`, and its requests unless it is accepted. */
+  readonly finding?: { readonly kind: string; readonly isAccepted: boolean; readonly requests: readonly string[] };
   /** Everything that went wrong without a fault to excuse it, unless `strict` has made it a violation. */
   readonly warnings: readonly Warning[];
   /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */

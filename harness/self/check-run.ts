@@ -37,7 +37,7 @@ export function withOutcomeCheck(
   const found = finding?.kind ?? verdict.accepted;
   const covered = {
     ...run,
-    ...(found && { finding: { kind: found, isAccepted: finding === undefined } }),
+    ...(found && { finding: { kind: found, isAccepted: finding === undefined, requests: finding?.requests ?? [] } }),
     warnings,
     coverage: [...run.coverage, ...outcomeCoverage(verdict, check)],
   };

@@ -12,6 +12,8 @@ export interface Finding {
   readonly kind: FindingKind;
   /** The entry of `check.accept` for this finding, such as `wrong reply in pay + pay`. */
   readonly name: string;
+  /** The requests in `name`, in alphabetical order. */
+  readonly requests: readonly string[];
   readonly message: string;
   readonly comparison: OutcomeComparison;
   readonly involved: readonly CheckedRequest[];
@@ -62,10 +64,10 @@ export function findingOf(
   named: readonly CheckedRequest[],
   { shown, answer, detail = '' }: FindingEvidence,
 ): Finding {
-  const names = named.map(({ reply }) => reply.operation.request);
-  const name = `${kind} in ${names.sort(compareText).join(' + ')}`;
+  const requests = named.map(({ reply }) => reply.operation.request).sort(compareText);
+  const name = `${kind} in ${requests.join(' + ')}`;
   const message = `${name}: ${MESSAGES[kind]}${detail}`;
-  return { kind, name, message, comparison: outcomeComparison(shown, answer, name), involved: shown };
+  return { kind, name, requests, message, comparison: outcomeComparison(shown, answer, name), involved: shown };
 }
 
 /** Adds a finding to a verdict, or lists it as not checked if the scenario accepts it. */

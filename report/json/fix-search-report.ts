@@ -8,6 +8,10 @@ export const fixSearchShape = z.object({
     .describe(
       "Whether another run violates the repro's property (found), the runs could not have failed (unchecked), too few seeds passed (too-short), or none of these (gone)",
     ),
+  onlyOtherRequests: z
+    .literal(true)
+    .optional()
+    .describe("With model: self, the result would be gone, but for experiments that fail without the repro's requests"),
   variations: count.describe('The variations of the repro that ran'),
   seeds: count.describe('The seeds of the campaign that ran'),
   seedsPassed: count,

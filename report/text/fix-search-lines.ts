@@ -27,6 +27,11 @@ export function triedText({ variations, seeds }: Pick<FixSearchReport, 'variatio
 /** @param property the property of the repro */
 export function searchVerdict(search: Counts, property: string): ReplayVerdict {
   const { result, seedsPassed, seedsNeeded, failures } = search;
+  if (search.onlyOtherRequests)
+    return [
+      '✗',
+      `the requests of the saved run now pass, but other requests violate ${property}: there is a second bug`,
+    ];
   if (result === 'found')
     return [
       '✗',

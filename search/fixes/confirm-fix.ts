@@ -10,6 +10,7 @@ import { addedTotals, concludedTotals, type CheckTotal } from '../fuzz/check-tal
 import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
 import type { PassedRuns } from '../invariants/doubt-invariants.js';
 import { asNotChecked, type DoubtedInvariant } from '../invariants/doubted-invariant.js';
+import { OtherRequests } from '../self/same-requests.js';
 import { FixBudget, SEEDS_MIN } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
@@ -42,6 +43,8 @@ export interface FixResult extends Tried {
    * - `too-short`: fewer than `seedsNeeded` seeds passed.
    */
   readonly result: 'found' | 'unchecked' | 'too-short' | 'gone';
+  /** Set if the result would be `gone`, but for experiments that fail without the repro's requests. */
+  readonly onlyOtherRequests?: true;
   readonly seedsNeeded: number;
   /** A budget for a longer search. */
   readonly longerRuns: number;
@@ -73,6 +76,9 @@ class FixSearch {
   private readonly budget: FixBudget;
   private readonly tried = { variations: 0, seeds: 0, seedsPassed: 0, events: 0 };
   private readonly failures = new Map<string | undefined, MetFailure>();
+  /** The first violation of the repro's property by other requests. It does not end the search. */
+  private unrelated: MetFailure | undefined;
+  private readonly otherRequests: OtherRequests;
   private checks: readonly CheckTotal[] = [];
   private reach: Reach | undefined;
   /** The first reason why a seed had no verdict. */
@@ -86,6 +92,7 @@ class FixSearch {
   ) {
     this.plan = host.plan;
     this.origin = originOf(repro);
+    this.otherRequests = new OtherRequests(repro);
     this.budget = new FixBudget(host.plan.kind, this.origin, runsMax);
   }
 
@@ -130,7 +137,11 @@ class FixSearch {
     const totals = [...concludedTotals(this.checks), ...this.refusedRequests()];
     const idle = totals.filter((total) => total.runs === 0 && this.mayHideFailure(total));
     const notChecked = [...this.doubts, ...notCheckedIn(idle), ...(this.obstacle ? [this.obstacle] : [])];
-    return { ...counts, result: this.conclusion(idle), failures: others, notChecked };
+    const result = this.conclusion(idle);
+    if (this.unrelated === undefined) return { ...counts, result, failures: others, notChecked };
+    const isConfirmed = result === 'gone' && notChecked.length === 0;
+    const failures = [this.unrelated, ...others];
+    return { ...counts, result: 'found', ...(isConfirmed && { onlyOtherRequests: true }), failures, notChecked };
   }
 
   private refusedRequests(): CheckTotal[] {
@@ -165,7 +176,10 @@ class FixSearch {
     if (outcome.reach !== undefined) this.reach = addedReach(this.reach, outcome.reach);
     if (verdict === 'ok' || property === this.plan.expected) this.tried.seedsPassed++;
     if (verdict === 'undecided') this.obstacle ??= { check: `seed ${seed}`, reason: message ?? verdict };
-    this.count('seeds', events, this.failureIn(outcome));
+    const failure = this.failureIn(outcome);
+    const isUnrelated = failure?.property === this.repro.property && this.otherRequests.explain(outcome);
+    if (isUnrelated) this.unrelated ??= failure;
+    this.count('seeds', events, isUnrelated ? undefined : failure);
   }
 
   /** A warning counts only if it is the repro's failure. */

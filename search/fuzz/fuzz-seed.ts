@@ -56,8 +56,8 @@ export interface SeedOutcome {
   readonly warnings?: readonly WarnedRuns[];
   /** See `Violation.cause`. */
   readonly cause?: string;
-  /** For a violation of `model: self`, its kind and the first rows that differ. */
-  readonly finding?: { readonly kind: string; readonly rows: readonly string[] };
+  /** For a violation of `model: self`, its kind, the first rows that differ, and the requests in its name. */
+  readonly finding?: { readonly kind: string; readonly rows: readonly string[]; readonly requests?: readonly string[] };
   /** If protocol code threw, its stack frames. */
   readonly stack?: readonly StackFrame[];
   /** The violation's further sentences, such as the goroutines in a deadlock. */
@@ -357,7 +357,8 @@ function outcome(run: ScenarioRun, swarm: SwarmPlan, settings: Settings, notes: 
     property: first?.property ?? null,
     message: first === undefined ? run.undecided : diagnosed(first),
     ...(first?.cause !== undefined && { cause: first.cause }),
-    ...(first && run.finding && { finding: { kind: run.finding.kind, rows: firstRows(first) } }),
+    ...(first &&
+      run.finding && { finding: { kind: run.finding.kind, rows: firstRows(first), requests: run.finding.requests } }),
     ...(first?.stack !== undefined && { stack: first.stack }),
     ...(first?.details !== undefined && { details: first.details }),
     ...warningsOfSeed(run, settings),

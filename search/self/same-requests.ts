@@ -4,6 +4,7 @@ import { familyOf } from '../../engine/faults/fault.js';
 import type { HostServices } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
 import { startingStates } from '../../harness/self/recorded-states.js';
+import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
 import { seedsOfTwoRounds, subjectOf } from './seed-order.js';
 import { firstRoundsLength, stateOfSeed } from './state-order.js';
 
@@ -12,8 +13,8 @@ import { firstRoundsLength, stateOfSeed } from './state-order.js';
  * adds a statement also adds points, and so moves the later subjects to other seeds.
  */
 export function seedsOfSameRequests(scenario: Scenario, repro: Repro, host: HostServices): string[] {
-  const { script = [], faults = [] } = repro.plan ?? repro;
-  const requests = new Set(script.map(({ request }) => request));
+  const { faults = [] } = repro.plan ?? repro;
+  const requests = requestsIn(repro);
   const families = new Set(faults.map(familyOf));
   return candidateSeeds(scenario, originOf(repro).seed, host).filter((seed) => {
     const state = stateOfSeed(scenario, seed, host);
@@ -22,6 +23,34 @@ export function seedsOfSameRequests(scenario: Scenario, repro: Repro, host: Host
     const hasSameFault = subject.family === undefined || families.has(subject.family);
     return hasSameFault && subject.cell.requests.every((request) => requests.has(request));
   });
+}
+
+/** Recognizes failures that need none of a repro's requests. The races of all routes violate the same property. */
+export class OtherRequests {
+  private readonly own: ReadonlySet<string>;
+  private readonly failedGroups = new Set<string>();
+
+  constructor(repro: Repro) {
+    this.own = requestsIn(repro);
+  }
+
+  /**
+   * True if a failed experiment has none of the repro's requests, or has failed without them before. For a repro of
+   * `a + a`, that holds for `b + b`, and from then on for `a + b + b`, but not for `a + b`.
+   */
+  explain({ finding }: SeedOutcome): boolean {
+    const { requests = [] } = finding ?? {};
+    const others = requests.filter((request) => !this.own.has(request));
+    if (others.length === 0) return false;
+    const group = JSON.stringify([finding?.kind, others]);
+    if (others.length === requests.length) this.failedGroups.add(group);
+    return this.failedGroups.has(group);
+  }
+}
+
+function requestsIn(repro: Repro): Set<string> {
+  const { script = [] } = repro.plan ?? repro;
+  return new Set(script.map(({ request }) => request));
 }
 
 /** Recorded states have no rounds in common, so the seeds of their first rounds are followed by the origin's own. */

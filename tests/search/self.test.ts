@@ -7,7 +7,7 @@ import { fuzzSeed } from '../../search/index.js';
 import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import { scenarioOf } from '../runtime/programs.js';
 import { runs } from '../../api/fast-check.js';
-import { expectHoldsAsync } from '../../api/testing.js';
+import { expectFixed, expectHoldsAsync } from '../../api/testing.js';
 
 const CLIENT = `const call = (name) => async ({ value = 0 }, { host }) => {
   const response = await fetch(\`http://\${host}/\${name}/\${value}\`);
@@ -477,4 +477,19 @@ it('checks the runs that fast-check generates', async () => {
   };
   expect(String((await check(RACY)).errorInstance)).toContain('corrupted state in add + add');
   expect((await check('set("n", get("n") + value);')).errorInstance).toBeNull();
+});
+
+describe('a lock in add, beside a read that also increments', () => {
+  const increment = (name) => `const value = get("${name}"); await sleep(); set("${name}", value + 1);`;
+
+  it.each([
+    ['another counter', 'm', 'the requests of the saved run now pass, but other requests violate'],
+    ['the same counter', 'n', 'the bug remains, or there is a second one'],
+  ])('is told apart from a race on %s', async (_, counter, message) => {
+    const broken = service(server(RACY, increment(counter)));
+    const outcomes = await inMacrotask(() => ['1', '2', '3'].map((seed) => fuzzSeed(broken, seed, { settings: {} })));
+    const { repro } = outcomes.find(({ cause }) => cause === 'corrupted state in add + add');
+    const fixed = service(server(`await locked(async () => { ${RACY} });`, increment(counter)));
+    await expect(expectFixed(fixed, repro, { runs: 30 })).rejects.toThrow(message);
+  });
 });

@@ -54,7 +54,7 @@ export const failureShape = z.object({
   message: z.string().nullable(),
   stall: z.string().optional(),
   cause: z.string().optional(),
-  finding: z.object({ kind: z.string(), rows: names }).optional(),
+  finding: z.object({ kind: z.string(), rows: names, requests: names.exactOptional() }).optional(),
   stack: stack.optional(),
   details: names.optional(),
   digest: z.string().nullable(),

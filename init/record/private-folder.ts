@@ -5,7 +5,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { fileProblem, shown } from '../../runner/input/files/files.js';
+import { fileProblem, shown, writeAtomically } from '../../runner/input/files/files.js';
+import { CAMPAIGN_FOLDER } from '../../runner/tasks/defaults.js';
 import { DATA_FOLDER, RECORDING_VERSION, serverStateSchema } from '../../runtime/recording/recording-file.js';
 import { FOLDER } from '../draft.js';
 import type { Project } from '../project.js';
@@ -13,6 +14,7 @@ import type { Project } from '../project.js';
 /** The folder's name beside the scenario. */
 export const PRIVATE_FOLDER = 'recording';
 const TRAFFIC_FILE = 'traffic.json';
+const IGNORE_ALL = '*\n';
 
 const exchangeSchema = z.object({
   thread: z.int(),
@@ -44,9 +46,11 @@ export type Traffic = z.infer<typeof trafficSchema>;
 
 export class PrivateFolder {
   readonly path: string;
+  private readonly campaignsIgnoreFile: string;
 
   constructor(project: Project) {
     this.path = project.path(join(FOLDER, PRIVATE_FOLDER));
+    this.campaignsIgnoreFile = project.path(join(CAMPAIGN_FOLDER, '.gitignore'));
   }
 
   get exists(): boolean {
@@ -63,7 +67,9 @@ export class PrivateFolder {
   create(traffic: Traffic, data: ReadonlyMap<string, Buffer>): void {
     rmSync(this.path, { recursive: true, force: true });
     mkdirSync(dirname(this.path), { recursive: true });
-    this.write('.gitignore', '*\n');
+    this.write('.gitignore', IGNORE_ALL);
+    // The campaigns of a recording keep messages, which quote its values.
+    if (!existsSync(this.campaignsIgnoreFile)) writeAtomically(this.campaignsIgnoreFile, [IGNORE_ALL]);
     for (const [name, content] of data) this.write(join(DATA_FOLDER, name), content);
     this.write(TRAFFIC_FILE, JSON.stringify(traffic));
   }

@@ -121,6 +121,14 @@ it.each([
   expect((await place.run(['study', 'refused.yaml'])).stderr).toContain(message);
 });
 
+it('an unreadable trace is refused with the keys of a study, not the flags of import', async () => {
+  place.write('odd.csv', 'foo,bar,baz\na,x,y\n');
+  place.write('odd.yaml', 'name: x\ntrace: { file: odd.csv }\nprotocols: [raft]');
+  const { stderr } = await place.run(['study', 'odd.yaml']);
+  expect(stderr).toContain('`columns`');
+  expect(stderr).not.toContain('--');
+});
+
 it.each([
   ['trace: t.csv\nprotocols: [raft]\nplacement: spread', 'x.yaml:4:12: placement: name the column'],
   ['trace: t.csv\nprotocols: [raft]\nset: { replacement.after: [soon] }', 'set: replacement.after'],

@@ -62,7 +62,7 @@ export async function writeTraceScenarios(
   const prepared: { plan: TracePlan; deployment: Deployment; traits: ProtocolTraits | undefined }[] = [];
   for (const plan of tracePlans) {
     const deployment = await getOrInsert(deployments, JSON.stringify(plan.fleet), () =>
-      deploymentOf(plan.fleet, inputs),
+      deploymentOf(plan.fleet, inputs).catch(rethrowWithStudyKeys),
     );
     prepared.push({ plan, deployment, traits: await checkedTraits(plan, writer.outline(plan, deployment), task) });
   }
@@ -147,6 +147,11 @@ function describeTrace(
 function withStudyKeys(note: string): string {
   const camelCase = (flag: string): string => flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   return note.replaceAll(/(?<=^|[ (])--([a-z][a-z-]*)/g, (_, flag: string) => `\`${camelCase(flag)}\``);
+}
+
+function rethrowWithStudyKeys(error: unknown): never {
+  if (!(error instanceof UsageError)) throw error;
+  throw new UsageError(error.code, withStudyKeys(error.message), error.hint && withStudyKeys(error.hint));
 }
 
 /** A scenario with only the protocol and the nodes. It is not written to its path. */

@@ -100,6 +100,8 @@ const INTRODUCED_IN = {
   clockTicks: 6,
   /** `model: self` knows logouts, so two that both succeed are a minor difference. Otherwise, they are a wrong reply. */
   knownLogouts: 6,
+  /** `model: self` never takes a request with status 201 for a deletion. Otherwise, a double booking can pass as one. */
+  knownCreations: 6,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -1,7 +1,7 @@
 import { flatRows } from '../../checkers/outcomes/outcome.js';
 import type { OrderMismatch, OrderQuestion } from './find-serial-order.js';
 import { isLogout } from './is-logout.js';
-import { isMissing, isSuccess, replyTable, type CheckedRequest } from './requests.js';
+import { isCreated, isMissing, isSuccess, replyTable, type CheckedRequest } from './requests.js';
 
 /** The word `delete` in `deleteNote`, `notesDelete` or `delete-note`, but not `del` in `deliver`. */
 const DELETION = /(^|[^A-Za-z])(delete|del|remove|destroy)(?![a-z])|(Delete|Remove|Destroy)(?![a-z])/;
@@ -13,8 +13,8 @@ const ACKNOWLEDGEMENTS = ['', 'null', 'true', 'ok', 'OK'];
  * nothing to delete. Each client has then got what it asked for.
  *
  * A request such as `cancel` counts as a deletion if its reply has no data, and the later one gets status 404 or 410.
- * Two requests that both read a one-time secret do not count, because their replies have the secret. A logout deletes
- * a session.
+ * Two requests that both read a one-time secret do not count, because their replies have the secret. Nor do two bookings
+ * of the last seat that both get status 201. A logout deletes a session.
  */
 export function isDoubleDeletion({ requests, runtime }: OrderQuestion, mismatch: OrderMismatch): boolean {
   const overlapping = requests.filter(({ isDisturbed }) => isDisturbed);
@@ -23,6 +23,7 @@ export function isDoubleDeletion({ requests, runtime }: OrderQuestion, mismatch:
   const differsOnlyThere = mismatch.difference.flat().every(({ table }) => ownTables.includes(table.node));
   const haveSucceeded = overlapping.length > 1 && overlapping.every(({ reply }) => isSuccess(reply));
   if (!mismatch.isStateEqual || !differsOnlyThere || !haveSucceeded) return false;
+  if (runtime.knownCreations && overlapping.some(({ reply }) => isCreated(reply))) return false;
   const isDeletion = (name: string): boolean => DELETION.test(name) || (runtime.knownLogouts && isLogout(name));
   if (overlapping.every(({ reply }) => isDeletion(reply.operation.request))) return true;
   const cells = flatRows(overlapping.map(tableOf)).flatMap((row) => row.cells);

@@ -39,6 +39,10 @@ export function isSuccess(reply: Reply): boolean {
   return reply.type === 'ok' && (statusOf(reply) ?? 0) < 400;
 }
 
+export function isCreated(reply: Reply): boolean {
+  return statusOf(reply) === 201;
+}
+
 /** True if the reply says that something does not exist or is not allowed, which no client takes for a conflict. */
 export function isDenial(reply: Reply): boolean {
   return [401, 402, 403, 404, 410].includes(statusOf(reply) ?? 0);

@@ -150,6 +150,8 @@ describe('concurrent requests', () => {
     it.each([
       ['removeItem', 'returns the object', deleting('return { id: 7 };', 400), '! minor difference'],
       ['add', 'returns nothing', deleting(), '! minor difference'],
+      ['add', 'returns status 204', deleting('return { status: 204 };', 410), '! minor difference'],
+      ['add', 'returns status 201', deleting('return { status: 201 };', 410), 'wrong reply'],
       ['add', 'returns a one-time secret', deleting('return "secret";'), 'wrong reply'],
       ['add', 'is refused for another reason', deleting('', 403), 'wrong reply'],
       ['removeItem', 'counts twice', deleting('set("n", get("n") + 1);'), 'corrupted state'],

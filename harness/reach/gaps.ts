@@ -55,10 +55,15 @@ function familyOfKind(name: string): string {
   return isFaultKind(name) ? kindOf({ do: name }).family : name;
 }
 
-/** Reports count faults by family, so `pause ×1` may be a `slow` fault, although no `pause` fault was injected. */
+/**
+ * Reports count faults by family, so `pause ×1` may be a `slow` fault, although no `pause` fault was injected. Likewise,
+ * `link ×1` may be a delay with which `model: self` chooses an interleaving.
+ */
 function variantsText(missing: readonly string[], { done }: Reach): string {
   const variants = (done.faults ?? []).filter((name) => missing.includes(familyOfKind(name)));
   const texts = variants.map((name) => `the ${familyOfKind(name)} variant ${name}`);
+  if (done.interleavings?.some((family) => missing.includes(family)) === true)
+    texts.push('short delays that order the requests');
   return texts.length === 0 ? '' : `, apart from ${nameList(texts, 'and')}`;
 }
 

@@ -137,6 +137,7 @@ export class ReachRecord {
     let first = Infinity;
     for (const fault of faults) {
       const isInterleaving = this.scenario.selfCheck !== undefined && isHold(fault);
+      if (isInterleaving) this.set('interleavings').add(kindOf(fault).family);
       if (kindOf(fault).repairs === true || isInterleaving) continue;
       const name = faultName(fault);
       const start = fault.at ?? 0;

@@ -9,6 +9,7 @@ export const REACH_DIMENSIONS = [
   'failed',
   'retried',
   'faults',
+  'interleavings',
   'temporaryFaults',
   'permanentFaults',
   'restarted',

@@ -71,6 +71,14 @@ it('a gap does not contradict the count of its family of faults', () => {
   });
 });
 
+it('a gap does not contradict the count of the delays that choose an interleaving', () => {
+  const reach = reachWith({ faults: ['crash', 'partition', 'pause'], interleavings: ['link'] });
+  expect(reachGaps(reach, [])).toContainEqual({
+    check: 'faults',
+    reason: 'no link fault was injected, apart from short delays that order the requests',
+  });
+});
+
 it('a failure rate counts the runs of the required check that had data least often', () => {
   const total = (check: string, runs: number, isRequired: boolean) => ({ check, runs, isRequired, reason: null });
   const invariants = [total('Log Matching', 5, false), total('Election Safety', 90, false)];

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { fileProblem, shown, writeAtomically } from '../../runner/input/files/files.js';
+import { fileProblem, shown } from '../../runner/input/files/files.js';
 import { CAMPAIGN_FOLDER } from '../../runner/tasks/defaults.js';
 import { DATA_FOLDER, RECORDING_VERSION, serverStateSchema } from '../../runtime/recording/recording-file.js';
 import { FOLDER } from '../draft.js';
@@ -46,11 +46,11 @@ export type Traffic = z.infer<typeof trafficSchema>;
 
 export class PrivateFolder {
   readonly path: string;
-  private readonly campaignsIgnoreFile: string;
+  private readonly campaignFolder: string;
 
   constructor(project: Project) {
     this.path = project.path(join(FOLDER, PRIVATE_FOLDER));
-    this.campaignsIgnoreFile = project.path(join(CAMPAIGN_FOLDER, '.gitignore'));
+    this.campaignFolder = project.path(CAMPAIGN_FOLDER);
   }
 
   get exists(): boolean {
@@ -68,21 +68,20 @@ export class PrivateFolder {
     rmSync(this.path, { recursive: true, force: true });
     mkdirSync(dirname(this.path), { recursive: true });
     this.write('.gitignore', IGNORE_ALL);
-    // The campaigns of a recording keep messages, which quote its values.
-    if (!existsSync(this.campaignsIgnoreFile)) writeAtomically(this.campaignsIgnoreFile, [IGNORE_ALL]);
+    this.protectCampaigns();
     for (const [name, content] of data) this.write(join(DATA_FOLDER, name), content);
     this.write(TRAFFIC_FILE, JSON.stringify(traffic));
   }
 
   /** @throws UsageError if the file cannot be written */
   write(name: string, content: string | Buffer): void {
-    const file = join(this.path, name);
-    try {
-      mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-      writeFileSync(file, content, { mode: 0o600 });
-    } catch (error) {
-      throw fileProblem('cannot write', file, error);
-    }
+    writePrivately(join(this.path, name), content);
+  }
+
+  /** Campaign files keep messages, which quote the recording's values. */
+  private protectCampaigns(): void {
+    const ignoreFile = join(this.campaignFolder, '.gitignore');
+    if (!existsSync(ignoreFile)) writePrivately(ignoreFile, IGNORE_ALL);
   }
 
   readData(name: string): Buffer {
@@ -97,5 +96,15 @@ export class PrivateFolder {
     } catch {
       throw new UsageError('file', `${shown(file)} is unreadable or invalid`, 'record again with init --record');
     }
+  }
+}
+
+/** Only the owner can read the file, and any folder that is created for it. */
+function writePrivately(file: string, content: string | Buffer): void {
+  try {
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    writeFileSync(file, content, { mode: 0o600 });
+  } catch (error) {
+    throw fileProblem('cannot write', file, error);
   }
 }

@@ -121,9 +121,10 @@ it('sends the requests of a suite in their own states, and keeps those private',
 
   expect(readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8') + stdout).not.toContain('hush');
   expect(readFileSync(place.path('splitbrain/recording/client.mjs'), 'utf8')).toContain('hush');
-  expect(statSync(place.path('splitbrain/recording')).mode & 0o777).toBe(0o700);
-  for (const folder of ['splitbrain/recording', '.splitbrain'])
+  for (const folder of ['splitbrain/recording', '.splitbrain']) {
+    expect(statSync(place.path(folder)).mode & 0o777).toBe(0o700);
     expect(readFileSync(place.path(`${folder}/.gitignore`), 'utf8')).toBe('*\n');
+  }
   const temporary = readFileSync(place.path('logs'), 'utf8').trim().split('\n');
   expect(temporary.length).toBeGreaterThan(21);
   expect(temporary.map((line) => line + atob(line)).join()).not.toContain('Bearer');

@@ -8,6 +8,7 @@ import { expect } from 'vitest';
 import type * as Main from '../../cli/main.js';
 import { sharedPool } from './shared-pool.js';
 
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
 const built = new URL('../../dist/cli/main.js', import.meta.url);
 const { execute, report, terminalOf } = (await import(built.href)) as typeof Main;
@@ -121,6 +122,8 @@ export class Workplace {
   }
 
   remove(): Promise<void> {
+    // A test that has timed out may still be in the folder, and later test files share this process.
+    if (process.cwd() === this.folder) process.chdir(ROOT);
     return rm(this.folder, { recursive: true, force: true });
   }
 }

@@ -4,6 +4,7 @@ import type { Repro } from '../../../diagnosis/repro/repro.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { FixSearchReport } from '../../../report/json/fix-search-report.js';
 import { triedText } from '../../../report/text/fix-search-lines.js';
+import { grouped } from '../../../report/text/layout.js';
 import { confirmFix, type FixHost } from '../../../search/fixes/confirm-fix.js';
 import type { VariationOutcome } from '../../../search/fixes/try-variation.js';
 import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
@@ -50,8 +51,8 @@ async function hostOnWorker(repro: Repro, key: CampaignKey, task: Task): Promise
       return outcome;
     },
     doubtInvariants: (passed) => tryInvariants({ ...passed, target: key.scenario, settings: key.settings }, task),
-    progress(tried) {
-      const text = `the saved run passes; searching for its failure   tried ${triedText(tried)}`;
+    progress(tried, seedsNeeded) {
+      const text = `the saved run passes; tried ${triedText(tried)}; ${grouped(seedsNeeded)} seeds must pass`;
       task.progress({ stage: 'fuzz', done: tried.variations + tried.seeds, total: null, text });
     },
   };

@@ -82,7 +82,7 @@ it('masks passwords from the environment', async () => {
 });
 
 it('does not pass the password on to the code that it runs', () => {
-  place.write('nosy.mjs', 'throw new Error(`sees ${process.env.SPLITBRAIN_REDIS_PASSWORD}`);');
+  place.write('nosy.mjs', 'export {}; throw new Error(`sees ${process.env.SPLITBRAIN_REDIS_PASSWORD}`);');
   const { stderr } = place.spawn(['run', 'nosy.mjs'], { env: { SPLITBRAIN_REDIS_PASSWORD: 'hunter2' } });
   expect(stderr).toContain('sees undefined');
 });

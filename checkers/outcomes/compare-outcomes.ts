@@ -1,6 +1,6 @@
 import { append, countEach, getOrInsert } from '../../collections/maps.js';
 import type { FieldRules } from './field-rules.js';
-import { flatRows, type Cell, type FlatRow, type ObservedOutcome } from './outcome.js';
+import { flatRows, outermostCell, type Cell, type FlatRow, type ObservedOutcome } from './outcome.js';
 import { compareText } from '../values.js';
 
 /** The rows that only the first outcome has, and those that only the second has. */
@@ -72,9 +72,16 @@ function nodesOf(rows: readonly FlatRow[], rules: FieldRules, renamed: Renaming)
     if (parents.has(row)) ids.push([row, 'self']);
     if (parent !== undefined) ids.push([parent, 'parent']);
     parents.add(parent);
-    nodes.push({ row, ids, shape: JSON.stringify([table.node, table.name, cells.map(({ shape }) => shape)]) });
+    const path = pathOfFile(row);
+    const file = path && rules.isCompared(path) ? splitCell(path, rules, renamed).shape : null;
+    nodes.push({ row, ids, shape: JSON.stringify([table.node, table.name, file, cells.map(({ shape }) => shape)]) });
   }
   return nodes.reverse();
+}
+
+/** A record belongs to its file. Otherwise its copy in `users.tmp` would hide that `users.json` lacks it. */
+function pathOfFile(row: FlatRow): Cell | undefined {
+  return row.table.kind === 'files' ? outermostCell(row, 'path') : undefined;
 }
 
 /** Separates the ids and the renamed numbers in a cell from the rest. */

@@ -43,6 +43,11 @@ export function flatRows(outcome: ObservedOutcome): FlatRow[] {
   return outcome.flatMap((table) => getOrInsert(flattened, table, () => flatten(table)));
 }
 
+/** Finds a cell of a row, or of the outermost row in which it is nested. */
+export function outermostCell(row: FlatRow, path: string): Cell | undefined {
+  return row.parent ? outermostCell(row.parent, path) : row.cells.find((cell) => cell.path === path);
+}
+
 function flatten(table: OutcomeTable): FlatRow[] {
   const rows: FlatRow[] = [];
   // A list in a reply or in a cache may come from a query, whose order is unspecified or follows random ids.

@@ -1,9 +1,11 @@
 import { groupBy } from '../../collections/maps.js';
+import type { RowDifference } from '../../checkers/outcomes/compare-outcomes.js';
 import type { FieldRules } from '../../checkers/outcomes/field-rules.js';
 import { flatRows, type Cell, type FlatRow } from '../../checkers/outcomes/outcome.js';
 import { formatPlain, shorten } from '../../engine/content/format-plain.js';
 import type { Violation } from '../../engine/index.js';
 import type { OrderAnswer, OrderMismatch } from './find-serial-order.js';
+import { isInTemporaryFile } from './minor-difference.js';
 import { errorOf, isSuccess, type CheckedRequest } from './requests.js';
 
 const ORDERS_SHOWN_MAX = 4;
@@ -43,7 +45,8 @@ export function outcomeComparison(
   const sizeOf = ({ difference }: OrderMismatch): number => difference[0].length + difference[1].length;
   const all = mismatches
     .toSorted((a, b) => sizeOf(a) - sizeOf(b))
-    .map(({ order, difference: [extra, missing] }) => {
+    .map(({ order, difference }) => {
+      const [extra, missing] = withoutTemporaryFiles(difference);
       const names = order
         .filter((one) => involved.some(({ reply }) => reply === one.reply))
         .map(({ reply: { operation } }) => `${operation.client}'s ${operation.request}`);
@@ -72,6 +75,12 @@ export function outcomeComparison(
       `if this is intended, add to check: accept: [${JSON.stringify(finding)}]`,
     ],
   };
+}
+
+/** A leftover file often has a copy of every record, which would push the harmful difference out of the report. */
+function withoutTemporaryFiles([extra, missing]: RowDifference): RowDifference {
+  const lasting = extra.filter((row) => !isInTemporaryFile(row));
+  return lasting.length === 0 ? [extra, missing] : [lasting, missing];
 }
 
 function orderText(names: readonly string[]): string {

@@ -1,5 +1,5 @@
 import type { RowDifference } from '../../checkers/outcomes/compare-outcomes.js';
-import type { FlatRow } from '../../checkers/outcomes/outcome.js';
+import { outermostCell, type FlatRow } from '../../checkers/outcomes/outcome.js';
 import type { StoredState } from '../../engine/programs/stored-state.js';
 
 /** `data.json.tmp`, `.tmp-1`, or a random suffix after the extension, as write-file-atomic uses. */
@@ -43,8 +43,11 @@ function skippedNumber(row: FlatRow): string | undefined {
 }
 
 function temporaryFile(row: FlatRow): string | undefined {
-  const isTemporary = row.table.kind === 'files' && TEMPORARY_FILE.test(textOf(row, 'path'));
-  return isTemporary ? 'a temporary file is left' : undefined;
+  return isInTemporaryFile(row) ? 'a temporary file is left' : undefined;
+}
+
+export function isInTemporaryFile(row: FlatRow): boolean {
+  return row.table.kind === 'files' && TEMPORARY_FILE.test(textOf(row, 'path'));
 }
 
 function unexpiredLock(row: FlatRow): string | undefined {
@@ -60,7 +63,6 @@ function coldCache(row: FlatRow, { tables }: StoredState): string | undefined {
   return isStored ? undefined : `the key ${key}, which expires, is missing`;
 }
 
-/** Reads a field of a row, or of the outermost row in which it is nested. */
 function textOf(row: FlatRow, path: string): string {
-  return row.parent ? textOf(row.parent, path) : (row.cells.find((cell) => cell.path === path)?.text ?? '');
+  return outermostCell(row, path)?.text ?? '';
 }

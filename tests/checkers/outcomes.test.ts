@@ -4,6 +4,7 @@ import { compareOutcomes } from '../../checkers/outcomes/compare-outcomes.js';
 import { FieldRules } from '../../checkers/outcomes/field-rules.js';
 import { serialOrders } from '../../checkers/outcomes/serial-orders.js';
 import { RUN_START } from '../../checkers/outcomes/times.js';
+import { outcomeComparison } from '../../harness/self/difference-text.js';
 import { EPOCH_MS } from '../../runtime/system/host.js';
 
 const table = (name, rows, sequences?) => ({ kind: 'table' as const, node: 'db', name, rows, sequences });
@@ -143,4 +144,19 @@ it.each([
 ])('compares %s', (_, valueOf, isEqual) => {
   const [first, second, actual] = [1, 2, 3].map((run) => [table('t', [{ n: 1, value: valueOf(run, run === 3) }])]);
   expect(compareOutcomes(actual, first, new FieldRules([[first, second]])) === null).toBe(isEqual);
+});
+
+it('shows a record that a file lacks, although a temporary file has it', () => {
+  const file = (path, balance) => ({ path, content: JSON.stringify([{ balance }]) });
+  const disk = (...rows) => [{ kind: 'files' as const, node: 'web', name: 'files', rows }];
+  const serial = disk(file('users.json', 50));
+  const rules = new FieldRules([[serial, serial]]);
+  const difference = compareOutcomes(disk(file('users.json', 0), file('users.tmp', 50)), serial, rules)!;
+  const mismatches = [{ order: [], replies: [], difference, isStateEqual: false }];
+  expect(outcomeComparison([], { mismatches, rules }, 'a finding').orders).toMatchObject([
+    {
+      actual: ['web files: content.balance 0, content.position 0'],
+      serial: ['web files: content.balance 50, content.position 0'],
+    },
+  ]);
 });

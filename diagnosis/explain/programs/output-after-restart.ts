@@ -9,6 +9,8 @@ const LINE_LENGTH_MAX = 160;
 const TIMESTAMP = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d[.\d]*Z?/;
 /** A number, an id or an address. */
 const VALUE = /[\w.:-]*\d[\w.:-]*/g;
+/** The runtime's own remarks, such as the order in which it has listed a folder, are part of a step's output. */
+const RUNTIME_NOTE = 'note: ';
 const COMPLAINT = /warn|\bWRN\b|\berr|fail|fatal|corrupt|cannot|unable|invalid/i;
 
 interface PrintedLine {
@@ -79,7 +81,7 @@ function linesByWords(steps: readonly TraceEvent[]): Map<string, PrintedLine[]> 
     }),
   );
   return groupBy(
-    lines.filter(({ words }) => words !== ''),
+    lines.filter(({ text, words }) => words !== '' && !text.startsWith(RUNTIME_NOTE)),
     ({ words }) => words,
   );
 }

@@ -2,7 +2,7 @@ import { isFault } from '../../engine/control/intervention.js';
 import { definedFields, groupBy } from '../../collections/maps.js';
 import type { Fault, HostServices, Intervention, TraceLog } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { isInPackage } from '../../engine/stack-frames.js';
+import { isInPackage, type StackFrame } from '../../engine/stack-frames.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
@@ -147,12 +147,18 @@ function keeping(repro: Repro, isKept: (fault: Removable) => boolean): Repro {
 /** @param repro a repro with only the faults that its failure needs */
 function signatureOf(repro: Repro, { scenario, host, locate }: Examiner): Signature {
   const { violations, result } = runRepro(scenario, repro, { host, trace: 'events' });
-  const { stack = [] } = violations[0] ?? {};
-  const thrownAt = stack.find((frame) => !isInPackage(frame)) ?? stack[0];
+  const thrownAt = distinguishingFrame(violations[0]?.stack ?? []);
   const suspects = thrownAt
     ? [thrownAt]
     : locate(keyFindingsOf(scenario, repro, { host }).suspects.filter(({ isWeak }) => !isWeak));
   return { faults: faultKindsIn(result.trace!), lines: suspects.map(({ file, line }) => ({ file, line })) };
+}
+
+/** Tests share helpers that wait or assert, so a failure in a test file is identified by the line of the test itself. */
+function distinguishingFrame(stack: readonly StackFrame[]): StackFrame | undefined {
+  const isInTestFile = ({ file }: StackFrame): boolean => file.endsWith('_test.go');
+  const innermost = stack.find((frame) => !isInPackage(frame)) ?? stack[0];
+  return innermost !== undefined && isInTestFile(innermost) ? stack.findLast(isInTestFile) : innermost;
 }
 
 function faultKindsIn(trace: TraceLog): string[] {

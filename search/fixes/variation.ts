@@ -49,6 +49,8 @@ export function freedomOf(scenario: Scenario, repro: Repro): Freedom {
 /** `mayBeDueToShrinking` waives every other liveness property of a variation. */
 function awaitsRecovery(scenario: Scenario, { plan, property }: Repro): boolean {
   if (plan === undefined || hasRandomWorkload(plan) || warningKindOf(property) !== undefined) return true;
+  // For example, `go test` requires that its tests have ended by the end of the run.
+  if (scenario.protocol.invariants?.some(({ needsFullRun }) => needsFullRun)) return true;
   return finalReadsOf(withPlan(scenario, plan)) !== undefined;
 }
 

@@ -1,12 +1,16 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { failuresInRun } from '../../../diagnosis/causes/failures-in-run.js';
+import { haveSameCause } from '../../../diagnosis/causes/signature.js';
 import { chainOf } from '../../../diagnosis/explain/chain.js';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
 import { rankedGaps, scaleGaps } from '../../../harness/reach/gaps.js';
 import { whyNoCommand } from '../../../runtime/command-program.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { testArguments } from '../../../runtime/wasm/go/test/test-arguments.js';
+import { confirmFix } from '../../../search/fixes/confirm-fix.js';
+import { localFixHost } from '../../../search/fixes/local-fix-host.js';
 import { fuzzSeed } from '../../../search/index.js';
 import { printed } from '../programs.js';
 import { BUILD_MS, findsLeaks, lacksGo, lineThat, notChecked } from './probes.js';
@@ -35,7 +39,7 @@ it('reads flags before and after the package, in every spelling', () => {
 describe.skipIf(lacksGo)('go test as a program', () => {
   let protocol: ReturnType<typeof definePrograms>;
   beforeAll(() => {
-    protocol = definePrograms({ base: FOLDER, programs: 'go test ./lab $FLAGS', env: { FLAGS: '' } });
+    protocol = definePrograms({ base: FOLDER, programs: 'go test ./lab $FLAGS', env: { FLAGS: '', FIXED: '' } });
   }, BUILD_MS);
 
   const scenarioWith = (FLAGS: string, input: Partial<ScenarioInput> = {}) =>
@@ -78,6 +82,31 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     expect(outcome.details).toEqual([expect.stringContaining('held by'), expect.stringContaining('held by')]);
     expect(details).toEqual(outcome.details);
     expect(suspects![0]).toMatchObject({ ...lineOf('wants the second'), says: 'never returns' });
+  });
+
+  it('tells apart two tests that hang in the same helper', async () => {
+    const failureOf = async (test: string, seed: string) => {
+      const scenario = scenarioWith(`-run ${test}`);
+      const { repro } = await inMacrotask(() => fuzzSeed(scenario, seed, { settings: {} }));
+      const examiner = { scenario, host: {}, simulate: inMacrotask, locate: (suspects) => suspects };
+      return (await failuresInRun(repro!, examiner, { failuresMax: 1 }))[0]!;
+    };
+    const first = await failureOf('FirstCaller', '1');
+    expect(haveSameCause(first, await failureOf('FirstCaller', '2'))).toBe(true);
+    expect(haveSameCause(first, await failureOf('SecondCaller', '1'))).toBe(false);
+  });
+
+  it('confirms the fix of a test that takes several seconds', async () => {
+    const FLAGS = '-run FirstCaller';
+    const { repro } = await inMacrotask(() => fuzzSeed(scenarioWith(FLAGS), '1', { settings: {} }));
+    const resultWith = async (FIXED: string) => {
+      const options = { FLAGS, FIXED };
+      const shrunk = { ...repro!, plan: { nodes: 1, until: 5_000_000, options } };
+      const host = await localFixHost(scenarioWith(FLAGS, { options }), shrunk, inMacrotask);
+      return confirmFix(shrunk, host, 41);
+    };
+    expect(await resultWith('')).toMatchObject({ result: 'found' });
+    expect(await resultWith('yes')).toMatchObject({ result: 'gone', variations: 20 });
   });
 
   it('does not suggest a second server', async () => {

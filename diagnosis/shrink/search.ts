@@ -214,7 +214,12 @@ export class ShrinkSearch {
     this.restore(this.shortest);
     // The search may have pinned the choices from the start. The original seed is then worth a run beyond the budget.
     const seeded = this.withPlan(this.original.plan, this.start.best);
-    if (linesOf(seeded) < linesOf(this.best)) await this.accepts(seeded, await this.workers.run(seeded));
+    if (linesOf(seeded) < linesOf(this.best)) await this.takeBeyondBudget(seeded);
+  }
+
+  /** Tries one more candidate, even if the search is over. */
+  async takeBeyondBudget(candidate: Candidate): Promise<void> {
+    await this.accepts(candidate, await this.workers.run(candidate));
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { Repro } from '../repro/repro.js';
 import { isOnlyInterventions, removeInterventions } from './interventions.js';
-import { restoreEndTime } from './passes/end-time.js';
+import { restoreEndTime, restoreEndTimeOfSlowSearch } from './passes/end-time.js';
 import { trimExperiment } from './passes/experiment.js';
 import { removeWithPinnedChoices, startAgain } from './passes/remove-most.js';
 import {
@@ -77,5 +77,6 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
   }
   await workers.idle();
   await search.preferReadable();
+  await restoreEndTimeOfSlowSearch(search);
   return search.state();
 }

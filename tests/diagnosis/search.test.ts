@@ -3,6 +3,7 @@ import type { Fault } from '../../engine/index.js';
 import type { ShrinkOutcome, Repro, WrittenOut } from '../../diagnosis/index.js';
 import { beginningOf, causeIn } from '../../diagnosis/shrink/cause.js';
 import { NO_FAILURE } from '../../diagnosis/shrink/no-failure.js';
+import { restoreEndTimeOfSlowSearch } from '../../diagnosis/shrink/passes/end-time.js';
 import { ShrinkSearch } from '../../diagnosis/shrink/search.js';
 import { Workers } from '../../diagnosis/shrink/workers.js';
 import type { RunPlan } from '../../harness/index.js';
@@ -65,4 +66,23 @@ it.each([
   });
   const search = (await ShrinkSearch.from(unshrunk, workers, { runsMax: 100 }))!;
   expect(await search.take([search.withPlan(planOf(3, 1))])).toBe(accepted);
+});
+
+it.each([
+  { violation: 'stops the run', at: 100, until: 1_000 },
+  { violation: 'shows only at the end', at: 200, until: 200 },
+])('ends at $until after a slow search whose violation $violation', async ({ at, until }) => {
+  const { plan: _, ...unshrunk } = found;
+  let isOutOfTime = false;
+  const workers = new Workers({
+    run: (repros) => Promise.resolve(repros.map(() => ({ ...NO_FAILURE, cause: 'it', events: 20_000, at }))),
+    writeOut: () => Promise.resolve({ plan: found.plan, isCostly: true } as WrittenOut),
+    stopped: () => false,
+    isOutOfTime: () => isOutOfTime,
+  });
+  const search = (await ShrinkSearch.from(unshrunk, workers, { runsMax: 100 }))!;
+  await search.take([search.withPlan({ ...planOf(3, 1), until: 200 })]);
+  isOutOfTime = true;
+  await restoreEndTimeOfSlowSearch(search);
+  expect(search.plan).toEqual({ ...planOf(3, 1), until });
 });

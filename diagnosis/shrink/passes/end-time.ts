@@ -62,3 +62,16 @@ export async function restoreEndTime(search: ShrinkSearch): Promise<void> {
   );
   await search.takePlans([...ended, plan, ...roundEnd(best.plan!)]);
 }
+
+/**
+ * A slow search seldom reaches `restoreEndTime`, and fixed tests would then lack the time to finish. A violation in the
+ * history keeps its early end, because it does not stop the run, so every later run would be slower.
+ */
+export async function restoreEndTimeOfSlowSearch(search: ShrinkSearch): Promise<void> {
+  const { best, outcome, original } = search;
+  if (!search.isSlow || best.plan === undefined || outcome.isLiveness) return;
+  const stopsAtViolation = outcome.at < best.plan.until;
+  const { until } = original.plan;
+  if (stopsAtViolation && best.plan.until < until)
+    await search.takeBeyondBudget(search.withPlan({ ...best.plan, until }));
+}

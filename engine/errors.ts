@@ -28,6 +28,8 @@ export class ProtocolFault extends Error {
   readonly frames: readonly StackFrame[] | undefined;
   /** Becomes the violation's `details`. */
   readonly details: readonly string[] | undefined;
+  /** The step in which a program's test failed, with its time in microseconds. The remaining tests ran after it. */
+  readonly origin: { readonly event: number; readonly time: number } | undefined;
   constructor(
     /** The violated property, such as `plain-data` or `no-exceptions`. */
     readonly property: string,
@@ -37,11 +39,13 @@ export class ProtocolFault extends Error {
       readonly cause?: unknown;
       readonly frames?: readonly StackFrame[];
       readonly details?: readonly string[];
+      readonly origin?: ProtocolFault['origin'];
     },
   ) {
     super(message, options);
     this.frames = options?.frames;
     this.details = options?.details;
+    this.origin = options?.origin;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Micros, Violation } from '../../engine/index.js';
+import { TESTS_PASS } from '../../engine/programs/test-properties.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { loadChangesOf } from '../../harness/check/load/load-changes.js';
@@ -57,7 +58,9 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   // A violation found in the history depends on several operations, and some may complete later than the operations
   // named in its message, so keep the whole run.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
-  const at = (isOfHistory ? undefined : first?.time) ?? virtualTime;
+  // A failed test is reported only once the other tests have run.
+  const needsWholeRun = isOfHistory || first?.property === TESTS_PASS;
+  const at = (needsWholeRun ? undefined : first?.time) ?? virtualTime;
   return withAliases({ ...counted, isLiveness: false, at, recoveryStart: at });
 }
 

@@ -261,9 +261,9 @@ export class Recorder {
     const { host } = this.config;
     const frames = fault.frames ?? protocolFramesOf('cause' in fault ? fault.cause : fault);
     const stack = frames.map((frame) => host?.locate?.(frame) ?? frame);
-    const event = this.recordViolation(fault.property, message, node, cause, stack);
-    const { details = [] } = fault;
-    if (details.length > 0) this.violations.push({ ...this.violations.pop()!, details });
+    const { details = [], origin = { event: cause, time: this.now() } } = fault;
+    const event = this.recordViolation(fault.property, message, node, origin.event, stack);
+    this.violations.push({ ...this.violations.pop()!, time: origin.time, ...(details.length > 0 && { details }) });
     this.trace?.addBody('cause' in fault ? { thrown: textOfThrown(fault.cause) } : { failure: fault.message });
     return event;
   }

@@ -9,6 +9,7 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { MessageSender } from '../network/message-sender.js';
 import { NodeServices } from './node-services.js';
 import type { NodeTimers } from './node-timers.js';
+import { programStepName } from '../programs/step-name.js';
 import { NOTHING } from '../protocol/nothing.js';
 import { locateProblem } from '../content/plain.js';
 import type { Role } from '../protocol/protocol.js';
@@ -280,7 +281,8 @@ export class StepRunner {
     if (!(fault instanceof ProtocolFault)) throw fault;
     // A Byzantine node may do anything, and a twin with amnesia often trips its own assertions.
     if (this.kernel.nodes.byzantine[node] === 1) return this.hooks.halted(node, 'its handler threw', event);
-    const where = fault === error ? ` (in ${handler})` : '';
+    const step = fault.origin ? programStepName(this.kernel.nodes.ids[node]!) : handler;
+    const where = fault === error ? ` (in ${step})` : '';
     this.kernel.recorder.recordThrown(fault, node, event, `${fault.message}${where}`);
   }
 

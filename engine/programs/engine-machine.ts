@@ -175,6 +175,10 @@ export class EngineMachine implements Machine {
     return this.lead > 0;
   }
 
+  currentStep(): { readonly event: EventId; readonly time: Micros } {
+    return { event: this.context.cause, time: this.kernel.now };
+  }
+
   print(text: string): void {
     this.kernel.trace?.addOutput(this.context.cause, text);
   }

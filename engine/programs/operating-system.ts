@@ -122,6 +122,8 @@ export interface Machine {
   stall(duration: Micros): void;
   /** True while the clocks are ahead of the simulation. */
   isStalled(): boolean;
+  /** Returns the event that began the current step, and the run's time. */
+  currentStep(): { readonly event: number; readonly time: Micros };
   /** Attaches console output to the current step. Output is not an event, and is not part of the digest. */
   print(text: string): void;
   /** Starts the node again after a delay, unless something else does so first. Call it before `node.halt`. */

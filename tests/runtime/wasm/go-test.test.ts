@@ -125,6 +125,17 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     ]);
   });
 
+  it('explains the step in which a test failed, and not the end of the later tests', async () => {
+    const FLAGS = '-run EarlyFailure|SecondCaller';
+    const scenario = scenarioWith(FLAGS, { options: { FLAGS, FIXED: 'yes' } });
+    const { repro } = await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }));
+    const { violations, result } = await inMacrotask(() => runScenario(scenario, { seed: '1' }));
+    const { keySteps } = await inMacrotask(() => chainOf(scenario, repro!));
+    const seconds = [keySteps!.at(-1)!.time, violations[0]!.time!, result.virtualTime].map((time) => time / 1e6);
+    expect(seconds.map(Math.floor)).toEqual([1, 1, 4]);
+    expect(keySteps!.at(-1)!.says).toContain('TestEarlyFailure failed');
+  });
+
   describe('after the tests', () => {
     const leave = (names: string, until = '60s') => run(`-run Leaves/^(${names})$`, {}, { until });
     const warnings = async (names: string, until?: string) =>

@@ -149,7 +149,8 @@ export class TestProcess {
     const first = this.verdicts.firstFailure ?? ending;
     if (first === undefined) return undefined;
     const details = this.verdicts.describe(ending && { test: this.currentTest, fault: ending });
-    return new ProtocolFault(first.property, first.message, { frames: first.frames ?? [], details });
+    const origin = this.verdicts.firstFailingStep;
+    return new ProtocolFault(first.property, first.message, { frames: first.frames ?? [], details, origin });
   }
 
   private settle(hasTimers: boolean): number {
@@ -231,7 +232,7 @@ export class TestProcess {
     const message = text === undefined ? `${name} failed` : `${name} failed: ${text}`;
     const fault = this.testFault(name, message, text ?? '', this.guest.frames());
     if (fault === undefined) return;
-    this.verdicts.noteFailure(name, fault);
+    this.verdicts.noteFailure(name, fault, this.process.host.machine.currentStep());
     if (!this.process.host.cluster.rules.settledGoTests) throw this.stop(undefined);
   }
 

@@ -13,6 +13,8 @@ export class TestVerdicts {
   /** The tests and subtests whose failure may be the simulator's, each with a sentence that says why. */
   private readonly undecided = new Map<string, string>();
   private readonly outcomes = new Map<string, TestOutcome>();
+  /** The step in which `firstFailure` occurred. */
+  firstFailingStep: ProtocolFault['origin'];
 
   get firstFailure(): ProtocolFault | undefined {
     return this.failures.values().next().value;
@@ -39,7 +41,8 @@ export class TestVerdicts {
     return failed.some((name) => name === test || name.startsWith(`${test}/`));
   }
 
-  noteFailure(test: string, failure: ProtocolFault): void {
+  noteFailure(test: string, failure: ProtocolFault, step: ProtocolFault['origin']): void {
+    this.firstFailingStep ??= step;
     this.failures.set(test, failure);
   }
 

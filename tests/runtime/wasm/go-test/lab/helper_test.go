@@ -13,6 +13,11 @@ func awaitReply() {
 	time.Sleep(3 * time.Second)
 }
 
+func TestEarlyFailure(t *testing.T) {
+	time.Sleep(time.Second)
+	t.Fail()
+}
+
 func TestFirstCaller(t *testing.T) {
 	awaitReply()
 }

@@ -75,6 +75,12 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     ]);
   });
 
+  it('does not call a waiting writer the holder of a lock', async () => {
+    expect((await run('-run RecursiveRead')).violations[0]!.details).toContain(
+      `lab.TestRecursiveRead is at ${at('locks again')}, blocked in sync.RWMutex.RLock, behind the writer lab.TestRecursiveRead.func1, which waits at ${at('wants to write')}`,
+    );
+  });
+
   it('keeps the holders of locks in a campaign and in an explanation', async () => {
     const scenario = scenarioWith('-run LockOrder');
     const outcome = await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }));

@@ -53,7 +53,11 @@ export class BlockedGoroutines {
 
   /** Completes "it is …", and names the holders of a lock. */
   stateOf(goroutine: LocatedGoroutine, all: readonly LocatedGoroutine[]): string {
-    const { id, description } = goroutine;
+    const { id, description, lock } = goroutine;
+    // A writer that is still waiting for the readers of a RWMutex already keeps later goroutines out.
+    const writer = all.find((other) => other.lock?.awaitsReaders === true && other.lock.address === lock?.address);
+    if (writer !== undefined && writer.id !== id)
+      return `${description}, behind the writer ${nameOf(writer)}, which waits at ${positionOf(writer.stack)}`;
     const holders = new Set(this.holdsBefore(goroutine).map((hold) => this.holderText(hold, id, all)));
     return holders.size === 0 ? description : `${description}, held by ${[...holders].join(' and by ')}`;
   }

@@ -101,3 +101,11 @@ func TestVerdictC(t *testing.T) { t.Fatal("second") } // fails later
 func TestVerdictD(t *testing.T) { panic("third") }    // panics later
 func TestVerdictE(t *testing.T) {}
 func TestVerdictF(t *testing.T) { syscall.EpollCreate1(0) }
+
+func TestRecursiveRead(t *testing.T) {
+	var mu sync.RWMutex
+	mu.RLock()
+	go func() { mu.Lock() }() // wants to write
+	time.Sleep(time.Second)
+	mu.RLock() // locks again
+}

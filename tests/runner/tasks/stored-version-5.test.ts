@@ -22,3 +22,12 @@ it.each([5, 6])('a stored campaign of planner %i is resumed with its reach', asy
   const { stdout } = await place.run(['fuzz', 'abd/generic', '--runs', '3', '--resume', '--out', 'saved', '--json']);
   expect(JSON.parse(stdout)).toMatchObject({ runs: 3, reach: { runs: 3 } });
 });
+
+const RELEASES = textOf('../../../CHANGELOG.md').match(/(?<=^## )\d+\.\d+\.\d+$/gm)!;
+
+it.each(RELEASES)('a campaign of the release %s is resumed', async (version) => {
+  const stored = JSON.parse(textOf('../../golden/abd-generic-planner-5.campaign'));
+  place.write('saved/abd-generic.campaign', JSON.stringify({ ...stored, key: { ...stored.key, version } }));
+  const { status, stderr } = await place.run(['fuzz', 'abd/generic', '--runs', '3', '--resume', '--out', 'saved']);
+  expect(status, stderr).toBe(0);
+});

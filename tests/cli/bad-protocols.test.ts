@@ -179,8 +179,7 @@ describe('misbehaving protocols', () => {
     place.write('toy.ts', toyScenario({ onMessage: printing }));
     const { stdout, stderr } = place.spawn(['run', 'toy.ts', '--json']);
     expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok' });
-    // A run that takes ten seconds, as it may on a busy machine, also reports its progress there.
-    expect(stderr.replaceAll(/^\{"progress":.*\n/gm, '')).toBe('one\ntwo\n'.repeat(3));
+    expect(stderr).toBe('one\ntwo\n'.repeat(3));
   });
 
   it('that loop in a timer show a progress line until they are stopped', async () => {

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import type * as Main from '../../cli/main.js';
 import { sharedPool } from './shared-pool.js';
+import { withoutProgress } from './without-progress.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
@@ -62,7 +63,7 @@ export class Workplace {
       };
       const context = { terminal: { ...terminal, progress }, pool, signal: interrupt.signal };
       const status = await execute(argv, context).catch((error: unknown) => report(error, terminal));
-      return { status, ...done };
+      return { status, stdout: done.stdout, stderr: withoutProgress(done.stderr) };
     } finally {
       process.chdir(before);
     }
@@ -78,7 +79,7 @@ export class Workplace {
       maxBuffer: 1e9,
       timeout: 50_000,
     });
-    return { status, stdout, stderr };
+    return { status, stdout, stderr: withoutProgress(stderr) };
   }
 
   /** Checks that the command is rejected (status 2, no stdout, no stack trace), and returns its error message. */

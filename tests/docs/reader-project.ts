@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { V8_FLAGS } from '../../tools/v8-flags.js';
 import { observed } from './observed.js';
+import { withoutProgress } from '../cli/without-progress.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const TSC = 'node_modules/typescript-native/bin/tsc';
@@ -87,7 +88,7 @@ export class ReaderProject {
     const env = { ...process.env, npm_config_offline: 'true', NO_COLOR: '1' };
     const options = { cwd: this.folder, encoding: 'utf8', env, maxBuffer: 1e8 } as const;
     const { status, stdout, stderr } = spawnSync(program!, args, options);
-    return { status, output: stdout + stderr };
+    return { status, output: stdout + withoutProgress(stderr) };
   }
 
   remove(): void {

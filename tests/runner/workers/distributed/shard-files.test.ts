@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import { withoutProgress } from '../../../cli/without-progress.js';
 import { Workplace } from '../../../cli/workplace.js';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -23,7 +24,8 @@ describe('the commands, shard by shard, of the file for', () => {
 
   function bash(script: string, variables: Record<string, string>) {
     const env = { ...process.env, ...CAMPAIGN, ...variables };
-    return spawnSync('bash', ['-c', script], { cwd: place.folder, env, encoding: 'utf8' });
+    const done = spawnSync('bash', ['-c', script], { cwd: place.folder, env, encoding: 'utf8' });
+    return { ...done, stderr: withoutProgress(done.stderr) };
   }
 
   /** Runs two shards, the second one twice as if it had been restarted, and merges them. */

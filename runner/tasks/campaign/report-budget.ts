@@ -1,5 +1,8 @@
-/** The time for the report of one failure, and the part of it that shrinking may take. */
-const LIMITS_MS = { shrinking: 60_000, explaining: 90_000 };
+/**
+ * The time for the report of one failure, and the part of it that shrinking may take. A report also needs about six runs
+ * that no budget can save, which take up to 70 s for etcd. These limits keep the total within two minutes.
+ */
+const LIMITS_MS = { shrinking: 45_000, explaining: 75_000 };
 
 /**
  * The time that shrinking and explaining share if every run is slow, as with a cluster of real servers. Other failures

@@ -103,11 +103,9 @@ function environmentOf(
   const unset = new Set(definition['x-unset']);
   const unreadFiles: string[] = [];
   for (const [file, isRequired] of Object.entries(definition.env_file ?? {})) {
-    const sample = SAMPLE_ENDINGS.map((ending) => file + ending).find(isSample);
-    const isMain = basename(file) === '.env' && variables.size > 0 && sample !== file;
-    if (!isMain && sample === undefined && (isRequired || existsSync(file))) unreadFiles.push(file);
-    for (const [name, value] of sample === undefined ? (isMain ? variables : []) : readSample(sample))
-      env.set(name, isMain ? (variables.get(name) ?? value) : value);
+    const values = valuesOfEnvFile(file, variables);
+    if (values === undefined && (isRequired || existsSync(file))) unreadFiles.push(file);
+    for (const [name, value] of values ?? []) env.set(name, value);
   }
   for (const [name, written] of Object.entries(definition.environment ?? {})) {
     // A name without a value passes on the variable of that name.
@@ -119,6 +117,21 @@ function environmentOf(
     }
   }
   return { env, unset: [...unset], unreadFiles };
+}
+
+/**
+ * Returns the values that stand in for a private file, or undefined if there are none.
+ * @param variables the values that stand in for the project's main `.env`
+ */
+function valuesOfEnvFile(
+  file: string,
+  variables: ReadonlyMap<string, string>,
+): ReadonlyMap<string, string> | undefined {
+  const sample = SAMPLE_ENDINGS.map((ending) => file + ending).find(isSample);
+  const isMain = basename(file) === '.env' && variables.size > 0 && sample !== file;
+  if (sample === undefined) return isMain ? variables : undefined;
+  if (!isMain) return readSample(sample);
+  return new Map(Array.from(readSample(sample), ([name, value]) => [name, variables.get(name) ?? value]));
 }
 
 function wordsOf({ entrypoint, command }: Definition, env: ReadonlyMap<string, string>): string[] {

@@ -53,7 +53,7 @@ function dataNamesIn({ files, postgres, redis }: ServerState): string[] {
 function countNotes(counts: TrafficCollector['counts'], failure: string | undefined): string[] {
   const { all, refused, tooMany, tooLarge, withoutState } = counts;
   return [
-    `Requests recorded: ${all}, of which ${refused} were refused and are not used.`,
+    `Requests recorded: ${all}, of which ${refused} got an error status and will not be used.`,
     failure !== undefined && `The recorded command ${failure}, so it may have skipped requests.`,
     tooMany > 0 && `The recording was full before the last ${tooMany} requests.`,
     tooLarge > 0 && `Requests with a body over 1 MiB are left out: ${tooLarge}.`,

@@ -4,7 +4,7 @@ import { Code, SETUP, setupFieldsIn, type Call } from '../code.js';
 import { IdSources } from './id-sources.js';
 import { isAboutAccess, takeName, wordsOf } from '../names.js';
 import type { Rehearsal, SetupStep } from '../rehearsal.js';
-import { isEntrance, SecondUser } from './second-user.js';
+import { isEntrance, SecondUser, type SecondUserResult } from './second-user.js';
 import { TriedRequest, type Chain } from './tried-request.js';
 import type { Proposal } from '../proposal.js';
 
@@ -26,8 +26,7 @@ interface Frontier {
 /** Searches for the states in which requests succeed: after other requests, with their ids, or for another user. */
 export class RequestSearch {
   readonly requests = new Map<Proposal, TriedRequest>();
-  /** The second user, or the reason why there is none although there is a first. */
-  secondUser: SecondUser | string | undefined;
+  secondUser: SecondUserResult = { kind: 'no-first-user' };
   private readonly names = new Map<Proposal, string>();
   private readonly ids: IdSources;
   private readonly frontiers = new Map<TriedRequest, Frontier>();
@@ -60,7 +59,7 @@ export class RequestSearch {
   /** Like `tryEach`, and then searches until no failing request gets any further. */
   add(proposals: readonly Proposal[]): void {
     const added = this.tryEach(proposals);
-    this.secondUser ??= this.createSecondUser();
+    if (this.secondUser.kind === 'no-first-user') this.secondUser = this.createSecondUser();
     this.chainsLeft = CHAINS_TRIED_MAX;
     for (let isOpen = true; isOpen && this.rehearsal.run.failure === null;)
       isOpen = this.provideIds() || this.tryChains();
@@ -90,10 +89,10 @@ export class RequestSearch {
   }
 
   /** The twin of the user who sends the most writes. */
-  private createSecondUser(): SecondUser | string | undefined {
+  private createSecondUser(): SecondUserResult {
     const sessions = this.all.flatMap(({ isWrite, call }) => (isWrite ? (call.session ?? SETUP).source : []));
     const [busiest] = [...countEach(sessions)].sort((a, b) => b[1] - a[1])[0] ?? [];
-    if (busiest === undefined) return undefined;
+    if (busiest === undefined) return { kind: 'no-first-user' };
     return SecondUser.create(this.rehearsal, busiest === SETUP.source ? SETUP : new Code(busiest), this.register);
   }
 
@@ -141,9 +140,9 @@ export class RequestSearch {
     // Nobody may bid in their own auction, or accept their own invitation.
     const { secondUser } = this;
     const mayNeedOtherUser = request.isWrite && !request.succeeds && setupFieldsIn(request.call).length > 0;
-    if (mayNeedOtherUser && typeof secondUser === 'object' && secondUser.concerns(request.call)) {
+    if (mayNeedOtherUser && secondUser.kind === 'created' && secondUser.user.concerns(request.call)) {
       this.chainsLeft--;
-      request.getsFurther({ before: chain, sender: secondUser });
+      request.getsFurther({ before: chain, sender: secondUser.user });
     }
     return true;
   }
@@ -168,10 +167,11 @@ export class RequestSearch {
 
   /** The second user may first need objects of its own, such as a cart, or credit. */
   private succeedsForSecondUser(request: TriedRequest): boolean {
-    const { secondUser: sender, storesData } = this;
+    const { secondUser, storesData } = this;
+    if (secondUser.kind !== 'created') return false;
+    const sender = secondUser.user;
     const isOrdinaryWrite = request.succeeds && request.isWrite && !isAboutAccess(request.proposal.path);
-    if (typeof sender !== 'object' || !isOrdinaryWrite || request.sender || !sender.concerns(request.call))
-      return false;
+    if (!isOrdinaryWrite || request.sender || !sender.concerns(request.call)) return false;
     const callOf = (one: TriedRequest): Call => (one.hasTwoUsers ? sender.own(one.call) : one.sentCall);
     const succeeds = (): boolean => {
       const outcome = request.send({ variants: request.variants, before: request.before, sender }, callOf);

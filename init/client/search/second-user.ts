@@ -13,6 +13,12 @@ const PERSON_NOUNS = ['user', 'customer', 'member'];
 /** The twin of a user that the scenario's variables define. */
 const BOB: Account = { email: 'bob@example.com', name: 'bobexample', password: PASSWORD };
 
+/** The result of adding a second user to the set-up. */
+export type SecondUserResult =
+  | { readonly kind: 'created'; readonly user: SecondUser }
+  | { readonly kind: 'failed'; readonly reason: string }
+  | { readonly kind: 'no-first-user' };
+
 /** A twin of one user of the set-up: it repeats the statements that log that user in, with another name. */
 export class SecondUser {
   /** The fields of the set-up of which it has its own, such as `context.setup.token`. */
@@ -25,16 +31,16 @@ export class SecondUser {
     private readonly hasLogin: boolean,
   ) {}
 
-  /** Adds a second user to the set-up. Returns the reason if that fails, and undefined if there is no first user. */
-  static create(rehearsal: Rehearsal, session: Code, register?: Register): SecondUser | string | undefined {
+  /** Adds a second user to the set-up. */
+  static create(rehearsal: Rehearsal, session: Code, register?: Register): SecondUserResult {
     const requests = rehearsal.prepared;
     const login = requests.find(({ call }) => isSentBy(session, call) && isEntrance(call));
     const first = login ?? requests.find(({ call }) => isSentBy(session, call) && createsPerson(call));
-    if (first === undefined) return undefined;
+    if (first === undefined) return { kind: 'no-first-user' };
     const user = new SecondUser(rehearsal, session, login !== undefined);
     let error: string | undefined;
     rehearsal.tentatively(() => (error = user.enter(first, register)) === undefined);
-    return error ?? user;
+    return error === undefined ? { kind: 'created', user } : { kind: 'failed', reason: error };
   }
 
   /** True if the request would differ for the second user. */

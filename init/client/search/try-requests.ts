@@ -38,12 +38,17 @@ export function tryRequests(
   const room = { ...LISTED_MAX };
   const isListed = ({ succeeds, proposal }: TriedRequest): boolean =>
     succeeds && (stageOf(proposal) === 'logout' || room[groupOf(proposal)]-- > 0);
-  const { secondUser = isLoggedIn ? 'the set-up has no registration to repeat' : undefined } = search;
   return {
     requests: tried.map((one) => clientRequest(one, isListed(one))),
     isLockedOut: isLockedOut(tried, isLoggedIn),
-    whyOneUser: typeof secondUser === 'string' ? secondUser : undefined,
+    whyOneUser: whyOneUser(search, isLoggedIn),
   };
+}
+
+function whyOneUser({ secondUser }: RequestSearch, isLoggedIn: boolean): string | undefined {
+  if (secondUser.kind === 'failed') return secondUser.reason;
+  if (secondUser.kind === 'no-first-user' && isLoggedIn) return 'the set-up has no registration to repeat';
+  return undefined;
 }
 
 function clientRequest(request: TriedRequest, isListed: boolean): ClientRequest {

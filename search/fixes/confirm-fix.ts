@@ -25,8 +25,8 @@ export interface FixHost {
   fuzzSeed(seed: string): Promise<SeedOutcome>;
   /** See `doubtInvariants`. */
   doubtInvariants(passed: PassedRuns): Promise<readonly DoubtedInvariant[]>;
-  /** @param seedsNeeded see `FixBudget` */
-  progress?(tried: Tried, seedsNeeded: number): void;
+  /** @param seedsExpected see `FixBudget` */
+  progress?(tried: Tried, seedsExpected: number): void;
 }
 
 export interface Tried {
@@ -197,7 +197,7 @@ class FixSearch {
   private count(stage: 'variations' | 'seeds', events: number, failure: MetFailure | undefined): void {
     this.tried[stage]++;
     this.tried.events += events;
-    this.host.progress?.(this.tried, this.budget.seedsNeeded);
+    this.host.progress?.(this.tried, this.budget.seedsExpected);
     if (failure === undefined || this.failures.has(failure.property)) return;
     const isExpected = failure.property === this.plan.expected && failure.property !== this.repro.property;
     if (!isExpected) this.failures.set(failure.property, failure);

@@ -67,6 +67,15 @@ export class FixBudget {
     return work < (runs < this.seedsAimed ? SEEDS_WORK_MAX : SEEDS_WORK_MIN);
   }
 
+  /** The number of seeds after which the search will end, if later seeds take as much work as those so far. */
+  get seedsExpected(): number {
+    if (this.runsMax !== undefined) return this.runsMax - 1 - this.spent.variations.runs;
+    const { runs, work } = this.spent.seeds;
+    if (runs === 0) return this.seedsAimed;
+    const seedsFor = (limit: number): number => Math.ceil((limit * runs) / work);
+    return Math.max(runs, seedsFor(SEEDS_WORK_MIN), Math.min(this.seedsAimed, seedsFor(SEEDS_WORK_MAX)));
+  }
+
   /** A number of runs for a longer search. */
   get longerRuns(): number {
     return Math.max(2 * this.runs, 1 + this.costs.variationsMax + this.seedsAimed);

@@ -132,7 +132,7 @@ describe('after a fix', () => {
   it('the search shows its progress', async () => {
     writeRepro();
     const { stderr } = await place.run(`replay repro.json ${FIX} --runs 5`.split(' '), { columns: 120 });
-    expect(stderr).toMatch(/the saved run passes; tried 2 variations and 1 seed; \d+ seeds must pass/);
+    expect(stderr).toMatch(/the saved run passes; tried 2 variations and 1 seed of about 2\b/);
   });
 
   it('the repro of a passing run starts no search', async () => {

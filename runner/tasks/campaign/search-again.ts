@@ -51,8 +51,9 @@ async function hostOnWorker(repro: Repro, key: CampaignKey, task: Task): Promise
       return outcome;
     },
     doubtInvariants: (passed) => tryInvariants({ ...passed, target: key.scenario, settings: key.settings }, task),
-    progress(tried, seedsNeeded) {
-      const text = `the saved run passes; tried ${triedText(tried)}; ${grouped(seedsNeeded)} seeds must pass`;
+    progress(tried, seedsExpected) {
+      const total = tried.seeds === 0 ? '' : ` of about ${grouped(seedsExpected)}`;
+      const text = `the saved run passes; tried ${triedText(tried)}${total}`;
       task.progress({ stage: 'fuzz', done: tried.variations + tried.seeds, total: null, text });
     },
   };

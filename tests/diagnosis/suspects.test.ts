@@ -102,5 +102,5 @@ it('a suspect is never a closing bracket', ({ onTestFinished }) => {
   const file = join(folder, 'server.js');
   writeFileSync(file, ['serve(() => {', '  if (isReady) {', '    save();', '  } // done', '', '});'].join('\n'));
   const suspects = [6, 4, 2].map((line) => ({ file, line, says: 'runs' }));
-  expect(locatedSuspects(suspects).map(({ code }) => code)).toEqual(['save();', 'if (isReady) {']);
+  expect(locatedSuspects(suspects).map(({ code }) => code)).toEqual(['if (isReady) {', 'save();']);
 });

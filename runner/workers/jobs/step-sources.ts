@@ -35,11 +35,16 @@ export function locatedSuspects(suspects: readonly Suspect[]): Suspect[] {
   return located.filter((one) => one === located.find(({ file, line }) => file === one.file && line === one.line));
 }
 
-/** A frame can point to the end of a function or of a long call. The last line with code before it is more useful. */
+/**
+ * A frame can point to the end of a function or of a long call. The start of its last statement is more useful. Lines
+ * that are nested in that statement are skipped, because they may never have run.
+ */
 function atStatement({ file, line }: SourcePosition): SourcePosition {
   const lines = sourceLinesOf(file).slice(0, line);
-  if (lines.length < line) return { file, line };
-  const index = lines.findLastIndex((text) => !WITHOUT_STATEMENT.test(text));
+  if (lines.length < line || !WITHOUT_STATEMENT.test(lines.pop() ?? '')) return { file, line };
+  const indentOf = (text: string): number => text.search(/\S/);
+  const indent = indentOf(lines.findLast((text) => text.trim() !== '') ?? '');
+  const index = lines.findLastIndex((text) => !WITHOUT_STATEMENT.test(text) && indentOf(text) <= indent);
   return { file, line: index < 0 ? line : index + 1 };
 }
 

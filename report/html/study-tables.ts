@@ -43,10 +43,17 @@ export function studyTables(metrics: readonly StudyMetric[], rows: readonly Stud
     inChunks(byTable.get(table) ?? []).map((chunk) => tableOf(title, chunk, rows));
   const placements = [...new Set(rows.flatMap((row) => row.placements ?? []))].map(grouped).join(' or ');
   const isSample = rows.some((row) => (row.placements ?? 1) > 1);
-  return [
+  const simulated = [
     ...tablesOf(isSample ? 'Time in service, on one placement for each seed' : 'Time in service', 'service'),
     ...tablesOf('Durability', 'durability'),
-    ...tablesOf(`Counted from the trace${placements === '1' ? '' : `, over ${placements} placements`}`, 'count'),
+  ];
+  const counted = tablesOf(
+    `Counted from the trace${placements === '1' ? '' : `, over ${placements} placements`}`,
+    'count',
+  );
+  return [
+    // A few simulated placements often miss every loss of quorum, so the count over all placements comes first.
+    ...(isSample ? [...counted, ...simulated] : [...simulated, ...counted]),
     ...tablesOf('Requests', undefined).map((table) => ({
       ...table,
       columns: [...table.columns, 'violations'],

@@ -8,7 +8,18 @@ import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
 import { codeCoverageLines } from './code-coverage-lines.js';
 import { coverageLines, mainCheckedLines, mainUncheckedLines, warningAdvice } from './coverage-lines.js';
-import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
+import {
+  counted,
+  dimParagraph,
+  fittedHeadline,
+  grouped,
+  label,
+  many,
+  prose,
+  spanText,
+  tallies,
+  wrapped,
+} from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 
@@ -38,7 +49,7 @@ export function fuzzScreen(campaign: Summary, terminal: Terminal, shown = 0, isF
   const report = legibleReport(campaign);
   const { runs, failed, failures, warnings = [] } = report;
   const hasFailed = failures.length > 0;
-  const lines = [headline(report, terminal, shown)];
+  const lines = [fittedHeadline(headline(report, terminal, shown), terminal)];
   if (failed > shown || report.causes.length > shown) lines.push(...causeLines(report, terminal));
   if (isFull) lines.push(...strategyLines(report, terminal));
   lines.push(...problemLines(report, terminal));

@@ -58,7 +58,17 @@ export function tallies(counts: Readonly<Record<string, number>> = {}): string[]
  * where possible, and otherwise at single spaces.
  */
 export function flowed(name: string, text: string, terminal: Terminal): string[] {
-  const width = proseWidth(terminal) - LABEL_WIDTH - 2;
+  const lines = wrappedAtGaps(text, proseWidth(terminal) - LABEL_WIDTH - 2);
+  return lines.map((line, i) => label(i === 0 ? name : '', line, terminal));
+}
+
+/** Wraps the headline of a result in a narrow terminal. A pipe has the full width, and keeps the verdict on one line. */
+export function fittedHeadline(text: string, terminal: Terminal): string {
+  if (terminal.columns >= COLUMNS_MAX) return text;
+  return wrappedAtGaps(text, proseWidth(terminal) - 2).join('\n  ');
+}
+
+function wrappedAtGaps(text: string, width: number): string[] {
   const lines = [''];
   const fits = (line: string): boolean => line.replace(COLOUR_CODE, '').length <= width;
   // Keep each group of words together if it fits on one line.
@@ -70,7 +80,7 @@ export function flowed(name: string, text: string, terminal: Terminal): string[]
     if (fits(longer) || lines.at(-1) === '') lines[lines.length - 1] = longer;
     else lines.push(piece.trimStart());
   }
-  return lines.map((line, i) => label(i === 0 ? name : '', line, terminal));
+  return lines;
 }
 
 /** Wraps and indents prose to fit the terminal. */

@@ -12,6 +12,7 @@ import {
   counted,
   dimParagraph,
   durationText,
+  fittedHeadline,
   flowed,
   label,
   paragraph,
@@ -79,7 +80,10 @@ export function briefRunScreen(report: RunReport, terminal: Terminal): string {
 }
 
 function headline(report: RunReport, terminal: Terminal): string {
-  const { paint } = terminal;
+  return fittedHeadline(verdictText(report, terminal), terminal);
+}
+
+function verdictText(report: RunReport, { paint }: Terminal): string {
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const about = `${paint('bold', report.scenario)}   ${originText(report.origin ?? report)}${bug}`;
   if (report.verdict === 'violation') {

@@ -23,21 +23,23 @@ export function table(
 /**
  * Formats rows, of which the first holds the headings, so that they fit the terminal. A table that is too wide gets
  * narrower gaps, and then its long cells are wrapped. If that is not enough, its later columns follow below, with the
- * first column repeated.
+ * label of each row repeated.
  */
 export function fittedTable(rows: Rows, isLeft: readonly boolean[], terminal: Terminal, gap = WIDE_GAP): string[] {
   const room = widthOf(terminal, INDENT.length);
   const natural = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
   if (totalWidth(natural, gap) <= room) return tableLines(rows, natural, isLeft, gap, terminal);
   const widths = narrowed(natural, narrowestWidths(rows), room);
-  if (totalWidth(widths, NARROW_GAP) <= room || widths.length <= 2)
+  // A sign such as ✓ does not identify its row, so the next column belongs to the label too.
+  const labelColumns = rows[0]![0] === '' && natural[0] === 1 ? 2 : 1;
+  if (totalWidth(widths, NARROW_GAP) <= room || widths.length <= labelColumns + 1)
     return tableLines(rows, widths, isLeft, NARROW_GAP, terminal);
 
   const fitting = widths.findLastIndex((_, i) => totalWidth(widths.slice(0, i + 1), NARROW_GAP) <= room) + 1;
   // Parts of similar size avoid a last column that stands alone.
-  const split = Math.max(2, Math.min(fitting, Math.ceil((widths.length + 1) / 2)));
+  const split = Math.max(labelColumns + 1, Math.min(fitting, Math.ceil((widths.length + labelColumns) / 2)));
   const front = <Cell>(row: readonly Cell[]): Cell[] => row.slice(0, split);
-  const back = <Cell>(row: readonly Cell[]): Cell[] => row.toSpliced(1, split - 1);
+  const back = <Cell>(row: readonly Cell[]): Cell[] => row.toSpliced(labelColumns, split - labelColumns);
   return [
     ...fittedTable(rows.map(front), front(isLeft), terminal, gap),
     '',

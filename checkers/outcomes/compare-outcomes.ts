@@ -63,6 +63,9 @@ function movedNumbers(rows: readonly FlatRow[][], rules: FieldRules): Set<string
 function nodesOf(rows: readonly FlatRow[], rules: FieldRules, renamed: Renaming): RowNode[] {
   const nodes: RowNode[] = [];
   const parents = new Set<FlatRow | undefined>();
+  const pathShapes = new Map<Cell, unknown>();
+  const shapeOfPath = (path: Cell): unknown =>
+    getOrInsert(pathShapes, path, () => splitCell(path, rules, renamed).shape);
   // In reverse, a row comes after its nested rows. It counts if any of them has something to compare.
   for (const row of rows.toReversed()) {
     const { table, parent } = row;
@@ -73,7 +76,7 @@ function nodesOf(rows: readonly FlatRow[], rules: FieldRules, renamed: Renaming)
     if (parent !== undefined) ids.push([parent, 'parent']);
     parents.add(parent);
     const path = pathOfFile(row);
-    const file = path && rules.isCompared(path) ? splitCell(path, rules, renamed).shape : null;
+    const file = path && rules.isCompared(path) ? shapeOfPath(path) : null;
     nodes.push({ row, ids, shape: JSON.stringify([table.node, table.name, file, cells.map(({ shape }) => shape)]) });
   }
   return nodes.reverse();

@@ -168,8 +168,13 @@ function shortestWorkTime(scenario: Scenario): Micros {
 /** True if the scenario itself asks for a check that may need the end of the run. */
 export function checksFinalState({ properties = [], check, protocol, recovery }: Scenario): boolean {
   if (recovery !== undefined) return true;
-  if (protocol.invariants?.some(({ needsFullRun }) => needsFullRun) === true) return true;
+  if (hasFinalInvariant(protocol)) return true;
   return properties.length > 0 || historyCheckOf({ check })?.needsFullRun === true;
+}
+
+/** True if one of the invariants is checked only at the end of the run. */
+export function hasFinalInvariant({ invariants = [] }: Scenario['protocol']): boolean {
+  return invariants.some(({ needsFullRun }) => needsFullRun);
 }
 
 /** True if nothing in the scenario depends on its number of nodes, as far as can be told without running it. */

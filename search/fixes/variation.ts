@@ -11,6 +11,7 @@ import type { RunPlan, Scenario } from '../../harness/index.js';
 import { finalReadsOf } from '../../harness/run/final-reads.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { allowedEverywhere, needsMajority } from '../../harness/swarm/allowed-faults.js';
+import { hasFinalInvariant } from '../../harness/swarm/dense-plan.js';
 import { SeededDraws } from '../../harness/swarm/seeded-draws.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 
@@ -50,7 +51,7 @@ export function freedomOf(scenario: Scenario, repro: Repro): Freedom {
 function awaitsRecovery(scenario: Scenario, { plan, property }: Repro): boolean {
   if (plan === undefined || hasRandomWorkload(plan) || warningKindOf(property) !== undefined) return true;
   // For example, `go test` requires that its tests have ended by the end of the run.
-  if (scenario.protocol.invariants?.some(({ needsFullRun }) => needsFullRun)) return true;
+  if (hasFinalInvariant(scenario.protocol)) return true;
   return finalReadsOf(withPlan(scenario, plan)) !== undefined;
 }
 

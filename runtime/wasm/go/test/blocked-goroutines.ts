@@ -54,8 +54,9 @@ export class BlockedGoroutines {
   /** Completes "it is …", and names the holders of a lock. */
   stateOf(goroutine: LocatedGoroutine, all: readonly LocatedGoroutine[]): string {
     const { id, description, lock } = goroutine;
+    if (lock === undefined) return description;
     // A writer that is still waiting for the readers of a RWMutex already keeps later goroutines out.
-    const writer = all.find((other) => other.lock?.awaitsReaders === true && other.lock.address === lock?.address);
+    const writer = all.find((other) => other.lock?.awaitsReaders === true && other.lock.address === lock.address);
     if (writer !== undefined && writer.id !== id)
       return `${description}, behind the writer ${nameOf(writer)}, which waits at ${positionOf(writer.stack)}`;
     const holders = new Set(this.holdsBefore(goroutine).map((hold) => this.holderText(hold, id, all)));

@@ -43,6 +43,7 @@ function scenarioFile(
 it.each([
   ['undeclared', '{}', /^! .*clocks stood still[^]*tickMs[^]*untimed/],
   ['ticking', '{ clock: { tickMs: 10 } }', /^✗ .*no-exceptions/],
+  ['stopping', '{ clock: { tickMs: 2 } }', /^✓ [^]*clocks\s+stop\s+after\s+8\s+ms,\s+so\s+a\s+longer\s+lease/],
   ['untimed', "{ untimed: 'it is a test' }", /^✓ [^]*because it is a test/],
 ])('a failover that waits for a clock is reported if the clock is %s', async (name, exploration, verdict) => {
   const onTimer = `if (node.monotonic() > 15000) throw new Error('failover'); return;`;

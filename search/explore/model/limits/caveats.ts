@@ -85,11 +85,15 @@ export function needsClock({ setup: { tickUs, origin, declared }, nodes }: Model
   return nodes.runner.hasReadClock && tickUs === null && origin === null && declared.untimed === undefined;
 }
 
-function timeCaveats({ setup: { tickUs, delayUsMax, origin }, nodes: { runner }, world }: Model): string[] {
+function timeCaveats({ setup, nodes: { runner }, world }: Model): string[] {
+  const { tickUs, delayUsMax, origin, bounds } = setup;
   if (tickUs !== null) {
-    const clocks = `all clocks advance together, in ticks of ${formatDuration(tickUs)}`;
-    if (delayUsMax === null) return [clocks];
-    return [clocks, `timers fire on time, and messages arrive within ${delayUsMax / tickUs} ticks`];
+    const timeMax = bounds.ticks * tickUs;
+    return [
+      `all clocks advance together, in ticks of ${formatDuration(tickUs)}`,
+      timeMax < Infinity && `clocks stop after ${formatDuration(timeMax)}, so a longer lease or timeout never expires`,
+      delayUsMax !== null && `timers fire on time, and messages arrive within ${delayUsMax / tickUs} ticks`,
+    ].flatMap((caveat) => caveat || []);
   }
   if (!runner.hasReadClock && !world.hasReadClock) return [];
   if (origin !== null) return ["a node's clock advances only when one of its timers fires"];

@@ -6,17 +6,15 @@ import type { Scenario } from '../../../harness/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
-import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
-import { faultPeriodOf, FEW_NODES, hasOwnTimeline, SMALLER } from '../../../harness/swarm/plan-frame.js';
+import { faultPeriodOf, hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
-import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
-import { drawEnvironment } from '../../../harness/swarm/swarm-environment.js';
 import { workTimeAmong } from '../../../harness/swarm/time-scales.js';
 import { planOf, withinFaultsMax } from '../plan-of.js';
 import { observe, type Observation } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
+import { drawSmallEnvironment } from '../small-environment.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 import { drawRule, type Frame } from './rules.js';
@@ -40,10 +38,7 @@ export const pressure: Strategy = {
     const seen = observe(context);
     if (seen.points.length === 0) return null;
     const random = new PlanRandom(seed);
-    const environment = {
-      ...drawEnvironment(new SeededDraws(seed), scenario),
-      ...(mayUseFewerNodes(scenario) && random.chance(SMALLER) && { nodes: FEW_NODES }),
-    };
+    const environment = drawSmallEnvironment(scenario, seed, random);
     const nodes = nodeNames(environment.nodes ?? scenario.nodes);
     const frame: Frame = { scenario, random, nodes, ...drawPeriod(random, scenario, seen) };
     const faults = drawPoints(random, seen).flatMap((point) => drawRule(frame, point));

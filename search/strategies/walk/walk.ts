@@ -19,7 +19,7 @@ const WALKS = { costly: 1, cheap: 2 };
 export const walk: Strategy = {
   name: 'walk',
   weight: (scenario) =>
-    hasWalks(scenario) ? weightFor(scenario, { handlers: 3, programs: 0, peers: 0, cluster: 14 }) : 0,
+    hasWalks(scenario) ? weightFor(scenario, { handlers: 3, programs: 0, peers: 0, cluster: 9, fixedRoles: 18 }) : 0,
   search(context) {
     const { scenario, seed, run } = context;
     if (!allowsWalk(scenario)) return null;
@@ -51,10 +51,14 @@ function conclusionOf(context: SearchContext, walks: readonly Attempt[]): Conclu
   for (const { plan, run } of walks) faults.take(faultOutcome(scenario, plan, run.result));
   const results = walks.map(({ run }) => run.result);
   const checks = walks.flatMap(({ run }) => (run.verdict === 'ok' ? run.coverage : []));
+  const safetyChecks = checks.filter(({ check }) => !isAboutService(check));
+  const undecided = walks.flatMap(({ run }) =>
+    run.verdict === 'undecided' ? { check: 'the safety of some walks', reason: run.undecided } : [],
+  );
   return {
     plan: planOf(scenario, {}),
     run: undefined,
-    coverage: bestCoverage([...checks.filter(({ check }) => !isAboutService(check)), ...limitsOfProbes(context)]),
+    coverage: bestCoverage([...safetyChecks, ...undecided, ...limitsOfProbes(context)]),
     totals: {
       events: results.reduce((sum, { events }) => sum + events, 0),
       digest: results.at(-1)!.digest,

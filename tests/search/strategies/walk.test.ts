@@ -70,6 +70,14 @@ describe('the walk', () => {
     expect(checks.map(({ check }) => check)).not.toContain('progress');
   });
 
+  it('lists a walk that ran out of events as not checked', () => {
+    const scenario = { ...detector({ strategies: 'walk' }), budget: { events: 100 } };
+    const { checks } = fuzzSeed(scenario, '1', { settings: {} });
+    expect(checks).toContainEqual(
+      expect.objectContaining({ check: 'the safety of some walks', runs: 0, reason: expect.stringContaining('100') }),
+    );
+  });
+
   it('does not depend on earlier seeds', () => {
     const scenario = detector({ strategies: 'walk' });
     const last = seeds(3).map((seed) => fuzzSeed(scenario, seed, { settings: {} }))[2];

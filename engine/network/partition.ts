@@ -19,8 +19,10 @@ export type PartitionShape =
   | { readonly bridge: NodeSelector }
   /** `hub` can reach every node, and all other links are down (the quorum-loss scenario). */
   | { readonly hub: NodeSelector }
-  /** `hub` can reach every node, and `leader` can reach only `hub` (the constrained-election scenario). */
+  /** `leader` is isolated, and all other nodes can reach only `hub` (the constrained-election scenario). */
   | { readonly constrained: { readonly leader: NodeSelector; readonly hub: NodeSelector } }
+  /** `leader` can reach only `hub`, and all other links work. */
+  | { readonly pendant: { readonly leader: NodeSelector; readonly hub: NodeSelector } }
   /** Each node can reach only its neighbours in node order. */
   | { readonly chain: true };
 
@@ -88,7 +90,13 @@ function ofShape(shape: PartitionShape, name: string, context: InjectionContext)
   }
   if ('constrained' in shape) {
     const leader = select(shape.constrained.leader);
-    const hub = select(shape.constrained.hub);
+    const hub = select(shape.constrained.hub).filter((index) => !leader.includes(index));
+    const spokes = others([...leader, ...hub]).map((index) => sorted([index, ...hub]));
+    return groups(leader, ...(spokes.length === 0 ? [hub] : spokes));
+  }
+  if ('pendant' in shape) {
+    const leader = select(shape.pendant.leader);
+    const hub = select(shape.pendant.hub);
     return groups(sorted([...leader, ...hub]), others(leader));
   }
   return groups(...all.slice(1).map((index, i) => [all[i]!, index]));

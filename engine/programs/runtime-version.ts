@@ -106,6 +106,8 @@ const INTRODUCED_IN = {
   freedSpace: 7,
   /** Go has `os.Executable`, `os.Chown`, `user.Current` and time zones. Otherwise, they return errors. */
   goEnvironment: 7,
+  /** The partition `constrained` isolates the leader, on every kind of node. Otherwise, it is the shape `pendant`. */
+  constrainedElection: 7,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

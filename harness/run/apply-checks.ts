@@ -56,7 +56,7 @@ export function applyChecks(
     seed: options.seed,
     bug: bugOf(scenario, options),
     added: addedBy(options),
-    ...runtimeVersionOf(scenario, options.runtimeVersion),
+    ...runtimeVersionOf(scenario, options.runtimeVersion, options),
     verdict,
     expected: asExpected(scenario, verdict, violations),
     violations,

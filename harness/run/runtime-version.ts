@@ -1,20 +1,28 @@
 import { hasKeylessSeen } from '../../engine/clients/keyless-seen.js';
+import type { Fault, Intervention } from '../../engine/index.js';
 import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { RUNTIME_VERSION, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import type { Scenario } from '../schema/scenario.js';
+import type { Added } from './added.js';
 
 /** Returns the field with which a run, a repro or a trace records its runtime version, if the run depends on it. */
 export function runtimeVersionOf(
-  scenario: Pick<Scenario, 'protocol' | 'runtimeVersion' | 'clients' | 'script' | 'check' | 'parts'>,
+  scenario: Pick<Scenario, 'protocol' | 'runtimeVersion' | 'clients' | 'script' | 'check' | 'parts' | 'faults'>,
   runtimeVersion: RuntimeVersion = scenario.runtimeVersion ?? RUNTIME_VERSION,
+  { faults = [], interventions = [] }: Added = {},
 ): { readonly runtimeVersion?: RuntimeVersion } {
   const { protocol } = scenario;
   const hasNewDefaults = protocolsOf(protocol).some(({ formerOptions }) => formerOptions !== undefined);
   const owners = [scenario, ...Object.values(scenario.parts ?? {})];
   const needsConvergence = owners.some((owner) => historyCheckOf(owner)?.divergence !== undefined);
+  const hasNewShape = [...(scenario.faults ?? []), ...faults, ...interventions].some(isConstrainedPartition);
   const dependsOnIt =
-    hasNewDefaults || needsConvergence || nodeKindOf(protocol).boot !== undefined || hasKeylessSeen(scenario);
+    hasNewDefaults || hasNewShape || needsConvergence || nodeKindOf(protocol).boot !== undefined || hasKeylessSeen(scenario);
   return dependsOnIt ? { runtimeVersion } : {};
+}
+
+function isConstrainedPartition(action: Fault | Intervention): boolean {
+  return action.do === 'partition' && 'constrained' in action.shape;
 }

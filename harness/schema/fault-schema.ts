@@ -19,7 +19,12 @@ const shape: z.ZodType<PartitionShape> = z.union([
   z.strictObject({
     constrained: z
       .strictObject({ leader: selector, hub: selector })
-      .describe('The hub can reach every node; the leader can reach only the hub'),
+      .describe('The leader is isolated, and all other nodes can reach only the hub'),
+  }),
+  z.strictObject({
+    pendant: z
+      .strictObject({ leader: selector, hub: selector })
+      .describe('The leader can reach only the hub, and all other links work'),
   }),
   z.strictObject({ chain: z.literal(true) }),
 ]) as unknown as z.ZodType<PartitionShape>;

@@ -110,7 +110,7 @@ function inShape(shape: object, path: Path, inSelector: (selector: NodeSelector,
   return Object.entries(shape).flatMap(([key, value]: [string, unknown]): Problem[] => {
     if (key === 'groups')
       return (value as readonly NodeSelector[]).flatMap((group, i) => inSelector(group, [...path, key, i]));
-    if (key === 'constrained') return inShape(value as object, [...path, key], inSelector);
+    if (key === 'constrained' || key === 'pendant') return inShape(value as object, [...path, key], inSelector);
     // `halves: true`, `ring: 'majorities'` and `chain: true` contain no selector.
     return key === 'halves' || key === 'ring' || key === 'chain'
       ? []

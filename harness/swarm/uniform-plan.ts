@@ -141,7 +141,7 @@ class Planner {
       { ring: 'majorities' },
       { bridge: { random: 1 } },
       { hub: { random: 1 } },
-      { constrained: { leader: 'leader', hub: { random: 1 } } },
+      { pendant: { leader: 'leader', hub: { random: 1 } } },
       { chain: true },
     ];
     return this.seeded.pick(`shape ${number}`, shapes);

@@ -101,8 +101,19 @@ describe('partition shapes', () => {
     expect(shown(hearing(4, [cut({ hub: 'n2' })]).heard)).toEqual(['1 2', '1 2 3 4', '2 3', '2 4']);
   });
 
-  it('constrained: the leader reaches only the hub', () => {
+  it('constrained: the leader reaches nobody, and the others reach only the hub', () => {
     const shape: PartitionShape = { constrained: { leader: 'leader', hub: 'deputy' } };
+    expect(shown(hearing(5, [cut(shape)]).heard)).toEqual(['1', '2 3 4 5', '2 3', '2 4', '2 5']);
+    expect(shown(hearing(2, [cut(shape)]).heard)).toEqual(['1', '2']);
+  });
+
+  it('constrained: a leader that is also selected as a hub stays isolated', () => {
+    const shape: PartitionShape = { constrained: { leader: 'n1', hub: ['n1', 'n2'] } };
+    expect(shown(hearing(4, [cut(shape)]).heard)).toEqual(['1', '2 3 4', '2 3', '2 4']);
+  });
+
+  it('pendant: the leader reaches only the hub', () => {
+    const shape: PartitionShape = { pendant: { leader: 'leader', hub: 'deputy' } };
     expect(shown(hearing(4, [cut(shape)]).heard)).toEqual(['1 2', '1 2 3 4', '2 3 4', '2 3 4']);
   });
 

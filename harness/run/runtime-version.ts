@@ -19,7 +19,11 @@ export function runtimeVersionOf(
   const needsConvergence = owners.some((owner) => historyCheckOf(owner)?.divergence !== undefined);
   const hasNewShape = [...(scenario.faults ?? []), ...faults, ...interventions].some(isConstrainedPartition);
   const dependsOnIt =
-    hasNewDefaults || hasNewShape || needsConvergence || nodeKindOf(protocol).boot !== undefined || hasKeylessSeen(scenario);
+    hasNewDefaults ||
+    hasNewShape ||
+    needsConvergence ||
+    nodeKindOf(protocol).boot !== undefined ||
+    hasKeylessSeen(scenario);
   return dependsOnIt ? { runtimeVersion } : {};
 }
 

@@ -37,8 +37,9 @@ export function requestProblems(
     );
     return [...problems, ...openLoopProblems(first, path, clients?.rate)];
   });
+  const keepers = (script ?? []).filter(({ keep }) => keep !== undefined);
   const scripted = (script ?? []).flatMap((one, i) => {
-    const earlier = script!.filter((other) => other.client === one.client && other !== one && other.at <= one.at);
+    const earlier = keepers.filter((other) => other.client === one.client && other !== one && other.at <= one.at);
     return inRequest(one, ['script', i], namesKept(earlier));
   });
   const administration = (swarm?.requests ?? []).flatMap((one, i) => inRequest(one, ['swarm', 'requests', i]));

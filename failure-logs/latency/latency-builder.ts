@@ -94,7 +94,12 @@ function latencyWithUnit(cell: string): number | null {
   return seconds === null ? null : Number((1_000 * seconds).toPrecision(12));
 }
 
+/** Returns the number in a cell, in milliseconds if the cell has a unit. */
+export function latencyIn(cell: string): number | null {
+  return numberIn(cell) ?? latencyWithUnit(cell);
+}
+
 /** True if the cell could be a latency, with or without a unit. */
 export function isLatency(cell: string): boolean {
-  return (numberIn(cell) ?? latencyWithUnit(cell)) !== null;
+  return latencyIn(cell) !== null;
 }

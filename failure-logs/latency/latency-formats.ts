@@ -1,4 +1,4 @@
-import { isMissing, numberIn, quoted, type Cells } from '../table/cells.js';
+import { isMissing, numberIn, type Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import { isSummaryLabel } from '../table/summary-labels.js';
 import {
@@ -14,6 +14,7 @@ import {
   type TableFormat,
 } from '../table/table.js';
 import { isLatency, type LatencyBuilder } from './latency-builder.js';
+import { squareMatrix } from './square-matrix.js';
 
 type LatencyFormat = TableFormat<LatencyBuilder>;
 
@@ -136,47 +137,8 @@ function matrixRows(table: Table, label: number, columns: readonly number[], int
   };
 }
 
-/** A square of numbers with a zero or empty diagonal and no row labels, as in the King and PlanetLab data sets. */
-const bareMatrix: LatencyFormat = {
-  name: 'latencies',
-  description: 'a latency matrix without row labels',
-  match(preview) {
-    const { rows } = preview;
-    const size = rows[0]!.findLastIndex((cell) => cell !== '') + 1;
-    if (userNamedColumns(preview) || size < 3 || rows.length > size || rows.length < Math.min(size, 20)) return null;
-    const first = rows.slice(0, 20);
-    const diagonal = first.map((cells, index) => cells[index] ?? '');
-    if (!isMostly(diagonal, (cell) => isMissing(cell) || numberIn(cell) === 0)) return null;
-    const isRow = (cells: Cells, index: number): boolean =>
-      cells.length === rows[0]!.length &&
-      cells.slice(0, size).every((cell, column) => isLatency(cell) || (column === index && isMissing(cell)));
-    const isSquare = first.every(isRow);
-    if (!isSquare || first.every((cells) => cells.every((cell) => /^[01]?$/.test(cell)))) return null;
-    return {
-      roles: { to: [REMAINING] },
-      hasHeader: false,
-      open(table, into) {
-        const cells = into.cellReader(table, undefined);
-        const sites = Array.from({ length: size }, (_, column) =>
-          into.site(table.headings[column] ?? `site${column + 1}`, null),
-        );
-        let from = 0;
-        return {
-          read(row, line) {
-            // A row cannot be skipped, because its position identifies its site.
-            if (row.length < size || from === size)
-              into.log.fail(line, `expected ${size} rows of ${size} latencies, got ${quoted(row.cells().join(' '))}`);
-            const site = sites[from++]!;
-            for (const [column, to] of sites.entries()) into.add(site, to, cells.at(row, column, line), line);
-          },
-          end() {
-            if (from < size) into.log.fail(null, `expected ${size} rows, got ${from}`);
-            return cells.describe();
-          },
-        };
-      },
-    };
-  },
-};
+/** The formats by which a file is recognized as a latency table, when it could also be a failure log. */
+export const DETECTED_LATENCY_FORMATS: readonly LatencyFormat[] = [longForm, labelledMatrix, squareMatrix('detected')];
 
-export const LATENCY_FORMATS: readonly LatencyFormat[] = [longForm, labelledMatrix, bareMatrix];
+/** The formats of a file that is known to be a latency table. */
+export const LATENCY_FORMATS: readonly LatencyFormat[] = [...DETECTED_LATENCY_FORMATS, squareMatrix('stated')];

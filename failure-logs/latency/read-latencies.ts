@@ -5,7 +5,8 @@ import { previewOf, TableReader, type TableOptions } from '../table/table-reader
 import type { Unit } from '../time/units.js';
 import type { Latencies } from './latencies.js';
 import { LatencyBuilder } from './latency-builder.js';
-import { LATENCY_FORMATS } from './latency-formats.js';
+import { DETECTED_LATENCY_FORMATS, LATENCY_FORMATS } from './latency-formats.js';
+import { LAYOUT_HINT } from './square-matrix.js';
 
 /** Options for reading latencies. The roles in `columns` are `from`, `to` and `latency`. */
 export interface LatencyOptions extends Omit<TableOptions, 'zone'> {
@@ -20,7 +21,7 @@ export function isLatencyTable(text: string, file: string, options: LatencyOptio
   if (options.columns?.['latency'] !== undefined) return true;
   const log = new InputLog();
   log.beginFile(file, 0);
-  return previewOf(text, options, log, 0).find(LATENCY_FORMATS, options.columns ?? {}) !== null;
+  return previewOf(text, options, log, 0).find(DETECTED_LATENCY_FORMATS, options.columns ?? {}) !== null;
 }
 
 /**
@@ -46,11 +47,7 @@ export class LatencyReader {
     const into = (this.into = new LatencyBuilder(options.unit));
     into.log.beginFile(file, 0);
     this.table = new TableReader(LATENCY_FORMATS, into, options, () =>
-      into.log.fail(
-        null,
-        'expected a latency matrix, or a table with one pair of sites per row',
-        'name the columns, as in --columns from=1,to=2,latency=3',
-      ),
+      into.log.fail(null, 'expected a latency matrix, or a table with one pair of sites per row', LAYOUT_HINT),
     );
   }
 

@@ -1,10 +1,10 @@
 import { Option, type Command } from 'commander';
+import { UsageError } from '../../engine/errors.js';
 import { checkOutputs } from '../../runner/input/files/files.js';
 import type { ImportLine, ImportOptions } from '../../runner/tasks/import/imported.js';
-import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { COMMON_OPTIONS, countOption, instantOption } from '../options.js';
+import { COMMON_OPTIONS, countOption, instantOption, seedOption } from '../options.js';
 
 interface ImportFlags extends ImportOptions {
   readonly out?: string;
@@ -13,7 +13,7 @@ interface ImportFlags extends ImportOptions {
 
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
-export function addImport(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
+export function addImport(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   const command = program
     .command('import')
     .summary('turn a real failure log into a scenario')
@@ -29,7 +29,7 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     .option('--scenario <name>', 'catalogue scenario or file whose faults are replaced (default: raft/happy-path)')
     .option(
       '--nodes <nodes>',
-      'how many nodes to use (picks those that failed most often), or a list of names to map to n1, n2, …, e.g. web1,web7 (default: 5)',
+      'how many nodes to use (picks those that failed most often), or a list of names to map to n1, n2, …, e.g. web1,web7 (default: 5, or as many as a history had)',
     )
     .option(
       '--columns <roles>',
@@ -39,6 +39,7 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     .option('--json', 'print the summary as JSON');
   addReadingOptions(command);
   addScenarioOptions(command);
+  addComparisonOptions(command);
   command
     .addHelpText(
       'after',
@@ -47,10 +48,11 @@ Examples:
   splitbrain import failures.csv
   splitbrain import tickets.csv --columns start=Opened,end=Closed,node=Asset --where region=eu
   splitbrain import failures.csv --from 30d --for 7d --speed 10000 --out week.yaml && splitbrain run week.yaml
-  splitbrain import latencies.csv --nodes dublin,tokyo,oregon --out far.yaml`,
+  splitbrain import latencies.csv --nodes dublin,tokyo,oregon --out far.yaml
+  splitbrain import history.edn --figure incident.svg --out incident.yaml`,
     )
     .action(async (files: string[], flags: ImportFlags) => {
-      await runImport(files, flags, terminal);
+      await runImport(files, flags, context);
       done(EXIT.ok);
     });
 }
@@ -121,20 +123,46 @@ function addScenarioOptions(command: Command): void {
     );
 }
 
-async function runImport(files: readonly string[], flags: ImportFlags, terminal: Terminal): Promise<void> {
+function addComparisonOptions(command: Command): void {
+  command
+    .optionsGroup('Comparing a history with its replay:')
+    .option('--figure <file>', 'draw the faults and the recorded and replayed outages (.svg)')
+    .option('--seed <seed>', 'seed of the replay (default: 1)', seedOption)
+    .option(
+      '--outage-after <time>',
+      'length above which a silence is an outage (default: from the load)',
+      instantOption,
+    )
+    .option('--compare', 'run the replay even if the history is long')
+    .option('--no-compare', 'do not run the replay');
+}
+
+async function runImport(
+  files: readonly string[],
+  flags: ImportFlags,
+  { terminal, pool }: CommandContext,
+): Promise<void> {
   const { importFiles, writeImported } = await import('../../runner/tasks/import/import-files.js');
   const { InputFiles } = await import('../../runner/tasks/import/input-files.js');
   const { baseScenario } = await import('../../runner/tasks/import/base-scenario.js');
   const { unusedFlags } = await import('../../runner/tasks/import/unused-flags.js');
   const { out, json = false, ...options } = flags;
-  checkOutputs([out], options.scenario === undefined ? files : [...files, options.scenario]);
+  if (options.figure !== undefined && !/\.svg$/i.test(options.figure))
+    throw new UsageError(
+      'option',
+      `--figure: expected a file name that ends in .svg, got ${JSON.stringify(options.figure)}`,
+    );
+  checkOutputs([out, options.figure], options.scenario === undefined ? files : [...files, options.scenario]);
   const base = await baseScenario(options.scenario);
   const input = new InputFiles(files, out !== undefined);
   const imported = await importFiles(input, options, base);
-  terminal.out(json ? JSON.stringify(imported.summary, null, 2) : imported.screen(terminal));
+  if (!json) terminal.out(imported.screen(terminal));
+  const compared = options.compare === false ? undefined : await imported.compare?.(pool);
+  if (json) terminal.out(JSON.stringify({ ...imported.summary, ...compared?.summary }, null, 2));
+  else if (compared !== undefined) terminal.out(compared.lines(terminal).join('\n'));
   const unused = unusedFlags(imported, options, out !== undefined).map((note): ImportLine => ['note', note]);
   const written = out === undefined ? [] : writeImported(imported, input, out, options, base);
-  for (const [label, text] of [...unused, ...written]) {
+  for (const [label, text] of [...unused, ...(compared?.written ?? []), ...written]) {
     if (!json) terminal.out(`  ${label.padEnd(12)} ${text}`);
     else if (label !== 'wrote' && label !== 'run it') terminal.err(`${label}: ${text}`);
   }

@@ -61,7 +61,7 @@ const NAMES = new Map(Object.entries({ r: 'read', get: 'read', w: 'write', put: 
 /** @returns the request, or a string that explains why the operation cannot be translated */
 function requestOf({ f, key, value }: HistoryEvent, protocol: AnyProtocol): Pick<Asked, 'request' | 'args'> | string {
   const has = (request: string): boolean => Object.hasOwn(protocol.onRequest, request);
-  if (Array.isArray(value) && (f === 'txn' || f === 'transaction')) {
+  if (Array.isArray(value) && (f === 'txn' || f === 'transaction' || areSteps(value))) {
     if (has('txn')) return checked('txn', value.map(asStep) as Plain, protocol);
     const [step] = value as readonly Value[];
     if (value.length !== 1 || !Array.isArray(step)) return `${protocol.name} does not support transactions`;
@@ -77,6 +77,13 @@ function requestOf({ f, key, value }: HistoryEvent, protocol: AnyProtocol): Pick
   if (request !== 'cas') return checked(request, { ...about, value: value as Plain }, protocol);
   const [from = null, to = null] = Array.isArray(value) ? (value as readonly Plain[]) : [];
   return checked(request, { ...about, from, to }, protocol);
+}
+
+/** Some suites name a transaction after its steps, as in `:f :write, :value [[:w 9 2]]`. */
+function areSteps(value: readonly Value[]): boolean {
+  return (
+    value.length > 0 && value.every((step) => Array.isArray(step) && step.length === 3 && STEPS.has(step[0] as string))
+  );
 }
 
 function keyName(key: HistoryEvent['key']): string {

@@ -1,15 +1,26 @@
 import { UsageError, type AnyProtocol, type Micros } from '../../engine/index.js';
 import type { History } from '../../engine/history.js';
 import type { ScenarioInput } from '../../harness/index.js';
-import { clientScript } from './client-script.js';
-import { nemesisFaults, type TimedFault, type Untranslated } from './nemesis-faults.js';
+import type { TimedRequest } from '../../harness/timeline/requests.js';
+import { clientScript, type Asked } from './client-script.js';
+import { faultLanes, type FaultLane } from './fault-lanes.js';
+import { membersAfter, membershipOf } from './membership-script.js';
+import { nemesisFaults, type NemesisFaults, type Untranslated } from './nemesis-faults.js';
+import type { TimedFault, Translation } from './nemesis/fault-schedule.js';
+import { recordedRequests } from './recorded-requests.js';
 import { STORED_TARGET_KEY } from '../../engine/faults/target-key.js';
 
 type Faults = NonNullable<ScenarioInput['faults']>;
+type Script = NonNullable<ScenarioInput['script']>;
+
+/** The size of Jepsen's default cluster. */
+const USUAL_NODE_COUNT = 5;
 
 export interface HistoryReplayOptions {
   /** The names of the nodes in the history that are mapped to n1, n2, and so on. Default: all nodes, sorted by name. */
   readonly nodes?: readonly string[];
+  /** The least number of nodes. Default: five, unless the history shows how many it had. */
+  readonly count?: number;
   /** The start of the window to replay, in microseconds since the start of the history. */
   readonly from: Micros;
   /** The length of the window, in microseconds. */
@@ -19,50 +30,146 @@ export interface HistoryReplayOptions {
   readonly protocol: AnyProtocol;
 }
 
-/** A history's nemesis faults and client operations, with their original order and timing. */
+/** A history's nemesis faults and client operations, with their original order and timing. All times are the scenario's. */
 export interface RelivedHistory {
   readonly faults: Faults;
-  readonly script: NonNullable<ScenarioInput['script']>;
+  readonly script: Script;
+  readonly membership: RelivedMembership;
+  readonly nodeCount: number;
   /** Pairs of simulated and original node names. */
   readonly nodes: readonly (readonly [simulated: string, recorded: string])[];
+  /** The number of the nemesis's operations with each fate. */
+  readonly nemesis: Readonly<Record<'replayed' | 'withoutEffect' | 'skipped', number>>;
   /** The events that could not be translated. */
   readonly untold: readonly Untranslated[];
+  /** The number of times that the nemesis found a node down that it had not stopped. */
+  readonly unexplainedStarts: number;
+  readonly lanes: readonly FaultLane[];
+  /** The requests of all clients in the history, including those that cannot be replayed. */
+  readonly recorded: readonly TimedRequest[];
 }
 
-export function scenarioOfHistory(
-  history: History,
-  { nodes, from: begin, length, speed, protocol }: HistoryReplayOptions,
-): RelivedHistory {
-  const { timedFaults, untold } = nemesisFaults(history);
+export interface RelivedMembership {
+  /** The administrator's requests. */
+  readonly requests: readonly Omit<Script[number], 'client'>[];
+  readonly times: readonly Micros[];
+  /** The nodes that are not members at first, and the protocol's options that say so, if it has any. */
+  readonly outsiders: readonly string[];
+  readonly options: Readonly<Record<string, string[]>> | undefined;
+}
+
+/** The replayed part of a history. */
+class Window {
+  readonly end: Micros;
+
+  constructor(
+    readonly begin: Micros,
+    length: Micros,
+    readonly speed: number,
+  ) {
+    this.end = begin + length;
+  }
+
+  has(time: Micros): boolean {
+    return time >= this.begin && time <= this.end;
+  }
+
+  /** Converts a time of the history to the scenario's, limited to the window. */
+  placed(time: Micros): Micros {
+    return Math.round((Math.min(Math.max(time, this.begin), this.end) - this.begin) / this.speed);
+  }
+}
+
+function timeText(time: Micros): string {
+  return `${time / 1_000} ms`;
+}
+
+export function scenarioOfHistory(history: History, options: HistoryReplayOptions): RelivedHistory {
+  const { protocol } = options;
+  const window = new Window(options.from, options.length, options.speed);
+  const nemesis = nemesisFaults(history, membershipOf(protocol) ? null : `${protocol.name} cannot change its members`);
   const clients = clientScript(history, protocol);
-  const end = begin + length;
-  const isInside = (time: number): boolean => time >= begin && time <= end;
-  const lasting = (time: number): string => `${Math.round(time / speed) / 1_000} ms`;
-  const names = nodes ?? usualNames(timedFaults.flatMap(({ action }) => nodesIn(action)));
-  const simulated = new Map(names.map((name, place) => [name, `n${place + 1}`]));
-  const faults = [...timedFaults]
-    .sort((a, b) => a.from - b.from)
-    .filter(
-      (timedFault) =>
-        isInside(timedFault.from) ||
-        (timedFault.from < begin && (timedFault.to ?? end) > begin && isLasting(timedFault)),
-    )
-    .map(({ from: began, to, action, every }) => {
-      const at = Math.max(began, begin);
-      const left = Math.min(to ?? end, end) - at;
-      const again =
-        every === undefined ? {} : { every: `${every / 1_000} ms`, times: Math.ceil(left / speed / every) || 1 };
-      const over = every !== undefined || to === null || to > end ? {} : { for: lasting(left) };
-      return { ...renamed(action, simulated), at: lasting(at - begin), ...again, ...over } as unknown as Faults[number];
-    });
-  const script = clients.asked
-    .filter(({ time }) => isInside(time))
-    .map(({ time, ...operation }) => ({ at: lasting(time - begin), ...operation }));
+  const names =
+    options.nodes ?? usualNames([...nemesis.nodes, ...nemesis.timedFaults.flatMap(({ action }) => nodesIn(action))]);
+  const leastCount = options.count ?? (options.nodes !== undefined || nemesis.namesAllNodes ? 0 : USUAL_NODE_COUNT);
+  const cluster = Array.from({ length: Math.max(leastCount, names.length) }, (_, index) => `n${index + 1}`);
+  const simulated = new Map(names.map((name, index) => [name, cluster[index]!]));
+  const faults = nemesis.timedFaults
+    .toSorted((a, b) => a.from - b.from)
+    .filter((fault) => window.has(fault.from) || isActiveAt(window.begin, fault))
+    .map((fault) => ({ ...fault, action: renamed(fault.action, simulated) as TimedFault['action'] }));
+  const isInside = ({ at }: { readonly at: number }): boolean => window.has(history[at]!.time);
+  const countOf = (kind: Translation['kind']): number =>
+    nemesis.translations.filter((fate) => fate.kind === kind && isInside(fate)).length;
   return {
-    faults,
-    script: script as RelivedHistory['script'],
+    faults: faults.map((fault) => scenarioFault(fault, window)),
+    script: scriptIn(clients.asked, window),
+    membership: membershipIn(nemesis, window, protocol, cluster, simulated),
+    nodeCount: cluster.length,
     nodes: [...simulated].map(([recorded, name]) => [name, recorded]),
-    untold: [...untold, ...clients.untold].filter(({ at }) => isInside(history[at]!.time)).sort((a, b) => a.at - b.at),
+    nemesis: { replayed: countOf('replayed'), withoutEffect: countOf('no effect'), skipped: countOf('skipped') },
+    untold: [...nemesis.untold, ...clients.untold].filter(isInside).sort((a, b) => a.at - b.at),
+    unexplainedStarts: nemesis.unexplainedStarts.filter((time) => window.has(time)).length,
+    lanes: faultLanes(
+      faults.map((fault) => placedFault(fault, window)),
+      cluster,
+      window.placed(window.end),
+    ),
+    recorded: recordedRequests(history)
+      .filter(({ from, to }) => from <= window.end && to >= window.begin)
+      .map((request) => ({ ...request, from: window.placed(request.from), to: window.placed(request.to) })),
+  };
+}
+
+function isActiveAt(time: Micros, fault: TimedFault): boolean {
+  return fault.from < time && (fault.to ?? Infinity) > time && isLasting(fault);
+}
+
+function scenarioFault({ from, to, action, every }: TimedFault, window: Window): Faults[number] {
+  const at = window.placed(from);
+  const length = window.placed(to ?? window.end) - at;
+  const again = every === undefined ? {} : { every: timeText(every), times: Math.ceil(length / every) || 1 };
+  const over = every !== undefined || to === null || to > window.end ? {} : { for: timeText(length) };
+  return { ...action, at: timeText(at), ...again, ...over } as unknown as Faults[number];
+}
+
+function placedFault({ action, from, to }: TimedFault, window: Window): TimedFault {
+  return { action, from: window.placed(from), to: to === null ? null : window.placed(to) };
+}
+
+function scriptIn(asked: readonly Asked[], window: Window): Script {
+  return asked
+    .filter(({ time }) => window.has(time))
+    .map(({ time, ...operation }) => ({ at: timeText(window.placed(time)), ...operation })) as Script;
+}
+
+function membershipIn(
+  nemesis: NemesisFaults,
+  window: Window,
+  protocol: AnyProtocol,
+  cluster: readonly string[],
+  names: ReadonlyMap<string, string>,
+): RelivedMembership {
+  const membership = membershipOf(protocol);
+  if (membership === null) return { requests: [], times: [], outsiders: [], options: undefined };
+  const changes = nemesis.changes
+    .filter(({ time }) => time <= window.end)
+    .map((change) => ({ ...change, node: withRenamedNodes(change.node, names) as string }));
+  let members = cluster.filter((node) => !nemesis.outsiders.some((outsider) => names.get(outsider) === node));
+  for (const change of changes) if (!window.has(change.time)) members = membersAfter(cluster, members, change);
+  const first = members;
+  const inside = changes.filter(({ time }) => window.has(time));
+  const requests = inside.map((change) => {
+    members = membersAfter(cluster, members, change);
+    return { at: timeText(window.placed(change.time)), ...membership.requestFor(change, members) };
+  });
+  const outsiders = cluster.filter((node) => !first.includes(node));
+  const { membersOption } = membership;
+  return {
+    requests: requests as RelivedMembership['requests'],
+    times: inside.map(({ time }) => window.placed(time)),
+    outsiders,
+    options: outsiders.length === 0 || membersOption === undefined ? undefined : { [membersOption]: first },
   };
 }
 

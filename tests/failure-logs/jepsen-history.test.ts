@@ -1,21 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent, Value } from '../../engine/index.js';
+import type { Value } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import { transactions } from '../../protocols/transactions/protocol.js';
 import { clientScript } from '../../failure-logs/jepsen/client-script.js';
 import { nemesisFaults } from '../../failure-logs/jepsen/nemesis-faults.js';
 import { scenarioOfHistory } from '../../failure-logs/jepsen/history-scenario.js';
-
-/** Builds a history whose events are one second apart. */
-function historyOf(...events: (readonly [process: number | 'nemesis', f: string, value: Value, type?: string])[]) {
-  return events.map(
-    ([process, f, value, type = process === 'nemesis' ? 'info' : 'invoke'], index): HistoryEvent =>
-      ({ index, time: index * 1_000_000, type, process, f, value }) as HistoryEvent,
-  );
-}
-
-const did = (f: string, value: Value) => ['nemesis', f, value] as const;
-const set = (...nodes: string[]): Value => ({ '#set': nodes });
+import { did, historyOf, set } from './jepsen-events.js';
 
 describe('partitions', () => {
   const shapeOf = (value: Value) =>

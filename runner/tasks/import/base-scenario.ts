@@ -11,7 +11,7 @@ import { isYaml, readText } from '../../input/files/files.js';
 import { isCode, loadScenario } from '../../input/loading/load.js';
 import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
-const DEFAULT_BASE = 'raft/happy-path';
+export const DEFAULT_BASE = 'raft/happy-path';
 
 /**
  * Loads a scenario from the catalogue or a file.
@@ -63,7 +63,7 @@ export function fixedNodes({ input: { nodes } }: Scenario): readonly string[] | 
 }
 
 /** The changes that adapt a base scenario to a replay, and notes about them. */
-interface Adaptation {
+export interface Adaptation {
   readonly changes: Partial<ScenarioInput>;
   readonly notes: readonly string[];
 }
@@ -143,18 +143,22 @@ function highestNode({ faults: _, ...settings }: Partial<ScenarioInput>): number
   return Math.max(0, ...Array.from(JSON.stringify(settings).matchAll(/"n(\d+)"/g), ([, number]) => Number(number)));
 }
 
+/** Returns the fields of a base scenario with these changes, and without those that describe its own faults. */
+export function changedInput(base: Scenario, changes: Partial<ScenarioInput>): Partial<ScenarioInput> {
+  const { faults: _, expects: __, name: ___, teaches: ____, published: _____, ...given } = base.input;
+  const input = { ...given, ...changes };
+  return { ...input, ...clientForEachGroup(input) };
+}
+
 /** Returns a scenario with these changes applied, as standalone YAML. */
 export function scenarioText(base: Scenario, comment: readonly string[], changes: Partial<ScenarioInput>): string {
-  const { faults: _, expects: __, name: ___, teaches: ____, published: _____, summary: ______, ...given } = base.input;
-  const { summary, importedFrom, faults, ...rest } = changes;
-  const input = { ...given, ...rest, ...(importedFrom && { importedFrom }) };
+  const { summary, importedFrom, faults, ...input } = changedInput(base, changes);
   const text = {
     name: 'imported',
     protocol: base.protocol.name,
     summary,
     importedFrom,
     ...input,
-    ...clientForEachGroup(input),
     ...(faults && { faults: faults.map(withTargetKey) }),
   };
   return comment.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(text);

@@ -2,10 +2,18 @@ import { basename } from 'node:path';
 import { readHistory } from '../../../checkers/index.js';
 import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../../engine/index.js';
 import { counted } from '../../../report/text/layout.js';
-import { scenarioOfHistory, type RelivedHistory } from '../../../failure-logs/jepsen/history-scenario.js';
+import {
+  scenarioOfHistory,
+  type HistoryReplayOptions,
+  type RelivedHistory,
+} from '../../../failure-logs/jepsen/history-scenario.js';
 import { shown } from '../../input/files/files.js';
 import type { Scenario } from '../../../harness/index.js';
-import { DEFAULT_NODES, type Imported, type ImportOptions } from './imported.js';
+import { compareReplay } from './compare-replay.js';
+import { historyScreen } from './history-screen.js';
+import type { HistoryReport } from './import-report.js';
+import type { Imported, ImportOptions } from './imported.js';
+import { replayChanges } from './replay-changes.js';
 
 /** Matches the start of a Jepsen history in EDN, JSON or log format. */
 const BEGINNING =
@@ -32,14 +40,13 @@ const SPACING_US = 10_000;
  * first event.
  */
 const LATE_US = 3_600 * US_PER_SECOND;
-const SKIPPED_SHOWN_MAX = 5;
 
 /** Imports a Jepsen history. The resulting scenario replays its faults and operations. */
 export async function importHistory(
   text: AsyncIterable<string>,
   file: string,
   flags: ImportOptions,
-  { protocol, input }: Scenario,
+  base: Scenario,
 ): Promise<Imported> {
   const pieces: string[] = [];
   for await (const piece of text) pieces.push(piece);
@@ -48,53 +55,54 @@ export async function importHistory(
   const hasTimes = read.history.some(({ time }) => time > read.history.length);
   const history = hasTimes ? fromStart(read.history) : evenlySpaced(read.history);
   const whole = history.reduce((latest, { time }) => Math.max(latest, time), 0);
-  const from = flags.from ?? 0;
+  const { from = 0, speed = 1 } = flags;
   if (from > whole) throw new UsageError('option', 'the history ends before --from');
   const length = Math.min(whole - from, flags.for ?? Infinity);
-  const { speed = 1 } = flags;
-  const { nodes: wanted = DEFAULT_NODES } = flags;
-  const named = /^\d+$/.test(wanted) ? undefined : wanted.split(',');
-  const asks = input.clients;
-  const relived = scenarioOfHistory(history, { ...(named && { nodes: named }), from, length, speed, protocol });
-  const { faults, script, nodes } = relived;
-  const untold = relived.untold.map(({ at, why }) => ({ line: read.lineOf(at), why }));
-  const until = Math.round(length / speed) + GRACE_US;
-  const clients = new Set(script.map(({ client }) => client)).size;
-  const description = `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`;
-  const notes = timeNotes(hasTimes, speed);
+  const { protocol } = base;
+  const relived = scenarioOfHistory(history, { ...wantedNodes(flags), from, length, speed, protocol });
+  const { faults, script, nodes, nemesis, membership } = relived;
+  const scenarioLength = Math.round(length / speed);
+  const until = scenarioLength + GRACE_US;
+  const replay = replayChanges(relived, base, until);
+  const changes = { summary: `Replays the faults and operations in ${basename(file)}.`, ...replay.changes };
+  const notes = [...timeNotes(hasTimes, speed), ...replay.notes];
+  const summary: HistoryReport = {
+    format: read.format,
+    events: history.length,
+    faults: faults.length,
+    operations: script.length,
+    hasTimes,
+    untold: relived.untold.map(({ at, why }) => ({ line: read.lineOf(at), why })),
+    nemesis,
+    membershipChanges: membership.requests.length,
+    crashedSeconds: secondsOf('crash', relived),
+    pausedSeconds: secondsOf('pause', relived),
+    unexplainedStarts: relived.unexplainedStarts,
+  };
   return {
     kind: 'history',
-    summary: {
-      format: read.format,
-      events: history.length,
-      faults: faults.length,
-      operations: script.length,
-      hasTimes,
-      untold,
-    },
-    screen: () =>
-      [
-        `${shown(file)}   ${read.format}`,
-        `  operations   ${script.length} from ${clients} clients${hasTimes ? `, over ${formatDuration(length)}` : ''}`,
-        ...(hasTimes ? [] : ['  times        none: the file has only the order of the events']),
-        `  faults       ${kindsOf(faults)}`,
-        ...skippedLines(untold),
-      ].join('\n'),
+    summary,
+    screen: () => historyScreen(shown(file), summary, relived, length),
+    compare: (executor) =>
+      compareReplay({ relived, changes, protocol: protocol.name, length: scenarioLength, hasTimes }, flags, executor),
     toScenario: () => ({
       comment: [...nodes.filter(([ours, its]) => ours !== its).map(([ours, its]) => `${ours} is ${its}`), ...notes],
-      changes: {
-        summary: `Replays the faults and operations in ${basename(file)}.`,
-        nodes: named?.length ?? Math.max(Number(wanted), nodes.length),
-        until: `${until / 1_000} ms`,
-        // Keep the client settings, but take all operations from the script.
-        ...(asks && { clients: { ...asks, operationsMax: 0 } }),
-        script,
-        faults,
-      },
-      description,
+      changes,
+      description: `${counted(faults.length, 'fault')} and ${counted(script.length, 'operation')} in ${formatDuration(until)}`,
       notes,
     }),
   };
+}
+
+function wantedNodes({ nodes }: ImportOptions): Pick<HistoryReplayOptions, 'nodes' | 'count'> {
+  if (nodes === undefined) return {};
+  return /^\d+$/.test(nodes) ? { count: Number(nodes) } : { nodes: nodes.split(',') };
+}
+
+/** Returns the time for which nodes have a fault of this kind, summed over the nodes. */
+function secondsOf(kind: string, { lanes }: RelivedHistory): number {
+  const periods = lanes.flatMap((lane) => (lane.kind === kind ? lane.periods : []));
+  return periods.reduce((sum, { from, to }) => sum + to - from, 0) / US_PER_SECOND;
 }
 
 /** Moves absolute timestamps to zero. Jepsen measures time from the start of the test, other tools from 1970. */
@@ -115,16 +123,4 @@ function timeNotes(hasTimes: boolean, speed: number): string[] {
   return [
     `the history has no times, so its events are placed ${spacing} apart; for the real times, import history.edn or jepsen.log`,
   ];
-}
-
-function kindsOf(faults: RelivedHistory['faults']): string {
-  const counts = new Map<string, number>();
-  for (const { do: kind } of faults) counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  return counts.size === 0 ? 'none' : [...counts].map(([kind, count]) => `${kind} ×${count}`).join(', ');
-}
-
-function skippedLines(untold: readonly { readonly line: number; readonly why: string }[]): string[] {
-  const shownOnes = untold.slice(0, SKIPPED_SHOWN_MAX).map(({ line, why }) => `  skipped      line ${line}: ${why}`);
-  const more = untold.length - shownOnes.length;
-  return more === 0 ? shownOnes : [...shownOnes, `               and ${more} more`];
 }

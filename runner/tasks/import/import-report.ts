@@ -88,6 +88,35 @@ const latencyMatrix = z
   })
   .describe('The summary of a latency matrix');
 
+const period = z.object({ from: z.number(), to: z.number() });
+const periods = z.array(period).readonly();
+const comparedService = z.object({
+  uptime: z.number().describe('The fraction of the compared period that was outside outages'),
+  outages: periods,
+});
+
+const comparison = period
+  .extend({
+    protocol: z.string(),
+    seed: z.string(),
+    digest: z.string().describe('The digest of the replay'),
+    outageAfter: z.number().describe('The length above which a silence is an outage'),
+    recorded: comparedService,
+    replayed: comparedService,
+    downtime: z
+      .object({ both: z.number(), onlyRecorded: z.number(), onlyReplayed: z.number() })
+      .describe('The time for which both services were in an outage, or only one of them'),
+    changesAcknowledged: count.describe('The number of changes of membership that succeeded in the replay'),
+    stoppedAt: z.number().nullable().describe('Set if a violation or a budget ended the replay early'),
+    faults: z
+      .array(z.object({ kind: z.string(), node: z.string().nullable(), periods }))
+      .readonly()
+      .describe('The periods of each kind of fault; crashes and pauses are listed by node'),
+  })
+  .describe("The recorded and the replayed service between from and to, in microseconds of the scenario's time");
+
+export type ComparisonReport = z.infer<typeof comparison>;
+
 const history = z
   .object({
     format: z.string(),
@@ -99,8 +128,18 @@ const history = z
       .array(z.object({ line: z.int(), why: z.string() }))
       .readonly()
       .describe('The events that cannot be replayed, each with its line and the reason'),
+    nemesis: z
+      .object({ replayed: count, withoutEffect: count, skipped: count })
+      .describe("The number of the nemesis's operations with each fate. A request and its result count as one"),
+    membershipChanges: count.describe('The number of changes of membership that the scenario requests'),
+    crashedSeconds: z.number().describe('The time for which nodes are down in the scenario, summed over the nodes'),
+    pausedSeconds: z.number().describe('The time for which nodes are paused in the scenario, summed over the nodes'),
+    unexplainedStarts: count.describe('The number of times that the nemesis found a node down that it had not stopped'),
+    comparison: comparison.optional(),
   })
   .describe('The summary of a Jepsen history');
+
+export type HistoryReport = z.infer<typeof history>;
 
 /** The output of `splitbrain import --json`. */
 export const importShape = z.union([failureLog, latencyMatrix, history]);

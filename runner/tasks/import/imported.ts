@@ -1,6 +1,7 @@
 import type { Terminal } from '../../../report/text/terminal.js';
 import type { ScenarioInput } from '../../../harness/index.js';
-import type { ImportReport } from './import-report.js';
+import type { Executor } from '../../workers/pool/executor.js';
+import type { ComparisonReport, ImportReport } from './import-report.js';
 
 /** The number of nodes in the scenario, unless `--nodes` is given. */
 export const DEFAULT_NODES = '5';
@@ -35,6 +36,10 @@ export interface ImportOptions {
   readonly slowness?: number;
   readonly roundTrip?: boolean;
   readonly generate?: number;
+  readonly compare?: boolean;
+  readonly figure?: string;
+  readonly seed?: string;
+  readonly outageAfter?: number;
 }
 
 /** The result of reading a log, a history or a latency matrix. */
@@ -45,6 +50,15 @@ export interface Imported {
   toScenario(): ImportedScenario;
   /** Writes a synthetic log for this many nodes. */
   generate?(nodes: number, out: string): readonly ImportLine[];
+  /** Runs the replay, and compares its service with the recorded one. */
+  compare?(executor: Executor): Promise<Compared>;
+}
+
+/** The additions that a comparison makes to the command's output. */
+export interface Compared {
+  readonly summary: { readonly comparison?: ComparisonReport };
+  lines(terminal: Terminal): readonly string[];
+  readonly written: readonly ImportLine[];
 }
 
 /** The changes that make the base scenario replay the input. */

@@ -4,6 +4,7 @@ type Flag = keyof ImportOptions;
 
 const TABLE: readonly Flag[] = ['as', 'columns', 'records', 'where', 'skipBadRows', 'unit'];
 const WINDOW: readonly Flag[] = ['scenario', 'nodes', 'from', 'for', 'speed'];
+const COMPARISON: readonly Flag[] = ['figure', 'seed', 'outageAfter'];
 
 /** For each kind of input, the flags that affect how it is read, and those that affect only the scenario. */
 const FLAGS: Readonly<Record<Imported['kind'], Readonly<Record<'reading' | 'scenario', readonly Flag[]>>>> = {
@@ -24,7 +25,7 @@ const FLAGS: Readonly<Record<Imported['kind'], Readonly<Record<'reading' | 'scen
     scenario: [...WINDOW, 'zone', 'fill', 'means', 'partial', 'slowness', 'generate'],
   },
   'latency table': { reading: [...TABLE, 'roundTrip'], scenario: ['scenario', 'nodes'] },
-  history: { reading: ['as', ...WINDOW], scenario: [] },
+  history: { reading: ['as', 'compare', ...WINDOW, ...COMPARISON], scenario: [] },
 };
 
 /** Returns a note for each flag that does not apply to this input or output. The readers report those that depend on the data. */
@@ -33,6 +34,7 @@ export function unusedFlags({ kind, summary }: Imported, flags: ImportOptions, h
   const whyUnused = (flag: Flag): string | null => {
     const extendsProfile =
       summary.format === 'profile' && flags.for !== undefined && (flag === 'for' || flag === 'from');
+    if (kind === 'history' && flags.compare === false && COMPARISON.includes(flag)) return 'with --no-compare';
     if (reading.includes(flag) || extendsProfile) return null;
     if (!scenario.includes(flag)) return `on a ${kind}`;
     if (!hasOutput) return 'without --out';
@@ -40,6 +42,7 @@ export function unusedFlags({ kind, summary }: Imported, flags: ImportOptions, h
   };
   return (Object.keys(flags) as Flag[]).flatMap((flag) => {
     const reason = whyUnused(flag);
-    return reason === null ? [] : `--${flag.replaceAll(/[A-Z]/g, '-$&').toLowerCase()} has no effect ${reason}`;
+    const name = flags[flag] === false ? `no-${flag}` : flag;
+    return reason === null ? [] : `--${name.replaceAll(/[A-Z]/g, '-$&').toLowerCase()} has no effect ${reason}`;
   });
 }

@@ -109,6 +109,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'protocol-traits':
     case 'part-names':
       return (await import('../jobs/measure-job.js')).inspectConfiguration(job, load);
+    case 'replayed-service':
+      return (await import('../jobs/replayed-service-job.js')).executeReplayedService(job, load, host);
     case 'program-files':
       return nodeKindOf((await load(job.target)).protocol).files ?? [];
     case 'repros':

@@ -35,6 +35,7 @@ import type { Trial, TrialOutcome } from '../../../search/mutate/trial.js';
 import type { ModelSource } from '../../tasks/explore/load-model.js';
 import type { Assignment, Findings } from '../../tasks/grade/assignment.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
+import type { ReplayedService, ReplayedServiceJob } from '../jobs/replayed-service-job.js';
 import type { MaelstromOptions } from '../../real/maelstrom/options.js';
 import type { LogFlags } from '../../real/maelstrom/trace-log.js';
 import type { ProtocolTraits } from '../../tasks/study/fleet/protocol-traits.js';
@@ -125,6 +126,7 @@ export type Job =
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
   /** Lists the parts of a scenario. */
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
+  | ReplayedServiceJob
   | { readonly kind: 'part-names'; readonly target: string; readonly settings: Settings }
   | { readonly kind: 'protocol-traits'; readonly target: string; readonly source: string; readonly settings: Settings }
   /** Calls the function `name` of a module that the runner may not import, with `input` and `JobServices`. */
@@ -317,6 +319,7 @@ export interface JobResults {
   invariants: readonly DoubtedInvariant[];
   'load-trial': LoadTrial;
   'protocol-traits': ProtocolTraits;
+  'replayed-service': ReplayedService;
   'part-names': readonly string[];
   'program-files': readonly string[];
   repros: readonly ShrinkOutcome[];

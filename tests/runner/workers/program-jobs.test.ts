@@ -54,6 +54,7 @@ const JOBS: {
   ],
   script: [({ folder }) => ({ file: `${folder}/script.txt` }), 'boom'],
   measure: [({ target }) => ({ target, listedAs: 'scenario', timers: [], ...ONE }), 'violation'],
+  'replayed-service': [({ target }) => ({ target, changes: {}, seed: '1', administration: [] }), 'stoppedAt'],
   'program-files': [({ target }) => ({ target }), 'main.js'],
   // This job writes to the working directory, so tests/cli/maelstrom-command.test.ts runs it instead.
   maelstrom: null,

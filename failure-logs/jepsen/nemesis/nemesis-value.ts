@@ -1,4 +1,4 @@
-import type { Value } from '../../engine/history.js';
+import type { Value } from '../../../engine/history.js';
 
 /** Parses a Jepsen map from node names to nemesis actions or results. Returns undefined for any other value. */
 export function perNode(value: Value): ReadonlyMap<string, Value> | undefined {
@@ -13,6 +13,26 @@ export function namesIn(value: Value): readonly string[] | undefined {
   if (!Array.isArray(items) || !items.every((item) => typeof item === 'string')) return undefined;
   return items as readonly string[];
 }
+
+/** Returns the names in a list, a set or a single name. The keywords for choosing nodes, such as `:all`, name none. */
+export function nodesIn(value: Value): readonly string[] {
+  if (typeof value === 'string') return NODE_NAME.test(value) ? [value] : [];
+  return namesIn(value) ?? [];
+}
+
+/** A keyword is read as a string too, so only a digit or a dot tells `"n4"` from `:no-nodes-available-to-add`. */
+const NODE_NAME = /^(?=.*[\d.])[\w.:-]+$/;
+
+/**
+ * Extracts the fault from a nemesis event written by splitbrain, whose value contains both the fault and its
+ * description. Returns undefined for events written by Jepsen.
+ */
+export function ownFault(value: Value): Value | undefined {
+  return typeof value === 'object' && value !== null && 'says' in value ? (value['fault'] ?? null) : undefined;
+}
+
+/** Matches the result of an operation that ends all partitions. */
+export const HEALED = /healed|fully.connected/;
 
 const STATUS = /^(killed|paused|resumed|started|restarted|stopped)$/;
 

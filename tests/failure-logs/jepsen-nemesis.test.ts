@@ -155,6 +155,7 @@ it('the cluster has five nodes, unless the history shows how many it had', () =>
   expect(replayOf([one('kill', 'n2')]).nodeCount).toBe(5);
   expect(replayOf([one('kill', 'n2'), all('start')]).nodeCount).toBe(3);
   expect(replayOf([isolate('start')]).nodeCount).toBe(3);
+  expect(replayOf([asked('start-packet', null, ['shaped', ALL, 'netem', ['loss', '5%']])]).nodeCount).toBe(3);
 });
 
 it('a node that went down by itself is counted, if the results tell it from a running one', () => {

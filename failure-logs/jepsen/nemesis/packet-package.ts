@@ -30,6 +30,7 @@ export class PacketPackage implements NemesisPackage {
     if (state !== 'shaped' || receivers === undefined || !Array.isArray(netem)) return undefined;
     endAll(this.active, endedAt);
     this.schedule.noteNodes(receivers.keys());
+    this.schedule.namesAllNodes = true;
     const rule = ruleOf(netem.map(String));
     if (rule === null) return skipped(`${f} has no equivalent of the netem arguments ${netem.join(' ')}`);
     for (const [from, targets] of receivers) {

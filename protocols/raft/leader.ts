@@ -85,8 +85,13 @@ function noteMatch(node: RaftNode, progress: Progress, matchIndex: number): void
 function backOff(node: RaftNode, progress: Progress, { conflictIndex, conflictTerm }: AppendEntriesReply): void {
   const sameTerm = conflictTerm === null ? undefined : lastIndexOfTerm(node.durable, conflictTerm);
   const nextIndex = sameTerm === undefined ? conflictIndex : sameTerm + 1;
-  // Ignore a stale rejection: the follower has acknowledged these entries since it sent the rejection.
-  if (nextIndex <= progress.matchIndex) return;
+  if (nextIndex <= progress.matchIndex) {
+    // If disks survive, the rejection is stale: the follower has acknowledged these entries since it sent it.
+    if (!node.options.refillsWipedFollowers) return;
+    // Deviation: in Figure 2, matchIndex increases monotonically. Forgetting it is safe, because commitIndex never
+    // decreases. If the rejection was stale after all, the leader only sends some entries twice.
+    progress.matchIndex = 0;
+  }
   progress.nextIndex = Math.min(progress.nextIndex, nextIndex);
   progress.inFlight = [];
 }

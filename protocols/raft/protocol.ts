@@ -41,6 +41,7 @@ export const raft = defineProtocol<Raft>({
     sessionsMax: 1_000,
     voters: [],
     catchUpRoundsMax: 10,
+    refillsWipedFollowers: false,
   },
   validOptions: {
     ...validElectionTimeouts,

@@ -340,4 +340,10 @@ export interface RaftOptions {
   voters: readonly string[];
   /** A new server that is not caught up after this many rounds is not added (thesis, 4.2.1). */
   catchUpRoundsMax: number;
+  /**
+   * If true, a leader sends its log again to a follower that has lost entries which it had acknowledged. The paper
+   * assumes that disks survive. This restores progress after a wipe, but not safety: the follower has also forgotten its
+   * vote, and may help to elect a leader that lacks committed entries.
+   */
+  refillsWipedFollowers: boolean;
 }

@@ -36,6 +36,33 @@ const stormy: readonly Fault[] = [
   { do: 'crash', whom: 'all', at: ms(4_000), for: ms(200) },
 ];
 
+describe('a follower whose disk is wiped', () => {
+  const wipe = (atMs: number): Fault => ({
+    do: 'crash',
+    whom: { random: 1, of: 'follower' },
+    disk: 'wiped',
+    at: ms(atMs),
+    for: ms(100),
+  });
+  const shortestLog = (options: object): number => {
+    const simulation = new Simulation(
+      config('1', { nodes: 3, until: seconds(2), network: {}, faults: [wipe(1_000)], options }),
+    );
+    simulation.run();
+    return Math.min(...['n1', 'n2', 'n3'].map((id) => (simulation.node(id)!.durable as RaftDurable).log.length));
+  };
+
+  it('stays empty, as in the paper, unless the leader refills it', () => {
+    expect(shortestLog({})).toBe(0);
+    expect(shortestLog({ refillsWipedFollowers: true })).toBeGreaterThan(30);
+  });
+
+  it.each(['1', '2', '3'])('is refilled safely amid stale rejections, snapshots and other faults (seed %s)', (seed) => {
+    const options = { refillsWipedFollowers: true, snapshotAfter: 20, pipelineMax: 3 };
+    expect(answered(run(config(seed, { options, faults: [...stormy, wipe(5_200)] })))).toBeGreaterThan(50);
+  });
+});
+
 describe('Raft in a simulation', () => {
   it('elects a leader and serves clients', () => {
     const result = run(config('1', { network: {} }));

@@ -116,6 +116,8 @@ export type TargetPolicy =
   | 'sticky'
   /** Like `sticky`, but follows a redirect for the current operation. */
   | 'pinned'
+  /** Asks the running node with the lowest mean latency, and the next nearest on each retry. Follows redirects like `pinned`. */
+  | 'nearest'
   /** Uses only the selected nodes, such as one side of a partition. */
   | {
       readonly nodes: NodeSelector;

@@ -9,6 +9,9 @@ import type { NodeSelector } from '../faults/node-selector.js';
 import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 import type { Reader } from './read-round.js';
 import { rulesOf } from '../programs/runtime-version.js';
+import { DEFAULT_LATENCY } from '../network/links.js';
+import { meanOf } from '../random/distribution-mean.js';
+import { US_PER_DAY } from '../time.js';
 import { replacesMembers } from '../faults/fault.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
@@ -61,6 +64,7 @@ export class ClientTargets {
     const own = this.followsMembers ? this.membersAmong(all) : all;
     const isPinned = typeof policy === 'object' ? policy.isPinned === true : policy === 'pinned';
     if (leader !== NONE && (policy === 'leader' || (isPinned && attempt > 1))) return leader;
+    if (policy === 'nearest') return this.nearest({ client, group, attempt, asked, leader }, own);
     const among = typeof policy === 'object' ? this.among(policy.nodes, own) : own;
     if (isPinned || policy === 'sticky') return among[Math.floor(client / groups.clientGroups) % among.length]!;
     // Exclude the node that received the previous attempt.
@@ -68,6 +72,24 @@ export class ClientTargets {
     const last = excluded < 0 ? among.length - 1 : among.length - 2;
     const position = toInteger(draw(), 0, last);
     return among[excluded >= 0 && position >= excluded ? position + 1 : position]!;
+  }
+
+  /** Clients at one site share its nodes: among equally near ones, the first client prefers the first, and so on. */
+  private nearest({ client, attempt, asked, leader }: TargetingState, own: readonly number[]): number {
+    const isRedirected = attempt > 1 && leader !== NONE && leader !== asked;
+    if (isRedirected) return leader;
+    const { nodes, network } = this.kernel;
+    const running = own.filter((node) => nodes.isUp(node));
+    const ranked = (running.length > 0 ? running : own).map((node, index, { length }) => {
+      const { latency = DEFAULT_LATENCY } = network.links.look(nodes.count + client, node).rule;
+      return {
+        node,
+        latency: meanOf(latency, US_PER_DAY) ?? Infinity,
+        turn: (index + length - (client % length)) % length,
+      };
+    });
+    ranked.sort((a, b) => a.latency - b.latency || a.turn - b.turn);
+    return ranked[(attempt - 1) % ranked.length]!.node;
   }
 
   /** Returns the nodes of a group that the policy may choose now. */

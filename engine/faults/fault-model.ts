@@ -1,4 +1,5 @@
 import { UsageError } from '../errors.js';
+import type { NodeId } from '../protocol/shape.js';
 
 /** The families of related faults. Swarm testing enables or disables each family as a whole. */
 export const FAULT_FAMILIES = [
@@ -57,6 +58,11 @@ export interface FaultModel<Options = unknown> {
    * function. Reports then compare the time in service with the time for which the faults left such a quorum.
    */
   readonly quorum?: 'majority' | { size(nodes: number, options: Options): number }['size'];
+  /**
+   * Returns the nodes that store a key, if the protocol places each key on only some of its `members`. A study then
+   * counts the `quorum` of each key among these nodes. Default: all members.
+   */
+  replicas?(key: string, members: readonly NodeId[], options: Options): readonly NodeId[];
 }
 
 /** @throws UsageError if the model's declaration is invalid */

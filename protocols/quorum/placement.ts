@@ -1,7 +1,7 @@
 import { hashRing, nodesFrom, positionOf, type HashRing } from '../parts/hash-ring.js';
 import type { NodeId } from '../../engine/index.js';
 import { getOrInsert } from '../parts/maps.js';
-import type { Membership, QuorumNode } from './shape.js';
+import type { Membership, QuorumNode, QuorumOptions } from './shape.js';
 
 /** Dynamo, 4.3: returns the N replicas of a key, followed by the fallback nodes in clockwise order. */
 export function preferenceList({ volatile, durable }: Pick<QuorumNode, 'volatile' | 'durable'>, key: string): NodeId[] {
@@ -12,6 +12,12 @@ export function ownersOf(node: Pick<QuorumNode, 'volatile' | 'durable' | 'option
   return nodesFrom(node.volatile.ring, positionOf(key), node.options.n);
 }
 
+/** Returns the nodes that can answer for a key before any join or leave. In a sloppy quorum, any node can stand in. */
+export function initialReplicas(key: string, nodes: readonly NodeId[], options: QuorumOptions): readonly NodeId[] {
+  const members = nodes.filter((id) => options.ring.length === 0 || options.ring.includes(id));
+  return options.sloppy ? members : nodesFrom(ringOf({ members }, options.virtualNodes), positionOf(key), options.n);
+}
+
 const RINGS_MAX = 32;
 /**
  * Recently built rings. Building a ring takes most of the time of a restart. A ring is immutable and depends only on
@@ -19,7 +25,7 @@ const RINGS_MAX = 32;
  */
 const rings = new Map<string, HashRing>();
 
-export function ringOf({ members }: Membership, virtualNodes: number): HashRing {
+export function ringOf({ members }: Pick<Membership, 'members'>, virtualNodes: number): HashRing {
   const key = JSON.stringify([virtualNodes, ...members]);
   return getOrInsert(rings, key, () => hashRing(members, virtualNodes), RINGS_MAX);
 }

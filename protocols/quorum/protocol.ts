@@ -8,7 +8,7 @@ import { beginRead, beginWrite, onFetched, onReplicasTimer, onReplicated, onRequ
 import { onHandedOff, onHandoff, onHandoffTimer } from './handoff.js';
 import { quorumInvariants } from './invariants.js';
 import { membershipAfter, onChange, onMembers } from './membership.js';
-import { ringOf } from './placement.js';
+import { initialReplicas, ringOf } from './placement.js';
 import { transferKeys, onCopied, onFetch, onRepair, onReplicate } from './replica.js';
 import type { Quorum, QuorumNode } from './shape.js';
 
@@ -51,8 +51,13 @@ const LEVELS = ['ONE', 'QUORUM', 'ALL'] as const;
 /** A Dynamo-style store. Every node replicates some of the keys and coordinates any request that it receives. */
 export const quorum = defineProtocol<Quorum>({
   name: 'quorum',
-  // A minority of the nodes can be a majority of one key's replicas.
-  faultModel: { permanent: false, disk: true, quorum: (_, { r, w }) => Math.min(r, w) },
+  faultModel: {
+    // A minority of the nodes can be a majority of one key's replicas.
+    permanent: false,
+    disk: true,
+    quorum: (_, { r, w }) => Math.min(r, w),
+    replicas: initialReplicas,
+  },
   source:
     'DeCandia et al., Dynamo, SOSP 2007; Preguiça et al., Dotted Version Vectors, 2010; Bailis et al., PBS, VLDB 2012',
   summary:

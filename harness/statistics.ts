@@ -60,6 +60,10 @@ export function mean(values: readonly number[] | Float64Array): number {
   return sum / values.length;
 }
 
+export function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
+  return items.reduce((sum, item) => sum + valueOf(item), 0);
+}
+
 /**
  * The Wilson score interval for a probability, given `hits` successes in `trials` trials (Wilson, JASA 1927). Unlike
  * the normal approximation p ± z·√(p(1−p)/n), it stays accurate with few or no successes.

@@ -1,13 +1,14 @@
 import { groupBy } from '../../collections/maps.js';
 import type { Micros } from '../../engine/index.js';
+import type { Period } from '../../harness/check/service-sample.js';
 import { outagesOf, type Member } from './membership.js';
 
 /** The fate of one group, counted from the trace without a simulation. */
 export interface GroupCount {
   /** The time without a quorum. */
   readonly downtime: Micros;
-  /** The number of periods without a quorum. */
-  readonly outages: number;
+  /** The periods without a quorum, in order. */
+  readonly losses: readonly Period[];
   /** The time at which the last copy of the data is gone, if every outage wipes a disk. Null if that never happens. */
   readonly dataLostAt: Micros | null;
 }
@@ -30,9 +31,10 @@ export function countGroup(
   const blank = new Set<number>();
   let now = 0;
   let downtime = 0;
-  let outages = 0;
+  const losses: Period[] = [];
   let dataLostAt: Micros | null = null;
   let hasQuorum = connected(down) >= quorum;
+  let lostAt = 0;
   for (const [time, changes] of changesOf(members, until)) {
     if (!hasQuorum) downtime += time - now;
     now = time;
@@ -46,10 +48,12 @@ export function countGroup(
     if (hasData && blank.size === size) dataLostAt ??= now;
     const hadQuorum = hasQuorum;
     hasQuorum = connected(down) >= quorum;
-    if (hadQuorum && !hasQuorum) outages++;
+    if (hadQuorum && !hasQuorum) lostAt = now;
+    if (!hadQuorum && hasQuorum) losses.push({ from: lostAt, to: now });
     if (hasQuorum) for (const position of blank) if (!down.has(position)) blank.delete(position);
   }
-  return { downtime: hasQuorum ? downtime : downtime + until - now, outages, dataLostAt };
+  if (!hasQuorum) losses.push({ from: lostAt, to: until });
+  return { downtime: hasQuorum ? downtime : downtime + until - now, losses, dataLostAt };
 }
 
 interface Change {

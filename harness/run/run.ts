@@ -101,6 +101,7 @@ export function runScenario(scenario: Scenario, given: RunOptions): ScenarioRun 
   const { watch, config } = watched(scenario, { ...options, choices: choices() });
   try {
     const simulation = new Simulation(config);
+    options.onSimulation?.(simulation);
     const explored = options.explored && checkExplored(simulation, options.explored);
     return finishRun(simulation, scenario, { ...options, choices: choices() }, () => watch, explored);
   } catch (error) {

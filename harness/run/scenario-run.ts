@@ -5,6 +5,7 @@ import type {
   Micros,
   Observer,
   RunResult,
+  Simulation,
   TraceLevel,
   Violation,
 } from '../../engine/index.js';
@@ -88,6 +89,12 @@ export interface RunOptions extends Added {
    * @internal
    */
   readonly shortcuts?: ContinuationShortcuts;
+  /**
+   * Receives the simulation before it runs, so that `observer` can look at its nodes.
+   *
+   * @internal
+   */
+  readonly onSimulation?: (simulation: Simulation) => void;
 }
 
 /**

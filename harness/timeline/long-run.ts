@@ -24,8 +24,9 @@ export function runLong(scenario: Scenario, options: RunOptions): ScenarioRun {
     return options.observer?.(event);
   };
   try {
-    const result = new Simulation({ ...simulationConfig(scenario, options), history: 'measured', observer }).run();
-    return judge(scenario, options, withFields(result, { history: rolling.history }));
+    const simulation = new Simulation({ ...simulationConfig(scenario, options), history: 'measured', observer });
+    options.onSimulation?.(simulation);
+    return judge(scenario, options, withFields(simulation.run(), { history: rolling.history }));
   } catch (error) {
     throw error instanceof HistoryError ? inapplicableCheckError(scenario, error) : error;
   }

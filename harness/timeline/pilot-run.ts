@@ -6,6 +6,7 @@ import type { Period } from '../check/service-sample.js';
 import { simulationConfig } from '../run/run.js';
 import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
+import { ReplicaSets, type ReplicaSet } from './replica-sets.js';
 import { operationIn } from './requests.js';
 import { Steadiness } from './steadiness.js';
 import type { ServiceState, SteadySample } from './time-scale.js';
@@ -30,7 +31,10 @@ export interface SkipLimits {
   catchUps: number;
   /** The skipped time in which the service came and went, so that a sample can only estimate it. */
   sampledTime: Micros;
-  /** The skipped time that counts as an outage because state was lost, or no majority was up and no quorum is declared. */
+  /**
+   * The skipped time that counts as an outage because state was lost, one kind of request had stalled, or no majority was
+   * up and no quorum is declared.
+   */
   presumedDownTime: Micros;
   /**
    * The time that was skipped while a quorum was up and silent, because the budget for waiting had run out. It counts
@@ -74,6 +78,8 @@ export class PilotRun {
   /** The sets of active faults under which the system has stayed down for a whole wait, since it last served. */
   private hopeless: (readonly string[])[] = [];
   private readonly latencyBudget: number;
+  /** Null unless the protocol places the workload's keys on nodes that never change. */
+  private readonly replicaSets: readonly ReplicaSet[] | null;
   private vainWaits = 0;
   /** For each group that has clients, the time of its latest served request. */
   private readonly lastServed = new Map<number, Micros>();
@@ -93,6 +99,9 @@ export class PilotRun {
     this.limits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0, undecidedTime: 0, undecidedPeriods: [], isLossy };
     this.latencyBudget = network.links === undefined ? 0 : LATENCY_BUDGET;
     this.faults = scenario.faults ?? [];
+    const hasFixedMembers = script.length === 0 && scenario.standby === undefined;
+    const placesKeys = scenario.protocol.faultModel?.replicas !== undefined && hasFixedMembers;
+    this.replicaSets = placesKeys ? new ReplicaSets(scenario).ofWorkload() : null;
     this.steadiness = new Steadiness(scenario, outageAfter);
     const preludeEnds = [clients?.start ?? 0, clients?.opening?.until ?? 0, ...script.map(({ at }) => at)];
     this.preludeEnd = preludeEnds.reduce((last, time) => Math.max(last, time));
@@ -130,7 +139,7 @@ export class PilotRun {
         previous = this.freeInstant(Math.max(previous + 1, change.time - this.skipped));
         times.set(change.time, previous);
         isCatchingUp = this.apply(change, previous);
-        if (isCatchingUp && (state === 'down' || state === 'mixed')) this.limits.catchUps++;
+        if (isCatchingUp && (state === 'down' || state === 'stalled' || state === 'mixed')) this.limits.catchUps++;
       }
       this.runUntilSteady(Math.max(0, previous), this.loadEnd);
     } finally {
@@ -176,7 +185,7 @@ export class PilotRun {
   private isSteady(state: ServiceState, units: number, length: Micros, mixedLooks: number): boolean {
     if (state === 'idle' || units < FIRST_LOOK) return false;
     if (state === 'mixed') return mixedLooks >= MIXED_LOOKS_MIN && units >= (SAMPLING_BUDGET * length) / this.loadEnd;
-    if (state === 'sparse') return units >= PATIENCE;
+    if (state === 'sparse' || state === 'stalled') return units >= PATIENCE;
     if (state === 'down') return true;
     if (units < (this.latencyBudget * length) / this.loadEnd) return false;
     const { quorum, operator } = this.simulation.system.faults;
@@ -191,10 +200,19 @@ export class PilotRun {
     const silent = [...this.lastServed].filter(([, time]) => time <= since);
     return silent.map(([group]) => {
       // A request to a composed system may need any part.
-      const hasQuorum = kernel.boundaries === null ? groupHasQuorum(kernel, group) : hasReachableQuorum(kernel);
+      const hasQuorum = kernel.boundaries === null ? this.someKeyHasQuorum(group) : hasReachableQuorum(kernel);
       if (!hasQuorum) return faults.quorum === null ? 'presumed' : 'no-quorum';
       return faults.quorum?.dependsOnUnrecovered(group) === true ? 'presumed' : 'undecided';
     });
+  }
+
+  private someKeyHasQuorum(group: number): boolean {
+    const { kernel } = this.simulation.system;
+    if (this.replicaSets === null) return groupHasQuorum(kernel, group);
+    const nodes = kernel.nodes.ids.map((_, node) => node);
+    const othersThan = ({ positions }: ReplicaSet): Set<number> =>
+      new Set(nodes.filter((node) => !positions.includes(node)));
+    return this.replicaSets.some((set) => set.group === group && groupHasQuorum(kernel, group, othersThan(set)));
   }
 
   private hasWaitedEnough(causes: readonly SilenceCause[], units: number): boolean {
@@ -220,6 +238,7 @@ export class PilotRun {
       this.limits.undecidedPeriods.push({ from: sample.to + this.skipped, to: sample.to + this.skipped + skipped });
     this.skipped += skipped;
     if (state === 'mixed') this.limits.sampledTime += skipped;
+    if (state === 'stalled') this.limits.presumedDownTime += skipped;
     if (state !== 'down') this.servedSkipped += skipped;
     if (causes.length === 0) this.hopeless = [];
     const perGroup = Math.round(skipped / this.lastServed.size);

@@ -2,6 +2,7 @@ import type { HistoryEvent, Micros } from '../../engine/index.js';
 import { RequestTally } from './request-tally.js';
 import { requestsOf } from './requests.js';
 import { defaultOutageAfter, joinSilences, silencesOf } from './silences.js';
+import { StallFinder } from './stall-finder.js';
 import type { TimeScale } from './time-scale.js';
 import { Timeline, type CondensedPeriod } from './timeline.js';
 
@@ -17,15 +18,21 @@ export class RequestLog {
   private readonly open = new Map<HistoryEvent['process'], HistoryEvent>();
   private readonly tally = new RequestTally();
   private earlier: Omit<CondensedPeriod, 'requests'> | undefined;
+  private readonly stallFinder: StallFinder;
 
+  /** @param recurring the kinds of request whose stalls are outages */
   constructor(
     private readonly scale: TimeScale,
     private outageAfter: Micros | undefined,
+    recurring: readonly string[],
     private readonly eventsMax = EVENTS_MAX,
-  ) {}
+  ) {
+    this.stallFinder = new StallFinder(recurring);
+  }
 
   note(event: HistoryEvent): void {
     this.events.push(event);
+    this.stallFinder.note(event);
     if (event.type === 'invoke') this.open.set(event.process, event);
     else this.open.delete(event.process);
     if (++this.count % this.eventsMax === 0) this.condense(event.time);
@@ -34,7 +41,9 @@ export class RequestLog {
   /** @param until the end of the run */
   timeline(until: Micros): Timeline {
     const earlier = this.earlier && { ...this.earlier, requests: this.tally.requests };
-    return new Timeline(requestsOf(this.events, until), { scale: this.scale, outageAfter: this.outageAfter, earlier });
+    const { scale, outageAfter } = this;
+    const stalls = this.stallFinder.stalls(until);
+    return new Timeline(requestsOf(this.events, until), { scale, outageAfter, earlier, stalls });
   }
 
   private condense(now: Micros): void {

@@ -29,7 +29,8 @@ export function stopOf(run: ScenarioRun, { outages, scale }: Timeline): ServiceS
     .filter((loss) => overlapOf(loss, outage) > 0)
     .map((loss) => ({ ...loss, ...scale.truePeriod({ from: loss.from, to: Math.min(loss.to, outage.to) }) }));
   const { cause, why } = causeOf(run, outage, span, losses);
-  return { time: span.from, cause, message: `nothing was served after ${formatLongDuration(span.from)}${why}` };
+  const unserved = outage.request === undefined ? 'nothing' : `no ${outage.request}`;
+  return { time: span.from, cause, message: `${unserved} was served after ${formatLongDuration(span.from)}${why}` };
 }
 
 /** @param span the outage in true times, like the losses of the quorum within it */

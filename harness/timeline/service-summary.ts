@@ -6,10 +6,11 @@ import { RequestLog } from './request-log.js';
 import { totalWeight } from './requests.js';
 import { stopOf, type ServiceStop } from './service-stop.js';
 import type { Silence } from './silences.js';
+import { recurringRequests } from './stall-finder.js';
 import { TimeScale } from './time-scale.js';
 import type { Timeline, TimelineOptions } from './timeline.js';
 
-/** A silence that lasted longer than `outageAfter`. Times are in microseconds. */
+/** A silence, or a stall of one kind of request, that lasted longer than `outageAfter`. Times are in microseconds. */
 export interface ServiceOutage {
   readonly from: Micros;
   readonly to: Micros;
@@ -47,11 +48,11 @@ export interface ServiceSummary {
 
 /** Returns the timeline of a run's workload, without the final reads. */
 export function timelineOf(
-  { result }: ScenarioRun,
+  { scenario, result }: ScenarioRun,
   { scale = new TimeScale(), outageAfter }: Pick<TimelineOptions, 'scale' | 'outageAfter'> = {},
 ): Timeline {
   const { history, virtualTime } = beforeFinalReads(result);
-  const log = new RequestLog(scale, outageAfter);
+  const log = new RequestLog(scale, outageAfter, recurringRequests(scenario));
   for (const event of history) log.note(event);
   return log.timeline(virtualTime);
 }

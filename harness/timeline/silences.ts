@@ -15,6 +15,8 @@ export interface Silence extends Period {
   readonly waited: Micros;
   /** False if no request was served afterwards. */
   readonly hasEnded: boolean;
+  /** Present if only this kind of request went unserved. */
+  readonly request?: string;
 }
 
 /**

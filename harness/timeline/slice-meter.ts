@@ -2,8 +2,9 @@ import { getOrInsert } from '../../collections/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import type { HistoryEvent, Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
-import { mean } from '../statistics.js';
+import { clustersOf, periodsWithout } from './periods.js';
 import { RequestTally } from './request-tally.js';
+import type { ServiceOutage } from './service-summary.js';
 import type { TimeScale } from './time-scale.js';
 
 /**
@@ -21,9 +22,9 @@ export class SliceMeter {
     getOrInsert(this.groups, group, () => new GroupMeter(this.scale, this.successes)).note(event);
   }
 
-  /** Returns the fraction of the true time in which the slice was not down, averaged over the groups of nodes. */
-  uptime(periodUnderLoad: Period): number {
-    return mean(Array.from(this.groups.values(), (meter) => meter.uptime(periodUnderLoad)));
+  /** Returns the periods in which the slice was down, in true times, for each group of nodes that it has used. */
+  outages(periodUnderLoad: Period): Map<number, ServiceOutage[]> {
+    return new Map(Array.from(this.groups, ([group, meter]) => [group, meter.outages(periodUnderLoad)]));
   }
 }
 
@@ -31,17 +32,13 @@ class GroupMeter {
   private readonly startedAt = new Map<HistoryEvent['process'], Micros>();
   private lastServed: Micros = 0;
   private downSince: Micros | null = null;
-  private downtime: Micros = 0;
-  /** A short sample may have no request of this slice, so only mixed samples are measured. The others apply to all slices. */
-  private readonly mixedScale: TimeScale;
+  private readonly downPeriods: Period[] = [];
 
   /** @param successes receives the successful requests */
   constructor(
     private readonly scale: TimeScale,
     private readonly successes: RequestTally,
-  ) {
-    this.mixedScale = scale.limitedTo('mixed');
-  }
+  ) {}
 
   note(event: HistoryEvent): void {
     const { type, process, time } = event;
@@ -52,27 +49,22 @@ class GroupMeter {
       this.downSince ??= Math.max(period.from, this.lastServed);
       return;
     }
-    this.downtime += this.openDowntime(time);
+    if (this.downSince !== null) this.downPeriods.push({ from: this.downSince, to: time });
     this.downSince = null;
     this.lastServed = time;
-    if (type === 'ok')
-      this.successes.add({
-        from: period.from,
-        to: time,
-        isServed: true,
-        outcome: type,
-        weight: this.scale.weightOfRequest(period),
-      });
+    if (type === 'ok') this.successes.add({ ...period, outcome: type, weight: this.scale.weightOfRequest(period) });
   }
 
-  uptime(period: Period): number {
-    const whole = this.scale.truePeriod(period);
-    const skippedWhileDown = this.scale.limitedTo('down').trueTime(period.to) - period.to;
-    const downtime = this.downtime + this.openDowntime(period.to) + skippedWhileDown;
-    return Math.max(0, 1 - downtime / (whole.to - whole.from));
-  }
-
-  private openDowntime(now: Micros): Micros {
-    return this.downSince === null ? 0 : this.mixedScale.trueTime(now) - this.mixedScale.trueTime(this.downSince);
+  outages({ to: end }: Period): ServiceOutage[] {
+    const { scale, downSince } = this;
+    const unended = downSince === null ? [] : [{ from: downSince, to: end }];
+    // A short sample may have no request of this slice, so a sample that is all up or all down applies to every slice.
+    const up = scale.samples.filter(({ state }) => state === 'serving' || state === 'sparse');
+    const down = scale.samples.filter(({ state }) => state === 'down');
+    return clustersOf([...periodsWithout([...this.downPeriods, ...unended], up), ...down]).map((period) => {
+      const { from, to } = scale.truePeriod(period);
+      const length = scale.lengthOf(period);
+      return { from, to, length, count: (to - from) / length, recovery: period.to < end ? length : null };
+    });
   }
 }

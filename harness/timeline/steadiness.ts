@@ -1,9 +1,11 @@
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import { isServed } from '../../engine/clients/is-served.js';
 import { seconds, type History, type HistoryEvent, type Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
 import type { Scenario } from '../schema/scenario.js';
 import { requestsOf } from './requests.js';
 import { defaultOutageAfter } from './silences.js';
+import { recurringRequests } from './stall-finder.js';
 import type { ServiceState } from './time-scale.js';
 import { Timeline } from './timeline.js';
 
@@ -25,13 +27,13 @@ export class Steadiness {
 
   /** @param outageAfter by default, an estimate from the first served requests */
   constructor(
-    { clients }: Scenario,
+    scenario: Scenario,
     private outageAfter?: Micros,
   ) {
+    const { clients } = scenario;
     this.timeout = clients?.timeout ?? DEFAULT_TIMEOUT;
     this.toleratedLatency = clients?.attemptTimeout ?? 0;
-    const recurring = clients?.operations.filter(({ times, weight }) => times === undefined && weight !== 0) ?? [];
-    this.requestKinds = recurring.map(({ request }) => request);
+    this.requestKinds = recurringRequests(scenario);
   }
 
   /** The shortest period in which an outage is sure to show. */
@@ -52,20 +54,20 @@ export class Steadiness {
   /** @param period must end at the current time */
   stateIn(period: Period): ServiceState {
     const requests = requestsOf(this.recent as History, period.to);
-    if (requests.filter(({ isServed }) => isServed).length >= CALIBRATION_REQUESTS)
+    if (requests.filter((request) => request.isServed).length >= CALIBRATION_REQUESTS)
       this.outageAfter ??= defaultOutageAfter(requests);
     const { outages, silences, outageAfter } = new Timeline(requests, { outageAfter: this.outageAfter });
     const inside = requests.filter(({ to }) => to > period.from);
     if (inside.length === 0) return 'idle';
     const last = silences.at(-1)!;
     if (!last.hasEnded && last.from <= period.from && outages.at(-1) === last) return 'down';
+    const completions = this.recent.filter(({ type, time }) => type !== 'invoke' && time > period.from);
+    const served = new Set(completions.filter(isServed).map(({ f }) => f));
+    const unserved = this.requestKinds.filter((kind) => !served.has(kind));
+    if (served.size > 0 && completions.some(({ type, f }) => type === 'info' && unserved.includes(f))) return 'stalled';
     const latencyMax = Math.max(outageAfter, this.toleratedLatency);
     const isPrompt = inside.every((one) => (one.isServed || !one.hasEnded) && one.to - one.from <= latencyMax);
     if (!isPrompt || outages.some(({ to }) => to > period.from)) return 'mixed';
-    const served = new Set(
-      this.recent.filter(({ type, time }) => type !== 'invoke' && time > period.from).map(({ f }) => f),
-    );
-    const hasEveryKind = this.requestKinds.every((kind) => served.has(kind));
-    return inside.length < EVIDENCE_REQUESTS || !hasEveryKind ? 'sparse' : 'serving';
+    return inside.length < EVIDENCE_REQUESTS || unserved.length > 0 ? 'sparse' : 'serving';
   }
 }

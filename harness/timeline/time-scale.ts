@@ -6,10 +6,11 @@ import type { Period } from '../check/service-sample.js';
  * - `serving`: every request was served promptly;
  * - `sparse`: the same, but with so few requests that it may have been a coincidence;
  * - `down`: one outage covered the period;
+ * - `stalled`: one kind of request was never served, although others were;
  * - `idle`: no client sent anything;
  * - `mixed`: anything else, as when only some keys are available.
  */
-export type ServiceState = 'serving' | 'sparse' | 'down' | 'idle' | 'mixed';
+export type ServiceState = 'serving' | 'sparse' | 'down' | 'stalled' | 'idle' | 'mixed';
 
 /** A steady part of a run that also stands for a longer time, which was not simulated. */
 export interface SteadySample extends Period {
@@ -26,7 +27,7 @@ export class TimeScale {
   private readonly skippedBefore: Micros[] = [0];
 
   /** @param samples in order, and without overlap */
-  constructor(private readonly samples: readonly SteadySample[] = []) {
+  constructor(readonly samples: readonly SteadySample[] = []) {
     for (const { skipped } of samples) this.skippedBefore.push(this.skippedBefore.at(-1)! + skipped);
   }
 
@@ -36,11 +37,6 @@ export class TimeScale {
     const isInside = sample !== undefined && time > sample.from;
     const within = isInside ? (sample.skipped * (time - sample.from)) / (sample.to - sample.from) : 0;
     return time + this.skippedBefore[index]! + Math.round(within);
-  }
-
-  /** Returns a scale in which only the samples in this state stand for a longer time. */
-  limitedTo(state: ServiceState): TimeScale {
-    return new TimeScale(this.samples.filter((sample) => sample.state === state));
   }
 
   truePeriod({ from, to }: Period): Period {

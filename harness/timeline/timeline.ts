@@ -1,5 +1,6 @@
 import type { Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
+import { clustersOf } from './periods.js';
 import { totalWeight, type TimedRequest } from './requests.js';
 import { defaultOutageAfter, joinSilences, silencesOf, type Silence } from './silences.js';
 import { TimeScale } from './time-scale.js';
@@ -25,6 +26,8 @@ export interface TimelineOptions {
   /** The length above which a silence is an outage. Default: relative to the load. */
   readonly outageAfter?: Micros | undefined;
   readonly scale?: TimeScale | undefined;
+  /** The periods in which one kind of request was never served. They are outages too. */
+  readonly stalls?: readonly Silence[];
   /** The part of the run that the intervals and the replies cover. Default: from the first request to the end of the last one. */
   readonly period?: Period;
 }
@@ -40,13 +43,14 @@ export class Timeline {
   /** The silences of the whole run. */
   readonly silences: readonly Silence[];
   readonly outageAfter: Micros;
-  /** The silences that are longer than `outageAfter`. */
+  /** The silences and the stalls that are longer than `outageAfter`. Those that overlap are one outage. */
   readonly outages: readonly Silence[];
   /** Consecutive intervals that cover the period. */
   readonly intervals: readonly ServiceInterval[];
 
   /** @param requests in the order in which they began */
-  constructor(requests: readonly TimedRequest[], { outageAfter, scale, period, earlier }: TimelineOptions = {}) {
+  constructor(requests: readonly TimedRequest[], options: TimelineOptions = {}) {
+    const { outageAfter, scale, period, earlier, stalls = [] } = options;
     this.scale = scale ?? new TimeScale();
     const weighted = scale ? requests.map((one) => ({ ...one, weight: scale.weightOfRequest(one) })) : requests;
     this.requests = earlier ? [...earlier.requests, ...weighted] : weighted;
@@ -57,7 +61,9 @@ export class Timeline {
     );
     this.silences = silences.map((one) => throughItsSample(one, this.scale));
     this.outageAfter = outageAfter ?? defaultOutageAfter(this.requests);
-    this.outages = this.silences.filter(({ from, to }) => to - from > this.outageAfter);
+    const isLong = ({ from, to }: Period): boolean => to - from > this.outageAfter;
+    const longStalls = stalls.map((stall) => throughItsSample(stall, this.scale)).filter(isLong);
+    this.outages = withStalls(this.silences.filter(isLong), longStalls);
     this.intervals = this.intervalsAround(this.outages);
   }
 
@@ -117,6 +123,16 @@ function periodUnderLoad(requests: readonly Period[], scale: TimeScale): Period 
 function throughItsSample(silence: Silence, scale: TimeScale): Silence {
   const sample = silence.hasEnded ? undefined : scale.sampleAround(silence.to);
   return sample !== undefined && silence.from <= sample.from ? { ...silence, to: sample.to } : silence;
+}
+
+/** Lets each stall absorb the outages that it overlaps. */
+function withStalls(outages: readonly Silence[], stalls: readonly Silence[]): readonly Silence[] {
+  if (stalls.length === 0) return outages;
+  return clustersOf([...outages, ...stalls]).flatMap(({ from, to, parts }) => {
+    const stall = parts.find(({ request }) => request !== undefined);
+    if (stall === undefined) return parts;
+    return { ...stall, from, to, waited: to - from, hasEnded: parts.every(({ hasEnded }) => hasEnded) };
+  });
 }
 
 function trueLength(intervals: readonly ServiceInterval[]): Micros {

@@ -27,6 +27,9 @@ export function uptimeBounds({
   return { least: least.mean, most: most.mean, unmeasured: unmeasured.mean };
 }
 
+/** If an interval ends beyond this many of the mean's units, each of its ends gets a unit of its own. */
+const FAR_END = 10_000;
+
 /** Formats a table cell as lines: the mean, its interval, and the number of values unless every run or placement has one. */
 export function estimateLines(row: Estimates, { name, unit = '', table }: StudyMetric): string[] {
   const bounds = name === 'uptime' ? uptimeBounds(row) : null;
@@ -34,6 +37,7 @@ export function estimateLines(row: Estimates, { name, unit = '', table }: StudyM
   const estimate = row.estimates[name] ?? null;
   if (estimate === null) return ['–'];
   const { mean, low, high } = estimate;
+  if (mean === Infinity) return [`≥ ${durationInOwnUnit(low)}`, 'no loss'];
   const count = row.measuredRuns[name]!;
   const shown = shownUnit(unit, [mean]);
   const text = (value: number): string => numberText(value / shown.size, mean / shown.size, unit);
@@ -41,11 +45,18 @@ export function estimateLines(row: Estimates, { name, unit = '', table }: StudyM
   const isCounted = table === 'count';
   const all = isCounted ? (row.placements ?? 0) : row.runs;
   if (isCounted && all === 1) return [text(mean) + suffix];
+  const isFar = unit === 'ms' && Number.isFinite(high) && high >= FAR_END * shown.size;
+  const interval = isFar ? `${durationInOwnUnit(low)} to ${durationInOwnUnit(high)}` : `${text(low)} to ${text(high)}`;
   return [
     text(mean) + suffix,
-    count < 2 ? 'no interval' : `${text(low)} to ${text(high)}`,
+    count < 2 ? 'no interval' : interval,
     ...(count < all ? [`${count} of ${all}${isCounted ? '' : ' runs'}`] : []),
   ];
+}
+
+function durationInOwnUnit(durationMs: number): string {
+  const { name, size } = shownUnit('ms', [durationMs]);
+  return `${numberText(durationMs / size, durationMs / size, 'ms')} ${name}`;
 }
 
 /** Formats a number with the decimals that `typical` needs: 99.996 must not read as 100.0, nor 0.002 as 0.00. */

@@ -4,6 +4,7 @@ import { grouped } from '../text/layout.js';
 import { configurationText } from './configuration-text.js';
 import { estimateLines, numberText, uptimeBounds, type Estimates } from './estimate.js';
 import { outcomeLines } from './failure-groups.js';
+import { shownMetrics } from './shown-metrics.js';
 
 /** A study's results for one configuration. */
 export interface StudyRow extends Estimates {
@@ -30,30 +31,52 @@ const COLUMNS_MAX = 6;
 const SLICE_ROWS_MAX = 60;
 /** The settings in a longer label get a line each. */
 const LABEL_CHARS_MAX = 32;
-const SLICE_TITLES = { request: 'By kind of request', group: 'By group', site: "By the clients' site" } as const;
+const SLICE_TITLES = {
+  request: 'By kind of request',
+  group: 'By group',
+  site: "By the clients' site",
+  leader: "Latency by the leader's site",
+} as const;
+const SLICE_LEGENDS = {
+  request: 'uptime: percentage of time in which these requests succeed before their timeout.',
+  group: 'The time in service above is the mean of the groups.',
+  site: 'uptime: percentage of time in which these requests succeed before their timeout.',
+  leader: 'A run counts for each site whose leaders served at least 5 % of its requests.',
+} as const;
+
+/** The counted metrics that appear beside the estimates of which they are a part. The others describe the placements. */
+const COUNTED_PARTS: Readonly<Record<string, StudyMetric['table']>> = {
+  'counted downtime': 'service',
+  'counted mean time to data loss': 'durability',
+};
+const HEADINGS: Readonly<Record<string, string>> = {
+  'counted downtime': 'no quorum',
+  'mean time to data loss': 'MTTDL',
+  'counted mean time to data loss': 'every copy lost',
+  'counted affected': 'affected',
+  'counted replacements': 'replacements',
+};
+/** These columns come first in their tables. Downtime is followed by its two parts. */
+const LEADING_COLUMNS = ['uptime', 'quorum', 'downtime', 'counted downtime', 'added', 'mean time to data loss'];
 
 /** Arranges the results in tables, beginning with the time in service. */
 export function studyTables(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): StudyTable[] {
   if (rows.length === 0) return [];
+  const rank = ({ name, table }: StudyMetric): number =>
+    table !== undefined && LEADING_COLUMNS.includes(name) ? LEADING_COLUMNS.indexOf(name) : LEADING_COLUMNS.length;
+  const whole = shownMetrics(metrics).filter(({ slice }) => slice === undefined);
   const byTable = groupBy(
-    metrics.filter(({ slice }) => slice === undefined),
-    ({ table }) => table,
+    whole.sort((a, b) => rank(a) - rank(b)),
+    ({ name, table }) => (table === 'count' ? (COUNTED_PARTS[name] ?? table) : table),
   );
   const tablesOf = (title: string, table: StudyMetric['table']): StudyTable[] =>
     inChunks(byTable.get(table) ?? []).map((chunk) => tableOf(title, chunk, rows));
   const placements = [...new Set(rows.flatMap((row) => row.placements ?? []))].map(grouped).join(' or ');
   const isSample = rows.some((row) => (row.placements ?? 1) > 1);
-  const simulated = [
-    ...tablesOf(isSample ? 'Time in service, on one placement for each seed' : 'Time in service', 'service'),
-    ...tablesOf('Durability', 'durability'),
-  ];
-  const counted = tablesOf(
-    `Counted from the trace${placements === '1' ? '' : `, over ${placements} placements`}`,
-    'count',
-  );
   return [
-    // A few simulated placements often miss every loss of quorum, so the count over all placements comes first.
-    ...(isSample ? [...counted, ...simulated] : [...simulated, ...counted]),
+    ...tablesOf(isSample ? `Time in service, over ${placements} placements` : 'Time in service', 'service'),
+    ...tablesOf('Durability', 'durability'),
+    ...(isSample ? tablesOf('Placements', 'count') : []),
     ...tablesOf('Requests', undefined).map((table) => ({
       ...table,
       columns: [...table.columns, 'violations'],
@@ -70,9 +93,8 @@ function inChunks(metrics: readonly StudyMetric[]): StudyMetric[][] {
 }
 
 function tableOf(title: string, metrics: readonly StudyMetric[], rows: readonly StudyRow[]): StudyTable {
-  const isCounted = metrics[0]?.table === 'count';
-  // The table's title already says so.
-  const heading = (name: string): string => (isCounted ? name.replace('counted ', '') : name);
+  const isCounted = metrics.every(({ table }) => table === 'count');
+  const heading = (name: string): string => (Object.hasOwn(HEADINGS, name) ? HEADINGS[name]! : name);
   return {
     title,
     columns: metrics.map(({ name }) => heading(name)),
@@ -101,6 +123,9 @@ function unmeasuredLines(row: StudyRow): string[] {
 
 function sliceTables(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): StudyTable[] {
   const sliced = metrics.flatMap((metric) => (metric.slice === undefined ? [] : { ...metric, ...metric.slice }));
+  const byLeader = sliced.filter(({ by }) => by === 'leader');
+  const isGivenByLeader = (row: StudyRow, { by, unit }: (typeof sliced)[number]): boolean =>
+    by === 'site' && unit === 'ms' && byLeader.some(({ name }) => row.estimates[name]);
   return Array.from(
     groupBy(sliced, ({ by }) => by),
     ([by, own]) => {
@@ -110,13 +135,13 @@ function sliceTables(metrics: readonly StudyMetric[], rows: readonly StudyRow[])
           .filter(([, columns]) => columns.some(({ name }) => row.estimates[name]))
           .map(([label, columns], i) => ({
             label: i === 0 ? [...labelOf(row), ...unmeasuredLines(row)] : [''],
-            cells: [[label], ...columns.map((metric) => estimateLines(row, metric))],
+            cells: [
+              [label],
+              ...columns.map((metric) => (isGivenByLeader(row, metric) ? ['by leader'] : estimateLines(row, metric))),
+            ],
           })),
       );
-      const definition =
-        by === 'group'
-          ? 'The time in service above is the mean of the groups.'
-          : 'uptime: percentage of time in which these requests succeed before their timeout.';
+      const definition = SLICE_LEGENDS[by];
       return {
         title: SLICE_TITLES[by],
         columns: ['service', ...new Set(own.map(({ metric }) => metric))],

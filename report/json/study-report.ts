@@ -2,10 +2,10 @@ import { z } from 'zod';
 import { count, listOf, objects, strings } from './fields.js';
 
 const estimate = z
-  .object({ mean: z.number(), low: z.number().nullable(), high: z.number().nullable() })
+  .object({ mean: z.number().nullable(), low: z.number().nullable(), high: z.number().nullable() })
   .nullable()
   .describe(
-    'A mean over seeds, with its 95% confidence interval. Null if nothing was measured. An end of the interval is null if it is unbounded, which happens if only one run has a value',
+    'A mean over seeds or placements, with its 95% confidence interval. Null if nothing was measured. An end of the interval is null if it is unbounded, which happens if only one run has a value. The mean is null only for a mean time to data loss without any loss, which has just a lower bound',
   );
 
 const timingCounts = z.object({
@@ -53,9 +53,10 @@ const serviceWarning = z.object({
       'uneven-service',
       'unreplaced',
       'unsampled',
+      'added-loss',
     ])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; or the simulated placements lack the outages of the counted ones',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated; or the protocol lost data of which a copy survived',
     ),
   message: z.string(),
   configurations: strings,
@@ -122,11 +123,13 @@ const metric = z.object({
   table: z
     .enum(['service', 'count', 'durability', 'bounds'])
     .optional()
-    .describe('The table that shows the metric. Those of `count` are means over the counted placements, not over runs'),
+    .describe('The subject of the metric. Those of `count` are means over the counted placements, not over runs'),
   slice: z
-    .object({ metric: z.string(), by: z.enum(['request', 'group', 'site']), label: z.string() })
+    .object({ metric: z.string(), by: z.enum(['request', 'group', 'site', 'leader']), label: z.string() })
     .optional()
-    .describe('Present if the metric covers one kind of request, one group or one site'),
+    .describe(
+      'Present if the metric covers one kind of request, one group or one site, or one site for one site of the leader',
+    ),
 });
 
 /** The output of `study --json`. */

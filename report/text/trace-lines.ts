@@ -6,7 +6,7 @@ import { counted } from './layout.js';
 export function traceLines({ files, nodes, faults, length, notes, placements = [], isExample }: StudyTrace): string[] {
   const names = nodes.map((name, i) => `n${i + 1} is ${name}`).join(', ');
   const others = files.length > 1 ? ` and ${files.length - 1} more` : '';
-  const source = `${files[0]!.path}${others}`;
+  const source = `${files[0]?.path ?? 'none'}${others}`;
   const replayed = isExample
     ? [`${source}: ${formatLongDuration(length)}`, `for example, with seed 1: ${names}; ${counted(faults, 'fault')}`]
     : [`${source}: ${counted(faults, 'fault')} in ${formatLongDuration(length)}`, names];

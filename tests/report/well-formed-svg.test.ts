@@ -66,8 +66,13 @@ function study(text: string): string[] {
         outageLengths: samples,
         latencies: samples,
         sites: [
-          { label: text, samples },
-          { label: 'other', samples },
+          {
+            leaderSite: text,
+            distributions: [
+              { label: text, samples },
+              { label: 'other', samples },
+            ],
+          },
         ],
         examples: [example],
       },

@@ -38,8 +38,8 @@ export function studyPage(study: StudyResults): string {
     <main>
       <h1>{name}</h1>
       <p class="quiet">
-        {seeds} seeds per configuration. Values are means with 95 % confidence intervals (score intervals based on
-        Student’s t, which stay within the possible range).
+        {seeds} seeds per configuration. Values are means with 95 % confidence intervals, which stay within the possible
+        range.
       </p>
       <p class="quiet">
         splitbrain {study.version}, build {study.build}. Digest of all runs: <code>{study.digest.slice(0, 16)}</code>

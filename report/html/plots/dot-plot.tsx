@@ -11,6 +11,8 @@ export interface Mean {
   readonly range?: readonly [low: number, high: number];
   /** True if only `range` is known. It is drawn as a pale bar, without a dot. */
   readonly isBound?: boolean;
+  /** True if the value is only known to be at least `mean`. It is drawn as an arrow. */
+  readonly isLowerBound?: boolean;
 }
 
 export interface DotRow {
@@ -35,6 +37,7 @@ export function extentOf(value: Mean | null): number[] {
 
 function meanText(value: Mean | null, unit: string): string {
   if (value === null) return 'no data';
+  if (value.isLowerBound === true) return `≥ ${valueText(value.mean, unit)}`;
   const numbers = value.isBound === true ? (value.range ?? []) : [value.mean];
   return numbers.map((number) => valueText(number, unit)).join('–');
 }
@@ -89,7 +92,10 @@ export function DotPlot({ quantity, unit, rows, note, labelWidth }: DotPlotProps
                 stroke={PRINT.black}
               />
             )}
-            {value === null || value.isBound === true ? null : (
+            {value?.isLowerBound === true ? (
+              <path d={`M${across(value.mean)} ${y}m0-4v8m0-4h9m-4-3l4 3l-4 3`} fill="none" stroke={PRINT.black} />
+            ) : null}
+            {value === null || value.isBound === true || value.isLowerBound === true ? null : (
               <circle cx={across(value.mean)} cy={y} r="2.8" fill={PRINT.blue} />
             )}
             <text x={WIDTH - 2} y={y + 3.5} font-size={FONT.small} text-anchor="end">

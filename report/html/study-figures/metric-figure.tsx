@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { groupBy } from '../../../collections/maps.js';
 import { parseDuration } from '../../../engine/index.js';
 import { US_PER_MS } from '../../../engine/time.js';
+import { median } from '../../../harness/statistics.js';
 import type { StudyMetric } from '../../json/study-report.js';
 import { uptimeBounds, type Estimates } from '../estimate.js';
 import type { PlotAxis } from '../plots/axes.js';
@@ -25,18 +26,13 @@ const QUANTITIES: ReadonlyMap<string, string> = new Map([
   ['uptime', 'Time in service'],
   ['quorum', 'Time with a quorum'],
   ['downtime', 'Time without service'],
-  ['outages', 'Outages per run'],
+  ['outages', 'Number of outages'],
   ['recovery', 'Time to recover'],
   ['added', 'Downtime added by the protocol'],
-  ['data loss', 'Runs that lost a write'],
-  ['time to loss', 'Time to the first lost write'],
-  ['counted quorum', 'Time with a quorum, counted'],
-  ['counted downtime', 'Time without a quorum, counted'],
-  ['counted outages', 'Losses of the quorum, counted'],
+  ['data loss', 'Probability of data loss'],
+  ['mean time to data loss', 'Mean time to data loss'],
   ['counted affected', 'Placements that lose their quorum'],
-  ['counted replacements', 'Members replaced, counted'],
-  ['counted data loss', 'Placements that lose every copy'],
-  ['counted time to loss', 'Time to the loss of every copy'],
+  ['counted replacements', 'Members replaced'],
 ]);
 
 /** Returns a figure's heading. The description of a built-in metric says "in ms", which may not be the axis's unit. */
@@ -108,6 +104,8 @@ function sweepOf(rows: readonly Configured[]): Sweep | undefined {
 /** Settings that span at least this factor get a logarithmic axis. */
 const LOG_RATIO = 30;
 const LABELLED_VALUES_MAX = 8;
+/** Means that span more than this factor are shown in the unit of their median. */
+const WIDE_RATIO = 1_000;
 
 function sweepAxis({ name, unit, values }: Sweep): PlotAxis {
   const distinct = [...new Set(values)].sort((a, b) => a - b);
@@ -130,15 +128,18 @@ export function metricFigure(
   rows: readonly (Configured & Estimates)[],
   note: string,
 ): JSX.Element | null {
-  const means = rows.flatMap(({ estimates }) => estimates[metric.name]?.mean ?? []);
+  const means = rows.flatMap((row) => meanOf(row, metric, 1)?.mean ?? []);
   if (means.length === 0) return null;
-  const { name: unit, size } = shownUnit(metric.unit ?? '', means);
+  // In the unit of an election, hours of downtime would need seven digits.
+  const isVeryWide = Math.max(...means) > WIDE_RATIO * Math.min(...means) && Math.min(...means) > 0;
+  const { name: unit, size } = shownUnit(metric.unit ?? '', isVeryWide ? [median(means)] : means);
   const quantity = QUANTITIES.get(metric.name) ?? metric.name;
   const values = rows.map((row) => meanOf(row, metric, size));
   const isPartial = rows.map((row) => metric.table !== 'count' && uptimeBounds(row) !== null);
+  const hasLowerBound = values.some((value) => value?.isLowerBound === true);
   const sweep = sweepOf(rows);
   const seriesLabels = labelsOf(rows, sweep?.name);
-  if (sweep !== undefined && new Set(seriesLabels).size <= PEN_COUNT && !isPartial.includes(true)) {
+  if (sweep !== undefined && new Set(seriesLabels).size <= PEN_COUNT && !isPartial.includes(true) && !hasLowerBound) {
     const all = values.map((value, i) => ({
       ...value,
       x: sweep.values[i]!,
@@ -168,7 +169,13 @@ export function metricFigure(
     <DotPlot
       {...{ quantity, unit }}
       rows={dots}
-      note={note + bound + partial + omissionNote(ROWS_MAX, rows.length, 'configurations')}
+      note={
+        note +
+        bound +
+        partial +
+        (hasLowerBound ? ' An arrow marks a lower bound, where nothing was lost.' : '') +
+        omissionNote(ROWS_MAX, rows.length, 'configurations')
+      }
     />
   );
 }
@@ -179,6 +186,7 @@ function meanOf(row: Estimates, { name }: StudyMetric, size: number): Mean | nul
   if (bounds !== null) return { mean: bounds.least, range: [bounds.least, bounds.most], isBound: true };
   const estimate = row.estimates[name] ?? null;
   if (estimate === null) return null;
+  if (estimate.mean === Infinity) return { mean: estimate.low / size, isLowerBound: true };
   const hasInterval = row.measuredRuns[name]! > 1;
   return { mean: estimate.mean / size, ...(hasInterval && { range: [estimate.low / size, estimate.high / size] }) };
 }

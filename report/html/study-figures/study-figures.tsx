@@ -5,6 +5,7 @@ import { fileNamesOf } from '../../file-names.js';
 import type { StudyMetric } from '../../json/study-report.js';
 import type { Estimates } from '../estimate.js';
 import type { FigureTable } from '../figure-table.js';
+import { shownMetrics } from '../shown-metrics.js';
 import { DotPlot } from '../plots/dot-plot.js';
 import {
   captionOf,
@@ -23,8 +24,11 @@ export interface ServiceOfRuns extends Configured {
   readonly isPartlyUnmeasured: boolean;
   readonly outageLengths: Distribution['samples'];
   readonly latencies: Distribution['samples'];
-  /** The latencies of the clients at each site. */
-  readonly sites: readonly Distribution[];
+  /** The latencies of the clients at each site, for each site of the leader if there is one. */
+  readonly sites: readonly {
+    readonly leaderSite: string | undefined;
+    readonly distributions: readonly Distribution[];
+  }[];
   /** The run that the timeline shows, with one entry for each group. */
   readonly examples: readonly {
     readonly seed: number;
@@ -56,22 +60,29 @@ export interface StudyFigure {
 }
 
 const LANES_MAX = 16;
+/** The counted parts of an estimate get no figure that could be cited in its place. */
+const UNPLOTTED: readonly string[] = ['counted downtime', 'counted mean time to data loss'];
 
 /** Returns the figures of a study: each metric, the distributions, the timeline and each experiment. */
 export function studyFigures({ seeds, metrics, rows, services, trace, experiments }: FigureData): StudyFigure[] {
   const note = `Means of ${seeds} seeds, with 95% confidence intervals.`;
+  const placements = placementsIn(rows);
+  const isSample = placements > 1;
+  const sampleNote = isSample
+    ? `Means over ${placements} placements, from ${seeds} weighted runs, with 95% confidence intervals.`
+    : note;
   const figures = [
-    { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, trace) },
-    ...distributionsOf(services),
-    ...metrics
-      .filter(({ slice, table }) => slice === undefined && table !== 'bounds')
+    { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, trace, isSample) },
+    ...distributionsOf(services, isSample ? `Weighted over ${placements} placements.` : 'All seeds.'),
+    ...shownMetrics(metrics)
+      .filter(({ name, slice }) => slice === undefined && !UNPLOTTED.includes(name))
       .map((metric) => ({
         name: `metric-${metric.name}`,
         caption: captionOf(metric),
         svg: metricFigure(
           metric,
           rows,
-          metric.table === 'count' ? countNote(metric, rows) : note + fewerValuesNote(metric, rows, seeds),
+          metric.table === 'count' ? countNote(metric, rows) : sampleNote + fewerValuesNote(metric, rows, seeds),
         ),
       })),
     ...experiments.map((table) => ({
@@ -91,18 +102,23 @@ function fewerValuesNote({ name }: StudyMetric, rows: FigureData['rows'], seeds:
   return fewest < seeds ? ` Some means have fewer values, down to ${fewest}.` : '';
 }
 
+function placementsIn(rows: FigureData['rows']): number {
+  return rows.reduce((most, { placements = 0 }) => Math.max(most, placements), 0);
+}
+
 function countNote(metric: StudyMetric, rows: FigureData['rows']): string {
-  const count = rows.reduce((most, { placements = 0 }) => Math.max(most, placements), 0);
+  const count = placementsIn(rows);
   if (count === 1) return 'Counted from the trace.';
   return `Means of ${count} placements, with 95% confidence intervals.${fewerValuesNote(metric, rows, count)}`;
 }
 
-function distributionsOf(all: readonly ServiceOfRuns[]): StudyFigure[] {
+/** @param source a sentence that says what the distributions cover */
+function distributionsOf(all: readonly ServiceOfRuns[], source: string): StudyFigure[] {
   const services = labelsOf(all)
     .slice(0, ROWS_MAX)
     .map((label, i) => ({ ...all[i]!, label: all[i]!.isPartlyUnmeasured ? `${label} *` : label }));
   const partial = services.some(({ isPartlyUnmeasured }) => isPartlyUnmeasured) ? UNMEASURED_NOTE : '';
-  const note = `All seeds.${partial}${omissionNote(ROWS_MAX, all.length, 'configurations')}`;
+  const note = `${source}${partial}${omissionNote(ROWS_MAX, all.length, 'configurations')}`;
   const [threshold, ...others] = new Set(
     services.flatMap(({ examples }) => examples.map(({ outageAfter }) => outageAfter)),
   );
@@ -126,16 +142,20 @@ function distributionsOf(all: readonly ServiceOfRuns[]): StudyFigure[] {
       distributionFigures(latencies, 'Successful requests', 'Latency', note),
     ),
     ...services.flatMap(({ label, sites }) =>
-      named(
-        `latencies-by-site-${label}`,
-        `Latency by site: ${label}`,
-        distributionFigures(sites, 'Successful requests', 'Latency', `${label}. ${note}`),
-      ),
+      sites.flatMap(({ leaderSite, distributions }) => {
+        const title = leaderSite === undefined || sites.length === 1 ? label : `${label}, leader at ${leaderSite}`;
+        const svgs = distributionFigures(distributions, 'Successful requests', 'Latency', `${label}. ${note}`);
+        return named(`latencies-by-site-${title}`, `Latency by site: ${title}`, svgs);
+      }),
     ),
   ];
 }
 
-function timelineFigure(services: readonly ServiceOfRuns[], trace: readonly Lane[]): JSX.Element | null {
+function timelineFigure(
+  services: readonly ServiceOfRuns[],
+  trace: readonly Lane[],
+  isSample: boolean,
+): JSX.Element | null {
   if (services.length === 0) return null;
   const all = labelsOf(services).flatMap((label, i) =>
     services[i]!.examples.map((example, group, { length }) => ({
@@ -169,7 +189,7 @@ function timelineFigure(services: readonly ServiceOfRuns[], trace: readonly Lane
     <TimelinePlot
       groups={groups}
       until={Math.max(...runs.map(({ to, unmeasured }) => Math.max(to, unmeasured.at(-1)?.to ?? 0)))}
-      note={`Seed ${seeds}.${omitted}`}
+      note={`Seed ${seeds}${isSample ? ', whose placement is chosen for its outages and is not typical' : ''}.${omitted}`}
     />
   );
 }

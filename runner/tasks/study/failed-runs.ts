@@ -2,7 +2,7 @@ import { UsageError } from '../../../engine/errors.js';
 import type { StudyFailure } from '../../../report/json/study-report.js';
 import { commandLine } from '../../../report/reproduce.js';
 import { FatalJob, isWorkerLost, OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
-import { sourceOf, type Study } from './plan.js';
+import { simulationSeedOf, sourceOf, type Study } from './plan.js';
 
 /** The codes of the errors that concern the executor, rather than one run. */
 const EXECUTOR_ERROR = /^(closed$|pool-|queue-)/;
@@ -38,6 +38,6 @@ export function failureOf(study: Study, { configuration, seed, error }: FailedRu
     seed,
     cause: causeOf(error),
     message: hint === undefined ? error.message : `${error.message}; ${hint}`,
-    reproduce: commandLine('run', source.target, String(seed), source.settings) + mode,
+    reproduce: commandLine('run', source.target, simulationSeedOf(study, configuration, seed), source.settings) + mode,
   };
 }

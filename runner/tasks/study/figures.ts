@@ -4,9 +4,10 @@ import type { FigureRow, FigureTable } from '../../../report/html/figure-table.j
 import { csvLine } from '../../../report/csv.js';
 import type { ExperimentRunReport } from '../../../report/json/reports.js';
 import { mean } from '../../../harness/statistics.js';
+import { estimateOf } from './estimator/intervals.js';
 import { groupsOf, type ExperimentFigures, type Measured } from './measured.js';
 import type { Study } from './plan.js';
-import { estimateOf, rounded } from './results.js';
+import { rounded } from './results.js';
 
 export function figuresOf({ source, notes, comparisons }: ExperimentRunReport): ExperimentFigures {
   const figures = comparisons.map(({ holds: _, measured, ...rest }) => ({

@@ -3,20 +3,23 @@ import type { HostServices, Micros, Observer } from '../../../engine/index.js';
 import { summaryOf, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
 import { totalsOf } from '../../../harness/run/summary.js';
+import { nodesOf } from '../../../harness/schema/scenario.js';
 import { runLong } from '../../../harness/timeline/long-run.js';
 import { wipeTimes } from '../../../harness/timeline/lost-writes.js';
 import { hasRegisterWorkload } from '../../../harness/timeline/register-workload.js';
 import { operationIn } from '../../../harness/timeline/requests.js';
-import { summarizeService } from '../../../harness/timeline/service-summary.js';
 import { skipSteady } from '../../../harness/timeline/skip-steady.js';
 import { TimeScale } from '../../../harness/timeline/time-scale.js';
 import { DurabilityMeter } from './durability-meter.js';
+import { LeaderLatencies } from './fleet/leader-latencies.js';
+import type { RunContext } from './fleet/replay.js';
 import { MarkTimer, timerKey, type TimerRule } from './mark-timer.js';
 import type { Measurements } from './measured.js';
 import { measure } from './metrics.js';
 import { offeredLoadOf } from './offered-load.js';
 import { measureParts } from './part-metrics.js';
-import { latencyCurve, RunMeters } from './run-meters.js';
+import { RunMeters } from './run-meters.js';
+import { plannedEnd } from './service-metrics.js';
 
 export interface MeasureOptions {
   readonly seed: string;
@@ -25,8 +28,8 @@ export interface MeasureOptions {
   readonly outageAfter?: Micros | undefined;
   /** Whether to simulate only a window after each change of the faults, and weight the rest. */
   readonly skipsSteady?: boolean | undefined;
-  /** The site of each client. */
-  readonly clientSites?: readonly string[] | undefined;
+  /** Present if the run replays a placement. */
+  readonly context?: RunContext | undefined;
 }
 
 /** Runs one seed of one configuration of a study, and returns its measurements. */
@@ -42,7 +45,7 @@ export function measureScenario(scenario: Scenario, options: MeasureOptions, hos
 }
 
 function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServices): Measurements {
-  const { seed, outageAfter } = options;
+  const { seed, outageAfter, context } = options;
   // The pilot run is the first half of the progress.
   const pilotHost = { ...host, reached: (time: Micros) => host.reached?.(time / 2) };
   const shortened = options.skipsSteady ? skipSteady(scenario, { seed, outageAfter, host: pilotHost }) : undefined;
@@ -50,15 +53,19 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
   const trueTime = (time: Micros): Micros => scale.trueTime(time);
   const hasHistory = scenario.history !== 'measured';
   const timers = options.timers.map((rule) => new MarkTimer(rule));
-  const meters = new RunMeters(scenario, scale, outageAfter, options.clientSites);
+  const meters = new RunMeters(scenario, scale, outageAfter, context);
+  let byLeader: LeaderLatencies | undefined;
   const durability = new DurabilityMeter(simulated);
   const observer: Observer = (event) => {
     for (const timer of timers) timer.see({ ...event, time: trueTime(event.time) });
+    if (event.kind === 'fault') meters.startUp.noteFault(trueTime(event.time));
     const operation = operationIn(event);
     if (operation === undefined || !hasHistory) return;
     durability.note(operation.event);
     // Final reads are not part of the load.
-    if (event.time <= simulated.until) meters.note(operation.event, operation.client);
+    if (event.time > simulated.until) return;
+    meters.note(operation.event, operation.client);
+    byLeader?.note(operation.event, operation.client);
   };
   const run = runLong(simulated, {
     seed,
@@ -67,21 +74,35 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
     warnings: scenario.strict !== undefined,
     recordsQuorum: true,
     observer,
+    onSimulation(simulation) {
+      if (context?.nodeSites.length) byLeader = new LeaderLatencies(simulation, nodesOf(scenario), scale, context);
+    },
   });
   const end = beforeFinalReads(run.result).virtualTime;
   const timeline = meters.all.timeline(end);
   const totals = hasHistory ? totalsOf(timeline.requests, trueTime(end)) : summaryOf(run);
-  const service = summarizeService(run, timeline);
+  const blindSpots = blindSpotsOf(run, trueTime);
+  const load = offeredLoadOf(scenario);
+  const until = plannedEnd({ load });
+  const { slices = [], ...service } = meters.result(
+    run,
+    timeline,
+    Math.min(until, blindSpots.cutShortAt ?? until),
+    until,
+  );
+  const leaders = byLeader?.result();
   const measurements = {
     verdict: run.verdict,
     digest: run.result.digest,
     values: { ...measure(totals, hasHistory ? timeline : null), ...measureParts(run.result.parts ?? []) },
-    load: offeredLoadOf(scenario),
+    load,
     operations: Math.round(totals.operations),
-    ...(service && { service, latencies: latencyCurve(timeline.requests), ...meters.breakdown(run, timeline.period) }),
+    ...service,
+    ...leaders,
+    slices: [...slices, ...(leaders?.slices ?? [])],
     ...(shortened && { skipLimits: shortened.limits }),
     ...definedFields(run.result, ['replacements']),
-    ...blindSpotsOf(run, trueTime),
+    ...blindSpots,
     ...(timers.length > 0 && {
       timings: Object.fromEntries(timers.map(({ rule, timing }) => [timerKey(rule), timing])),
       marks: [...run.result.marks.keys()],

@@ -3,6 +3,7 @@ import type { Comparison } from '../../../harness/experiment/experiment.js';
 import type { SkipLimits } from '../../../harness/timeline/pilot-run.js';
 import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import type { RunReport } from '../../../report/json/reports.js';
+import type { JoinedOutage, OutageAccount } from './estimator/outage-account.js';
 import type { Timing } from './mark-timer.js';
 import type { OfferedLoad } from './offered-load.js';
 import type { Configuration, Study } from './plan.js';
@@ -17,11 +18,18 @@ export interface Measurements {
   readonly load?: OfferedLoad;
   /** The number of operations that the clients issued. */
   readonly operations?: number;
-  /** Absent if the run kept no history, or had no operations. */
+  /** Absent if the run kept no history, or had no operations. The first election is not among its outages. */
   readonly service?: ServiceSummary;
   /** The service of each group that has clients, if there are several groups. */
   readonly groups?: readonly ServiceSummary[];
   readonly slices?: readonly Slice[];
+  /** The outages of a run that replays a placement, joined with the counted ones. */
+  readonly account?: OutageAccount;
+  readonly outageLengths?: readonly JoinedOutage[];
+  /** True if requests were served in a counted loss of the quorum. `account` then ignores the count. */
+  readonly servesWithoutQuorum?: boolean;
+  /** The site whose leaders served the most requests. */
+  readonly leaderSite?: string;
   /** Equally spaced quantiles of the latency. */
   readonly latencies?: readonly Micros[];
   /** The true time of the wipe that first lost an acknowledged write, or null if none did. Absent if that is unknown. */
@@ -42,11 +50,16 @@ export interface Measurements {
   readonly marks?: readonly string[];
 }
 
-/** The metrics of one kind of request, one group or one site. */
+/** The metrics of one kind of request, one group or one site, or those of one site while the leader is at another. */
 export interface Slice {
-  readonly by: 'request' | 'group' | 'site';
+  readonly by: 'request' | 'group' | 'site' | 'leader';
   /** The words that follow a metric's name, such as `of write` or `at tokyo`. */
   readonly label: string;
+  /** The index of the group, in a slice by group. */
+  readonly group?: number;
+  /** Present in a slice by leader. */
+  readonly leaderSite?: string;
+  readonly account?: OutageAccount;
   readonly values: Readonly<Record<string, number | null>>;
   readonly latencies?: readonly Micros[];
 }

@@ -6,11 +6,14 @@ import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { parseWith, type Problem } from '../../../harness/schema/problems.js';
 import { eventPattern, type EventPattern } from '../../../harness/schema/property-schema.js';
 import { duration } from '../../../harness/schema/schema-parts.js';
+import { grouped } from '../../../report/text/layout.js';
 import type { TimerRule } from './mark-timer.js';
 import { COLUMNS } from './metrics.js';
 import { partMetricProblem, type PartMetric } from './part-metrics.js';
 import { fleetSchema, protocolSchema, tracePlanOf, type TracePlan } from './fleet/trace-plan.js';
 import type { Replay } from './fleet/replay.js';
+
+export const SEEDS_MAX = 100_000;
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
@@ -74,7 +77,7 @@ const studySchema = z.strictObject({
     .optional()
     .describe('Whether to simulate only the time around changes; default: true for a trace'),
   warnAboutLoad: z.boolean().optional().describe('Whether to warn if the offered loads differ; default: true'),
-  seeds: z.int().min(2).max(100_000).optional().describe('The number of seeds, starting from 1; default: 20'),
+  seeds: z.int().min(2).max(SEEDS_MAX).optional().describe('The number of seeds, starting from 1; default: 20'),
 });
 
 type StudyFields = z.output<typeof studySchema>;
@@ -115,10 +118,14 @@ export function sourceOf(
   seed: number,
 ): { readonly target: string; readonly settings: Configuration['settings'] } {
   const replay = replays?.[configuration];
-  if (replay !== undefined)
-    return { target: replay.files[(seed - 1) % replay.files.length]!, settings: replay.settings };
+  if (replay !== undefined) return { target: replay.runs[seed - 1]!.file, settings: replay.settings };
   const { scenario, settings } = configurations[configuration]!;
   return { target: scenario, settings };
+}
+
+/** Returns the seed with which a run is simulated. */
+export function simulationSeedOf({ replays }: Study, configuration: number, seed: number): string {
+  return String(replays?.[configuration]?.runs[seed - 1]?.simulationSeed ?? seed);
 }
 
 const SEEDS_DEFAULT = 20;
@@ -148,6 +155,14 @@ export function readStudy(text: string, file: string): Study {
     ...timers.flatMap((one) => timerProblems(one, [...Object.keys(set), ...metrics])),
   ];
   if (problems.length > 0) fail(problems.map((problem) => document.located(problem)));
+  // The size is checked before the combinations are listed, which could exhaust the memory.
+  const combinations = Object.values(set).reduce((product, { length }) => product * length, 1);
+  const configurationCount = scenarios.length * combinations + experiments.length;
+  if (configurationCount * seeds > RUNS_MAX) {
+    const size = `${grouped(configurationCount)} configurations with ${grouped(seeds)} seeds each`;
+    const message = `the study has ${size}, but the limit is ${grouped(RUNS_MAX)} runs; use fewer values or seeds, or split the study`;
+    fail([document.located({ path: [combinations > 1 ? 'set' : 'seeds'], message })]);
+  }
   let settings: readonly Configuration['settings'][] = [{}];
   for (const [setting, values] of Object.entries(set))
     settings = settings.flatMap((before) => values.map((value) => ({ ...before, [setting]: value })));
@@ -155,9 +170,6 @@ export function readStudy(text: string, file: string): Study {
     ...scenarios.flatMap((scenario) => settings.map((one) => ({ kind: 'scenario' as const, scenario, settings: one }))),
     ...experiments.map((one) => ({ kind: 'experiment' as const, scenario: one.name, settings: one.set })),
   ];
-  const runs = configurations.length * seeds;
-  if (runs > RUNS_MAX)
-    fail([{ line: 1, column: 1, message: `the study has ${runs} runs, but the limit is ${RUNS_MAX}` }]);
   const partMetrics = metrics.map((metric, i) => {
     const { line, column } = document.located({ path: ['metrics', i], message: '' });
     return { name: metric, position: `${file}:${line}:${column}` };
@@ -195,13 +207,18 @@ function tracePlansOf(
   );
 }
 
-function measuringOf({ trace, outageAfter, skipSteady = trace !== undefined }: StudyFields): Study['measuring'] {
+function measuringOf({
+  protocols,
+  outageAfter,
+  skipSteady = protocols !== undefined,
+}: StudyFields): Study['measuring'] {
   return { ...(outageAfter !== undefined && { outageAfter }), ...(skipSteady && { skipsSteady: true }) };
 }
 
 /** Reports the first key that is missing, or that does not go with the others. */
 function keyProblems(fields: StudyFields): Problem[] {
   const has = (key: keyof StudyFields): boolean => fields[key] !== undefined;
+  const hasFleet = has('trace') || has('geography');
   const names = scenarioNames(fields);
   const repeated = has('protocols') ? names.find((name, i) => names.indexOf(name) < i) : undefined;
   const onlyIf = (
@@ -211,18 +228,23 @@ function keyProblems(fields: StudyFields): Problem[] {
   ): [string, boolean, string][] => keys.map((key) => [key, has(key) && !isAllowed, message]);
   const rules: readonly (readonly [key: string, isBroken: boolean, message: string])[] = [
     ...onlyIf(
-      has('trace'),
+      hasFleet,
       ['protocols', 'clients', 'network'],
-      'this applies only to a `trace`; for scenarios, use `set`',
+      'this applies only to a `trace` or a `geography`; for scenarios, use `set`',
     ),
-    ...onlyIf(has('trace'), ['placement', 'replacement', 'geography'], 'this needs a `trace`'),
+    ...onlyIf(has('trace'), ['placement', 'replacement'], 'this needs a `trace`'),
     ...onlyIf(!has('trace'), ['scenarios'], 'a study with a `trace` lists `protocols` instead'),
-    ...onlyIf(has('protocols'), ['trace'], 'list the protocols that face it, as in `protocols: [raft, multi-paxos]`'),
+    ...onlyIf(!has('geography'), ['scenarios'], 'a study with a `geography` lists `protocols` instead'),
+    ...onlyIf(
+      has('protocols'),
+      ['trace', 'geography'],
+      'list the protocols that face it, as in `protocols: [raft, multi-paxos]`',
+    ),
     ['protocols', repeated !== undefined, `${repeated} is listed twice; give each entry its own \`name\``],
     [
       'scenarios',
       names.length === 0 && !has('experiments'),
-      'missing; a study needs a list of scenarios or experiments, or a trace',
+      'missing; a study needs a list of scenarios or experiments, a trace or a geography',
     ],
     ...onlyIf(
       names.length > 0,

@@ -1,15 +1,22 @@
+import { definedFields } from '../../../collections/maps.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import type { Estimate } from '../../../report/html/estimate.js';
 import { csvLine } from '../../../report/csv.js';
 import type { StudyMetric, TimingCounts } from '../../../report/json/study-report.js';
-import { mean, meanInterval, wilson, Z_95 } from '../../../harness/statistics.js';
+import { pooledPercentiles } from './estimator/distributions.js';
+import { durabilityEstimates, meanTimeToLossOf, MTTDL } from './estimator/durability-estimates.js';
+import { mapEstimate, proportionOf, weightedEstimate } from './estimator/intervals.js';
+import { weightsOf } from './estimator/strata.js';
+import { uptimeEstimates, type EstimatesByName } from './estimator/uptime-estimates.js';
 import type { FailedRun } from './failed-runs.js';
-import { countMetricsOf } from './fleet/count-metrics.js';
+import { countMetricsOf, type CountMetric } from './fleet/count-metrics.js';
+import type { Replay } from './fleet/replay.js';
+import { placementColumns } from './fleet/placement-columns.js';
 import { groupsOf, type Measured } from './measured.js';
 import { METRIC_NAMES, METRICS, type Metric } from './metrics.js';
 import { partMetricText } from './part-metrics.js';
 import type { Configuration, Study } from './plan.js';
-import { serviceMetricsOf, type DerivedMetric } from './service-metrics.js';
+import { serviceMetricsOf, type DerivedMetric, type ListedMetric } from './service-metrics.js';
 import { meanIntervalMs, timerText, timingCounts, timingOf } from './time-until.js';
 
 /** Returns the metrics of requests, followed by the study's timers, its metrics of parts and those of time in service. */
@@ -28,11 +35,33 @@ function runMetricsOf(study: Study, measured: readonly Measured[]): readonly Der
   ];
 }
 
-/** Describes the metrics of the runs, followed by those of the direct count. */
+/** This metric has no value for a single run. */
+const MEAN_TIME_TO_LOSS: ListedMetric = {
+  name: MTTDL,
+  says: 'mean time to data loss, the time at risk divided by the number of losses, in ms',
+  unit: 'ms',
+  table: 'durability',
+  comesLast: true,
+};
+
+/** Returns the metrics of a whole configuration: those of the direct count, and of durability. */
+function configurationMetricsOf(study: Study, ofRuns: readonly ListedMetric[]): readonly ListedMetric[] {
+  const hasWipes = ofRuns.some(({ table }) => table === 'durability');
+  return [...(hasWipes ? [MEAN_TIME_TO_LOSS] : []), ...countMetricsOf(study)];
+}
+
+/** Describes the metrics of the runs, followed by those of whole configurations. */
 export function metricsOf(study: Study, measured: readonly Measured[] = []): readonly StudyMetric[] {
-  return [...runMetricsOf(study, measured), ...countMetricsOf(study)].map(
-    ({ of: _, isProportion: __, ...metric }) => metric,
-  );
+  const ofRuns = runMetricsOf(study, measured);
+  return [...ofRuns, ...configurationMetricsOf(study, ofRuns)].map((metric) => ({
+    name: metric.name,
+    says: metric.says,
+    ...definedFields(metric, ['unit', 'table', 'slice']),
+  }));
+}
+
+function inColumnOrder<Column extends ListedMetric>(metrics: readonly Column[]): Column[] {
+  return metrics.toSorted((a, b) => Number(a.comesLast ?? false) - Number(b.comesLast ?? false));
 }
 
 /** The results of one scenario configuration, aggregated over all seeds. */
@@ -44,7 +73,10 @@ export interface Summed extends Configuration {
   readonly undecided: number;
   /** The number of runs that ended without measurements. They are not counted in `runs`. */
   readonly failed: number;
-  /** Estimates for the built-in metrics and for each entry in `timeUntil` and `metrics`; null if no run has a value. */
+  /**
+   * Estimates for the built-in metrics and for each entry in `timeUntil` and `metrics`; null if no run has a value. Without a
+   * loss, a mean time to data loss has only a `low` end, and the rest is Infinity.
+   */
   readonly estimates: Readonly<Record<Metric, Estimate | null> & Record<string, Estimate | null>>;
   /** The number of runs that have a value, by metric name. */
   readonly measuredRuns: Readonly<Record<string, number>>;
@@ -64,11 +96,20 @@ export function sumUp(
   const { timers } = study;
   const metrics = runMetricsOf(study, measured);
   return groupsOf(study, measured, 'scenario').map(({ configuration, group }, index) => {
-    const { counts = [] } = study.replays?.[index] ?? {};
+    const replay = study.replays?.[index];
+    const weights = weightsOf(replay, group);
+    const combined = combinedEstimates(replay, group);
     const samples = [
-      ...metrics.map((metric) => sampleOf(metric, group, group[0]?.load?.until)),
-      ...countMetricsOf(study).map((metric) => sampleOf(metric, counts, counts[0]?.until, counts.length === 1)),
+      ...metrics.map((metric) => {
+        const sample = sampleOf(metric, weights, group[0]?.load?.until);
+        // A timer may have the name of a metric of service.
+        const isTimer = timers.some(({ name }) => name === metric.name);
+        const estimate = isTimer ? undefined : combined[metric.name];
+        return estimate === undefined ? sample : { ...sample, estimate, count: estimate === null ? 0 : group.length };
+      }),
+      ...configurationMetricsOf(study, metrics).map((metric) => configurationSample(metric, replay, group, combined)),
     ];
+    const counts = replay?.count.placements ?? [];
     const estimates = samples.map(({ name, estimate }) => [name, estimate]);
     return {
       ...configuration,
@@ -88,40 +129,56 @@ function partMetricNames({ partMetrics }: Study): string[] {
   return partMetrics.map(({ name }) => name);
 }
 
-/**
- * @param until the length of a run, which no time can exceed
- * @param isExact true if the sources are all that there are, rather than a sample
- */
-function sampleOf<Source>(
-  { name, unit, of, isProportion }: DerivedMetric<Source>,
-  sources: readonly Source[],
-  until = Infinity,
-  isExact = false,
-): { readonly name: string; readonly count: number; readonly estimate: Estimate | null } {
-  const values = sources.map(of).filter((value) => value !== null);
-  const count = values.length;
-  const average = mean(values);
-  if (count > 0 && isExact) return { name, count, estimate: { mean: average, low: average, high: average } };
-  if (count > 0 && isProportion) {
-    const { from, to } = wilson(values.filter((value) => value > 0).length, count, Z_95);
-    return {
-      name,
-      count,
-      estimate: { mean: average, low: Math.min(average, 100 * from), high: Math.max(average, 100 * to) },
-    };
-  }
-  const max = unit === '%' ? 100 : unit === 'ms' ? until / US_PER_MS : Infinity;
-  return { name, count, estimate: estimateOf(values, max) };
+interface Sample {
+  readonly name: string;
+  /** The number of runs or placements that have a value. */
+  readonly count: number;
+  readonly estimate: Estimate | null;
 }
 
-/** Estimates the mean of a quantity that lies between 0 and `max`. Returns null if there are no values. */
-export function estimateOf(values: readonly number[], max = Infinity): Estimate | null {
-  const count = values.length;
-  if (count === 0) return null;
-  const average = mean(values);
-  const variance = values.reduce((sum, value) => sum + (value - average) ** 2, 0) / (count - 1);
-  const { from, to } = meanInterval({ count, mean: average, variance }, max);
-  return { mean: average, low: from, high: to };
+/** Returns the estimates that are not means over the runs. */
+function combinedEstimates(replay: Replay | undefined, runs: readonly Measured[]): EstimatesByName {
+  if (replay !== undefined)
+    return {
+      ...uptimeEstimates(replay, runs),
+      ...durabilityEstimates(replay, runs),
+      ...pooledPercentiles(replay, runs),
+    };
+  const lossTimes = runs.flatMap(({ dataLostAt }) => (dataLostAt === undefined ? [] : [dataLostAt]));
+  return { [MTTDL]: meanTimeToLossOf(lossTimes, runs[0]?.load?.until ?? 0) };
+}
+
+function configurationSample(
+  metric: ListedMetric | CountMetric,
+  replay: Replay | undefined,
+  runs: readonly Measured[],
+  combined: EstimatesByName,
+): Sample {
+  const { name } = metric;
+  if (!('estimate' in metric))
+    return { name, count: combined[name] ? runs.length : 0, estimate: combined[name] ?? null };
+  if (replay?.isCounted !== true || replay.count.placements.length === 0) return { name, count: 0, estimate: null };
+  const { count } = replay;
+  return { name, count: metric.valuesIn?.(count) ?? count.placements.length, estimate: metric.estimate(count) };
+}
+
+/** @param until the length of a run, which no time can exceed */
+function sampleOf(
+  { name, unit, of, isProportion }: DerivedMetric<Measured>,
+  weights: ReadonlyMap<Measured, number>,
+  until = Infinity,
+): Sample {
+  const samples = [...weights].flatMap(([run, weight]) => {
+    const value = of(run);
+    return value === null ? [] : { value, weight };
+  });
+  const count = samples.length;
+  if (count > 0 && isProportion) {
+    const fraction = proportionOf(samples.filter(({ value }) => value > 0).length, count);
+    return { name, count, estimate: mapEstimate(fraction, (value) => 100 * value) };
+  }
+  const max = unit === '%' ? 100 : unit === 'ms' ? until / US_PER_MS : Infinity;
+  return { name, count, estimate: weightedEstimate(samples, max) };
 }
 
 /**
@@ -141,7 +198,8 @@ export function* tableCsv(
     ...['runs measured', 'runs without mark', 'runs without start'].map((count) => `${name} ${count}`),
   ]);
   const partNames = partMetricNames(study);
-  const serviceNames = [...serviceMetricsOf(study, measured), ...countMetricsOf(study)].map(({ name }) => name);
+  const ofRuns = serviceMetricsOf(study, measured);
+  const serviceNames = inColumnOrder([...ofRuns, ...configurationMetricsOf(study, ofRuns)]).map(({ name }) => name);
   const hasFailures = summed.some(({ failed }) => failed > 0);
   const columns = [
     ...METRIC_NAMES.flatMap(estimateColumns),
@@ -178,11 +236,10 @@ const TIMING_COUNTS = ['starts', 'intervals', 'unfinished'] as const;
 export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]): Generator<string> {
   const settings = settingNames(study);
   const timerColumns = study.timers.flatMap(({ name }) => [name, ...TIMING_COUNTS.map((count) => `${name} ${count}`)]);
-  const serviceMetrics = serviceMetricsOf(
-    study,
-    runs.filter((run) => 'verdict' in run),
-  );
-  const serviceColumns = serviceMetrics.map(({ name }) => name);
+  const measured = runs.filter((run) => 'verdict' in run);
+  const serviceMetrics = inColumnOrder(serviceMetricsOf(study, measured));
+  const ofPlacement = placementColumns(study, measured);
+  const serviceColumns = [...serviceMetrics, ...ofPlacement].map(({ name }) => name);
   const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study)];
   const errorColumn = runs.some((run) => 'error' in run) ? ['error'] : [];
   yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...columns, ...errorColumn, ...serviceColumns])}`;
@@ -205,7 +262,10 @@ export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]):
     });
     const cell = (name: string): number | null => rounded(run.values[name] ?? null);
     const values = [...METRIC_NAMES.map(cell), run.digest, ...timerCells, ...partMetricNames(study).map(cell)];
-    const serviceCells = serviceMetrics.map((metric) => rounded(metric.of(run)));
+    const serviceCells = [
+      ...serviceMetrics.map((metric) => rounded(metric.of(run))),
+      ...ofPlacement.map(({ of }) => of(run)),
+    ];
     yield csvLine([...point, run.verdict, ...values, ...errorColumn.map(() => null), ...serviceCells]);
   }
 }

@@ -1,78 +1,173 @@
 import { getOrInsert } from '../../../collections/maps.js';
+import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
 import type { HistoryEvent, Micros } from '../../../engine/index.js';
 import { withFields } from '../../../engine/run-result.js';
-import { US_PER_MS } from '../../../engine/time.js';
 import type { Period } from '../../../harness/check/service-sample.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { RequestLog } from '../../../harness/timeline/request-log.js';
-import { latencyQuantiles, type TimedRequest } from '../../../harness/timeline/requests.js';
-import { summarizeService, type ServiceSummary } from '../../../harness/timeline/service-summary.js';
+import {
+  summarizeService,
+  type ServiceOutage,
+  type ServiceSummary,
+} from '../../../harness/timeline/service-summary.js';
 import { SliceMeter } from '../../../harness/timeline/slice-meter.js';
+import { recurringRequests } from '../../../harness/timeline/stall-finder.js';
 import type { TimeScale } from '../../../harness/timeline/time-scale.js';
+import type { Timeline } from '../../../harness/timeline/timeline.js';
+import { accountFor, quorumPercentage, uptimePercentage, type OutageAccount } from './estimator/outage-account.js';
+import { QuorumLookup } from './fleet/quorum-lookup.js';
+import type { RunContext } from './fleet/replay.js';
+import { latencyCurve, percentiles } from './latency-curve.js';
 import type { Measurements, Slice } from './measured.js';
+import { StartUp } from './start-up.js';
 
-/** The number of equally spaced quantiles that describe a distribution of latencies. */
-const QUANTILES = 200;
 /** Many groups may be measured at once, so each condenses its operations early. */
 const GROUP_EVENTS_MAX = 5_000;
+
+type OutagesByGroup = ReadonlyMap<number, readonly ServiceOutage[]>;
+type Accountant = (outagesByGroup: OutagesByGroup) => ReturnType<typeof accountFor>;
+type ServiceMeasurements = Pick<
+  Measurements,
+  'service' | 'groups' | 'slices' | 'latencies' | 'account' | 'outageLengths' | 'servesWithoutQuorum'
+>;
 
 /** Measures the service of a run as it goes: in all, and by kind of request, group and site. */
 export class RunMeters {
   readonly all: RequestLog;
+  readonly startUp: StartUp;
   private readonly groups: readonly RequestLog[];
+  private readonly quorums: QuorumLookup;
+  /**
+   * Each group's requests for keys that had a quorum, if the count is by key. The other keys hold up the clients, whose
+   * silence would otherwise count against all keys.
+   */
+  private readonly withQuorum: readonly RequestLog[];
   private readonly requests = new Map<string, SliceMeter>();
   private readonly sites = new Map<string, SliceMeter>();
 
-  /** @param clientSites the site of each client, if the study has a geography */
+  /** @param context present if the run replays a placement */
   constructor(
     scenario: Scenario,
     private readonly scale: TimeScale,
     outageAfter: Micros | undefined,
-    private readonly clientSites: readonly string[] = [],
+    private readonly context: RunContext | undefined,
   ) {
-    const groups = Math.ceil(nodesOf(scenario).length / (scenario.groupSize ?? Infinity));
-    this.all = new RequestLog(scale, outageAfter);
-    this.groups = Array.from(
-      { length: groups > 1 ? groups : 0 },
-      () => new RequestLog(scale, outageAfter, GROUP_EVENTS_MAX),
-    );
+    const groups = Math.max(1, Math.ceil(nodesOf(scenario).length / (scenario.groupSize ?? Infinity)));
+    const recurring = recurringRequests(scenario);
+    const logs = (length: number): RequestLog[] =>
+      Array.from({ length }, () => new RequestLog(scale, outageAfter, recurring, GROUP_EVENTS_MAX));
+    // A scenario may last only a few seconds, so there the start-up ends with the first served request.
+    this.startUp = new StartUp(context === undefined ? 0 : (scenario.clients?.timeout ?? DEFAULT_TIMEOUT));
+    this.all = new RequestLog(scale, outageAfter, recurring);
+    this.groups = logs(groups > 1 ? groups : 0);
+    this.quorums = new QuorumLookup(scenario, context?.counted ?? []);
+    this.withQuorum = logs(this.quorums.isByKey ? groups : 0);
   }
 
   note(event: HistoryEvent, client: number): void {
-    this.all.note(event);
     const group = client % Math.max(1, this.groups.length);
+    const trueTime = this.scale.trueTime(event.time);
+    this.all.note(event);
     this.groups[group]?.note(event);
-    getOrInsert(this.requests, event.f, () => new SliceMeter(this.scale)).note(event, group);
-    const site = this.clientSites[client];
-    if (site !== undefined) getOrInsert(this.sites, site, () => new SliceMeter(this.scale)).note(event, group);
+    this.startUp.noteOperation(event, group, trueTime);
+    const hasQuorum = this.quorums.note(event, group, trueTime);
+    const meterOf = (meters: Map<string, SliceMeter>, name: string): SliceMeter =>
+      getOrInsert(meters, name, () => new SliceMeter(this.scale));
+    const site = this.context?.clientSites[client];
+    const meters = [meterOf(this.requests, event.f), ...(site === undefined ? [] : [meterOf(this.sites, site)])];
+    if (this.quorums.isByKey && !hasQuorum) return;
+    this.withQuorum[group]?.note(event);
+    for (const meter of meters) meter.note(event, group);
   }
 
-  /** @param period the period under load */
-  breakdown(run: ScenarioRun, period: Period): Pick<Measurements, 'slices' | 'groups'> {
-    const sliceOf = (by: Slice['by'], label: string, meter: SliceMeter): Slice => ({
-      by,
-      label,
-      values: { uptime: 100 * meter.uptime(period), ...percentiles(meter.successes.requests) },
-      ...(by === 'site' && { latencies: latencyCurve(meter.successes.requests) }),
+  /**
+   * @param timeline that of `all`
+   * @param end the true time at which the load ended, and `until` the one at which it was planned to
+   */
+  result(run: ScenarioRun, timeline: Timeline, end: Micros, until: Micros): ServiceMeasurements {
+    const { context } = this;
+    const { period, outageAfter } = timeline;
+    const whole = summarizeService(run, timeline);
+    if (whole === null) return {};
+    const service = this.startUp.trimmedService(whole, this.groups.length === 0 ? 0 : undefined);
+    const groups = this.servicesOf(this.groups, run, period);
+    const { servesWithoutQuorum } = this.quorums;
+    const counted = servesWithoutQuorum ? [] : (context?.counted ?? []);
+    const measured = context === undefined ? service : { from: 0, to: end };
+    const account: Accountant = (outagesByGroup) =>
+      accountFor({ outagesByGroup, counted, measured, until, outageAfter });
+    const plain = this.groups.length > 0 ? groups : new Map([[0, service]]);
+    const judged = counted.length > 0 && this.quorums.isByKey ? this.servicesOf(this.withQuorum, run, period) : plain;
+    const outages = new Map(Array.from(plain.keys(), (group) => [group, judged.get(group)?.outages ?? []]));
+    const { lengths, ...ofAll } = account(outages);
+    return {
+      service,
+      latencies: latencyCurve(timeline.requests),
+      slices: [...this.meteredSlices(account, period, outages), ...this.groupSlices(account, period, groups, outages)],
+      ...(groups.size > 0 && { groups: [...groups.values()] }),
+      ...(context && { account: ofAll, outageLengths: lengths }),
+      ...(servesWithoutQuorum && { servesWithoutQuorum }),
+    };
+  }
+
+  /** Returns the service of each group that has clients. */
+  private servicesOf(logs: readonly RequestLog[], run: ScenarioRun, period: Period): Map<number, ServiceSummary> {
+    const services = logs.flatMap((log, group) => {
+      const service = summarizeService(logs.length > 1 ? withQuorumOf(run, group) : run, log.timeline(period.to));
+      return service === null ? [] : [[group, this.startUp.trimmedService(service, group)] as const];
     });
+    return new Map(services);
+  }
+
+  private meteredSlices(accountOf: Accountant, period: Period, ofAll: OutagesByGroup): Slice[] {
+    const sliceOf = (by: Slice['by'], label: string, meter: SliceMeter): Slice => {
+      const own = meter.outages(period);
+      // A group whose keys never had a quorum has no requests here, but its counted losses apply.
+      const groups = this.context === undefined ? own.keys() : ofAll.keys();
+      const trimmed = Array.from(
+        groups,
+        (group) => [group, this.startUp.trimmed(own.get(group) ?? [], group)] as const,
+      );
+      const { lengths: _, ...account } = accountOf(new Map(trimmed));
+      const { requests } = meter.successes;
+      const values = { uptime: uptimePercentage(account), outages: account.outages.total, ...percentiles(requests) };
+      return {
+        by,
+        label,
+        values,
+        ...this.detailsOf(account),
+        ...(this.sites.size > 0 && { latencies: latencyCurve(requests) }),
+      };
+    };
     const byName = (meters: Map<string, SliceMeter>): [string, SliceMeter][] =>
       [...meters].sort(([a], [b]) => (a < b ? -1 : 1));
-    const slices = [
+    return [
       ...byName(this.requests).map(([request, meter]) => sliceOf('request', `of ${request}`, meter)),
       ...byName(this.sites).map(([site, meter]) => sliceOf('site', `at ${site}`, meter)),
     ];
-    const groups: ServiceSummary[] = [];
-    for (const [group, log] of this.groups.entries()) {
-      const timeline = log.timeline(period.to);
-      const service = summarizeService(withQuorumOf(run, group), timeline);
-      if (service === null) continue;
-      groups.push(service);
-      const quorum = service.quorumTime === null ? null : 100 * service.quorumTime;
-      const values = { uptime: 100 * service.servedTime, quorum, ...percentiles(timeline.requests) };
-      slices.push({ by: 'group', label: `of group ${group + 1}`, values });
-    }
-    return { slices, ...(groups.length > 0 && { groups }) };
+  }
+
+  private groupSlices(
+    accountOf: Accountant,
+    period: Period,
+    services: ReadonlyMap<number, ServiceSummary>,
+    outages: OutagesByGroup,
+  ): Slice[] {
+    return Array.from(services, ([group, { servedTime, quorumTime }]): Slice => {
+      const { lengths: _, ...account } = accountOf(new Map([[group, outages.get(group)!]]));
+      const inService =
+        this.context === undefined
+          ? { uptime: 100 * servedTime, quorum: quorumTime === null ? null : 100 * quorumTime }
+          : { uptime: uptimePercentage(account), quorum: quorumPercentage(account) };
+      const values = { ...inService, ...percentiles(this.groups[group]!.timeline(period.to).requests) };
+      return { by: 'group', label: `of group ${group + 1}`, group, values, ...this.detailsOf(account) };
+    });
+  }
+
+  /** Only the estimates of a trace need more than a slice's values. */
+  private detailsOf(account: OutageAccount): Pick<Slice, 'account'> {
+    return this.context === undefined ? {} : { account };
   }
 }
 
@@ -80,22 +175,4 @@ function withQuorumOf(run: ScenarioRun, group: number): ScenarioRun {
   const { quorum } = run.result;
   if (quorum === undefined) return run;
   return { ...run, result: withFields(run.result, { quorum: { ...quorum, losses: quorum.groups?.[group] ?? [] } }) };
-}
-
-function quantilesOfSuccesses(requests: readonly TimedRequest[], fractions: readonly number[]): Micros[] {
-  const successes = requests.filter(({ outcome }) => outcome === 'ok');
-  return successes.length === 0 ? [] : fractions.map(latencyQuantiles(successes));
-}
-
-function percentiles(requests: readonly TimedRequest[]): Slice['values'] {
-  const [p50 = null, p99 = null] = quantilesOfSuccesses(requests, [0.5, 0.99]).map((latency) => latency / US_PER_MS);
-  return { p50, p99 };
-}
-
-/** Returns latencies that each stand for an equal fraction of the successful requests. */
-export function latencyCurve(requests: readonly TimedRequest[]): Micros[] {
-  return quantilesOfSuccesses(
-    requests,
-    Array.from({ length: QUANTILES }, (_, i) => (i + 0.5) / QUANTILES),
-  );
 }

@@ -19,7 +19,7 @@ import { figuresCsv, sumUpFigures } from './figures.js';
 import { loadWarnings } from './load-warnings.js';
 import type { Measured } from './measured.js';
 import { checkPartsExist } from './part-metrics.js';
-import { readStudy, sourceOf, type Study } from './plan.js';
+import { readStudy, simulationSeedOf, sourceOf, type Study } from './plan.js';
 import { metricsOf, runsCsv, sumUp, tableCsv, type Summed } from './results.js';
 import { SavedRuns, type RunsHeader } from './saved-runs.js';
 import { serviceWarnings } from './service-warnings.js';
@@ -95,16 +95,17 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     if (measured.length === 0 && failed.length > 0 && failed.every(({ error }) => causeOf(error) === 'input'))
       throw failed[0]!.error;
 
+    const summed = sumUp(study, measured, failed);
     const results = {
       ...(replay && { trace: replay.summary }),
       metrics: metricsOf(study, measured),
-      scenarios: sumUp(study, measured, failed),
+      scenarios: summed,
       // An experiment whose runs all failed has no table, which would read as "0 of 0 within tolerance".
       experiments: sumUpFigures(study, measured).filter(({ rows }) => rows.length > 0 || failed.length === 0),
       warnings: [
         ...loadWarnings(study, measured),
         ...markWarnings(study, measured),
-        ...serviceWarnings(study, measured),
+        ...serviceWarnings(study, measured, summed),
       ],
       failures: failed.map((run) => failureOf(study, run)),
     };
@@ -153,13 +154,13 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
 
   return mapInParallel(missing, task, async ({ configuration, seed }, index): Promise<Run | undefined> => {
     const { kind, scenario, settings } = study.configurations[configuration]!;
-    const { clientSites = [] } = study.replays?.[configuration] ?? {};
+    const context = study.replays?.[configuration]?.runs[seed - 1]?.context;
     const job = {
       kind: 'measure',
       ...sourceOf(study, configuration, seed),
-      ...(clientSites.length > 0 && { clientSites }),
+      ...(context && { context }),
       listedAs: kind,
-      seed: String(seed),
+      seed: simulationSeedOf(study, configuration, seed),
       timers,
       ...study.measuring,
     } as const;

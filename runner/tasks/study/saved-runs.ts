@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { jsonOr } from '../../../checkers/values.js';
 import { UsageError } from '../../../engine/errors.js';
 import { configurationText } from '../../../report/html/configuration-text.js';
-import { readText, shown, writeAtomically } from '../../input/files/files.js';
+import { fileProblem, readText, shown, writeAtomically } from '../../input/files/files.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import { changedFiles, ReadLog, type FileReads } from '../../input/loading/file-reads.js';
 import { someOf, type Measured } from './measured.js';
@@ -33,6 +33,15 @@ interface Line extends Omit<Measured, 'configuration'> {
   readonly reads?: FileReads;
 }
 
+/** @throws UsageError if the action fails, as on a full disk */
+function writing<T>(path: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw fileProblem('cannot write', shown(path), error);
+  }
+}
+
 /** The file `runs.jsonl`. Each result is appended immediately, so that an interrupted study can resume. */
 export class SavedRuns {
   private readonly file: string;
@@ -55,7 +64,6 @@ export class SavedRuns {
   resume(header: RunsHeader): Measured[] {
     const { study } = this;
     const { lines, scenarios } = this.validLines(header);
-    mkdirSync(this.folder, { recursive: true });
     const first = { ...header, scenarios: { ...scenarios, ...header.scenarios } };
     writeAtomically(
       this.file,
@@ -81,7 +89,8 @@ export class SavedRuns {
     const added = this.logOf(scenario).add(reads, this.log);
     const variant = this.variantOf(configuration, rest.seed);
     const line: Line = { of: configurationText(one), scenario, ...(variant !== undefined && { variant }), ...rest };
-    appendFileSync(this.file, `${JSON.stringify(Object.keys(added).length > 0 ? { ...line, reads: added } : line)}\n`);
+    const text = JSON.stringify(Object.keys(added).length > 0 ? { ...line, reads: added } : line);
+    writing(this.file, () => appendFileSync(this.file, `${text}\n`));
   }
 
   private variantOf(configuration: number, seed: number): string | undefined {
@@ -105,7 +114,7 @@ export class SavedRuns {
     if (build !== undefined && build !== header.build) {
       // Another build may measure differently, so its results must not be mixed with new ones.
       this.log(
-        `Moved the results from a different build of splitbrain to ${this.setAside()}; all runs will be repeated.`,
+        `Moved the results from a different build of splitbrain to ${writing(this.folder, () => this.setAside())}; all runs will be repeated.`,
       );
       return none;
     }
@@ -124,7 +133,7 @@ export class SavedRuns {
       const changed = changedFiles(reads);
       if (changed.length === 0) continue;
       this.logs.delete(scenario);
-      kept ??= this.setAside();
+      kept ??= writing(this.folder, () => this.setAside());
       this.log(
         `The runs of ${scenario} will be repeated, because ${someOf(changed)} changed; the old ones are in ${kept}.`,
       );

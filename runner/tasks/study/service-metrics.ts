@@ -1,14 +1,19 @@
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
-import { overlapOf } from '../../../harness/check/service-sample.js';
-import { mean } from '../../../harness/statistics.js';
+import { mean, sumOf } from '../../../harness/statistics.js';
 import type { ServiceOutage, ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import type { StudyMetric } from '../../../report/json/study-report.js';
-import type { Measurements } from './measured.js';
+import { quorumPercentage, uptimePercentage, type OutageAccount } from './estimator/outage-account.js';
+import type { Measurements, Slice } from './measured.js';
 import { METRICS } from './metrics.js';
 import type { Study } from './plan.js';
 
-/** A metric with the function that computes it for one run or one placement. */
-export interface DerivedMetric<Source> extends StudyMetric {
+export interface ListedMetric extends StudyMetric {
+  /** Scripts may read the CSV files by position, so a metric that earlier releases lacked comes after all others. */
+  readonly comesLast?: true;
+}
+
+/** A metric with the function that computes it for one run. */
+export interface DerivedMetric<Source> extends ListedMetric {
   readonly of: (source: Source) => number | null;
   /** Set if each value is 0 or 100. The mean then gets Wilson's interval, which has a width even if all values agree. */
   readonly isProportion?: true;
@@ -28,7 +33,16 @@ function meanOfGroups(valueOf: (service: ServiceSummary) => number | null): Serv
   };
 }
 
-const uptimeOf = meanOfGroups(({ servedTime }) => 100 * servedTime);
+/** Takes a value from the account of a run that replays a placement, and otherwise from its service. */
+function valueOfRun(
+  ofAccount: (account: OutageAccount) => number | null,
+  ofService: (service: ServiceSummary) => number | null,
+): ServiceMetric['of'] {
+  const ofGroups = meanOfGroups(ofService);
+  return (run) => (run.account === undefined ? ofGroups(run) : ofAccount(run.account));
+}
+
+const uptimeOf = valueOfRun(uptimePercentage, ({ servedTime }) => 100 * servedTime);
 
 const IN_SERVICE: readonly ServiceMetric[] = [
   { name: 'uptime', says: 'percentage of time in service', unit: '%', of: uptimeOf },
@@ -36,20 +50,34 @@ const IN_SERVICE: readonly ServiceMetric[] = [
     name: 'quorum',
     says: 'percentage of time with a quorum up and connected',
     unit: '%',
-    of: meanOfGroups(({ quorumTime }) => (quorumTime === null ? null : 100 * quorumTime)),
+    of: valueOfRun(quorumPercentage, ({ quorumTime }) => (quorumTime === null ? null : 100 * quorumTime)),
   },
   {
     name: 'downtime',
     says: 'total length of the outages, in ms',
     unit: 'ms',
-    of: meanOfGroups((service) => downtimeOf(service) / US_PER_MS),
+    of: valueOfRun(
+      ({ downtime }) => downtime.total / US_PER_MS,
+      ({ outages }) => sumOf(outages, ({ from, to }) => to - from) / US_PER_MS,
+    ),
   },
-  { name: 'outages', says: 'number of outages', unit: '', of: meanOfGroups(({ outages }) => countOf(outages)) },
+  {
+    name: 'outages',
+    says: 'number of outages',
+    unit: '',
+    of: valueOfRun(
+      ({ outages }) => outages.total,
+      ({ outages }) => countOf(outages),
+    ),
+  },
   {
     name: 'recovery',
     says: 'mean time to resume service with a quorum, in ms',
     unit: 'ms',
-    of: meanOfGroups(meanRecoveryMs),
+    of: valueOfRun(
+      ({ isCounted, recovery }) => (isCounted && recovery !== null ? recovery / US_PER_MS : null),
+      meanRecoveryMs,
+    ),
   },
 ];
 
@@ -57,7 +85,7 @@ const ADDED: ServiceMetric = {
   name: 'added',
   says: 'downtime that the protocol adds while a quorum is up, in ms',
   unit: 'ms',
-  of: meanOfGroups(addedMs),
+  of: ({ account }) => (account?.isCounted === true ? account.added.total / US_PER_MS : null),
 };
 
 const BOUNDS: readonly ServiceMetric[] = [
@@ -84,14 +112,14 @@ const BOUNDS: readonly ServiceMetric[] = [
 const DURABILITY: readonly ServiceMetric[] = [
   {
     name: 'data loss',
-    says: 'percentage of runs that lost an acknowledged write',
+    says: 'percentage of placements or runs that lose an acknowledged write',
     unit: '%',
     isProportion: true,
     of: ({ dataLostAt }) => (dataLostAt === undefined ? null : 100 * Number(dataLostAt !== null)),
   },
   {
     name: 'time to loss',
-    says: 'time until the first loss in those runs, in ms',
+    says: 'mean time of the first loss among only those that have one, which is not a mean time to data loss, in ms',
     unit: 'ms',
     of: ({ dataLostAt = null }) => (dataLostAt === null ? null : dataLostAt / US_PER_MS),
   },
@@ -118,7 +146,11 @@ export function serviceMetricsOf(study: Study, runs: readonly Measurements[]): r
 
 function sliceMetrics(runs: readonly Measurements[]): ServiceMetric[] {
   const slices = new Map(runs.flatMap((run) => run.slices ?? []).map((slice) => [slice.label, slice]));
-  return [...slices.values()].flatMap(({ by, label, values }) =>
+  const all = [...slices.values()];
+  const byLeader = all.filter(({ by }) => by === 'leader');
+  const sortKey = ({ leaderSite, label }: Slice): string => `${leaderSite} ${label}`;
+  byLeader.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+  return [...all.filter(({ by }) => by !== 'leader'), ...byLeader].flatMap(({ by, label, values }) =>
     [...IN_SERVICE, ...METRICS]
       .filter(({ name }) => name in values)
       .map(({ name: metric, says, unit }): ServiceMetric => ({
@@ -126,13 +158,14 @@ function sliceMetrics(runs: readonly Measurements[]): ServiceMetric[] {
         says,
         unit,
         slice: { metric, by, label },
+        ...((by === 'leader' || metric === 'outages') && { comesLast: true }),
         of: (run) => run.slices?.find((slice) => slice.label === label)?.values[metric] ?? null,
       })),
   );
 }
 
 /** Returns the time at which the load was planned to end. */
-export function plannedEnd({ load }: Measurements): Micros {
+export function plannedEnd({ load }: Pick<Measurements, 'load'>): Micros {
   return load?.clients?.stop ?? load?.until ?? 0;
 }
 
@@ -144,18 +177,9 @@ function boundsOf(run: Measurements): Readonly<Record<'least' | 'most' | 'unmeas
   const missing = cutShortAt === undefined ? 0 : Math.max(0, plannedEnd(run) - service.to);
   const least = ((uptimeOf(run) ?? 0) * covered) / (covered + missing);
   const unmeasured = (100 * (missing + (skipLimits?.undecidedTime ?? 0))) / (covered + missing);
-  return { least, most: Math.min(100, least + unmeasured), unmeasured };
-}
-
-function downtimeOf({ outages }: ServiceSummary): Micros {
-  return outages.reduce((sum, { from, to }) => sum + to - from, 0);
-}
-
-function addedMs(service: ServiceSummary): number | null {
-  if (service.quorumTime === null) return null;
-  let added = downtimeOf(service);
-  for (const outage of service.outages) for (const loss of service.quorumLosses) added -= overlapOf(outage, loss);
-  return added / US_PER_MS;
+  // Nothing can be served in the counted losses after the end of the run.
+  const lost = run.account === undefined ? 0 : Math.max(0, missing - run.account.missing);
+  return { least, most: Math.min(100, least + unmeasured - (100 * lost) / (covered + missing)), unmeasured };
 }
 
 function countOf(outages: readonly ServiceOutage[]): number {

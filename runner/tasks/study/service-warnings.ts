@@ -1,36 +1,48 @@
 import { groupBy } from '../../../collections/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { formatLongDuration } from '../../../engine/time.js';
-import { mean } from '../../../harness/statistics.js';
+import { mean, sumOf } from '../../../harness/statistics.js';
 import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/service-comparisons.js';
 import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { ServiceWarning } from '../../../report/json/study-report.js';
 import { fractionText, SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';
-import type { PlacementCount } from './fleet/replay.js';
+import { placementOf, strataOf } from './estimator/strata.js';
+import type { Replay } from './fleet/replay.js';
 import { groupsOf, someOf, type Measured } from './measured.js';
 import type { Study } from './plan.js';
+import { sumUp, type Summed } from './results.js';
 import { servicesOf } from './service-metrics.js';
 
 type ServiceRun = Measured & { readonly service: ServiceSummary };
 
+interface Configured {
+  readonly estimates: Summed['estimates'];
+  readonly replay: Replay | undefined;
+}
+
 interface WarningRule {
   readonly kind: ServiceWarning['kind'];
   /** Describes the problem in the runs of one configuration, or returns null. */
-  find(runs: readonly ServiceRun[], counts: readonly PlacementCount[]): string | null;
+  find(runs: readonly ServiceRun[], configuration: Configured): string | null;
   readonly advice: string;
 }
 
 const RULES: readonly WarningRule[] = [
   { kind: 'cut-short', find: findCutShort, advice: 'The metrics of such a run cover only the time until then.' },
   { kind: 'stopped', find: findStop, advice: 'A verdict of ok does not rule this out.' },
-  { kind: 'uneven-service', find: findUnevenService, advice: 'The overall uptime hides this difference.' },
+  { kind: 'uneven-service', find: findUnevenService, advice: 'No single uptime describes both.' },
   { kind: 'unreplaced', find: findUnreplaced, advice: 'The direct count assumes that every replacement succeeds.' },
   {
     kind: 'unsampled',
     find: findUnsampled,
     advice:
-      'Take the time without a quorum from the direct count, or raise `seeds` to see how the protocol recovers from it.',
+      'The intervals allow for any downtime in those placements. Repeat the command to try the missing runs again.',
+  },
+  {
+    kind: 'added-loss',
+    find: findAddedLoss,
+    advice: 'The mean time to data loss includes such losses, and more seeds narrow its interval.',
   },
   { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
   { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
@@ -44,16 +56,25 @@ const RULES: readonly WarningRule[] = [
 ];
 
 /** Returns the reasons why the availability or the verdicts of some configurations may mislead. */
-export function serviceWarnings(study: Study, measured: readonly Measured[]): ServiceWarning[] {
+export function serviceWarnings(
+  study: Study,
+  measured: readonly Measured[],
+  summed: readonly Summed[] = sumUp(study, measured),
+): ServiceWarning[] {
   const groups = groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }, index) => {
     const runs = group.filter((run): run is ServiceRun => run.service !== undefined);
     return runs.length === 0
       ? []
-      : { name: configurationText(configuration), runs, counts: study.replays?.[index]?.counts ?? [] };
+      : {
+          name: configurationText(configuration),
+          runs,
+          replay: study.replays?.[index],
+          estimates: summed[index]!.estimates,
+        };
   });
   return RULES.flatMap(({ kind, find, advice }) => {
     const found = groups
-      .map(({ name, runs, counts }) => ({ name, text: find(runs, counts) }))
+      .map(({ name, runs, ...configured }) => ({ name, text: find(runs, configured) }))
       .filter(({ text }) => text !== null);
     if (found.length === 0) return [];
     const isGeneral =
@@ -90,13 +111,11 @@ function findStop(runs: readonly ServiceRun[]): string | null {
 /** Smaller differences between the uptimes of two slices, as fractions of the time, get no warning. */
 const UNEVEN_MIN = 0.1;
 
-function findUnevenService(runs: readonly ServiceRun[]): string | null {
-  const slices = runs.flatMap((run) => run.slices ?? []);
+function findUnevenService(runs: readonly ServiceRun[], { estimates }: Configured): string | null {
+  const slices = runs.flatMap((run) => run.slices ?? []).filter(({ values }) => 'uptime' in values);
   const texts = [...groupBy(slices, ({ by }) => by).values()].flatMap((comparable) => {
-    const means = Array.from(
-      groupBy(comparable, ({ label }) => label),
-      ([label, own]) => ({ label, uptime: mean(own.map(({ values }) => values['uptime'] ?? 0)) / 100 }),
-    );
+    const labels = new Set(comparable.map(({ label }) => label));
+    const means = Array.from(labels, (label) => ({ label, uptime: (estimates[`uptime ${label}`]?.mean ?? 0) / 100 }));
     const worst = means.reduce((a, b) => (b.uptime < a.uptime ? b : a));
     const best = means.reduce((a, b) => (b.uptime > a.uptime ? b : a));
     if (best.uptime - worst.uptime < UNEVEN_MIN) return [];
@@ -113,13 +132,30 @@ function findUnreplaced(runs: readonly ServiceRun[]): string | null {
   return null;
 }
 
-function findUnsampled(runs: readonly ServiceRun[], counts: readonly PlacementCount[]): string | null {
-  const affected = counts.filter(({ outages }) => outages > 0).length;
-  if (affected === 0 || runs.some(({ seed }) => counts[seed - 1]?.outages !== 0)) return null;
-  return `the quorum is lost in ${affected} of ${counts.length} placements, but in none of the ${runs.length} that were simulated`;
+function findUnsampled(runs: readonly ServiceRun[], { replay }: Configured): string | null {
+  const missed = replay === undefined ? [] : strataOf(replay, runs).filter(({ isRepresented }) => !isRepresented);
+  if (missed.length === 0) return null;
+  return `no run represents the outages of ${fractionText(sumOf(missed, ({ share }) => share))} of the placements`;
 }
 
-function findExcess(runs: readonly ServiceRun[]): string | null {
+function findAddedLoss(runs: readonly ServiceRun[], { replay }: Configured): string | null {
+  if (replay?.isCounted !== true || replay.count.placements.length === 0) return null;
+  const added = runs.filter(
+    ({ seed, dataLostAt = null }) => dataLostAt !== null && placementOf(replay, seed).dataLostAt === null,
+  );
+  const [first] = added;
+  if (first === undefined) return null;
+  const example = `with seed ${first.seed}, at ${formatLongDuration(first.dataLostAt!)}`;
+  return `the protocol lost data in ${added.length} of ${counted(runs.length, 'run')} although a copy survived; ${example}`;
+}
+
+function findExcess(runs: readonly ServiceRun[], { replay }: Configured): string | null {
+  if (replay !== undefined) {
+    const refuting = runs.find(({ servesWithoutQuorum }) => servesWithoutQuorum === true);
+    return refuting
+      ? `with seed ${refuting.seed}, requests were served without the declared quorum, so the uptime rests on the runs alone`
+      : null;
+  }
   const exceeding = runs.flatMap((run) => servicesOf(run).find(exceedsQuorum) ?? []);
   if (exceeding.length === 0) return null;
   const uptime = fractionText(mean(exceeding.map(({ servedTime }) => servedTime)));
@@ -127,14 +163,16 @@ function findExcess(runs: readonly ServiceRun[]): string | null {
   return `in ${exceeding.length} of ${counted(runs.length, 'run')}, the uptime was ${uptime}, but a quorum was up for only ${quorum} of the time`;
 }
 
-function findDifference(runs: readonly ServiceRun[]): string | null {
+function findDifference(runs: readonly ServiceRun[], { estimates, replay }: Configured): string | null {
+  // The uptime of a trace covers all of it, and the requests only the time until a run ended.
+  if (replay !== undefined && runs.some(({ cutShortAt }) => cutShortAt !== undefined)) return null;
   const fractions = runs
     .filter(({ groups }) => groups === undefined)
     .map(({ values, service }) => ({ requests: (values['availability'] ?? 0) / 100, service }));
   const differing = fractions.filter(({ requests, service }) => fractionsDiffer(requests, service));
   if (2 * differing.length < runs.length) return null;
-  const requests = fractionText(mean(fractions.map((one) => one.requests)));
-  const uptime = fractionText(mean(runs.map(({ service }) => service.servedTime)));
+  const requests = fractionText((estimates.availability?.mean ?? 0) / 100);
+  const uptime = fractionText((estimates['uptime']?.mean ?? 0) / 100);
   return `${requests} of the requests were served, but the uptime was ${uptime}`;
 }
 

@@ -1,38 +1,55 @@
 import { groupBy } from '../../../collections/maps.js';
 import type { Period } from '../../../harness/check/service-sample.js';
+import { clustersOf } from '../../../harness/timeline/periods.js';
 import type { ServiceOfRuns } from '../../../report/html/study-figures/study-figures.js';
+import { outageLengths, pooledLatencies } from './estimator/distributions.js';
+import { weightsOf } from './estimator/strata.js';
+import type { Replay } from './fleet/replay.js';
 import { groupsOf, type Measured } from './measured.js';
 import type { Study } from './plan.js';
 import { plannedEnd, servicesOf } from './service-metrics.js';
 
 /** Prepares the service of each configuration for the figures. The timeline shows the first seed that has a history. */
 export function servicesOfRuns(study: Study, measured: readonly Measured[]): ServiceOfRuns[] {
-  return groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }) => {
+  return groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }, index) => {
     const first = group.find(({ service }) => service !== undefined);
     if (first === undefined) return [];
-    const outages = group.flatMap(servicesOf).flatMap((service) => service.outages);
-    const sites = group.flatMap(({ slices = [] }) => slices.filter(({ by }) => by === 'site'));
+    const replay = study.replays?.[index];
+    const weights = weightsOf(replay, group);
+    const slices = group.flatMap((run) => run.slices ?? []);
+    const shownBy = slices.some(({ by }) => by === 'leader') ? 'leader' : 'site';
+    const sites = new Map(slices.filter(({ by }) => by === shownBy).map((slice) => [slice.label, slice]));
+    const sorted = [...sites.values()].sort((a, b) => (a.label < b.label ? -1 : 1));
     return {
       ...configuration,
       isPartlyUnmeasured: group.some((run) => unmeasuredPeriods(run).length > 0),
-      outageLengths: outages.map(({ length, count }) => ({ value: length, weight: count })),
-      latencies: pooledLatencies(group),
+      outageLengths: outageLengths(replay, group),
+      latencies: pooledLatencies(weights),
       sites: Array.from(
-        groupBy(sites, ({ label }) => label),
-        ([label, own]) => ({ label, samples: pooledLatencies(own) }),
+        groupBy(sorted, ({ leaderSite }) => leaderSite),
+        ([leaderSite, own]) => ({
+          leaderSite,
+          distributions: own.map(({ label }) => ({ label, samples: pooledLatencies(weights, label) })),
+        }),
       ),
-      examples: servicesOf(first).map((service) => ({
+      examples: servicesOf(first).map((service, number) => ({
         ...service,
         seed: first.seed,
-        quorumLosses: service.quorumTime === null ? null : service.quorumLosses,
+        quorumLosses: replay
+          ? countedLosses(replay, first.seed, number)
+          : service.quorumTime === null
+            ? null
+            : service.quorumLosses,
         unmeasured: unmeasuredPeriods(first),
       })),
     };
   });
 }
 
-function pooledLatencies(sources: readonly Pick<Measured, 'latencies'>[]): ServiceOfRuns['latencies'] {
-  return sources.flatMap(({ latencies = [] }) => latencies.map((value) => ({ value, weight: 1 })));
+/** Returns the periods in which some key of a group has no quorum, or null if there is no count. */
+function countedLosses({ runs, isCounted }: Replay, seed: number, group: number): Period[] | null {
+  const sets = runs[seed - 1]!.context.counted.filter((set) => set.group === group);
+  return isCounted ? clustersOf(sets.flatMap(({ losses }) => losses)).map(({ from, to }) => ({ from, to })) : null;
 }
 
 function unmeasuredPeriods(run: Measured): Period[] {

@@ -40,7 +40,20 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
       z.strictObject({ marks: patterns, after: patterns, from: z.enum(['first', 'last']), sameNode: z.boolean() }),
     ),
     outageAfter: z.number().min(0).optional(),
-    clientSites: z.array(name).optional(),
+    context: z
+      .strictObject({
+        counted: z.array(
+          z.strictObject({
+            group: count,
+            positions: z.array(count),
+            share: z.number().min(0).max(1),
+            losses: z.array(z.strictObject({ from: z.number(), to: z.number() })),
+          }),
+        ),
+        clientSites: z.array(name),
+        nodeSites: z.array(name),
+      })
+      .optional(),
     skipsSteady: z.boolean().optional(),
   }),
   z.strictObject({

@@ -34,9 +34,24 @@ const clientLoad = z.object({
   operationsMax: number.nullable(),
   times: number.nullable(),
 });
+const tally = z.object({ total: number, squares: number, largest: number });
+const account = z.object({
+  span: number,
+  isCounted: z.boolean(),
+  downtime: tally,
+  added: tally,
+  outages: tally,
+  addedOutages: tally,
+  joinsLosses: z.boolean(),
+  recovery: number.nullable(),
+  missing: number,
+});
 const slice = z.object({
-  by: z.enum(['request', 'group', 'site']),
+  by: z.enum(['request', 'group', 'site', 'leader']),
   label: text,
+  group: count.optional(),
+  leaderSite: text.optional(),
+  account: account.optional(),
   values: z.record(text, number.nullable()),
   latencies: z.array(number).optional(),
 });
@@ -53,6 +68,12 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     service: serviceShape.optional(),
     groups: z.array(serviceShape).optional(),
     slices: z.array(slice).optional(),
+    account: account.optional(),
+    outageLengths: z
+      .array(z.object({ value: number, weight: number, added: number, isCounted: z.boolean() }))
+      .optional(),
+    servesWithoutQuorum: z.boolean().optional(),
+    leaderSite: text.optional(),
     latencies: z.array(number).optional(),
     dataLostAt: number.nullable().optional(),
     replacements: z.object({ begun: count, completed: count }).optional(),

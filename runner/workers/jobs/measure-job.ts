@@ -8,6 +8,7 @@ import { locatedInFile } from '../../input/files/located-in-file.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
 import { figuresOf } from '../../tasks/study/figures.js';
+import { firstLeaderOf } from '../../tasks/study/fleet/leader-watch.js';
 import { traitsOf, type ProtocolTraits } from '../../tasks/study/fleet/protocol-traits.js';
 import type { Measurements } from '../../tasks/study/measured.js';
 import { measureScenario } from '../../tasks/study/measure-scenario.js';
@@ -63,6 +64,16 @@ export async function executeLoadTrial(
   return inMacrotask(() => loadTrial(withSettings(loaded, settings), { seed, host }));
 }
 
+/** Returns the index of the first lasting leader of one run, or null if it has none. */
+export async function findFirstLeader(
+  { target, source, settings, seed }: Extract<Job, { kind: 'first-leader' }>,
+  load: LoadScenario,
+  host: HostServices,
+): Promise<number | null> {
+  const scenario = withSettings((await load(target, source)) as Scenario, settings);
+  return inMacrotask(() => firstLeaderOf(scenario, { seed, host }));
+}
+
 /** Returns the traits of the protocol, or the names of the parts, of one configuration of a study. */
 export async function inspectConfiguration(
   job: Extract<Job, { kind: 'protocol-traits' | 'part-names' }>,
@@ -70,7 +81,7 @@ export async function inspectConfiguration(
 ): Promise<ProtocolTraits | string[]> {
   const { target, settings } = job;
   if (job.kind === 'protocol-traits')
-    return traitsOf(withSettings((await load(target, job.source)) as Scenario, settings));
+    return traitsOf(withSettings((await load(target, job.source)) as Scenario, settings), job.replacesMembers);
   const loaded = await load(target);
   return loaded.kind === 'experiment' ? [] : Object.keys(withSettings(loaded, settings).parts ?? {});
 }

@@ -106,6 +106,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/planner-job.js')).executePlanner(job, load);
     case 'load-trial':
       return (await import('../jobs/measure-job.js')).executeLoadTrial(job, load, host);
+    case 'first-leader':
+      return (await import('../jobs/measure-job.js')).findFirstLeader(job, load, host);
     case 'protocol-traits':
     case 'part-names':
       return (await import('../jobs/measure-job.js')).inspectConfiguration(job, load);

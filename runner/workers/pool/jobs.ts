@@ -38,6 +38,8 @@ import type { FileReads } from '../../input/loading/file-reads.js';
 import type { ReplayedService, ReplayedServiceJob } from '../jobs/replayed-service-job.js';
 import type { MaelstromOptions } from '../../real/maelstrom/options.js';
 import type { LogFlags } from '../../real/maelstrom/trace-log.js';
+import type { RunContext } from '../../tasks/study/fleet/replay.js';
+import type { Outline } from '../../tasks/study/fleet/scenario-writer.js';
 import type { ProtocolTraits } from '../../tasks/study/fleet/protocol-traits.js';
 import type { TimerRule } from '../../tasks/study/mark-timer.js';
 import type { Measurements } from '../../tasks/study/measured.js';
@@ -128,7 +130,8 @@ export type Job =
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
   | ReplayedServiceJob
   | { readonly kind: 'part-names'; readonly target: string; readonly settings: Settings }
-  | { readonly kind: 'protocol-traits'; readonly target: string; readonly source: string; readonly settings: Settings }
+  | ({ readonly kind: 'protocol-traits'; readonly settings: Settings; readonly replacesMembers: boolean } & Outline)
+  | ({ readonly kind: 'first-leader'; readonly settings: Settings; readonly seed: string } & Outline)
   /** Calls the function `name` of a module that the runner may not import, with `input` and `JobServices`. */
   | { readonly kind: 'module'; readonly url: string; readonly name: string; readonly input: unknown }
   /** Lists the files of a scenario's programs. */
@@ -231,8 +234,7 @@ export type Job =
       readonly timers: readonly TimerRule[];
       /** In microseconds. */
       readonly outageAfter?: number;
-      /** The site of each client. */
-      readonly clientSites?: readonly string[];
+      readonly context?: RunContext;
       readonly skipsSteady?: boolean;
     }
   /** Checks that a student's file loads. */
@@ -320,6 +322,7 @@ export interface JobResults {
   'load-trial': LoadTrial;
   'protocol-traits': ProtocolTraits;
   'replayed-service': ReplayedService;
+  'first-leader': number | null;
   'part-names': readonly string[];
   'program-files': readonly string[];
   repros: readonly ShrinkOutcome[];

@@ -15,7 +15,7 @@ const faults = [crash('n1', 1_000, 3_000), crash('n2', 1_500, 3_000)];
 const { history, virtualTime } = runScenario(store('raft', '7s', faults), { seed: '1' }).result;
 
 it.each([1, 7, 100])('a timeline that is condensed every %i events equals that of the whole history', (eventsMax) => {
-  const log = new RequestLog(new TimeScale(), ms(100), eventsMax);
+  const log = new RequestLog(new TimeScale(), ms(100), [], eventsMax);
   for (const event of history) log.note(event);
   const metricsOf = ({ outages, uptime, longestSilence, period, requests }: Timeline): object => ({
     outages,

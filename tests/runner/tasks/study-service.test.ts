@@ -58,7 +58,12 @@ const electionAfter = (timeoutMs: number) => ({
 
 it('waits for an election of 100 s', () => {
   const { options } = electionAfter(100_000);
-  expect(meansOf(store('raft', '1000s', [], { options }))['uptime']).toBeCloseTo(90, 0);
+  const restart = ['n1', 'n2', 'n3'].map((node) => crash(node, 500_000, 100));
+  // The first election takes as long, but is no outage.
+  expect(meansOf(store('raft', '1000s', restart, { options }))).toMatchObject({
+    uptime: expect.closeTo(90, 0),
+    outages: 1,
+  });
 });
 
 it('gives bounds if a quorum is still silent after the budget of 2,048 s', () => {
@@ -110,7 +115,14 @@ it('repeats a shortened run of a study with run --skip-steady', async () => {
     {},
     () => {},
   );
-  expect(report).toMatchObject({ digest, service, reproduce: 'npx splitbrain run x.yaml --seed 1 --skip-steady' });
+  // Unlike a study, `run` lists the first election among its outages.
+  const outages = [expect.objectContaining({ from: service!.from }), ...service!.outages];
+  const withElection = { ...service, outages, servedTime: expect.closeTo(service!.servedTime, 4) };
+  expect(report).toMatchObject({
+    digest,
+    service: withElection,
+    reproduce: 'npx splitbrain run x.yaml --seed 1 --skip-steady',
+  });
   expect(report.notes).toContainEqual(expect.stringContaining('miss violations that need longer'));
   expect(service!.longestSilence).toBeGreaterThan(ms(1_700_000));
   // Weighted requests: clients send far more of them per second of service than per second of an outage.

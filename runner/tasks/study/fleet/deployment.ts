@@ -1,7 +1,7 @@
 import { definedFields } from '../../../../collections/maps.js';
 import { UsageError } from '../../../../engine/errors.js';
 import { seededStream } from '../../../../engine/random/single-draw.js';
-import { US_PER_SECOND } from '../../../../engine/time.js';
+import { seconds, US_PER_SECOND } from '../../../../engine/time.js';
 import { fleetOf, type Fleet, type Machine } from '../../../../failure-logs/fleet/fleet.js';
 import { MachinePicker } from '../../../../failure-logs/fleet/machine-picker.js';
 import { Membership, type Member } from '../../../../failure-logs/fleet/membership.js';
@@ -11,6 +11,10 @@ import { grouped, many } from '../../../../report/text/layout.js';
 import { Geography } from './geography.js';
 import type { StudyInputs } from './study-inputs.js';
 import { replacementOf, type FleetPlan } from './trace-plan.js';
+
+const CALM_LENGTH = seconds(60);
+/** A larger table is a catalogue of sites, from which the study must choose. */
+const DEFAULT_SITES_MAX = 9;
 
 /** A fleet with the rules by which one configuration places its nodes on it. */
 export interface Deployment {
@@ -31,6 +35,8 @@ export interface Deployment {
 /** @throws UsageError if an input cannot be read, or the trace lacks the machines or the zones that the plan needs */
 export async function deploymentOf(plan: FleetPlan, inputs: StudyInputs): Promise<Deployment> {
   const { trace, placement } = plan;
+  if (trace.file === undefined && plan.geography !== undefined)
+    return deploymentWithoutFailures(plan, plan.geography, inputs);
   const { policy = 'most-failures', over = trace.zone } = placement ?? {};
   const record = await inputs.record(trace);
   const domains = policy === 'spread' ? (await inputs.record({ ...trace, zone: over })).zones : undefined;
@@ -56,6 +62,42 @@ export async function deploymentOf(plan: FleetPlan, inputs: StudyInputs): Promis
       const picker = new MachinePicker(fleet.machines, domains, seededStream(String(number), 'placement', ''));
       return new Membership(fleet, fixed?.machines ?? picker.place(nodes, groupSize), picker).follow(replacement);
     },
+  };
+}
+
+/** Puts a machine that never fails at each of the nodes' sites. */
+async function deploymentWithoutFailures(
+  plan: FleetPlan,
+  geography: NonNullable<FleetPlan['geography']>,
+  inputs: StudyInputs,
+): Promise<Deployment> {
+  const latencies = await inputs.latencies(geography);
+  const sites = geography.nodes ?? latencies.places;
+  const options = replayOptions(plan.trace);
+  if (options.count === undefined && sites.length > DEFAULT_SITES_MAX)
+    throw new UsageError(
+      'study',
+      `geography: ${geography.file} has ${sites.length} sites, but only up to ${DEFAULT_SITES_MAX} get a node by default`,
+      "list the nodes' sites in geography.nodes",
+    );
+  const nodes = options.count ?? sites.length;
+  const until = plan.trace.for ?? CALM_LENGTH;
+  const machines = Array.from({ length: nodes }, (_, i) => ({
+    name: sites[i % sites.length]!,
+    zone: undefined,
+    outages: [],
+  }));
+  const members = machines.map((machine, position) => ({ machine, position, from: 0, to: until }));
+  return {
+    plan,
+    fleet: { machines, until },
+    options,
+    nodes,
+    groupSize: Math.min(nodes, plan.groupSize ?? nodes),
+    geography: new Geography(geography, latencies, machines),
+    description: 'machines that never fail, each named after its site',
+    remarks: [],
+    membersOf: () => members,
   };
 }
 
@@ -95,7 +137,7 @@ function checkFleet(plan: FleetPlan, { machines }: Fleet, nodes: number): void {
   if (machines.length < nodes + spares)
     throw new UsageError(
       'study',
-      `${trace.file[0]} has ${many(machines.length, 'machine')}, but the study needs ${nodes} nodes${spares > 0 ? ' and a spare' : ''}`,
+      `${trace.file?.[0]} has ${many(machines.length, 'machine')}, but the study needs ${nodes} nodes${spares > 0 ? ' and a spare' : ''}`,
       'use fewer nodes, or state the number of machines in trace.fleetSize if the others never failed',
     );
   if (trace.means === 'zone' && geography === undefined && machines.every(({ zone }) => zone === undefined))

@@ -1,51 +1,78 @@
 import { setImmediate } from 'node:timers/promises';
 import { countEach, groupBy } from '../../../../collections/maps.js';
-import { countGroup, type Connected } from '../../../../failure-logs/fleet/count-group.js';
-import type { Member } from '../../../../failure-logs/fleet/membership.js';
-import { mean } from '../../../../harness/statistics.js';
+import type { Micros } from '../../../../engine/index.js';
+import { countGroup, type Connected, type GroupCount } from '../../../../failure-logs/fleet/count-group.js';
+import { outagesOf, type Member } from '../../../../failure-logs/fleet/membership.js';
+import { mean, sumOf } from '../../../../harness/statistics.js';
 import type { Task } from '../../task.js';
 import { zoneOf, type Deployment } from './deployment.js';
-import type { PlacementCount } from './replay.js';
+import type { QuorumRule } from './protocol-traits.js';
+import type { DirectCount, PlacementCount } from './replay.js';
 import { placementCount } from './trace-plan.js';
 
 /** The count runs in the main thread, which must report progress and notice an interruption. */
 const PLACEMENTS_PER_TURN = 100;
 
-/** @param quorums the size of each group's quorum */
+type SetCount = QuorumRule & GroupCount;
+
 export async function countPlacements(
   deployment: Deployment,
-  quorums: readonly number[],
-  { signal, progress }: Task,
-): Promise<PlacementCount[]> {
-  const total = placementCount(deployment.plan);
-  const counts: PlacementCount[] = [];
-  while (counts.length < total && !signal.aborted) {
-    const done = counts.push(countPlacement(deployment, deployment.membersOf(counts.length + 1), quorums));
+  sets: readonly QuorumRule[],
+  { signal, progress }: Pick<Task, 'signal' | 'progress'>,
+): Promise<DirectCount> {
+  const total = sets.length === 0 ? 0 : placementCount(deployment.plan);
+  const groups = new Set(sets.map(({ group }) => group)).size;
+  const placements: PlacementCount[] = [];
+  const lossLengths = new Map<Micros, number>();
+  while (placements.length < total && !signal.aborted) {
+    const members = deployment.membersOf(placements.length + 1);
+    const counts = countSets(deployment, members, sets);
+    for (const { losses, share } of counts) {
+      for (const { from, to } of losses) {
+        const length = Number((to - from).toPrecision(3));
+        lossLengths.set(length, (lossLengths.get(length) ?? 0) + share / groups / total);
+      }
+    }
+    const done = placements.push(summarize(deployment, members, counts));
     if (done % PLACEMENTS_PER_TURN !== 0) continue;
     progress({ stage: 'study', done, total, text: `${done} of ${total} placements counted` });
     await setImmediate();
   }
-  return counts;
+  return { until: deployment.fleet.until, placements, lossLengths, possibleLoss: possibleLoss(deployment, sets) };
 }
 
-function countPlacement(
-  deployment: Deployment,
-  members: readonly Member[],
-  quorums: readonly number[],
-): PlacementCount {
-  const { until } = deployment.fleet;
-  const groups = groupBy(members, ({ position }) => Math.floor(position / deployment.groupSize));
-  const counts = Array.from(groups, ([group, own]) =>
-    countGroup(own, until, quorums[group]!, connectedIn(deployment, own)),
-  );
-  const losses = deployment.options.means === 'wipe' ? counts.flatMap(({ dataLostAt }) => dataLostAt ?? []) : [];
+/** Follows each replica set of one placement through the trace. */
+export function countSets(deployment: Deployment, members: readonly Member[], sets: readonly QuorumRule[]): SetCount[] {
+  return sets.map((set) => {
+    const own = members.filter(({ position }) => set.positions.includes(position));
+    return { ...set, ...countGroup(own, deployment.fleet.until, set.quorum, connectedIn(deployment, own)) };
+  });
+}
+
+function summarize(deployment: Deployment, members: readonly Member[], counts: readonly SetCount[]): PlacementCount {
+  const groups = Array.from(groupBy(counts, ({ group }) => group).values(), (own) => ({
+    downtime: sumOf(own, ({ share, downtime }) => share * downtime),
+    outages: sumOf(own, ({ share, losses }) => share * losses.length),
+  }));
+  const lossTimes = deployment.options.means === 'wipe' ? counts.flatMap(({ dataLostAt }) => dataLostAt ?? []) : [];
   return {
-    until,
-    downtime: mean(counts.map(({ downtime }) => downtime)),
-    outages: mean(counts.map(({ outages }) => outages)),
-    dataLostAt: losses.length === 0 ? null : Math.min(...losses),
+    downtime: mean(groups.map(({ downtime }) => downtime)),
+    outages: mean(groups.map(({ outages }) => outages)),
+    ...(groups.length > 1 && { groups }),
+    dataLostAt: lossTimes.length === 0 ? null : Math.min(...lossTimes),
+    faults: sumOf(members, (member) => outagesOf(member).length),
     replacements: members.length - deployment.nodes,
   };
+}
+
+/** If a quorum is lost when k machines are down, no loss outlasts the kth longest outage of distinct machines by much. */
+function possibleLoss({ fleet, options }: Deployment, sets: readonly QuorumRule[]): Micros {
+  if (options.means === 'slow') return 0;
+  const tolerated = Math.min(...sets.map(({ positions, quorum }) => positions.length - quorum));
+  const longest = fleet.machines.map(({ outages }) =>
+    outages.reduce((most, { from, to, share }) => (share < 1 ? most : Math.max(most, to - from)), 0),
+  );
+  return longest.sort((a, b) => b - a)[options.means === 'zone' ? 0 : Math.max(0, tolerated)] ?? 0;
 }
 
 function connectedIn(deployment: Deployment, members: readonly Member[]): Connected {

@@ -30,9 +30,7 @@ export class Geography {
   ) {
     const nodeSites = [...new Set(plan.nodes ?? candidates.map((machine) => this.siteOfMachine(machine)))];
     this.clientSites = plan.clients ?? nodeSites;
-    const pairs = [...nodeSites, ...this.clientSites].flatMap((from) =>
-      nodeSites.map((to) => siteLatency(latencies, from, to)),
-    );
+    const pairs = [...nodeSites, ...this.clientSites].flatMap((from) => nodeSites.map((to) => this.latency(from, to)));
     this.latencyMax = pairs.reduce((most, { uniform }) => Math.max(most, uniform[1]), 0);
   }
 
@@ -48,15 +46,28 @@ export class Geography {
     return sites.flatMap(([from, senders]) =>
       sites.flatMap(([to, receivers]) => {
         if (!nodes.some(({ site }) => site === from || site === to)) return [];
-        const latency = siteLatency(this.latencies, from, to);
-        // Most tables have zeros on the diagonal, but no message is instantaneous.
+        const latency = this.latency(from, to);
+        // Most tables have zeros on the diagonal. Unless latencies are to be exact, no message is instantaneous.
         return {
           from: names(senders),
           to: names(receivers),
-          latency: latency.uniform[1] === 0 ? WITHIN_REGION : latency,
+          latency: latency.uniform[1] === 0 && this.plan.jitter > 0 ? WITHIN_REGION : latency,
         };
       }),
     );
+  }
+
+  /** Describes the latencies of the links. */
+  get note(): string {
+    const { jitter } = this.plan;
+    if (jitter === 0) return "jitter: none, so each message takes exactly the table's latency";
+    const most = Number((100 * (1 + jitter)).toPrecision(6));
+    return `jitter: each message takes 100 to ${most} % of the table's latency, or 0.25 to 1 ms if that is 0; geography.jitter: 0 turns this off`;
+  }
+
+  private latency(from: string, to: string): { readonly uniform: readonly [Micros, Micros] } {
+    const [least] = siteLatency(this.latencies, from, to).uniform;
+    return { uniform: [least, Math.round(least * (1 + this.plan.jitter))] };
   }
 
   private siteOfMachine({ name, zone }: Machine): string {

@@ -49,7 +49,7 @@ export function placedScenario(deployment: Deployment, members: readonly Member[
 }
 
 /** By default, every group has a client at every site, and the timeouts suit the longest link. */
-function clientsOf({ plan, nodes, groupSize, geography }: Deployment): Record<string, unknown> {
+export function clientsOf({ plan, nodes, groupSize, geography }: Deployment): Record<string, unknown> {
   const countMin = Math.ceil(nodes / groupSize) * (geography?.clientSites.length ?? 1);
   const attemptTimeout =
     geography && Math.max(DEFAULT_TIMEOUT / ATTEMPTS_PER_TIMEOUT, HOPS_PER_ATTEMPT * geography.latencyMax);

@@ -1,28 +1,55 @@
 import { quorumSize } from '../../../../engine/faults/fault-model.js';
 import { whyNotReplaceable } from '../../../../engine/faults/operator.js';
-import { nodesOf, type Scenario } from '../../../../harness/schema/scenario.js';
+import type { Scenario } from '../../../../harness/schema/scenario.js';
+import { ReplicaSets, type ReplicaSet } from '../../../../harness/timeline/replica-sets.js';
+import { LEADER_ROLES } from './leader-watch.js';
+
+/** A replica set with the number of its nodes that must be up. */
+export interface QuorumRule extends ReplicaSet {
+  readonly quorum: number;
+}
 
 /** The facts about a protocol that planning a study needs. A worker finds them, because only workers load users' code. */
 export interface ProtocolTraits {
-  /** The size of each group's quorum: a majority, unless the protocol declares another. */
-  readonly quorums: readonly number[];
-  readonly declaresQuorum: boolean;
+  /** If there is no count, each group's majority, which only guides the choice of placements. */
+  readonly quorums: readonly QuorumRule[];
+  /** The reason why the time without a quorum cannot be counted, or null if it can. */
+  readonly whyNotCounted: string | null;
+  /** True if some key is on only a part of its group. */
+  readonly placesKeys: boolean;
   readonly whyNotReplaceable: string | null;
   /** True if the protocol has the option `voters`, which tells a spare that it is not a member yet. */
   readonly hasVoters: boolean;
+  /** True if the protocol has the option `refillsWipedFollowers`. */
+  readonly canRefill: boolean;
+  readonly hasLeader: boolean;
 }
 
-export function traitsOf(scenario: Scenario): ProtocolTraits {
-  const nodes = nodesOf(scenario).length;
-  const { protocol, groupSize = nodes } = scenario;
-  const options = { ...(protocol.options as object), ...scenario.options };
-  const sizes = Array.from({ length: Math.ceil(nodes / groupSize) }, (_, group) =>
-    Math.min(groupSize, nodes - group * groupSize),
-  );
+/** @param replacesMembers true if the study replaces members that are down */
+export function traitsOf(scenario: Scenario, replacesMembers: boolean): ProtocolTraits {
+  const { protocol } = scenario;
+  const { faultModel } = protocol;
+  const options: Record<string, unknown> = { ...(protocol.options as object), ...scenario.options };
+  const replicaSets = new ReplicaSets(scenario);
+  const { wholeGroups } = replicaSets;
+  const sets = replicaSets.ofWorkload();
+  const placesKeys =
+    sets?.some(({ group, positions }) => positions.length < wholeGroups[group]!.positions.length) ?? true;
+  const reasons: readonly (readonly [applies: boolean, reason: string])[] = [
+    [faultModel?.quorum === undefined, 'it declares no faultModel.quorum'],
+    [sets === null, 'it places keys, and a request has a key other than $key'],
+    [faultModel?.replicas !== undefined && replacesMembers, 'its keys may move when a member is replaced'],
+  ];
+  const whyNotCounted = reasons.find(([applies]) => applies)?.[1] ?? null;
+  const model = whyNotCounted === null ? faultModel : undefined;
+  const counted = whyNotCounted === null && sets !== null ? sets : wholeGroups;
   return {
-    quorums: sizes.map((size) => quorumSize(protocol.faultModel, size, options)),
-    declaresQuorum: protocol.faultModel?.quorum !== undefined,
+    quorums: counted.map((set) => ({ ...set, quorum: quorumSize(model, set.positions.length, options) })),
+    whyNotCounted,
+    placesKeys,
     whyNotReplaceable: whyNotReplaceable(protocol),
     hasVoters: Array.isArray(options['voters']),
+    canRefill: typeof options['refillsWipedFollowers'] === 'boolean',
+    hasLeader: protocol.roles?.some((role) => LEADER_ROLES.includes(role)) === true,
   };
 }

@@ -1,21 +1,66 @@
 import type { Micros } from '../../../../engine/index.js';
-import type { GroupCount } from '../../../../failure-logs/fleet/count-group.js';
+import type { Period } from '../../../../harness/check/service-sample.js';
 import type { Settings } from '../../../../harness/schema/settings.js';
+import type { ReplicaSet } from '../../../../harness/timeline/replica-sets.js';
+
+/** The time without a quorum, and the number of such periods. If the protocol places keys, these are means over the keys. */
+export interface QuorumCount {
+  readonly downtime: Micros;
+  readonly outages: number;
+}
 
 /** The count for one placement. With several groups, it has their mean, and their first loss of data. */
-export interface PlacementCount extends GroupCount {
-  readonly until: Micros;
+export interface PlacementCount extends QuorumCount {
+  /** Present if there are several groups. */
+  readonly groups?: readonly QuorumCount[];
+  /** The time at which the last copy of some key is wiped, or null if that never happens. */
+  readonly dataLostAt: Micros | null;
+  /** The number of outages of its members. */
+  readonly faults: number;
   readonly replacements: number;
+}
+
+/** The direct count of one configuration. */
+export interface DirectCount {
+  readonly until: Micros;
+  readonly placements: readonly PlacementCount[];
+  /** The mean number of losses of the quorum per placement, by their length in three digits. */
+  readonly lossLengths: ReadonlyMap<Micros, number>;
+  /** The length of the longest loss that the machines' outages could cause if they coincided. */
+  readonly possibleLoss: Micros;
+}
+
+/** A replica set with the periods in which it has no quorum, in one placement. */
+export interface CountedSet extends ReplicaSet {
+  readonly losses: readonly Period[];
+}
+
+/** The facts about a placement that the measurement of its run needs. */
+export interface RunContext {
+  /** Empty if there is no count. */
+  readonly counted: readonly CountedSet[];
+  /** The site of each client. Empty without a geography. */
+  readonly clientSites: readonly string[];
+  /** The site of each node. Empty unless latencies are given by the leader's site. */
+  readonly nodeSites: readonly string[];
+}
+
+export interface PlannedRun {
+  readonly file: string;
+  /** The number of the placement, from 1. */
+  readonly placement: number;
+  /** The seed of the simulation. It is the run's own, unless another was needed to place the leader. */
+  readonly simulationSeed: number;
+  readonly context: RunContext;
 }
 
 /** One configuration of a study with a trace, ready to run. */
 export interface Replay {
-  /** The scenario file of each seed, or a single one for all seeds. */
-  readonly files: readonly string[];
-  /** The settings that are not part of those files. */
+  /** The run of each seed. */
+  readonly runs: readonly PlannedRun[];
+  /** The settings that are not part of the scenario files. */
   readonly settings: Settings;
-  /** The site of each client. Empty without a geography. */
-  readonly clientSites: readonly string[];
-  /** The direct count of each placement. Seed n simulates the nth. */
-  readonly counts: readonly PlacementCount[];
+  readonly count: DirectCount;
+  /** False if the protocol cannot say what a quorum is. `count` then assumes a majority, and only guides the sampling. */
+  readonly isCounted: boolean;
 }

@@ -25,7 +25,7 @@ export class StudyInputs {
   }
 
   async record(trace: FleetPlan['trace']): Promise<FailureRecord> {
-    const files = trace.file.map((file) => resolve(this.studyFile, '..', file));
+    const files = (trace.file ?? []).map((file) => resolve(this.studyFile, '..', file));
     const options = readOptions(trace as ReadFlags);
     const read = (): Promise<FailureRecord> => readRecordStreams(files, (file) => this.traceFiles.open(file), options);
     const record = await getOrInsert(this.records, JSON.stringify([files, options]), read);

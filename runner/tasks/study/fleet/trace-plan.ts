@@ -18,7 +18,9 @@ const repeatable = z.union([
 
 /** The fields are the options of `import`. */
 const traceFields = z.strictObject({
-  file: repeatable.describe('The file or files of the failure trace, relative to the study file'),
+  file: repeatable
+    .optional()
+    .describe('The file or files of the failure trace, relative to the study file; optional with a geography'),
   nodes: z.union([nodeCount, z.array(name).min(1)]).optional(),
   fleetSize: z.int().min(1).optional(),
   from: duration.optional(),
@@ -105,6 +107,8 @@ const replacementSchema = z.preprocess(
 
 const sites = z.preprocess((given) => (typeof given === 'string' ? [given] : given), z.array(name).min(1));
 
+const JITTER_DEFAULT = 0.1;
+
 const geographySchema = z.strictObject({
   file: z.string().min(1).describe('A latency table, relative to the study file'),
   roundTrip: z.boolean().optional(),
@@ -112,6 +116,13 @@ const geographySchema = z.strictObject({
   columns: repeatable.optional(),
   nodes: sites.optional().describe("The sites of n1, n2, …, in rotation; default: each machine's zone or name"),
   clients: sites.optional().describe('The sites of c1, c2, …, in rotation; default: those of the nodes'),
+  leader: name.optional().describe("The site of the first leader; default: the protocol's choice"),
+  jitter: z
+    .number()
+    .min(0)
+    .max(1)
+    .default(JITTER_DEFAULT)
+    .describe("The fraction by which a message may be slower than the table's latency; 0 makes latencies exact"),
 });
 
 /** The keys of a study that describe its fleet. `set` can sweep each of their fields. */
@@ -157,7 +168,7 @@ export function tracePlanOf(
 ): TracePlan | { readonly problems: readonly Problem[] } {
   const entries = Object.entries(settings);
   const own = entries.filter(([path]) => FLEET_SETTING.test(path));
-  const fields = structuredClone(base) as FleetPlan;
+  const fields = structuredClone({ trace: {}, ...base }) as FleetPlan;
   const listed = fields.trace.nodes;
   if (protocol.nodes !== undefined) fields.trace.nodes = protocol.nodes;
   for (const [path, text] of own)
@@ -184,7 +195,9 @@ export function tracePlanOf(
       };
     fleet.trace.nodes = listed.slice(0, nodes);
   }
-  const problems = conflictsIn(fleet);
+  if (fleet.trace.file === undefined && fleet.geography?.nodes !== undefined)
+    fleet.trace.nodes ??= fleet.geography.nodes.length;
+  const problems = [...traceProblems(fleet), ...conflictsIn(fleet)];
   if (protocol.nodes !== undefined && ('nodes' in settings || 'trace.nodes' in settings))
     problems.push({ path: ['set'], message: `${protocol.name} has its own \`nodes\`, so they cannot be swept` });
   if (problems.length > 0) return { problems };
@@ -203,6 +216,17 @@ export function replacementOf({ replacement }: FleetPlan): ReplacementPolicy | u
 export function placementCount(fleet: FleetPlan): number {
   const { policy = 'most-failures', count = PLACEMENTS_DEFAULT } = fleet.placement ?? {};
   return policy === 'most-failures' && replacementOf(fleet) === undefined ? 1 : count;
+}
+
+/** A study of geography needs no failures. Its `trace` may then give only a number of nodes and a length. */
+function traceProblems(fleet: FleetPlan): Problem[] {
+  const { file, nodes, for: _, ...others } = fleet.trace;
+  if (file !== undefined) return [];
+  const readsTrace = Array.isArray(nodes) || Object.keys(others).length > 0;
+  const needsFile = fleet.geography === undefined || readsTrace || (fleet.placement ?? fleet.replacement) !== undefined;
+  const message =
+    'missing `file`; without a failure trace, a study needs a `geography`, and can set only a count of `nodes` and `for`';
+  return needsFile ? [{ path: ['trace'], message }] : [];
 }
 
 function conflictsIn(fleet: FleetPlan): Problem[] {
@@ -235,6 +259,11 @@ function conflictsIn(fleet: FleetPlan): Problem[] {
       'replacement',
       replaces && (trace.means === 'slow' || trace.means === 'zone'),
       `with \`means: ${trace.means}\`, no single member is down`,
+    ],
+    [
+      'geography',
+      geography?.leader !== undefined && groupSize !== undefined,
+      '`leader` needs a single group; remove groupSize',
     ],
     [
       'network',

@@ -1,31 +1,25 @@
-import { basename, join, resolve } from 'node:path';
-import { stringify } from 'yaml';
+import { join } from 'node:path';
 import { getOrInsert } from '../../../../collections/maps.js';
 import { UsageError } from '../../../../engine/errors.js';
 import { outagesOf, type Member } from '../../../../failure-logs/fleet/membership.js';
-import { protocolNamed } from '../../../../harness/built-in-protocols.js';
+import { scenarioSchema } from '../../../../harness/schema/schema.js';
 import type { Settings } from '../../../../harness/schema/settings.js';
-import { fileNamesOf } from '../../../../report/file-names.js';
-import { configurationText } from '../../../../report/html/configuration-text.js';
 import type { Lane } from '../../../../report/html/plots/timeline-plot.js';
 import type { StudyTrace } from '../../../../report/json/study-report.js';
-import { onOneLine } from '../../../../report/text/record-screen.js';
-import { catalogue } from '../../../../scenarios/index.js';
-import { shown, writeAtomically } from '../../../input/files/files.js';
-import { isCode } from '../../../input/loading/load.js';
 import type { Task } from '../../task.js';
+import { choosePlacements } from '../estimator/strata.js';
 import { isRunError } from '../failed-runs.js';
 import type { Study } from '../plan.js';
 import { deploymentOf, type Deployment } from './deployment.js';
-import { countPlacements } from './direct-count.js';
-import { locatedClients, nodeName, placedScenario } from './placed-scenario.js';
+import { countPlacements, countSets } from './direct-count.js';
+import { placeLeader } from './place-leader.js';
+import { locatedClients } from './placed-scenario.js';
 import type { ProtocolTraits } from './protocol-traits.js';
-import type { PlacementCount, Replay } from './replay.js';
+import type { DirectCount, PlannedRun, Replay, RunContext } from './replay.js';
+import { addsRefill, asksNearest, ScenarioWriter, type Outline, type Prepared } from './scenario-writer.js';
 import { StudyInputs } from './study-inputs.js';
-import { scenarioSchema } from '../../../../harness/schema/schema.js';
-import { placementCount, replacementOf, type TracePlan } from './trace-plan.js';
+import { placementCount, replacementOf, type FleetPlan, type TracePlan } from './trace-plan.js';
 import { unusedKeys } from './unused-keys.js';
-import { relativePath } from '../../../../runtime/javascript/fs/native-paths.js';
 
 const FILES_MAX = 20_000;
 
@@ -33,7 +27,7 @@ const FILES_MAX = 20_000;
 export interface TraceScenarios {
   readonly replays: readonly Replay[];
   readonly summary: StudyTrace;
-  /** The outages of the initial members of every configuration's first placement. */
+  /** The outages of the initial members of the placement of every configuration's first seed. */
   readonly lanes: readonly Lane[];
 }
 
@@ -49,7 +43,7 @@ export async function writeTraceScenarios(
   folder: string,
   task: Task,
 ): Promise<TraceScenarios> {
-  const drawn = tracePlans.filter(({ fleet }) => placementCount(fleet) > 1).length * seeds;
+  const drawn = tracePlans.filter(({ fleet }) => hasFilePerSeed(fleet)).length * seeds;
   if (drawn > FILES_MAX)
     throw new UsageError(
       'study',
@@ -59,32 +53,92 @@ export async function writeTraceScenarios(
   const inputs = new StudyInputs(studyFile);
   const writer = new ScenarioWriter(studyFile, join(folder, 'scenarios'), tracePlans);
   const deployments = new Map<string, Promise<Deployment>>();
-  const prepared: { plan: TracePlan; deployment: Deployment; traits: ProtocolTraits | undefined }[] = [];
+  const prepared: Prepared[] = [];
   for (const plan of tracePlans) {
     const deployment = await getOrInsert(deployments, JSON.stringify(plan.fleet), () =>
       deploymentOf(plan.fleet, inputs).catch(rethrowWithStudyKeys),
     );
     prepared.push({ plan, deployment, traits: await checkedTraits(plan, writer.outline(plan, deployment), task) });
   }
-  const counted = new Map<string, Promise<PlacementCount[]>>();
+  const counts = new Map<string, Promise<DirectCount>>();
   const replays: Replay[] = [];
-  for (const { plan, deployment, traits } of prepared) {
-    if (traits?.declaresQuorum === false)
-      inputs.notes.add(
-        `${plan.protocol.name} declares no faultModel.quorum, so the direct count assumes a majority, and quorum, recovery and added have no value`,
-      );
-    const key = JSON.stringify([plan.fleet, traits?.quorums]);
-    replays.push({
-      files: writer.write(plan, deployment, seeds, traits?.hasVoters === true),
-      settings: plan.runSettings,
-      clientSites: locatedClients(deployment).map(({ site }) => site),
-      counts:
-        traits === undefined
-          ? []
-          : await getOrInsert(counted, key, () => countPlacements(deployment, traits.quorums, task)),
-    });
+  for (const configuration of prepared) {
+    const { plan, deployment, traits } = configuration;
+    const quorums = traits?.quorums ?? [];
+    const key = JSON.stringify([plan.fleet, quorums]);
+    const count = await getOrInsert(counts, key, () => countPlacements(deployment, quorums, task));
+    const runs = await planRuns(configuration, choosePlacements(count.placements, seeds), writer, task);
+    replays.push({ runs, settings: plan.runSettings, count, isCounted: traits?.whyNotCounted === null });
   }
-  return { replays, ...describeTrace(await Promise.all(deployments.values()), inputs, unusedKeys(tracePlans)) };
+  const examples = prepared.map(({ deployment }, i) => ({
+    deployment,
+    members: deployment.membersOf(replays[i]!.runs[0]!.placement),
+  }));
+  const notes = [...new Set(prepared.flatMap(notesOn)), ...unusedKeys(tracePlans)];
+  return { replays, ...describeTrace(examples, inputs, notes) };
+}
+
+function hasFilePerSeed(fleet: FleetPlan): boolean {
+  return placementCount(fleet) > 1 || fleet.geography?.leader !== undefined;
+}
+
+/** @param placements the number of each seed's placement */
+async function planRuns(
+  prepared: Prepared,
+  placements: readonly number[],
+  writer: ScenarioWriter,
+  task: Task,
+): Promise<PlannedRun[]> {
+  const { plan, deployment, traits } = prepared;
+  if (!hasFilePerSeed(plan.fleet)) {
+    const members = deployment.membersOf(1);
+    const shared = { file: writer.write(prepared, members), placement: 1, context: contextOf(prepared, members) };
+    return placements.map((_, index) => ({ ...shared, simulationSeed: index + 1 }));
+  }
+  const placesLeader = plan.fleet.geography?.leader !== undefined && traits?.hasLeader === true;
+  const runs: PlannedRun[] = [];
+  for (const placement of placements) {
+    const seed = runs.length + 1;
+    const drawn = { members: deployment.membersOf(placement), simulationSeed: seed };
+    const { members, simulationSeed } = placesLeader ? await placeLeader(prepared, drawn, writer, task) : drawn;
+    const file = writer.write(prepared, members, { seed, simulationSeed });
+    runs.push({ file, placement, simulationSeed, context: contextOf(prepared, members) });
+  }
+  return runs;
+}
+
+function contextOf({ deployment, traits }: Prepared, members: readonly Member[]): RunContext {
+  const { geography, nodes, groupSize } = deployment;
+  const sets = countSets(deployment, members, traits?.whyNotCounted === null ? traits.quorums : []);
+  const hasOneLeader = traits?.hasLeader === true && groupSize === nodes;
+  return {
+    counted: sets.map(({ group, positions, share, losses }) => ({ group, positions, share, losses })),
+    clientSites: locatedClients(deployment).map(({ site }) => site),
+    nodeSites: geography !== undefined && hasOneLeader ? members.map((member) => geography.siteOf(member)) : [],
+  };
+}
+
+/** Reports what the study has decided for a configuration. */
+function notesOn(prepared: Prepared): string[] {
+  const { plan, deployment, traits } = prepared;
+  const { name } = plan.protocol;
+  const whyNotCounted = traits?.whyNotCounted ?? null;
+  const notes = [
+    deployment.geography?.note ?? false,
+    whyNotCounted !== null &&
+      `${name} has no direct count, because ${whyNotCounted}; its uptime rests on the runs alone`,
+    whyNotCounted === null &&
+      traits?.placesKeys === true &&
+      `${name} places keys, so its quorum and uptime are means over the keys`,
+    addsRefill(prepared) &&
+      `${name} runs with refillsWipedFollowers: true, without which a wiped follower stays empty until the next election`,
+    asksNearest(prepared) &&
+      `${name} has no leader, so each client asks the nearest running replica; see clients.target`,
+    plan.fleet.geography?.leader !== undefined &&
+      traits?.hasLeader === false &&
+      `geography.leader has no effect on ${name}, which has no role leader or primary`,
+  ];
+  return notes.filter((note) => typeof note === 'string');
 }
 
 /** Returns undefined if the scenario cannot be loaded, which its runs will report. */
@@ -94,11 +148,13 @@ async function checkedTraits(
   { executor }: Task,
 ): Promise<ProtocolTraits | undefined> {
   const settings: Settings = Object.fromEntries(Object.entries(runSettings).filter(([path]) => appliesToOutline(path)));
-  const traits = await executor.submit({ kind: 'protocol-traits', ...outline, settings }).catch((error: unknown) => {
-    if (!isRunError(error)) throw error;
+  const job = { ...outline, settings, replacesMembers: replacementOf(fleet) !== undefined };
+  const traits = await executor.submit({ kind: 'protocol-traits', ...job }).catch((error: unknown) => {
+    // No run would report a wrong declaration of the quorum.
+    if (!isRunError(error) || (error instanceof UsageError && error.code === 'fault-model')) throw error;
     return undefined;
   });
-  if (replacementOf(fleet) !== undefined && typeof traits?.whyNotReplaceable === 'string')
+  if (job.replacesMembers && typeof traits?.whyNotReplaceable === 'string')
     throw new UsageError(
       'study',
       `replacement: ${traits.whyNotReplaceable}`,
@@ -108,24 +164,26 @@ async function checkedTraits(
 }
 
 /**
- * The outline has no faults or clients for a setting to change. It does get an unknown setting such as `replicas`, so that
+ * The outline has no faults or network for a setting to change. It does get an unknown setting such as `replicas`, so that
  * it fails to load, and no count appears under that label.
  */
 function appliesToOutline(path: string): boolean {
   const [field = ''] = path.split('.');
-  return field === 'options' || !Object.hasOwn(scenarioSchema.shape, field);
+  return field === 'options' || field === 'clients' || !Object.hasOwn(scenarioSchema.shape, field);
 }
 
-/** Describes the first placement of the configuration with the most nodes. */
+/** Describes the first seed's placement in the configuration with the most nodes. */
 function describeTrace(
-  deployments: readonly Deployment[],
+  examples: readonly { readonly deployment: Deployment; readonly members: readonly Member[] }[],
   inputs: StudyInputs,
   notes: readonly string[],
 ): Omit<TraceScenarios, 'replays'> {
-  const largest = deployments.reduce((most, deployment) => (deployment.nodes > most.nodes ? deployment : most));
-  const members = largest.membersOf(1);
+  const deployments = [...new Set(examples.map(({ deployment }) => deployment))];
+  const { deployment: largest, members } = examples.reduce((most, example) =>
+    example.deployment.nodes > most.deployment.nodes ? example : most,
+  );
   const machines = members.slice(0, largest.nodes).map(({ machine }) => machine);
-  const initial = deployments.flatMap((deployment) => deployment.membersOf(1).slice(0, deployment.nodes));
+  const initial = examples.flatMap((example) => example.members.slice(0, example.deployment.nodes));
   const drawn = new Map(
     [...machines, ...initial.map(({ machine }) => machine)].map((machine) => [machine.name, machine]),
   );
@@ -152,82 +210,4 @@ function withStudyKeys(note: string): string {
 function rethrowWithStudyKeys(error: unknown): never {
   if (!(error instanceof UsageError)) throw error;
   throw new UsageError(error.code, withStudyKeys(error.message), error.hint && withStudyKeys(error.hint));
-}
-
-/** A scenario with only the protocol and the nodes. It is not written to its path. */
-interface Outline {
-  readonly target: string;
-  readonly source: string;
-}
-
-class ScenarioWriter {
-  /** File names by label. Configurations that differ only in the settings of their runs share their files. */
-  private readonly names: ReadonlyMap<string, string>;
-  private readonly written = new Set<string>();
-
-  constructor(
-    private readonly studyFile: string,
-    private readonly folder: string,
-    plans: readonly TracePlan[],
-  ) {
-    const labels = [...new Set(plans.map(labelOf))];
-    this.names = new Map(fileNamesOf(labels).map((name, i) => [labels[i]!, name]));
-  }
-
-  outline(plan: TracePlan, { nodes }: Deployment): Outline {
-    const source = stringify({ ...this.headerOf(plan), nodes, groupSize: plan.fleet.groupSize, until: '1s' });
-    return { target: this.pathOf(plan, ''), source };
-  }
-
-  /** Writes one file for each seed, or a single one if the placement is fixed, and returns their paths. */
-  write(plan: TracePlan, deployment: Deployment, seeds: number, hasVoters: boolean): string[] {
-    const isDrawn = placementCount(plan.fleet) > 1;
-    return Array.from({ length: isDrawn ? seeds : 1 }, (_, index) => {
-      const path = this.pathOf(plan, isDrawn ? `.seed-${index + 1}` : '');
-      if (!this.written.has(path))
-        writeAtomically(path, [this.textOf(plan, deployment, deployment.membersOf(index + 1), hasVoters)]);
-      this.written.add(path);
-      return path;
-    });
-  }
-
-  private textOf(plan: TracePlan, deployment: Deployment, members: readonly Member[], hasVoters: boolean): string {
-    const { nodes, geography } = deployment;
-    const comments = [
-      ...members.map(
-        (member, i) => `${nodeName(i)} is ${member.machine.name}${geography ? `, at ${geography.siteOf(member)}` : ''}`,
-      ),
-      ...locatedClients(deployment).map(({ name, site }) => `${name} is at ${site}`),
-    ];
-    const voters = Array.from({ length: nodes }, (_, i) => nodeName(i));
-    const options = hasVoters && members.length > nodes ? { voters, ...plan.protocol.options } : plan.protocol.options;
-    const fields = { ...this.headerOf(plan), options, ...placedScenario(deployment, members) };
-    return (
-      comments.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(fields, { aliasDuplicateObjects: false })
-    );
-  }
-
-  private headerOf(plan: TracePlan): object {
-    const { protocol, options, check } = plan.protocol;
-    const own = isCode(protocol)
-      ? { protocol: relativePath(this.folder, resolve(this.studyFile, '..', protocol)), check }
-      : { protocol, check: check ?? usualCheck(protocol) };
-    const summary = `Replays the failures in ${plan.fleet.trace.file.map((file) => basename(file)).join(', ')}.`;
-    return { name: `trace/${this.names.get(labelOf(plan))}`, ...own, options, summary };
-  }
-
-  private pathOf(plan: TracePlan, suffix: string): string {
-    return shown(join(this.folder, `${this.names.get(labelOf(plan))}${suffix}.yaml`));
-  }
-}
-
-function labelOf({ protocol, fleetSettings }: TracePlan): string {
-  return configurationText({ scenario: protocol.name, settings: fleetSettings });
-}
-
-/** Returns the check of the guarantee that a built-in protocol gives, such as linearizability. */
-function usualCheck(protocol: string): unknown {
-  const usual = `${protocolNamed(protocol).name}/happy-path`;
-  const scenario = catalogue.find(({ name }) => name === usual);
-  return scenario?.kind === 'scenario' ? scenario.input.check : undefined;
 }

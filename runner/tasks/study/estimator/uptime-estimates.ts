@@ -1,0 +1,117 @@
+import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
+import { US_PER_MS, type Micros } from '../../../../engine/time.js';
+import type { Estimate } from '../../../../report/html/estimate.js';
+import type { DirectCount, PlacementCount, QuorumCount, Replay } from '../fleet/replay.js';
+import type { Measured } from '../measured.js';
+import { plannedEnd } from '../service-metrics.js';
+import { exactly, mapEstimate, sumOfEstimates } from './intervals.js';
+import type { OutageAccount, Tally } from './outage-account.js';
+import { strataOf } from './strata.js';
+import { countedMean, stratifiedSum } from './stratified-sum.js';
+
+/*
+ * Downtime is the time without a quorum, counted over all placements, plus the time that the protocol adds, simulated on a
+ * stratified sample of them. Without a count, the second term is all of the downtime.
+ */
+
+export type EstimatesByName = Record<string, Estimate | null>;
+
+/** The size of an outage that the runs may have missed. A failover is expected to end before a client gives up. */
+const UNSEEN_OUTAGE: Micros = DEFAULT_TIMEOUT;
+
+/** The service of a whole configuration, or of one slice of it. */
+interface Scope {
+  readonly accountOf: (run: Measured) => OutageAccount | undefined;
+  readonly countOf: (placement: PlacementCount) => QuorumCount;
+}
+
+const WHOLE: Scope = { accountOf: ({ account }) => account, countOf: (placement) => placement };
+
+/** True if the counted time without a quorum is downtime. A single run that served in that time refutes it. */
+export function usesCount({ isCounted }: Replay, runs: readonly Measured[]): boolean {
+  return isCounted && runs.every(({ servesWithoutQuorum }) => servesWithoutQuorum !== true);
+}
+
+export function countedDowntime({ placements, possibleLoss, until }: DirectCount, countOf = WHOLE.countOf): Estimate {
+  const downtimes = placements.map((placement) => countOf(placement).downtime);
+  return countedMean(downtimes, possibleLoss, until);
+}
+
+export function countedOutages({ placements, possibleLoss }: DirectCount, countOf = WHOLE.countOf): Estimate {
+  const outages = placements.map((placement) => countOf(placement).outages);
+  return countedMean(outages, Number(possibleLoss > 0));
+}
+
+/** Converts a time that is lost to the percentage of the trace that is left. */
+export function percentageLeft(lost: Estimate, until: Micros): Estimate {
+  return mapEstimate(lost, (time) => 100 * (1 - time / until));
+}
+
+export function inMs(time: Estimate): Estimate {
+  return mapEstimate(time, (us) => us / US_PER_MS);
+}
+
+/** Returns the estimates of the time in service of one configuration with a trace, by the name of their metric. */
+export function uptimeEstimates(replay: Replay, runs: readonly Measured[]): EstimatesByName {
+  // The count says nothing about a load that ends at another time than the trace.
+  if (runs.some((run) => plannedEnd(run) !== replay.count.until)) return {};
+  const whole = estimatesIn(WHOLE, replay, runs);
+  if (whole === undefined) return {};
+  const slices = new Map(runs.flatMap((run) => run.slices ?? []).map((slice) => [slice.label, slice]));
+  const ofSlices = [...slices.values()].flatMap(({ label, group, values }) => {
+    const scope: Scope = {
+      accountOf: (run) => run.slices?.find((slice) => slice.label === label)?.account,
+      countOf: (placement) => (group === undefined ? placement : placement.groups![group]!),
+    };
+    const own = Object.entries(estimatesIn(scope, replay, runs) ?? {});
+    return own.filter(([name]) => name in values).map(([name, estimate]) => [`${name} ${label}`, estimate] as const);
+  });
+  return { ...whole, ...Object.fromEntries(ofSlices) };
+}
+
+function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): EstimatesByName | undefined {
+  const runs = all.flatMap((run) => {
+    const account = scope.accountOf(run);
+    return account === undefined ? [] : { ...account, seed: run.seed, undecided: run.skipLimits?.undecidedTime ?? 0 };
+  });
+  const strata = strataOf(replay, runs);
+  if (runs.length === 0 || strata.length === 0) return undefined;
+  type Run = (typeof runs)[number];
+  const { count } = replay;
+  const { until } = count;
+  const hasCount = usesCount(replay, all);
+  const counted = hasCount ? countedDowntime(count, scope.countOf) : exactly(0);
+  const simulated = (change: (run: Run) => Micros): Estimate => {
+    const tallyOf = (run: Run): Tally => changedBy(hasCount ? run.added : run.downtime, change(run));
+    return stratifiedSum(strata, tallyOf, { unseen: UNSEEN_OUTAGE, max: until });
+  };
+  const added = simulated(() => 0);
+  const most = sumOfEstimates([counted, simulated(({ missing }) => missing)], until);
+  const least = sumOfEstimates([counted, simulated(({ undecided }) => -undecided)], until);
+  const middle = sumOfEstimates([counted, added], until);
+  // The interval also covers whatever happened in the unmeasured time.
+  const downtime = { ...middle, low: Math.min(middle.low, least.low), high: Math.max(middle.high, most.high) };
+
+  // If one outage can span several losses of the quorum, their number does not add up.
+  const addsOutages = hasCount && !runs.some(({ joinsLosses }) => joinsLosses);
+  const outages = sumOfEstimates([
+    addsOutages ? countedOutages(count, scope.countOf) : exactly(0),
+    stratifiedSum(strata, (run) => (addsOutages ? run.addedOutages : run.outages), { unseen: 1, max: Infinity }),
+  ]);
+  return {
+    uptime: percentageLeft(downtime, until),
+    quorum: replay.isCounted ? percentageLeft(countedDowntime(count, scope.countOf), until) : null,
+    downtime: inMs(downtime),
+    outages,
+    added: hasCount ? inMs(added) : null,
+    'uptime at least': percentageLeft(most, until),
+    'uptime at most': percentageLeft(least, until),
+  };
+}
+
+/** Adds one event to a tally, or takes time away from its events. */
+function changedBy({ total, squares, largest }: Tally, change: Micros): Tally {
+  if (change >= 0) return { total: total + change, squares: squares + change ** 2, largest: Math.max(largest, change) };
+  const rest = Math.max(0, total + change);
+  return { total: rest, squares: Math.min(squares, rest ** 2), largest: Math.min(largest, rest) };
+}

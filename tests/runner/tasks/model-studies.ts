@@ -1,0 +1,230 @@
+import { seededStream } from '../../../engine/random/single-draw.js';
+import { ms, seconds } from '../../../engine/time.js';
+import type { Machine } from '../../../failure-logs/fleet/fleet.js';
+import { MachinePicker } from '../../../failure-logs/fleet/machine-picker.js';
+import { Membership, outagesOf, type Member } from '../../../failure-logs/fleet/membership.js';
+import { sumOf } from '../../../harness/statistics.js';
+import type { ServiceOutage } from '../../../harness/timeline/service-summary.js';
+import { accountFor } from '../../../runner/tasks/study/estimator/outage-account.js';
+import { choosePlacements } from '../../../runner/tasks/study/estimator/strata.js';
+import type { Deployment } from '../../../runner/tasks/study/fleet/deployment.js';
+import { countPlacements, countSets } from '../../../runner/tasks/study/fleet/direct-count.js';
+import { replacementOf } from '../../../runner/tasks/study/fleet/trace-plan.js';
+import type { Measured } from '../../../runner/tasks/study/measured.js';
+import { readStudy } from '../../../runner/tasks/study/plan.js';
+import { sumUp, type Summed } from '../../../runner/tasks/study/results.js';
+
+/*
+ * Studies of three replicas whose exact answers are known. The count, the choice of placements and the estimator are the
+ * real ones. A model with known means takes the place of the protocol, and the reference scans every group hour by hour.
+ */
+
+const HOUR = seconds(3_600);
+const HOURS = 48;
+const UNTIL = HOURS * HOUR;
+const REPLACED_AFTER_HOURS = 6;
+/** The model elects a leader after each loss of the quorum, and after a third of the other crashes. */
+const ELECTION_MEAN = ms(300);
+const LEADER_PROBABILITY = 1 / 3;
+/** With wipes, this is the probability that the model loses its data when it first loses its quorum. */
+const FORGETTING_PROBABILITY = 0.3;
+const MAJORITY = [{ group: 0, positions: [0, 1, 2], share: 1, quorum: 2 }];
+
+export interface FleetKind {
+  readonly machines: number;
+  /** The probabilities that a machine, and a rack of three, fail in an hour. */
+  readonly failureRate: number;
+  readonly rackRate?: number;
+  readonly isSpread?: boolean;
+  /** Machines then fail only before the first replacement, so the answer does not depend on the choice of spares. */
+  readonly replaces?: boolean;
+  readonly wipes?: boolean;
+}
+
+/** For each machine and hour, true if the machine is down. */
+type Trace = readonly (readonly boolean[])[];
+
+const rackOf = (machine: number): number => Math.floor(machine / 3);
+
+export function generateTrace({ machines, failureRate, rackRate = 0, replaces }: FleetKind, seed: number): Trace {
+  const random = seededStream(String(seed), 'trace', '');
+  const outages = (rate: number): boolean[] => {
+    const down = Array.from({ length: HOURS }, () => false);
+    for (let hour = 1; hour < (replaces ? REPLACED_AFTER_HOURS : HOURS); hour++) {
+      if (random() >= rate) continue;
+      // Most repairs are quick, and a few take a day.
+      down.fill(true, hour, hour + Math.ceil(24 * random() ** (replaces ? 1 : 3)));
+      if (replaces) break;
+    }
+    return down;
+  };
+  const racks = Array.from({ length: machines / 3 }, () => outages(rackRate));
+  return Array.from({ length: machines }, (_, machine) =>
+    outages(failureRate).map((isDown, hour) => isDown || racks[rackOf(machine)]![hour]!),
+  );
+}
+
+function scan(group: Trace, { replaces, wipes }: FleetKind) {
+  const found = {
+    lostHours: 0,
+    recoveries: 0,
+    crashes: 0,
+    replacements: 0,
+    allGone: HOURS,
+  };
+  const members = group.map((hours) => ({ hours, downFor: 0, isReplaced: false, isBlank: false }));
+  const lossHours: number[] = [];
+  let hadQuorum = true;
+  for (let hour = 0; hour < HOURS; hour++) {
+    for (const member of members) member.downFor = member.hours[hour] && !member.isReplaced ? member.downFor + 1 : 0;
+    const hasQuorum = members.filter(({ downFor }) => downFor === 0).length >= 2;
+    for (const member of members) member.isBlank ||= member.downFor > 0;
+    if (wipes && members.every(({ isBlank }) => isBlank)) found.allGone = Math.min(found.allGone, hour);
+    for (const member of hasQuorum ? members : []) {
+      member.isBlank = member.downFor > 0;
+      member.isReplaced ||= replaces === true && member.downFor > REPLACED_AFTER_HOURS;
+    }
+    if (hasQuorum && hadQuorum && members.some(({ downFor }) => downFor === 1)) found.crashes++;
+    if (hasQuorum && !hadQuorum) found.recoveries++;
+    if (!hasQuorum) found.lostHours++;
+    if (!hasQuorum && hadQuorum) lossHours.push(hour);
+    hadQuorum = hasQuorum;
+  }
+  const replacements = members.filter(({ isReplaced }) => isReplaced).length;
+  return { ...found, losses: lossHours.length, firstLoss: Math.min(HOURS, ...lossHours), replacements };
+}
+
+/** Returns the exact value of each metric, over all groups that the placement allows. */
+export function exactAnswers(trace: Trace, kind: FleetKind): Record<string, number> {
+  const groups: ReturnType<typeof scan>[] = [];
+  for (let a = 0; a < trace.length; a++)
+    for (let b = 0; b < a; b++)
+      for (let c = 0; c < b; c++) {
+        const sharesRack = rackOf(a) === rackOf(b) || rackOf(b) === rackOf(c);
+        if (!(kind.isSpread && sharesRack)) groups.push(scan([trace[a]!, trace[b]!, trace[c]!], kind));
+      }
+  const average = (valueOf: (group: (typeof groups)[number]) => number): number =>
+    sumOf(groups, valueOf) / groups.length;
+  const hourMs = HOUR / 1_000;
+  const lostMs = hourMs * average(({ lostHours }) => lostHours);
+  const addedMs = (ELECTION_MEAN / 1_000) * average((group) => group.recoveries + LEADER_PROBABILITY * group.crashes);
+  const allGone = average((group) => Number(group.allGone < HOURS));
+  const lossFraction = average((group) =>
+    group.allGone < HOURS ? 1 : FORGETTING_PROBABILITY * Number(group.losses > 0),
+  );
+  const atRiskMs =
+    hourMs * average((group) => group.allGone - FORGETTING_PROBABILITY * (group.allGone - group.firstLoss));
+  return {
+    uptime: 100 * (1 - (lostMs + addedMs) / (HOURS * hourMs)),
+    downtime: lostMs + addedMs,
+    added: addedMs,
+    outages: average(({ losses, crashes }) => losses + LEADER_PROBABILITY * crashes),
+    recovery: ELECTION_MEAN / 1_000,
+    'counted downtime': lostMs,
+    'counted outages': average(({ losses }) => losses),
+    'counted affected': 100 * average(({ losses }) => Number(losses > 0)),
+    ...(kind.replaces && { 'counted replacements': average(({ replacements }) => replacements) }),
+    ...(kind.wipes && {
+      'counted data loss': 100 * allGone,
+      'counted mean time to data loss': (hourMs * average((group) => group.allGone)) / allGone,
+      'data loss': 100 * lossFraction,
+      'mean time to data loss': atRiskMs / lossFraction,
+    }),
+  };
+}
+
+function machineOf(hours: readonly boolean[], index: number): Machine {
+  const starts = hours.flatMap((isDown, hour) => (isDown && !hours[hour - 1] ? hour : []));
+  const outages = starts.map((hour) => ({
+    from: hour * HOUR,
+    to: [...hours, false].indexOf(false, hour) * HOUR,
+    share: 1,
+  }));
+  return { name: `m${index}`, zone: `r${rackOf(index)}`, outages };
+}
+
+function modelRun(deployment: Deployment, members: readonly Member[], random: () => number): Partial<Measured> {
+  const counted = countSets(deployment, members, MAJORITY);
+  const { losses, dataLostAt } = counted[0]!;
+  const crashes = new Set(members.flatMap(outagesOf).map(({ from }) => from));
+  const leaderCrashes = [...crashes].filter(
+    (time) => !losses.some(({ from, to }) => from <= time && time <= to) && random() < LEADER_PROBABILITY,
+  );
+  const outages = [...losses, ...leaderCrashes.map((time) => ({ from: time, to: time }))].map(
+    ({ from, to }): ServiceOutage => {
+      const recovery = to < UNTIL ? 1 - ELECTION_MEAN * Math.log(1 - random()) : null;
+      const end = to + (recovery ?? 0);
+      return { from, to: end, length: end - from, count: 1, recovery };
+    },
+  );
+  const measured = { from: 0, to: UNTIL };
+  const account = accountFor({
+    outagesByGroup: new Map([[0, outages]]),
+    counted,
+    measured,
+    until: UNTIL,
+    outageAfter: 0,
+  });
+  const forgottenAt = random() < FORGETTING_PROBABILITY ? losses[0]?.from : undefined;
+  return { account, dataLostAt: deployment.options.means === 'wipe' ? (forgottenAt ?? dataLostAt) : null };
+}
+
+export async function modelStudy(
+  trace: Trace,
+  kind: FleetKind,
+  seed: number,
+  size: { seeds: number; count: number },
+): Promise<Summed> {
+  const means = kind.wipes ? 'wipe' : 'crash';
+  const fields = {
+    name: 'model',
+    trace: { file: 'x', means },
+    protocols: ['model'],
+    placement: { count: size.count },
+    seeds: size.seeds,
+  };
+  const study = readStudy(
+    JSON.stringify({ ...fields, ...(kind.replaces && { replacement: `${REPLACED_AFTER_HOURS}h` }) }),
+    'x',
+  );
+  const plan = study.tracePlans[0]!.fleet;
+  const fleet = { machines: trace.map(machineOf), until: UNTIL };
+  const racks = kind.isSpread ? new Map(fleet.machines.map(({ name, zone }) => [name, zone!])) : undefined;
+  const membersOf = (placement: number): readonly Member[] => {
+    const picker = new MachinePicker(fleet.machines, racks, seededStream(`${seed} ${placement}`, 'placement', ''));
+    return new Membership(fleet, picker.place(3, 3), picker).follow(replacementOf(plan));
+  };
+  const deployment: Deployment = {
+    plan,
+    fleet,
+    membersOf,
+    options: { means },
+    nodes: 3,
+    groupSize: 3,
+    geography: undefined,
+    description: '',
+    remarks: [],
+  };
+  const count = await countPlacements(deployment, MAJORITY, {
+    signal: new AbortController().signal,
+    progress: () => {},
+  });
+  const context = { counted: [], clientSites: [], nodeSites: [] };
+  const runs = choosePlacements(count.placements, size.seeds).map((placement) => ({
+    file: '',
+    placement,
+    simulationSeed: 0,
+    context,
+  }));
+  const random = seededStream(String(seed), 'model', '');
+  const measured = runs.map(({ placement }, index): Measured => ({
+    configuration: 0,
+    seed: index + 1,
+    verdict: 'ok',
+    digest: '',
+    values: {},
+    load: { until: UNTIL, scripted: 0, clients: null },
+    ...modelRun(deployment, membersOf(placement), random),
+  }));
+  return sumUp({ ...study, replays: [{ runs, count, settings: {}, isCounted: true }] }, measured)[0]!;
+}

@@ -84,7 +84,7 @@ function scan(group: Trace, { replaces, wipes }: FleetKind) {
       member.isBlank = member.downFor > 0;
       member.isReplaced ||= replaces === true && member.downFor > REPLACED_AFTER_HOURS;
     }
-    if (hasQuorum && hadQuorum && members.some(({ downFor }) => downFor === 1)) found.crashes++;
+    if (hasQuorum && hadQuorum) found.crashes += Number(members.some(({ downFor }) => downFor === 1));
     if (hasQuorum && !hadQuorum) found.recoveries++;
     if (!hasQuorum) found.lostHours++;
     if (!hasQuorum && hadQuorum) lossHours.push(hour);

@@ -16,6 +16,9 @@ import { witnessRepro } from './explanations/witness-repro.js';
 const USAGE = `usage: npm run bench -- explanations [catalogue | library | PROTOCOL | FOLDER …]
   [--only tuning|held-out] [--bug NAME] [--repros .splitbrain/explanations] [--seconds 3] [--json]`;
 
+/** A frozen planner finds the same failures in every release, so that only the explainer moves the results. */
+const swarmSettings = { 'swarm.planner': '6' };
+
 interface Measurement extends Partial<Score> {
   /** The event at which the failure last needs the bug. Null if no failure that needs it was found. */
   readonly step: number | null;
@@ -55,9 +58,10 @@ async function measure(planted: PlantedBug | LibraryBug): Promise<Row> {
 }
 
 async function measureHandlers(planted: PlantedBug, stem: string): Promise<Measurement> {
-  const repro = (await shrunkRepro(planted, `${stem}.json`, options.seconds)) ?? (await witnessRepro(planted));
+  const found = await shrunkRepro({ ...planted, swarmSettings }, `${stem}.json`, options.seconds);
+  const repro = found ?? (await witnessRepro(planted));
   if (repro === null) return { step: null };
-  const scenario = await loadOnce(repro.file ?? repro.scenario, {}, loadScenario);
+  const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, loadScenario);
   const { plan: _, ...rest } = repro;
   const step = decisiveBugStep(scenarioOf(scenario, repro), rest, {});
   return { step, ...(step !== null && scoreOf(scenario, repro, step)) };
@@ -65,7 +69,7 @@ async function measureHandlers(planted: PlantedBug, stem: string): Promise<Measu
 
 async function measureLibrary(planted: LibraryBug, stem: string): Promise<Measurement> {
   const scenario = await editedLibrary(planted, planted.edit.wrong, stem);
-  const repro = await shrunkRepro({ scenarios: [scenario] }, `${stem}.json`, options.seconds);
+  const repro = await shrunkRepro({ scenarios: [scenario], swarmSettings }, `${stem}.json`, options.seconds);
   if (repro === null) return { step: null };
   const step = await decisiveEditStep(planted, repro, `${stem}.switched`);
   return { step, ...(step !== null && (await inMacrotask(() => scoreOf(scenario, repro, step)))) };

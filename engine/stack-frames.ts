@@ -7,8 +7,8 @@ export interface StackFrame {
   readonly column: number;
 }
 
-/** The reason for which a program's line is reported, other than that it ran. */
-export type CodeUse = 'query' | 'file' | 'mark';
+/** The reason for which a program's line is reported, other than that it ran. A `statement` is one of SQLite. */
+export type CodeUse = 'query' | 'statement' | 'file' | 'mark';
 
 /** A condition or an assignment that a program has run. */
 export interface ProbedLine {

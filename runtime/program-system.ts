@@ -250,7 +250,7 @@ export class ProgramSystem implements OperatingSystem {
   crashed(node: Machine, scope: CrashScope): void {
     const host = this.hostOf(node);
     const process = this.processes[node.index];
-    if (process?.end?.kind === 'killed') node.print(`${process.end.note}\n`);
+    if (process?.end?.kind === 'killed') node.note(process.end.note);
     process?.dispose();
     this.processes[node.index] = undefined;
     this.inferences[node.index]?.crashed(node.name);

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { definedFields } from '../../collections/maps.js';
 import { readRepro, shrink, tryRepro, writtenOut, type Repro } from '../../diagnosis/index.js';
 import { reproText } from '../../diagnosis/repro/repro-text.js';
-import type { Scenario } from '../../harness/index.js';
+import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { SHRINK_RUNS } from '../../runner/tasks/defaults.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
@@ -14,6 +14,8 @@ export interface BrokenSystem {
   readonly scenarios: readonly Scenario[];
   /** The planted bug to enable. Without it, the scenarios themselves are broken. */
   readonly bug?: string | undefined;
+  /** Settings of the swarm, for the scenarios that have one. */
+  readonly swarmSettings?: Settings;
 }
 
 /**
@@ -32,11 +34,16 @@ export async function shrunkRepro(planted: BrokenSystem, file: string, seconds: 
   return text === '' ? null : readRepro(text, file);
 }
 
-async function findAndShrink({ bug, scenarios }: BrokenSystem, seconds: number): Promise<Repro | null> {
+async function findAndShrink(system: BrokenSystem, seconds: number): Promise<Repro | null> {
+  const { bug, scenarios, swarmSettings = {} } = system;
+  const searched = scenarios.map((written) => {
+    const settings = written.swarm === undefined ? {} : swarmSettings;
+    return { scenario: withSettings(written, settings), settings };
+  });
   const isLate = deadline(seconds);
   for (let seed = 1; !isLate(); seed++) {
-    for (const scenario of scenarios) {
-      const options = { settings: {}, ...definedFields({ bug }) };
+    for (const { scenario, settings } of searched) {
+      const options = { settings, ...definedFields({ bug }) };
       const { repro, strategy } = await inMacrotask(() => fuzzSeed(scenario, String(seed), options));
       if (repro === null) continue;
       const { bug: _, ...withoutBug } = repro;

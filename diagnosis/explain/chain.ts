@@ -9,7 +9,7 @@ import { outcomeOf } from '../shrink/outcome.js';
 import { latestRecoveryStart } from '../shrink/recovery-period.js';
 import { TracedCalls, type TracedCall } from './calls.js';
 import type { KeyFindings } from './explainer.js';
-import { mergeParallel, collapseRepeats, withoutRepeats } from './fewer-links.js';
+import { mergeParallel, collapseRepeats, withFirstTime, withoutRepeats } from './fewer-links.js';
 import { failingStep } from './last-causes.js';
 import { mistakeOf, type Mistake } from './mistake.js';
 import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.js';
@@ -156,9 +156,11 @@ function linksOf(run: ScenarioRun, selected: readonly number[], options: Narrato
   });
   const links = collapseRepeats(
     mergeParallel(selected.flatMap((id) => (endsCrash(trace.event(id)) ? null : narrator.describe(id)) ?? [])),
+    trace,
   );
   const isLong = outcomeOf(run).isLiveness && links.length > FEW;
-  return isLong ? withoutRepeats(links, options.decisive ?? new Set()) : links;
+  const shown = isLong ? withoutRepeats(links, options.decisive ?? new Set(), trace) : links;
+  return shown.map((link) => withFirstTime(link, trace));
 }
 
 /**

@@ -11,6 +11,7 @@ import type { FactFinder, Witness } from './facts/proven-fact.js';
 import { repeatedMessages } from './facts/repeated-message.js';
 import { stallGuards } from './facts/stall-guard.js';
 import { unconfirmedReplies } from './facts/unconfirmed-reply.js';
+import { withFirstTime } from './fewer-links.js';
 import { linkOf, type ChainLink } from './narrator.js';
 import type { RunRecord } from './record/run-record.js';
 import { SUSPECTS_MAX, type Suspect } from './suspect.js';
@@ -59,7 +60,7 @@ export function explainRecording({ record, guesses, tell }: Recording): KeyFindi
     ({ suspect }) => suspect === undefined || suspect.isWeak === true || suspects.includes(suspect),
   );
   const witnesses = told.flatMap((fact) => fact.witnesses);
-  return { keySteps: tell(witnesses).map((link) => withNote(link, witnesses)), suspects };
+  return { keySteps: tell(witnesses).map((link) => withFirstTime(withNote(link, witnesses), record.trace)), suspects };
 }
 
 function withNote(link: ChainLink, witnesses: readonly Witness[]): ChainLink {

@@ -1,5 +1,8 @@
 import { append } from '../../collections/maps.js';
+import type { TraceLog } from '../../engine/index.js';
+import { formatSeconds } from '../../engine/time.js';
 import { linkOf, type ChainLink } from './narrator.js';
+import { segmentKey } from './programs/packet-in-words.js';
 
 /** Merges consecutive messages with the same content that have the same sender or the same receiver. */
 export function mergeParallel(links: readonly ChainLink[]): ChainLink[] {
@@ -27,11 +30,59 @@ function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   });
 }
 
+/** A merged link has the time of its last message. If another node's message came earlier, this adds that time. */
+export function withFirstTime(link: ChainLink, trace: TraceLog): ChainLink {
+  const { at, message, did, events = [] } = link;
+  const nodes = at.length > 1 ? at : (message?.from ?? []);
+  if (message === undefined || nodes.length < 2 || events.length === 0) return link;
+  const time = formatSeconds(trace.event(events[0]!).time);
+  if (time === formatSeconds(link.time)) return link;
+  const note = `(${nodes[0]} first, at ${time})`;
+  return did === ''
+    ? linkOf({ ...link, message: { ...message, says: `${message.says} ${note}` } })
+    : linkOf({ ...link, did: `${did} ${note}` });
+}
+
+/** Counts events, with all copies of a message as one. The network makes them by duplication and retransmission. */
+export function countOf(events: readonly number[], trace: TraceLog): number {
+  const keys = events.map((id) => {
+    const { kind, cause } = trace.event(id);
+    return kind === 'deliver' || kind === 'drop' ? (segmentKey(trace.event(cause)) ?? cause) : id;
+  });
+  return new Set(keys).size;
+}
+
+/** Returns the count of repeated links, as in ` (×9)`. */
+function countText(same: readonly ChainLink[], trace: TraceLog): string {
+  const count = countOf(
+    same.map(({ event }) => event),
+    trace,
+  );
+  return count === 1 ? '' : ` (×${count})`;
+}
+
+/**
+ * Replaces consecutive identical messages with one that has a count. `mergeParallel` would keep only one of them, but
+ * two `GET total` before the first `SET total` are the whole explanation of a lost update.
+ */
+export function countIdentical(links: readonly ChainLink[], trace: TraceLog): ChainLink[] {
+  let same: ChainLink[] = [];
+  return links.flatMap((link, i) => {
+    const { message } = link;
+    if (message === undefined) return link;
+    same.push(link);
+    if (links[i + 1]?.says === link.says) return [];
+    const says = message.says + countText(same, trace);
+    same = [];
+    return linkOf({ ...link, message: { ...message, says } });
+  });
+}
+
 /**
  * Collapses repeated messages that changed nothing into one entry: `b → lock  Acquire (×9)`. Lost messages of the same
  * type on the same link are collapsed too.
  */
-export function collapseRepeats(links: readonly ChainLink[]): ChainLink[] {
+export function collapseRepeats(links: readonly ChainLink[], trace: TraceLog): ChainLink[] {
   const keyOf = ({ at, message, did, says }: ChainLink): string | null => {
     if (message === undefined || did !== '') return null;
     return message.isLost === true ? [message.from, at, message.says.split(/[ ,]/, 1)].join() : says;
@@ -42,7 +93,7 @@ export function collapseRepeats(links: readonly ChainLink[]): ChainLink[] {
     const equal = same.get(keyOf(link) ?? '');
     if (message === undefined || equal === undefined || equal.length <= REPEATS_MAX) return link;
     return link === equal[0]
-      ? linkOf({ ...link, message: { ...message, says: `${message.says} (×${equal.length})` } })
+      ? linkOf({ ...link, message: { ...message, says: message.says + countText(equal, trace) } })
       : [];
   });
 }
@@ -55,7 +106,7 @@ const REPEATS_MAX = 3;
  *
  * @param decisive the ids of events that must be kept
  */
-export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySet<number>): ChainLink[] {
+export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySet<number>, trace: TraceLog): ChainLink[] {
   const kinds = grouped(links, ({ at, message, did }) => {
     if (did.startsWith('no response to ')) return 'no response';
     // Events are grouped by their nodes, their message type and their first effect.
@@ -70,11 +121,11 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
   const often = [...kinds.values()].filter((same) => same.length > 2).sort((a, b) => b.length - a.length);
   const lastNewEvent = first.at(-1)?.event ?? 0;
   const repeating = often
-    .map((same) => ({ link: same.at(-1)!, times: same.length }))
+    .map((same) => ({ link: same.at(-1)!, times: countText(same, trace) }))
     .filter(({ link }) => link.event > lastNewEvent);
   const last = repeating
     .slice(0, REPEATS_MAX)
-    .map(({ link: { says: _, ...parts }, times }) => linkOf({ ...parts, did: `${parts.did} (×${times})`.trimStart() }));
+    .map(({ link: { says: _, ...parts }, times }) => linkOf({ ...parts, did: (parts.did + times).trimStart() }));
   return [...first, ...last.sort((a, b) => a.event - b.event)];
 }
 

@@ -11,7 +11,7 @@ import { TERMINATION_SIGNAL } from '../../engine/nodes/signals.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import { RECENTLY_APPLIED } from '../../engine/programs/applied-commands.js';
 import { changesBetween } from '../../engine/trace/changes.js';
-import { outputLines } from '../../engine/trace/console-output.js';
+import { printedLines } from '../../engine/trace/console-output.js';
 import { requestInWords, resultInWords, timeoutInWords } from './call-in-words.js';
 import { mayEndCall, TracedCalls, type TracedCall } from './calls.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
@@ -412,13 +412,14 @@ function statementsInWords({ statements = [] }: TraceEvent): readonly string[] {
   );
 }
 
-/** Quotes the first lines that a program printed in a step. */
+/** Quotes the first lines that a program printed in a step. The runtime's notes follow without quotes. */
 function outputInWords(event: TraceEvent): string[] {
-  const lines = outputLines(event).filter((line) => line.trim() !== '');
-  // The output of a crash is the runtime's own note, which ends with the source line that was interrupted.
-  if (event.kind === 'crash') return lines;
+  const { kind, notes = [] } = event;
+  const lines = printedLines(event).filter((line) => line.trim() !== '');
   const shown = lines.slice(0, OUTPUT_LINES_MAX).map((line) => JSON.stringify(shorten(line, OUTPUT_LENGTH_MAX)));
-  return lines.length === 0 ? [] : [`prints ${shown.join(', ')}${lines.length > shown.length ? ', …' : ''}`];
+  const printed = lines.length === 0 ? [] : [`prints ${shown.join(', ')}${lines.length > shown.length ? ', …' : ''}`];
+  // The notes of a crash say what it has interrupted and lost.
+  return [...printed, ...(kind === 'crash' ? notes : firstFew(notes, 'notes'))];
 }
 
 /** Describes the drop of a message, with its reason unless it was random. */

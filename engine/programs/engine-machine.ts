@@ -184,6 +184,11 @@ export class EngineMachine implements Machine {
     this.kernel.trace?.addOutput(this.context.cause, text);
   }
 
+  note(line: string): void {
+    this.print(`${line}\n`);
+    this.kernel.trace?.addEffects(this.context.cause, { notes: [line] });
+  }
+
   restartAfter(delay: Micros): void {
     const { incarnation } = this.kernel.nodes;
     const halted = incarnation[this.index]! + 1;

@@ -126,6 +126,8 @@ export interface Machine {
   currentStep(): { readonly event: number; readonly time: Micros };
   /** Attaches console output to the current step. Output is not an event, and is not part of the digest. */
   print(text: string): void;
+  /** Like `print`, for one line in which the runtime itself remarks on the step. */
+  note(line: string): void;
   /** Starts the node again after a delay, unless something else does so first. Call it before `node.halt`. */
   restartAfter(delay: Micros): void;
   /**

@@ -12,3 +12,9 @@ export function outputLines({ output = '' }: TraceEvent): string[] {
   const text = output.replace(COLOUR_CODE, '').replace(/^\t/gm, '    ');
   return text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/);
 }
+
+/** Like `outputLines`, without the runtime's notes. A note may follow a line that the program has not finished. */
+export function printedLines(event: TraceEvent): string[] {
+  const { output = '', notes = [] } = event;
+  return outputLines({ ...event, output: notes.reduce((rest, note) => rest.replace(`${note}\n`, ''), output) });
+}

@@ -88,7 +88,7 @@ interface Chunk {
   readonly details: Map<number, { changes: readonly Change[]; role?: Role }>;
   readonly timers: Map<number, readonly TimerChange[]>;
   readonly outputs: Map<number, string>;
-  readonly effects: Map<number, { files?: TracedFile[]; statements?: TracedStatement[] }>;
+  readonly effects: Map<number, { files?: TracedFile[]; statements?: TracedStatement[]; notes?: string[] }>;
   readonly decoded: Map<number, readonly DecodedMessage[]>;
   /** The two 32-bit halves of the digest after each event, if `compare` is set. */
   readonly lanes: number[];
@@ -209,11 +209,12 @@ export class TraceLog implements Restorable {
   }
 
   /** Adds to the effects of a program in the step or the crash that an event began. */
-  addEffects(id: number, { files = [], statements = [] }: ProgramEffects): void {
+  addEffects(id: number, { files = [], statements = [], notes = [] }: ProgramEffects): void {
     const { effects } = this.chunkOf(id);
     const all = effects.get(id) ?? {};
     for (const file of files) (all.files ??= []).push(file);
     for (const statement of statements) (all.statements ??= []).push(statement);
+    for (const note of notes) (all.notes ??= []).push(note);
     effects.set(id, all);
   }
 

@@ -16,10 +16,12 @@ export interface TracedStatement {
   readonly isStorage?: true;
 }
 
-/** The effects of a program that are not events. A trace has them at level `states`. */
+/** The effects of a program that are not events. A trace has the files and statements only at level `states`. */
 export interface ProgramEffects {
   /** The files that changed in the step or the crash that the event began. */
   readonly files?: readonly TracedFile[];
   /** The SQLite statements that ended in the step that the event began. */
   readonly statements?: readonly TracedStatement[];
+  /** The lines of the event's `output` that are remarks of the runtime, and that the program has not printed. */
+  readonly notes?: readonly string[];
 }

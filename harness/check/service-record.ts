@@ -48,7 +48,7 @@ export class ServiceRecord {
   whyStopped({ faultsFrom, from, end, patience }: RecoveryPeriod): string | null {
     const lastServed = this.lastServed();
     const since = Math.max(from, lastServed);
-    const last = lastServed < 0 ? 'never served' : `not served after ${formatDuration(lastServed)}`;
+    const last = lastServed < 0 ? 'not served during the run' : `not served after ${formatDuration(lastServed)}`;
     const failures = this.attempts.filter((one) => one.end !== undefined && one.startedAt >= since);
     // Without a fault, a service may have its own reason to start refusing, such as an item that is sold out.
     const mayBeIntended = faultsFrom === Infinity && lastServed >= 0 && failures.every(isRefused);

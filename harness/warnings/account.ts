@@ -17,7 +17,7 @@ import {
 import { AwaitedCondition } from './awaited-condition.js';
 import { findWarnings, healedNote, isMerelyLong, stallWarning, type Findings } from './find-warnings.js';
 import { lostCommits } from './lost-commits.js';
-import { NO_PROBES, Outstanding, resumedAt } from './outstanding.js';
+import { NO_PROBES, Outstanding, resumedAt, servedAgainText } from './outstanding.js';
 import { SteadyState } from './steady-state.js';
 import { roughly } from './warning-text.js';
 import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
@@ -191,9 +191,11 @@ function withDiagnosis(
   const resumed = violation.property === 'progress' ? resumedAt(run, probes) : awaited?.heldAt;
   // One node may serve again while another is deadlocked.
   if (resumed !== undefined && !warnings.some(({ kind }) => kind === 'hang')) {
-    const late = awaited ? 'the condition is late, not stuck: it held' : 'service is late, not stuck: it resumed';
+    const late = awaited
+      ? `the condition is late, not stuck: it held at ${roughly(resumed)}`
+      : `service is late, not stuck: ${servedAgainText(run.result.history, resumed)}`;
     const healed = resumed > outstanding.end ? healedNote(outstanding) : '';
-    return { ...violation, diagnosis: `${late} at ${roughly(resumed)}${healed}`, cause: 'late' };
+    return { ...violation, diagnosis: `${late}${healed}`, cause: 'late' };
   }
   const stuck = warnings.find(({ kind }) => kind === 'hang' || (kind === 'stall' && violation.property === 'progress'));
   if (stuck === undefined) return awaited ? { ...violation, diagnosis: awaited.waitingText(trouble) } : violation;

@@ -14,7 +14,7 @@ import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses } from './excuses.js';
 import { lostCommits } from './lost-commits.js';
 import type { AwaitedCondition } from './awaited-condition.js';
-import type { Outstanding } from './outstanding.js';
+import { servedAgainText, type Outstanding } from './outstanding.js';
 import type { SteadyState } from './steady-state.js';
 import { atLine, errorKey, oneLine, roughly } from './warning-text.js';
 import type { Warning } from './warning.js';
@@ -139,11 +139,8 @@ function stalls({ run, trouble, probes, outstanding, steady }: Findings): Warnin
       };
     // Probes are a light load, and one of them may succeed although most requests fail.
     if (run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0) return warning;
-    return {
-      ...warning,
-      kind: 'late',
-      message: `${stall.message}; it resumed at ${roughly(resumed)}${healedNote(outstanding)}`,
-    };
+    const served = servedAgainText(run.result.history.filter(({ f }) => f === stall.request), resumed);
+    return { ...warning, kind: 'late', message: `${stall.message}; ${served}${healedNote(outstanding)}` };
   });
 }
 

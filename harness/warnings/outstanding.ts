@@ -1,12 +1,13 @@
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Silence } from '../../engine/clients/operation-ledger.js';
 import type { RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
-import { seconds, type Micros } from '../../engine/index.js';
+import { seconds, type History, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses, slowestSince } from './excuses.js';
+import { roughly } from './warning-text.js';
 
 /** A call may be waiting for a later operation, as a long poll does, so this many follow before the clients rest. */
 const WAKING_PROBES = 30;
@@ -153,4 +154,10 @@ export class Outstanding {
 export function resumedAt({ result, violations }: JudgedRun, { servedAt }: RecoveryResults): Micros | undefined {
   const deadline = violations[0]!.time!;
   return result.history.find((event) => event.time > deadline && isServed(event))?.time ?? [...servedAt.values()][0];
+}
+
+/** Says when a stall ended. A service that has served none of these operations before has not resumed, but begun. */
+export function servedAgainText(history: History, time: Micros): string {
+  const hasServed = history.some((event) => event.time < time && isServed(event));
+  return `it ${hasServed ? 'resumed' : 'began'} at ${roughly(time)}`;
 }

@@ -71,7 +71,8 @@ const FORGETFUL_SERVER = `
   console.log(new Date().toISOString(), 'listening with pid', process.pid);
   console.log(new Date().toISOString(), 'peers:', JSON.stringify(peers));
   if (isRestarted) console.log('warning: the list of peers is missing');
-  if (isRestarted) console.log('note: the disk lists /app in the order b, a');
+  // The runtime notes that this file starts with the content of the project's.
+  if (isRestarted) fs.appendFileSync('client.js', '');
   const socket = require('dgram').createSocket('udp4').bind(9);
   setInterval(() => peers.forEach((peer) => socket.send('ping', 9, peer)), 10);
   require('http').createServer((_, response) => response.end(isRestarted ? 'unavailable' : 'null')).listen(80);`;

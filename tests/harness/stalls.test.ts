@@ -40,7 +40,7 @@ const run = (scenario) => runScenario(scenario, { seed: '1' });
 describe('a kind of request', () => {
   it.each([
     ['stops', ['ping', 'put'], {}, /^put was not served after .*\(read-only\)$/],
-    ['never succeeds', ['ping', 'never'], { faults: [] }, /^never was never served/],
+    ['never succeeds', ['ping', 'never'], { faults: [] }, /^never was not served during the run/],
     ['stays collapsed', ['ping', 'put'], { options: { putsPerReply: 3 } }, /only 3\d % .* against 100 %/],
   ])('is reported if it %s', (_, requests, more, message) => {
     const { verdict, stalls } = run(bare(requests, more));

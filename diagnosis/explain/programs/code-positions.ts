@@ -11,9 +11,9 @@ const EVENTS_MAX = 5_000;
 /** Observes a run of programs. The run needs a trace, or console calls would return before they report a position. */
 export class CodePositions {
   /**
-   * The first line of own code that each step executed, and its last file operation, or else its last line. After a
-   * query that is the line that awaits the result, even if a helper has sent the query.
-   * Steps that ran only packages have no entry.
+   * The first line of own code that each step executed, and the line of its first SQLite statement, or of its last file
+   * operation, or else its last line. After a query that is the line that awaits the result, even if a helper has sent
+   * the query. Steps that ran only packages have no entry.
    */
   readonly positions = new Map<number, StepSource>();
   /** The lines behind the queries, file operations and marks of each step. */
@@ -35,7 +35,8 @@ export class CodePositions {
         if (known !== undefined && isInTestHarness(frame) && !isInTestHarness(known)) return;
         const isKept = known !== undefined && isInTestHarness(known) === isInTestHarness(frame);
         const first = isKept ? known : { handler: frame.function ?? 'callback', ...positionOf(frame) };
-        const stored = this.uses.get(event)?.findLast((one) => one.use === 'file');
+        const uses = this.uses.get(event) ?? [];
+        const stored = uses.find((one) => one.use === 'statement') ?? uses.findLast((one) => one.use === 'file');
         this.positions.set(event, { ...first, statement: positionOf(stored ?? frame) });
       };
     },

@@ -19,6 +19,7 @@ export interface TracedPrograms {
 
 const USES: Readonly<Record<CodeUse | 'other', string>> = {
   query: 'sends a query',
+  statement: 'sends a query',
   file: 'uses a file',
   mark: 'records a mark',
   other: 'runs',

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../collections/maps.js';
 import { shorten } from '../../../engine/content/format-plain.js';
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
-import { outputLines } from '../../../engine/trace/console-output.js';
+import { printedLines } from '../../../engine/trace/console-output.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 
 const SHOWN_MAX = { changed: 2, new: 4 };
@@ -9,8 +9,6 @@ const LINE_LENGTH_MAX = 160;
 const TIMESTAMP = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d[.\d]*Z?/;
 /** A number, an id or an address. */
 const VALUE = /[\w.:-]*\d[\w.:-]*/g;
-/** The runtime's own remarks, such as the order in which it has listed a folder, are part of a step's output. */
-const RUNTIME_NOTE = 'note: ';
 const COMPLAINT = /warn|\bWRN\b|\berr|fail|fatal|corrupt|cannot|unable|invalid/i;
 
 interface PrintedLine {
@@ -74,14 +72,14 @@ function differencesIn({ before, after }: NodeLog, known: ReadonlySet<string>): 
 
 function linesByWords(steps: readonly TraceEvent[]): Map<string, PrintedLine[]> {
   const lines = steps.flatMap((step) =>
-    outputLines(step).map((printed): PrintedLine => {
+    printedLines(step).map((printed): PrintedLine => {
       const text = printed.replace(TIMESTAMP, ' ').replaceAll(/\s+/g, ' ').trim();
       const words = text.replaceAll(VALUE, '').replaceAll(/[^\p{L}]+/gu, ' ');
       return { step, text, words: words.trim(), valueCount: text.match(VALUE)?.length ?? 0 };
     }),
   );
   return groupBy(
-    lines.filter(({ text, words }) => words !== '' && !text.startsWith(RUNTIME_NOTE)),
+    lines.filter(({ words }) => words !== ''),
     ({ words }) => words,
   );
 }

@@ -10,7 +10,7 @@ import { runRepro } from '../../repro/run-repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { explainRecording, type KeyFindings, type Recording } from '../explainer.js';
 import type { Witness } from '../facts/proven-fact.js';
-import { collapseRepeats, mergeParallel } from '../fewer-links.js';
+import { collapseRepeats, countIdentical, mergeParallel, withFirstTime } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
 import { recordLibrary } from '../library/library-story.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
@@ -116,9 +116,9 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
     if (link === null) return [];
     return statements.annotate(withExceptionSource({ ...link, ...(source && { source }) }, run, positions), positions);
   });
-  const merged = mergeParallel(countIdentical(described));
+  const merged = mergeParallel(countIdentical(described, trace));
   for (const scores of [relevance, fixedScores]) passToMerged(scores, described, merged);
-  const links = collapseRepeats(merged);
+  const links = collapseRepeats(merged, trace);
   const score = (link: ChainLink): number =>
     fixedScores.get(link.event) ??
     (link.time < start || statements.isUnrelated(link.event) || isInsideOtherPart(trace.event(link.event), run)
@@ -138,7 +138,7 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
     .slice(-STOPS_MAX);
   const traced = { ranked: steps, statements, code, last };
   const recording = recordPrograms(failing, traced, withFirstAttempts(steps, links, retries), stops);
-  return { events: last, links, ...explainRecording(recording) };
+  return { events: last, links: links.map((link) => withFirstTime(link, trace)), ...explainRecording(recording) };
 }
 
 /**
@@ -240,24 +240,6 @@ function passToMerged(scores: Map<number, number>, links: readonly ChainLink[], 
     const next = links[i + 1]!.event;
     scores.set(next, Math.max(scores.get(event)!, scores.get(next) ?? 0));
   }
-}
-
-/**
- * Replaces consecutive identical messages with one that has a count. `mergeParallel` would keep only one of them, but
- * two `GET total` before the first `SET total` are the whole explanation of a lost update.
- */
-function countIdentical(links: readonly ChainLink[]): ChainLink[] {
-  let count = 0;
-  return links.flatMap((link, i) => {
-    const { message } = link;
-    if (message === undefined) return link;
-    count++;
-    if (links[i + 1]?.says === link.says) return [];
-    const counted =
-      count === 1 ? link : linkOf({ ...link, message: { ...message, says: `${message.says} (×${count})` } });
-    count = 0;
-    return counted;
-  });
 }
 
 /** A property that is checked after the run reports only the time of the last mark in its counterexample. */

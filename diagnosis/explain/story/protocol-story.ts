@@ -1,4 +1,3 @@
-import { groupBy } from '../../../collections/maps.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { mostRelevant, type Finding } from '../data-flow/backward-search.js';
 import type { Lead } from '../data-flow/dependencies.js';
@@ -8,7 +7,7 @@ import type { StepHistory } from '../data-flow/step-history.js';
 import type { Symptoms } from '../data-flow/symptoms.js';
 import type { RunFacts } from '../data-flow/watched-call.js';
 import type { Witness } from '../facts/proven-fact.js';
-import { mergeParallel } from '../fewer-links.js';
+import { countOf, mergeParallel } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 import { LINE_LENGTH, missedLink, stepLink } from './finding-in-words.js';
 import { routineLinks } from './routine-links.js';
@@ -102,12 +101,13 @@ function firstTransmission(finding: Finding, ranked: readonly Finding[], history
   return [ranked.find((one) => 'step' in one && one.step === step) ?? { step, facts: [behaviourFact(step)] }];
 }
 
-/** In a liveness failure, the last of many like steps at a node stands for all of them. */
+/** In a liveness failure, the last of many like steps at a node, for messages of one sender, stands for all of them. */
 function withRepetitions(link: ChainLink, step: RecordedStep, history: StepHistory): ChainLink {
-  const alike = groupBy(history.stepsOf(step.node.id), (one) => history.behaviourOf(one)).get(
-    history.behaviourOf(step),
-  )!;
-  if (alike.length < REPETITIONS_MIN || alike.at(-1) !== step) return link;
-  const did = `${link.did} (×${alike.length} since ${formatSeconds(alike[0]!.event.time)})`;
-  return linkOf({ ...link, did, events: alike.map(({ event }) => event.id) });
+  const isAlike = (other: RecordedStep): boolean =>
+    other.event.peer === step.event.peer && history.behaviourOf(other) === history.behaviourOf(step);
+  const alike = history.stepsOf(step.node.id).filter(isAlike);
+  const events = alike.map(({ event }) => event.id);
+  const count = countOf(events, history.trace);
+  if (count < REPETITIONS_MIN || alike.at(-1) !== step) return link;
+  return linkOf({ ...link, did: `${link.did} (×${count} since ${formatSeconds(alike[0]!.event.time)})`, events });
 }

@@ -74,7 +74,7 @@ export class Descriptors {
       inode.size > 0 &&
       !this.process.host.recorded
     )
-      this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
+      this.process.host.machine.note(`note: ${path} starts with the content of the real file in the project`);
     const reportedSyncFailures = inode instanceof RegularFile ? inode.reportedSyncFailures : 0;
     this.table[fd] = { inode, path, flags, position: 0, reportedSyncFailures };
     return fd;
@@ -266,14 +266,14 @@ export class Descriptors {
     const written = mayBeShort ? drawLengthOnFullDisk(this.process.host.machine, start, length) : 0;
     if (written === 0) throw new Errno('ENOSPC');
     const name = file.entry?.name ?? 'an unnamed file';
-    this.process.host.machine.print(`full disk: the write to ${name} stops after ${written} of ${length} bytes\n`);
+    this.process.host.machine.note(`full disk: the write to ${name} stops after ${written} of ${length} bytes`);
     return written;
   }
 
   /** Returns the number of bytes that a write has stored when its process is killed. */
   private lengthBeforeKill(start: number, length: number): number {
     const written = drawLengthBeforeKill(this.process.host.machine, start, length);
-    if (written > 0) this.process.host.machine.print(`the write stops after ${written} of ${length} bytes\n`);
+    if (written > 0) this.process.host.machine.note(`the write stops after ${written} of ${length} bytes`);
     return written;
   }
 

@@ -166,7 +166,7 @@ export class PathCalls {
       noted.add(directory);
       const names = entries.slice(0, NOTED_NAMES_MAX).map(([name]) => name);
       const more = entries.length > names.length ? ', …' : '';
-      machine.print(`note: the disk lists ${this.resolve(path)} in the order ${names.join(', ')}${more}\n`);
+      machine.note(`note: the disk lists ${this.resolve(path)} in the order ${names.join(', ')}${more}`);
     }
     return entries;
   }

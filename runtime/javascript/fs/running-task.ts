@@ -1,7 +1,7 @@
 import type { Micros } from '../../../engine/time.js';
 import { drawAmount } from '../../system/draw-amount.js';
 import { drawIoDelay } from '../../system/io-delay.js';
-import { fileTracker, trackCode } from '../process/code-tracker.js';
+import { operationTracker, trackCode } from '../process/code-tracker.js';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope } from '../process/timers.js';
 import { nodeError } from '../globals/node-error.js';
@@ -47,7 +47,7 @@ class RunningTask<T> {
     private readonly task: Task<T>,
     private readonly caller: TaskCaller<T>,
   ) {
-    this.trackFile = fileTracker(process);
+    this.trackFile = operationTracker(process, 'file');
     this.hasGaps = process.host.cluster.rules.threadPoolGaps;
   }
 
@@ -59,7 +59,7 @@ class RunningTask<T> {
     this.early = this.advance();
     if (this.early === 'same job') this.process.local(submittedTasks).add(this);
     if (host.cluster.isTraced && this.process.end === null)
-      host.machine.print(`note: the pending ${description} takes effect ${moment}\n`);
+      host.machine.note(`note: the pending ${description} takes effect ${moment}`);
   }
 
   proceed(progress: Progress): void {

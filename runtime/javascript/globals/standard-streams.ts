@@ -66,8 +66,10 @@ class Output {
     const room = BURST_CHARS_MAX - this.burst.chars;
     this.burst.chars += text.length;
     if (text.length <= room) machine.print(text);
-    else if (room >= 0)
-      machine.print(`${text.slice(0, room)}\nnote: output after ${BURST_CHARS_MAX} characters is omitted\n`);
+    else if (room >= 0) {
+      machine.print(`${text.slice(0, room)}\n`);
+      machine.note(`note: output after ${BURST_CHARS_MAX} characters is omitted`);
+    }
     logReader?.read(text, this);
   }
 }

@@ -89,7 +89,7 @@ function addHttp2(environment: Environment, base: Net.Server, options: ServerOpt
     if ([...sessions].every(({ closed, destroyed }) => closed || destroyed)) return;
     noteLimit(process, 'HTTP/2 shutdown');
     // The difference can also cause a failure, whose report shows the output, but not what was checked.
-    process.host.machine.print(`note: ${LIMITS['HTTP/2 shutdown']}\n`);
+    process.host.machine.note(`note: ${LIMITS['HTTP/2 shutdown']}`);
   };
   const server: Server = Object.assign(base, {
     timeout: 0,

@@ -151,7 +151,7 @@ class Store {
     const reportLine = trackWrite(this.process);
     return () => {
       reportLine?.();
-      this.host.machine.print(`loses the pending ${textOf(change)} of ${site}\n`);
+      this.host.machine.note(`loses the pending ${textOf(change)} of ${site}`);
     };
   }
 }

@@ -16,23 +16,23 @@ export function trackCode({ host }: SimulatedProcess, use?: CodeUse): StackFrame
 }
 
 /** Reports the line that has asked for a query. A query builder sends it several promises later, from its own code. */
-export function trackQuery(process: SimulatedProcess): void {
+export function trackQuery(process: SimulatedProcess, use: CodeUse = 'query'): void {
   const report = process.host.cluster.codeReporter();
   const frame = report && requestingFrame();
-  if (frame !== undefined) report!(frame, 'query');
+  if (frame !== undefined) report!(frame, use);
 }
 
 /**
- * Returns a function that reports the line that has asked for a file operation, or undefined unless the run is being
- * explained. The system calls of an asynchronous operation come in later steps, in which that line is on no stack.
+ * Returns a function that reports the line that has asked for an operation, or undefined unless the run is being
+ * explained. The work of an asynchronous operation is done in later steps, in which that line is on no stack.
  */
-export function fileTracker({ host: { cluster } }: SimulatedProcess): (() => void) | undefined {
+export function operationTracker({ host: { cluster } }: SimulatedProcess, use: CodeUse): (() => void) | undefined {
   const frame = cluster.codeReporter() && requestingFrame();
   if (frame === undefined) return undefined;
   return () => {
     // A package may begin its next operation in the callback of this one.
     origins.set(executionAsyncResource(), frame);
-    cluster.codeReporter()?.(frame, 'file');
+    cluster.codeReporter()?.(frame, use);
   };
 }
 

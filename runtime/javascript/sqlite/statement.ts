@@ -92,7 +92,7 @@ export class Statement {
     const { c, heap, process } = connection.library;
     if (unwindIfEnded(process)) return false;
     if (this.names === null) {
-      trackQuery(process);
+      trackQuery(process, 'statement');
       connection.beforeStatement?.();
     }
     this.isStepping = true;

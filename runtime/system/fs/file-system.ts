@@ -33,7 +33,7 @@ export class FileSystem implements Device {
 
   /** Returns the host's files. A new or wiped disk starts with the base image. */
   mount(base: BaseImage): FileTree {
-    return (this.tree ??= new FileTree(base, (text) => this.host.machine.print(text)));
+    return (this.tree ??= new FileTree(base, (line) => this.host.machine.note(line)));
   }
 
   /** True if programs have stored data in files. */
@@ -105,7 +105,7 @@ export class FileSystem implements Device {
         continue;
       const count = file.evictUnwrittenPages();
       this.tracer.forget(path);
-      machine.print(`${path} loses the ${count === 1 ? 'page' : `${count} pages`} that a failed sync did not write\n`);
+      machine.note(`${path} loses the ${count === 1 ? 'page' : `${count} pages`} that a failed sync did not write`);
     }
   }
 

@@ -50,7 +50,7 @@ export class FileTree {
 
   constructor(
     readonly base: BaseImage,
-    private readonly print: (text: string) => void,
+    private readonly note: (line: string) => void,
   ) {
     this.root.basePath = '/';
   }
@@ -199,8 +199,8 @@ export class FileTree {
   private fromBase(entry: BaseEntry, basePath: string): Inode | undefined {
     if (entry.kind === 'withheld') {
       const { name } = entry;
-      this.print(
-        `note: ./${name} starts absent on simulated hosts; to read the project's own, list it in the variable SPLITBRAIN_SHOW_FILES\n`,
+      this.note(
+        `note: ./${name} starts absent on simulated hosts; to read the project's own, list it in the variable SPLITBRAIN_SHOW_FILES`,
       );
       return undefined;
     }

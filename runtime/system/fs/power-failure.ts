@@ -23,7 +23,7 @@ export function loseUnsynced(
   tornProbability: number,
   lostByDefault: ReadonlySet<string>,
 ): void {
-  const report = (text: string): void => machine.print(`power failure: ${text}\n`);
+  const report = (text: string): void => machine.note(`power failure: ${text}`);
   const undone = lostSuffix(tree.journal.takeUnsynced(now), () => machine.draw('fs.lost-entries'));
   for (const change of undone.toReversed()) tree.undo(change);
   for (const { description } of undone.slice(0, REPORTED_MAX))

@@ -266,9 +266,9 @@ export class TcpStack implements Device, ConnectionStack {
     const node = host.cluster.nodes.find((one) => one !== host.name && listens(one));
     if (node === undefined) return;
     this.hintedPorts.add(port);
-    host.machine.print(
+    host.machine.note(
       `splitbrain: nothing listens on localhost:${port}, but the node ${node} listens on that port; ` +
-        `connect to ${node}, or add addresses: { 'localhost:${port}': ${node} }\n`,
+        `connect to ${node}, or add addresses: { 'localhost:${port}': ${node} }`,
     );
   }
 
@@ -277,9 +277,9 @@ export class TcpStack implements Device, ConnectionStack {
     if (listener === undefined || this.hintedPorts.has(port)) return;
     this.hintedPorts.add(port);
     const { name } = this.host;
-    this.host.machine.print(
+    this.host.machine.note(
       `splitbrain: refused a connection from ${from.name}, because port ${port} is bound to ${listener.address}; ` +
-        `listen on 0.0.0.0 to accept connections from other hosts, or add addresses: { '${name}:${port}': ${name} }\n`,
+        `listen on 0.0.0.0 to accept connections from other hosts, or add addresses: { '${name}:${port}': ${name} }`,
     );
   }
 

@@ -1,3 +1,4 @@
+import { operationTracker } from '../../process/code-tracker.js';
 import type { SimulatedProcess } from '../../process/simulated-process.js';
 import { OPEN } from '../c-api.js';
 import { Connection, EXTENSION_ADVICE } from '../connection.js';
@@ -60,9 +61,13 @@ export class Database {
     if (typeof sql !== 'string') throw new TypeError('Argument 0 must be a string');
     checkCallback(callback, 1);
     const progress = { bytes: 0 };
+    const track = operationTracker(this.#scheduler.process, 'statement');
     this.#scheduler.schedule(true, callback, (connection) =>
       this.#submit(
-        () => connection.execute(sql, (statement) => this.#scheduler.announce(statement), progress),
+        () => {
+          track?.();
+          connection.execute(sql, (statement) => this.#scheduler.announce(statement), progress);
+        },
         (error) => report(this, callback, error),
       ),
     );

@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { bytesOf } from '../../globals/randomness.js';
-import { trackQuery } from '../../process/code-tracker.js';
+import { operationTracker, trackQuery } from '../../process/code-tracker.js';
 import { RESULT } from '../c-api.js';
 import type { Statement as Compiled } from '../statement.js';
 import type { SqlValue, ValueFormat } from '../values.js';
@@ -93,12 +93,14 @@ export class Statement {
   /** @param work returns the callback's arguments after the error */
   #call(args: unknown[], work: () => unknown[]): this {
     trackQuery(this.#scheduler.process);
+    const track = operationTracker(this.#scheduler.process, 'statement');
     const callback = popCallback(args);
     const parameters = parametersOf(args);
     let results: unknown[] = [];
     this.#enqueue(callback, () =>
       this.#submit(
         () => {
+          track?.();
           this.#bind(parameters);
           results = work();
         },

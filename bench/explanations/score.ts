@@ -27,6 +27,6 @@ export function scoreOf(scenario: Scenario, repro: Repro, faulty: number): Score
     hasStep: shown.includes(faulty) || shown.includes(triggerOf(faulty, trace).id),
     hasSuspect: first !== undefined,
     isInHandler: first?.event !== undefined && handlerOf(first.event) === handlerOf(faulty),
-    falseClaims: falseClaimsIn(report, trace),
+    falseClaims: falseClaimsIn(report, { scenario, repro }),
   };
 }

@@ -1,5 +1,6 @@
 import { groupBy } from '../../collections/maps.js';
 import { isObject } from '../../collections/objects.js';
+import { segmentKey } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { valueInWords } from '../../diagnosis/explain/words.js';
 import {
   applyChanges,
@@ -20,7 +21,10 @@ export class TraceReader {
 
   constructor(readonly trace: TraceLog) {
     this.steps = [...trace.events(['start', 'deliver', 'timer', 'sync', 'connection'])];
-    this.effects = groupBy(trace.events(['send', 'deliver', 'drop', 'timer']), ({ cause }) => cause);
+    this.effects = groupBy(
+      trace.events(['send', 'deliver', 'drop', 'timer', 'halt', 'violation']),
+      ({ cause }) => cause,
+    );
     const latest = new Map<string | null, Plain>();
     for (const { id, node, changes = [] } of this.steps) {
       const before = latest.get(node);
@@ -39,6 +43,35 @@ export class TraceReader {
 
   causeOf(event: TraceEvent): TraceEvent {
     return event.cause === 0 ? event : this.trace.event(event.cause);
+  }
+
+  /** Returns the `send` event of a message that an event delivers, drops or sends. */
+  sendOf(event: TraceEvent): TraceEvent {
+    return event.kind === 'send' ? event : this.causeOf(event);
+  }
+
+  /** Returns a send with its retransmissions. */
+  copiesOf(send: TraceEvent): TraceEvent[] {
+    const key = segmentKey(send);
+    return key === undefined ? [send] : [...this.trace.events(['send'])].filter((other) => segmentKey(other) === key);
+  }
+
+  /** Counts the messages that one node has sent to another, without retransmissions. */
+  messageCount(from: string | null, to: string, type?: string): number {
+    const sends = [...this.trace.events(['send'])].filter(
+      ({ node, peer, name }) => node === from && peer === to && (type ?? name) === name,
+    );
+    return new Set(sends.map((send) => segmentKey(send) ?? send.id)).size;
+  }
+
+  /** Follows a step's message back to the timer, request or start that began the exchange. */
+  originOf(step: TraceEvent): TraceEvent {
+    const sender = this.causeOf(this.causeOf(step));
+    return step.kind === 'deliver' && this.states.has(sender.id) ? this.originOf(sender) : step;
+  }
+
+  carries(step: TraceEvent, command: string): boolean {
+    return step.kind === 'deliver' && mentions(this.causeOf(step).body, command);
   }
 
   caused({ id }: TraceEvent, kind: TraceEvent['kind']): TraceEvent[] {
@@ -75,9 +108,7 @@ export class TraceReader {
   /** Counts a step's node, and the nodes whose answer to a message with the command has reached it by the step's end. */
   confirmations(step: TraceEvent, command: string): number {
     const end = Math.max(...this.withCompletions(step).map(({ id }) => id));
-    const receipts = this.steps.filter(
-      (other) => other.kind === 'deliver' && other.peer === step.node && mentions(this.causeOf(other).body, command),
-    );
+    const receipts = this.steps.filter((other) => other.peer === step.node && this.carries(other, command));
     const answers = receipts
       .flatMap((receipt) => this.withCompletions(receipt))
       .flatMap((part) => this.caused(part, 'send'));
@@ -87,8 +118,8 @@ export class TraceReader {
     return new Set([step, ...arrived].map(({ node }) => node)).size;
   }
 
-  private withCompletions(step: TraceEvent): TraceEvent[] {
-    const completions = this.caused(step, 'timer').filter(({ name }) => name === 'io');
+  withCompletions(step: TraceEvent): TraceEvent[] {
+    const completions = this.caused(step, 'timer').filter(({ name }) => name === 'io' || name === 'setImmediate');
     return [step, ...completions.flatMap((completion) => this.withCompletions(completion))];
   }
 }

@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/maps.js';
+import { brokenInvariants } from './facts/broken-invariant.js';
 import { contrasts } from './facts/contrast.js';
 import { exceptions } from './facts/exception.js';
 import { lostCommands } from './facts/lost-command.js';
@@ -7,23 +8,16 @@ import { missingMessages } from './facts/missing-message.js';
 import { missteps } from './facts/missteps.js';
 import { outdatedMessages } from './facts/outdated-message.js';
 import { hangs, interruptedWrites, preemptions, races } from './facts/program-rules.js';
-import type { FactFinder, Witness } from './facts/proven-fact.js';
+import { occasionOf, suspectAt, type FactFinder } from './facts/proven-fact.js';
 import { repeatedMessages } from './facts/repeated-message.js';
 import { stallGuards } from './facts/stall-guard.js';
 import { unconfirmedReplies } from './facts/unconfirmed-reply.js';
-import { withFirstTime } from './fewer-links.js';
-import { linkOf, type ChainLink } from './narrator.js';
-import type { RunRecord } from './record/run-record.js';
-import { SUSPECTS_MAX, type Suspect } from './suspect.js';
-
-/** The contribution of a kind of node to an explanation. */
-export interface Recording {
-  readonly record: RunRecord;
-  /** Lines that merely ran in the most relevant steps. */
-  readonly guesses: readonly Suspect[];
-  /** Describes the witnesses and the other steps that matter, in time order. */
-  readonly tell: (witnesses: readonly Witness[]) => readonly ChainLink[];
-}
+import { unreadFields } from './facts/unread-field.js';
+import type { ChainLink } from './narrator.js';
+import { otherRunsOf, type CampaignFailure } from './record/other-runs.js';
+import type { Recording, RunRecord } from './record/run-record.js';
+import { tellKeySteps } from './story/key-steps.js';
+import { isInTestHarness, SUSPECTS_MAX, type Suspect } from './suspect.js';
 
 export interface KeyFindings {
   readonly keySteps: readonly ChainLink[];
@@ -43,15 +37,26 @@ const FINDERS: readonly FactFinder[] = [
   repeatedMessages,
   lostValues,
   outdatedMessages,
+  unreadFields,
   contrasts,
+  brokenInvariants,
   stallGuards,
   missingMessages,
 ];
 
-/** Finds the facts in a recorded failure, and tells them as key steps and suspects. Guesses fill the list of suspects. */
-export function explainRecording({ record, guesses, tell }: Recording): KeyFindings {
+/**
+ * Finds the facts in a recorded failure, and tells them as key steps and suspects. Guesses fill the list of suspects.
+ *
+ * @param origin the source of the runs to contrast the failure with. Without it, no other seeds run.
+ */
+export function explainRecording(
+  { record: own, summary }: Recording,
+  origin: CampaignFailure | undefined,
+): KeyFindings {
+  if (own === undefined) return { keySteps: summary ?? [], suspects: [] };
+  const record = { ...own, otherRuns: origin && otherRunsOf(origin, own) };
   const facts = FINDERS.flatMap((find) => find(record));
-  const lines = [...facts.flatMap(({ suspect }) => suspect ?? []), ...guesses];
+  const lines = [...facts.flatMap(({ suspect }) => suspect ?? []), ...guesses(record)];
   const ranked = lines.toSorted((a, b) => Number(a.isWeak === true) - Number(b.isWeak === true));
   const byLine = groupBy(ranked, ({ file, line }) => `${file}:${line}`);
   const suspects = Array.from(byLine.values(), ([first]) => first!).slice(0, SUSPECTS_MAX);
@@ -60,10 +65,16 @@ export function explainRecording({ record, guesses, tell }: Recording): KeyFindi
     ({ suspect }) => suspect === undefined || suspect.isWeak === true || suspects.includes(suspect),
   );
   const witnesses = told.flatMap((fact) => fact.witnesses);
-  return { keySteps: tell(witnesses).map((link) => withFirstTime(withNote(link, witnesses), record.trace)), suspects };
+  return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
 }
 
-function withNote(link: ChainLink, witnesses: readonly Witness[]): ChainLink {
-  const note = witnesses.find((witness) => witness.event.id === link.event && witness.note !== undefined)?.note;
-  return note === undefined ? link : linkOf({ ...link, did: `${link.did}, ${note}` });
+/** Returns the lines that merely ran in the most relevant steps, except for those of tests. */
+function guesses(record: RunRecord): Suspect[] {
+  const lines: Suspect[] = [];
+  for (const [{ event }, [writes]] of record.causes) {
+    const line = suspectAt(record, event, `runs when ${occasionOf(event)}`, writes && { writes });
+    if (line !== undefined && !isInTestHarness(line)) lines.push({ ...line, isWeak: true });
+    if (lines.length === SUSPECTS_MAX) break;
+  }
+  return lines;
 }

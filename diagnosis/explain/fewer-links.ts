@@ -4,7 +4,7 @@ import { formatSeconds } from '../../engine/time.js';
 import { linkOf, type ChainLink } from './narrator.js';
 import { segmentKey } from './programs/packet-in-words.js';
 
-/** Merges consecutive messages with the same content that have the same sender or the same receiver. */
+/** Merges consecutive messages with the same content that have either the same sender or the same receiver. */
 export function mergeParallel(links: readonly ChainLink[]): ChainLink[] {
   const together: ChainLink[] = [];
   for (const link of links) {
@@ -20,9 +20,9 @@ function joined(a: ChainLink, b: ChainLink): ChainLink | null {
   if (a.message === undefined || b.message === undefined || a.message.says !== b.message.says) return null;
   const [sameFrom, sameAt] = [String(a.message.from) === String(b.message.from), String(a.at) === String(b.at)];
   const events = [...(a.events ?? [a.event]), b.event];
-  if (sameFrom && sameAt) return a.did === b.did ? { ...b, events } : null;
+  if (sameFrom === sameAt) return null;
   if (sameFrom && a.did === b.did) return linkOf({ ...b, events, at: [...new Set([...a.at, ...b.at])] });
-  if (!sameAt || sameFrom || a.did !== '') return null;
+  if (sameFrom || a.did !== '') return null;
   return linkOf({
     ...b,
     events,
@@ -62,8 +62,8 @@ function countText(same: readonly ChainLink[], trace: TraceLog): string {
 }
 
 /**
- * Replaces consecutive identical messages with one that has a count. `mergeParallel` would keep only one of them, but
- * two `GET total` before the first `SET total` are the whole explanation of a lost update.
+ * Replaces consecutive identical messages with one that has a count. For example, two `GET total` before the
+ * first `SET total` are the whole explanation of a lost update.
  */
 export function countIdentical(links: readonly ChainLink[], trace: TraceLog): ChainLink[] {
   let same: ChainLink[] = [];
@@ -106,7 +106,11 @@ const REPEATS_MAX = 3;
  *
  * @param decisive the ids of events that must be kept
  */
-export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySet<number>, trace: TraceLog): ChainLink[] {
+export function withoutRepeats(
+  links: readonly ChainLink[],
+  decisive: ReadonlySet<number>,
+  trace: TraceLog,
+): ChainLink[] {
   const kinds = grouped(links, ({ at, message, did }) => {
     if (did.startsWith('no response to ')) return 'no response';
     // Events are grouped by their nodes, their message type and their first effect.

@@ -139,7 +139,10 @@ function stalls({ run, trouble, probes, outstanding, steady }: Findings): Warnin
       };
     // Probes are a light load, and one of them may succeed although most requests fail.
     if (run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0) return warning;
-    const served = servedAgainText(run.result.history.filter(({ f }) => f === stall.request), resumed);
+    const served = servedAgainText(
+      run.result.history.filter(({ f }) => f === stall.request),
+      resumed,
+    );
     return { ...warning, kind: 'late', message: `${stall.message}; ${served}${healedNote(outstanding)}` };
   });
 }

@@ -128,7 +128,9 @@ function suspectLines(suspects: readonly Suspect[], terminal: Terminal): string[
  */
 export function isNotable({ message, did }: ChainLink): boolean {
   if (message === undefined || did !== '' || message.isLost === true) return true;
-  return message.from.some((name) => /^c\d+$/.test(name)) || /^response|(in flight|decisive)( \(.*\))?$/.test(message.says);
+  return (
+    message.from.some((name) => /^c\d+$/.test(name)) || /^response|(in flight|decisive)( \(.*\))?$/.test(message.says)
+  );
 }
 
 /** Formats an event with its time, wrapped to the terminal width. */

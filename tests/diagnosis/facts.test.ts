@@ -6,10 +6,9 @@ import { plantedBugsIn } from '../../bench/explanations/planted-bugs.js';
 import { witnessRepro } from '../../bench/explanations/witness-repro.js';
 import { newLibraryFiles } from '../../cli/templates/new-library.js';
 import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
-import { WITH_STATES } from '../../diagnosis/explain/narrator.js';
 import { CodePositions } from '../../diagnosis/explain/programs/code-positions.js';
 import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
-import { makeRepro, readRepro, runRepro, type Repro } from '../../diagnosis/index.js';
+import { makeRepro, readRepro, type Repro } from '../../diagnosis/index.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import { briefStoryLines, explanationLines } from '../../report/text/explain-screen.js';
 import { silentTerminal } from '../../report/text/terminal.js';
@@ -26,10 +25,10 @@ function storedRepro(file: string): Repro {
 function checkedReport(scenario: Scenario, repro: Repro, contrasts = false) {
   return inMacrotask(() => {
     const report = keyFindingsOf(scenario, repro, {}, { contrasts });
-    const trace = runRepro(scenario, repro, { ...WITH_STATES, warnings: false }).result.trace!;
-    expect(falseClaimsIn(report, trace)).toEqual([]);
+    const failure = { scenario, repro };
+    expect(falseClaimsIn(report, failure)).toEqual([]);
     const story = report.keySteps.map(({ says }) => says).join('\n');
-    return { report, trace, story, suspects: locatedSuspects(withoutGuesses(report.suspects)) };
+    return { report, failure, story, suspects: locatedSuspects(withoutGuesses(report.suspects)) };
   });
 }
 
@@ -53,9 +52,9 @@ describe('the claims of a report', () => {
     [/loses log\[\d+\]/, 'loses log[7]'],
     [/(acknowledged by n\d at) \d/, '$1 9'],
   ])('are refuted if %s is altered', async (right, wrong) => {
-    const { report, trace } = await reportOfMinimum('raft-truncates-unconditionally.yaml');
+    const { report, failure } = await reportOfMinimum('raft-truncates-unconditionally.yaml');
     const suspects = report.suspects.map((suspect) => ({ ...suspect, says: suspect.says.replace(right, wrong) }));
-    expect(falseClaimsIn({ keySteps: [], suspects }, trace)).not.toEqual([]);
+    expect(falseClaimsIn({ keySteps: [], suspects }, failure)).not.toEqual([]);
   });
 });
 
@@ -74,10 +73,14 @@ describe('the report of handlers', () => {
   });
 
   it('contrasts failing with passing runs', async () => {
-    const { suspects } = await reportOfDraft('chain', 'caught-up-ignores-epoch', true);
+    const { suspects, failure } = await reportOfDraft('chain', 'caught-up-ignores-epoch', true);
     expect(suspects[0]!.says).toMatch(
       /CaughtUp .* epoch is below its own config.epoch; .* all 4 failing runs and in [0-3] of \d\d /,
     );
+    const miscounted = { ...suspects[0]!, says: suspects[0]!.says.replace(/in \d of \d+/, 'in 1 of 1') };
+    expect(falseClaimsIn({ keySteps: [], suspects: [miscounted] }, failure)).toEqual([
+      expect.stringMatching(/^the counts/),
+    ]);
   });
 
   it('names an answer to an earlier incarnation', async () => {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { falseClaimsIn } from '../../bench/explanations/claims.js';
 import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
-import { WITH_STATES } from '../../diagnosis/explain/narrator.js';
 import { makeRepro } from '../../diagnosis/repro/repro.js';
 import { runScenario } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
@@ -112,8 +111,8 @@ test.each([
   const correct = scenarioWith(PAXOS);
   expect((await inMacrotask(() => runScenario(correct, { seed: '1' }))).violations).toEqual([]);
   const scenario = scenarioWith(PAXOS.replace(right, wrong));
-  const run = await inMacrotask(() => runScenario(scenario, { seed: '1', ...WITH_STATES }));
-  const report = await inMacrotask(() => keyFindingsOf(scenario, makeRepro(run, {}), {}));
-  expect(falseClaimsIn(report, run.result.trace!)).toEqual([]);
+  const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
+  const report = await inMacrotask(() => keyFindingsOf(scenario, repro, {}));
+  expect(await inMacrotask(() => falseClaimsIn(report, { scenario, repro }))).toEqual([]);
   expect(report.suspects[0]).toMatchObject({ line, says: expect.stringMatching(says) });
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { falseClaimsIn } from '../../bench/explanations/claims.js';
 import { chainOf, makeRepro } from '../../diagnosis/index.js';
 import { runScenario } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
@@ -50,7 +51,8 @@ test("tells a long run through the failing operation, and its member's marks and
     },
   );
   const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
-  const { keySteps = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  const { keySteps = [], suspects = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  expect(await inMacrotask(() => falseClaimsIn({ keySteps, suspects }, { scenario, repro }))).toEqual([]);
   expect(keySteps.map(({ says }) => says)).toEqual([
     'n3: crashes (process killed)',
     'n3: restarts',
@@ -91,7 +93,8 @@ test('quotes the lines in which the members differ after a restart', async () =>
     },
   );
   const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
-  const { keySteps = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  const { keySteps = [], suspects = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  expect(await inMacrotask(() => falseClaimsIn({ keySteps, suspects }, { scenario, repro }))).toEqual([]);
   expect(keySteps.map(({ says }) => says).filter((says) => says.startsWith('n1: prints'))).toEqual([
     'n1: prints the new line "warning: the list of peers is missing" (likewise n2, n3)',
     String.raw`n1: prints "peers: []", but before its restart "peers: [\"n1\",\"n2\",\"n3\"]" (likewise n2, n3)`,

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { falseClaimsIn } from '../../bench/explanations/claims.js';
 import { invariant } from '../../engine/index.js';
 import { inMacrotask, redis } from '../../runtime/index.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
@@ -11,7 +12,8 @@ const failureOf = (scenario: Scenario) => inMacrotask(() => makeRepro(runScenari
 
 async function keySteps(scenario: Scenario): Promise<string[]> {
   const repro = await failureOf(scenario);
-  const { keySteps = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  const { keySteps = [], suspects = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  expect(await inMacrotask(() => falseClaimsIn({ keySteps, suspects }, { scenario, repro }))).toEqual([]);
   return keySteps.map(({ says, source }) => (source === undefined ? says : `${says} @${source.line}`));
 }
 
@@ -149,6 +151,28 @@ describe('the key steps of a failure of programs', () => {
     expect((await keySteps(scenarioOf({ 'main.js': main }))).at(-1)).toMatch(
       /; prints "error: giving up"; throws TypeError: Cannot read properties of null.* @1$/,
     );
+  });
+
+  test('do not quote a note of the runtime as output', async () => {
+    const main = `setTimeout(() => {
+      require('fs').appendFileSync('main.js', '');
+      console.log('note: my own');
+      throw new Error('wrong');
+    }, 10);`;
+    expect((await keySteps(scenarioOf({ 'main.js': main }))).at(-1)).toMatch(
+      /; prints "note: my own"; note: \S*main.js starts with the content/,
+    );
+  });
+
+  test.each([
+    ['node:sqlite', `new (require('node:sqlite').DatabaseSync)(':memory:')`, `db.prepare('SELECT 7').get();`, ''],
+    ['sqlite3', `new (require('sqlite3').Database)(':memory:')`, `db.get('SELECT 7', () => {`, '});'],
+  ])('cite a statement of %s at its own line', async (_, open, query, rest) => {
+    const main = `const db = ${open}; const fail = () => { throw new Error('wrong'); }; setTimeout(() => {
+      ${query}
+      console.log('done');
+      setTimeout(fail); ${rest} }, 10);`;
+    expect((await keySteps(scenarioOf({ 'main.js': main }))).join('\n')).toMatch(/runs SELECT 7 → .* @2$/m);
   });
 
   test('give an error of a socket the line that opened the connection', async () => {

@@ -51,9 +51,8 @@ const UNTRACED_WEIGHT = 0.05;
 const MISSED_FACTOR = 5;
 /** Applied once for each selected finding of the same kind, so that one kind does not fill the list. */
 const ALREADY_SHOWN = 0.6;
-/** Before any discount, a finding needs this score to be among the first `FEW`, and that score to follow them. */
-const SCORE_MIN = { first: 0.1, further: 0.35 } as const;
-const FEW = 10;
+/** The score that a finding needs before any discount. */
+const SCORE_MIN = 0.1;
 
 interface Candidate {
   readonly finding: Finding;
@@ -112,9 +111,7 @@ function candidatesOf(
     ];
     candidates.push({ finding: { step, facts: own.map(({ fact }) => fact) }, kinds, score });
   }
-  return candidates
-    .sort((a, b) => b.score - a.score)
-    .filter(({ score }, i) => score >= SCORE_MIN[i < FEW ? 'first' : 'further']);
+  return candidates.sort((a, b) => b.score - a.score).filter(({ score }) => score >= SCORE_MIN);
 }
 
 /** One of the messages on a link that would have changed the same fields is enough. */

@@ -1,8 +1,9 @@
 import { clone } from '../../../engine/index.js';
 import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
 import type { Fact } from './fact.js';
-import { stackOfWatchedCall, type Access, type Execution } from './watched-call.js';
-import type { Focus, SourcePosition, StepSource } from './source-position.js';
+import type { ChainLink } from '../narrator.js';
+import { stackOfWatchedCall, watchCall, type Access, type Execution, type RunFacts } from './watched-call.js';
+import type { Focus, SourcePosition } from './source-position.js';
 import { overlaps, startsWith } from './state-reads.js';
 import { watcherStack } from './watcher.js';
 
@@ -59,25 +60,26 @@ function produces(access: Access, { paths, selects }: Fact): boolean {
 }
 
 /**
- * Locates a step's handler and the statement behind its most relevant fact. Returns undefined if the handler used
- * neither its node nor its message, as when a protocol has no `onStart`.
- *
- * @param execution an execution with stacks
+ * Adds the positions of a step's handler, and of the statement behind its most relevant fact. There are none if the
+ * handler used neither its node nor its message, as when a protocol has no `onStart`.
  */
-export function sourceOf(facts: readonly Fact[], { accesses }: Execution): StepSource | undefined {
+export function withSource(link: ChainLink, facts: readonly Fact[], run: RunFacts): ChainLink {
+  const { step } = facts[0]!;
+  const { accesses } = watchCall(step, run, true);
   const handler = accesses[0] && handlerFrames(accesses[0])[0];
-  if (handler === undefined) return undefined;
+  if (handler === undefined) return link;
   const ofFacts = facts.map((fact) => {
     const own = accesses.filter((access) => produces(access, fact));
     return fact.paths === undefined ? own[0] : own.at(-1);
   });
   const access = ofFacts.find((found) => found !== undefined) ?? accesses.findLast(({ kind }) => kind === 'write');
   const statement = access && handlerFrames(access).at(-1);
-  return {
-    handler: facts[0]!.step.title,
+  const source = {
+    handler: step.title,
     ...positionOf(handler),
     ...(statement && { statement: positionOf(statement) }),
   };
+  return { ...link, source };
 }
 
 export function positionOf({ file, line, column }: SourcePosition): SourcePosition {

@@ -31,6 +31,8 @@ const WEIGHT = {
   lostWrite: 0.8,
   /** A write without which the fact would not have happened. */
   control: 0.7,
+  /** The write of a value that another kind of step has replaced. */
+  replaced: 0.7,
   /** A message that was lost or is late, and the step that sent it. */
   lost: 0.7,
   sender: 0.7,
@@ -89,6 +91,7 @@ export class Dependencies {
       ...this.trigger(fact),
       ...this.writes(fact, actual, observed),
       ...this.missed(fact, actual, observed),
+      ...this.replaced(fact),
       ...this.declined(fact),
       ...this.restart(fact),
     ];
@@ -127,6 +130,16 @@ export class Dependencies {
         ),
       );
     return found === undefined ? [] : [{ fact: behaviourFact(found), weight: WEIGHT.declined }];
+  }
+
+  /** Returns the write that a step has overwritten, perhaps without reading it. */
+  private replaced({ step, paths = [] }: Fact): Lead[] {
+    const { history } = this;
+    const covers = (path: Path): boolean => paths.some((written) => overlaps(written, path));
+    const [write] = paths.length === 0 ? [] : history.lastWrites(step.node.id, step.event.id, { covers });
+    if (write === undefined || write.step.event.kind === 'start') return [];
+    const isRepetition = history.behaviourOf(write.step) === history.behaviourOf(step);
+    return isRepetition ? [] : [{ fact: writeFact(write, step.event.id), weight: WEIGHT.replaced }];
   }
 
   /** Returns the node's latest restart, which may have forgotten something without changing any value that was read. */

@@ -29,6 +29,8 @@ export interface Focus {
   readonly sends?: string;
   /** True if the step has picked one of several values. */
   readonly isSelection?: boolean | undefined;
+  /** True for the last condition that the step has tested. */
+  readonly isGuard?: boolean;
 }
 
 /** Formats the handler's position, followed by that of the statement if it differs: `raft.ts:80 → log.ts:12`. */

@@ -11,22 +11,14 @@ const FACTOR = {
   disturbed: 3,
   /** The last occurrence of a behaviour that began with the faults, and goes on in a liveness failure. */
   stuck: 3,
-  /** A message that such a delivery caused. */
-  echo: 1.5,
   marked: 1.5,
-  /** A step that erased a traced durable value. */
-  erasing: 1.5,
-  /** A message led the node to write to others than its sender, as when it completes a quorum. */
-  deciding: 1.5,
   request: 0.65,
-  timer: 0.6,
   /** A step before the first request. */
   initial: 0.6,
   /** The traced write is only a timestamp. */
   bookkeeping: 0.5,
   /** A node's first start, which only sets up its state. */
   firstStart: 0.2,
-  toItself: 0.4,
 } as const;
 /** The bonus for behaviour that occurs once in the run. It shrinks as the behaviour becomes routine. */
 const RARE_BONUS = 1.5;
@@ -72,24 +64,16 @@ export class StepInterest {
   /** Multiplies the factors of a fact's step. Rarity counts twice, and the end of the run twice as much as its start. */
   of({ step, paths = [] }: Fact): number {
     const { history } = this;
-    const { event, node } = step;
-    const sender = event.kind === 'deliver' ? history.causeOf(event) : undefined;
-    const isToOther = ({ name = '', peer }: RecordedStep['event']): boolean =>
-      peer !== event.peer && !name.startsWith('reply:');
+    const { event } = step;
     const traits: Record<keyof typeof FACTOR, boolean> = {
       restart: isRestart(step),
       disturbed: history.isDisturbed(step),
       stuck: this.stuck.has(step),
-      echo: sender !== undefined && history.isDisturbed(sender),
       marked: history.caused(event.id, 'mark').length > 0,
-      erasing: paths.some((path) => path[0] === 'durable' && history.erases(step, path)),
-      deciding: event.kind === 'deliver' && history.caused(event.id, 'send').some(isToOther),
       request: isRequest(step),
-      timer: event.kind === 'timer',
       initial: event.id < this.firstRequest,
       bookkeeping: paths.length > 0 && paths.every(isTimestamp),
       firstStart: event.why === 'first',
-      toItself: event.peer === node.id,
     };
     const rarity = 1 + RARE_BONUS / Math.sqrt(this.byBehaviour.get(history.behaviourOf(step))!.length);
     return Object.entries(FACTOR).reduce(

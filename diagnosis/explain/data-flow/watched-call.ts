@@ -14,6 +14,7 @@ import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { ProtocolCode } from '../../../engine/protocol/protocol-code.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
 import { splitQualified } from '../../../engine/protocol/system-layout.js';
+import { changesBetween } from '../../../engine/trace/changes.js';
 import type { NodeState, RecordedStep } from './recorded-steps.js';
 import { StateReads, type Path } from './state-reads.js';
 import { SHAPE, Watcher, type AccessListener } from './watcher.js';
@@ -79,6 +80,25 @@ export function watchCall(call: Call, facts: RunFacts, withStacks = false): Exec
   if (progress !== undefined) progress[0]!++;
   const name = `a handler of ${call.node.id}, which explain ran again on an edited state`;
   return new ProtocolCode(facts.host).call(name, () => new WatchedCall(call, facts, withStacks).execute());
+}
+
+/** Returns the fields of a message between nodes that its handler neither reads, nor stores, nor sends on. */
+export function unreadFieldsOf(call: Call, facts: RunFacts): string[] {
+  const [message, sender] = call.args;
+  if (!isObject(message) || !('type' in message)) return [];
+  const unread = new Set(Object.keys(message));
+  const watched = new Proxy(
+    { ...message },
+    {
+      get(target, key) {
+        unread.delete(String(key));
+        return Reflect.get(target, key) as unknown;
+      },
+    },
+  );
+  const { before, state } = watchCall({ ...call, args: [watched, sender] }, facts);
+  fingerprint(changesBetween(before, state));
+  return [...unread];
 }
 
 /** Returns an error whose first stack frame is in this file, like `watcherStack`. */

@@ -46,7 +46,7 @@ export function contrasts(record: RunRecord): ProvenFact[] {
 }
 
 function traitsOf({ steps, causes }: RunRecord): Trait[] {
-  const all = [...(causes?.keys() ?? [])].slice(0, STEPS_MAX).flatMap((step) => {
+  const all = [...causes.keys()].slice(0, STEPS_MAX).flatMap((step) => {
     const { node, id } = step.event;
     const restart = steps.findLast(({ event }) => event.kind === 'start' && event.node === node && event.id < id);
     const actions = [...actionsOf(step).keys()];

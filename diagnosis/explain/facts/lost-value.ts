@@ -15,7 +15,7 @@ const STEPS_MAX = 12;
 
 /** Finds the values whose loss led to the failure, and where each was written, copied and acknowledged. */
 export function lostValues(record: RunRecord): ProvenFact[] {
-  return [...(record.causes ?? [])].slice(0, STEPS_MAX).flatMap(([step, paths]) => {
+  return [...record.causes].slice(0, STEPS_MAX).flatMap(([step, paths]) => {
     const path = paths.map(wholeEntry).find((written) => isLoss(step, written) && !isRoutine(step, written, record));
     return path === undefined ? [] : (lifeOf(record, step, path) ?? []);
   });
@@ -31,8 +31,8 @@ function isEntry(path: Path): boolean {
 }
 
 function isLoss({ event, state }: Step, path: Path): boolean {
-  const was = valueAt(state?.before, path);
-  const is = valueAt(state?.after, path);
+  const was = valueAt(state.before, path);
+  const is = valueAt(state.after, path);
   if (path[0] !== 'durable' || isEmpty(was) || isTimestamp(path)) return false;
   if (typeof was === 'number' && typeof is === 'number') return is < was;
   return isEmpty(is) || event.kind === 'start' || isEntry(path);
@@ -49,13 +49,13 @@ function isRoutine(step: Step, [, field]: Path, { steps }: RunRecord): boolean {
 }
 
 function lifeOf(record: RunRecord, loss: Step, path: Path): ProvenFact | undefined {
-  const value = valueAt(loss.state?.before, path);
+  const value = valueAt(loss.state.before, path);
   const holds = (state: Plain): boolean => plainEquals(valueAt(state, path), value);
   const earlier = record.steps.filter(({ event }) => event.id < loss.event.id);
-  const writes = earlier.filter(({ state }) => holds(state?.after) && !holds(state?.before));
+  const writes = earlier.filter(({ state }) => holds(state.after) && !holds(state.before));
   const own = writes.findLast(({ event }) => event.node === loss.event.node);
   // A log that drops its first entries moves the others.
-  const hasMoved = isObject(value) && contains(valueAt(loss.state?.after, path.slice(0, 2)), value);
+  const hasMoved = isObject(value) && contains(valueAt(loss.state.after, path.slice(0, 2)), value);
   if (own === undefined || hasMoved) return undefined;
   // Two nodes may have the same number by coincidence, but hardly the same record.
   const first = isObject(value) ? writes[0]! : own;

@@ -13,7 +13,7 @@ interface Outdating {
 
 /** Finds the steps that change a node's state for a message which was outdated when it arrived. */
 export function outdatedMessages(record: RunRecord): ProvenFact[] {
-  return [...(record.causes ?? [])].flatMap(([step, paths]) => {
+  return [...record.causes].flatMap(([step, paths]) => {
     const { event, received } = step;
     const path = paths.find((written) => !isTimestamp(written));
     if (received === undefined || path === undefined) return [];

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../engine/index.js';
-import type { Focus, SourcePosition } from '../data-flow/source-position.js';
+import type { Focus } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
 import type { RunRecord } from '../record/run-record.js';
 import type { Suspect } from '../suspect.js';
@@ -46,11 +46,4 @@ function triggerOf({ kind, name = '', peer, why }: TraceEvent): string {
 /** Returns a fact whose steps every story has anyway. */
 export function factOfLine(suspect: Suspect): ProvenFact {
   return { witnesses: [], suspect };
-}
-
-/** Returns a line that merely ran in a step, if the line is known. */
-export function guessAt(step: TraceEvent, position: SourcePosition | undefined): Suspect[] {
-  return position === undefined
-    ? []
-    : [{ ...position, says: `runs when ${occasionOf(step)}`, event: step.id, isWeak: true }];
 }

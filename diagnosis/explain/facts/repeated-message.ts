@@ -8,7 +8,7 @@ const STEPS_MAX = 12;
 
 /** Finds the steps that change a field once more for a duplicated message, or for the answer to one. */
 export function repeatedMessages(record: RunRecord): ProvenFact[] {
-  return [...(record.causes?.keys() ?? [])].slice(0, STEPS_MAX).flatMap((step) => {
+  return [...record.causes.keys()].slice(0, STEPS_MAX).flatMap((step) => {
     const first = record.steps.find((other) => other.event.id < step.event.id && isCopy(other, step, record));
     const fields = new Set(first?.event.changes?.map(({ path }) => path[1]));
     const path = step.event.changes?.find((change) => fields.has(change.path[1]) && !isTimestamp(change.path))?.path;

@@ -25,7 +25,8 @@ export function stallGuards(record: RunRecord): ProvenFact[] {
   const blocked = [...groupBy(late, handlerKey).values()].filter((alike) =>
     alike.every((step) => refuses(step) || ignores(step)),
   );
-  const facts = blocked.flatMap((alike) => guardOf(record, alike.at(-1)!) ?? []);
+  const factOf = record.log === undefined ? guardOf : conditionOf;
+  const facts = blocked.flatMap((alike) => factOf(record, alike.at(-1)!) ?? []);
   // All kinds of request usually meet the same guard.
   const byLine = groupBy(facts, ({ suspect }) => `${suspect?.file}:${suspect?.line}`);
   return Array.from(byLine.values(), ([first]) => first!).slice(0, GUARDS_MAX);
@@ -39,21 +40,37 @@ function ignores({ sends, event }: Step): boolean {
   return sends.length === 0 && event.changes === undefined && event.timers === undefined;
 }
 
+function verbOf(step: Step): string {
+  return refuses(step) ? 'refuses' : 'ignores';
+}
+
+/** The reads of a library are unknown, but its last condition is known, and so is the last change of what it exposes. */
+function conditionOf(record: RunRecord, step: Step): ProvenFact | undefined {
+  const { event } = step;
+  const says = `${occasionOf(event)} and ${verbOf(step)} it after testing this condition`;
+  const suspect = suspectAt(record, event, says, { isGuard: true });
+  const writer = record.steps.findLast(
+    ({ event: { id, node, changes } }) => id < event.id && node === event.node && changes !== undefined,
+  );
+  const witnesses = [{ event, note: `${verbOf(step)} it` }, ...(writer === undefined ? [] : [writer])];
+  return suspect && { witnesses, suspect: { ...suspect, isWeak: true } };
+}
+
 function guardOf(record: RunRecord, step: Step): ProvenFact | undefined {
   // A later step may have changed a part of a record that was written as a whole.
   const isLatest = ({ path, writer }: Input): boolean =>
     record.steps
       .filter(({ event }) => event.node === writer.node && event.id > writer.id && event.id < step.event.id)
-      .every(({ state }) => plainEquals(valueAt(state?.before, path), valueAt(state?.after, path)));
+      .every(({ state }) => plainEquals(valueAt(state.before, path), valueAt(state.after, path)));
   const inputs = record.decisiveInputs?.(step).filter(isLatest).slice(0, FIELDS_MAX) ?? [];
   if (inputs.length === 0) return undefined;
   const fields = inputs.map(({ path, writer }) => {
-    const value = abridgeValue(valueAt(step.state?.before, path), VALUE_LENGTH);
+    const value = abridgeValue(valueAt(step.state.before, path), VALUE_LENGTH);
     return `${formatPath(path.slice(1))} = ${value} (last written at ${formatSeconds(writer.time)})`;
   });
   const { event } = step;
   const note = `after reading ${fields.join(' and ')}`;
-  const says = `${occasionOf(event)} and ${refuses(step) ? 'refuses' : 'ignores'} it ${note}`;
+  const says = `${occasionOf(event)} and ${verbOf(step)} it ${note}`;
   const suspect = suspectAt(record, event, says, { reads: inputs[0]!.path });
   return {
     witnesses: [{ event, note }, ...inputs.map(({ path, writer }) => ({ event: writer, path }))],

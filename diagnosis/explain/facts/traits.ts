@@ -21,7 +21,7 @@ const knownActions = new WeakMap<Step, ReadonlyMap<string, Focus>>();
 export function actionsOf(step: Step): ReadonlyMap<string, Focus> {
   return getOrInsert(knownActions, step, () => {
     const actions = new Map<string, Focus>();
-    const { before, after } = step.state ?? {};
+    const { before, after } = step.state;
     for (const { path, to } of changesBetween(before, after))
       actions.set(`${verbOf(valueAt(before, path), to)} ${path.length > 2 ? 'a part of ' : ''}${path[1]}`, {
         writes: path,
@@ -44,7 +44,7 @@ function verbOf(was: Plain, is: Plain): string {
  * @param restart the node's latest restart before the step
  */
 export function conditionsOf(step: Step, restart: Step | undefined): Condition[] {
-  const fields = leavesOf(step.state?.before, [], DEPTH_MAX);
+  const fields = leavesOf(step.state.before, [], DEPTH_MAX);
   const carried = leavesOf(step.received?.body, [], DEPTH_MAX - 1);
   const all = [
     ...carried.filter((path) => TIME_FIELD.test(formatPath(path))).map(laterThanClock),
@@ -73,7 +73,7 @@ function isBelow(a: Plain, b: Plain): boolean {
 function belowOwn(carried: Path, own: Path): Condition {
   return {
     says: `, although the message's ${formatPath(carried)} is below its own ${formatPath(own.slice(1))}`,
-    holds: ({ received, state }) => isBelow(valueAt(received?.body, carried), valueAt(state?.before, own)),
+    holds: ({ received, state }) => isBelow(valueAt(received?.body, carried), valueAt(state.before, own)),
   };
 }
 
@@ -90,5 +90,5 @@ function isZeroedBy(restart: Step | undefined, path: Path): boolean {
 }
 
 function stillZero(path: Path): Condition {
-  return { says: `, while ${path[1]} is 0`, holds: ({ state }) => valueAt(state?.before, path) === 0 };
+  return { says: `, while ${path[1]} is 0`, holds: ({ state }) => valueAt(state.before, path) === 0 };
 }

@@ -1,6 +1,7 @@
 import { getOrInsert } from '../../../collections/maps.js';
 import type { ProbedLine } from '../../../engine/stack-frames.js';
 import { runRepro } from '../../repro/run-repro.js';
+import type { Focus } from '../data-flow/source-position.js';
 import type { FailingRepro } from '../suspect.js';
 import type { LibrarySteps } from './library-steps.js';
 
@@ -28,14 +29,12 @@ export class LibraryLines {
     return this.bySteps.size === 0;
   }
 
-  /**
-   * Returns a step's lines, starting with those that set it apart from other steps. Among equals, the latest is first.
-   * @param isSelection true if the step has picked one of several values, which a condition in a loop does
-   */
-  of(step: number, isSelection = false): ProbedLine[] {
+  /** Returns a step's lines, starting with those that set it apart from other steps. Among equals, the latest is first. */
+  of(step: number, { isSelection = false, isGuard = false }: Focus = {}): ProbedLine[] {
     const lines = [...(this.bySteps.get(step)?.values() ?? [])].filter(
       ({ isAdapter }) => !isAdapter || !this.hasLibraryFile,
     );
+    if (isGuard) return lines.filter(({ outcome }) => outcome !== 'write').reverse();
     // A condition with both outcomes is in a loop. A test for equality there usually skips the node itself in a broadcast.
     const isInLoop = (line: ProbedLine): boolean =>
       line.outcome !== 'write' && this.bySteps.get(step)!.has(keyOf({ ...line, outcome: !line.outcome }));

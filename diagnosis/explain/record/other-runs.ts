@@ -1,5 +1,4 @@
-import type { TraceLog } from '../../../engine/index.js';
-import type { RunOptions, Scenario } from '../../../harness/index.js';
+import type { Scenario } from '../../../harness/index.js';
 import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { reproOf, type Repro } from '../../repro/repro.js';
 import { runRepro, scenarioOf } from '../../repro/run-repro.js';
@@ -7,11 +6,16 @@ import { writtenOut, type WrittenOut } from '../../shrink/explicit-plan.js';
 import { nearbyPlan } from '../../shrink/nearby-plans.js';
 import { entryCount } from '../../shrink/plan-entries.js';
 import { tryRepro } from '../../shrink/try-repro.js';
-import { recordSteps, type RecordedStep } from '../data-flow/recorded-steps.js';
 import { reordered, unlessRefused } from '../nearest-passing.js';
-import { stepReader, type OtherRuns, type Step } from './run-record.js';
+import type { OtherRuns, Rerun, RunRecord, Step } from './run-record.js';
 
-type Host = Pick<RunOptions, 'host'>;
+/** A repro with its scenario as it is written, whose seeds a campaign has run. */
+export interface CampaignFailure {
+  readonly scenario: Scenario;
+  readonly repro: Repro;
+}
+
+type Source = CampaignFailure & Pick<RunRecord, 'options'> & { readonly rerun: Rerun };
 
 const VARIATIONS_MAX = 20;
 const VARIATION_EVENTS_MAX = 30_000;
@@ -26,20 +30,13 @@ const EVENTS_MAX = 150_000;
  * Supplies failing runs from variations of a repro, and passing runs from the seeds of its scenario. A planted bug is
  * enabled in all of them. Returns undefined if too few seeds pass.
  */
-export function otherRunsOf(scenario: Scenario, repro: Repro, options: Host): OtherRuns | undefined {
-  if (scenario.swarm === undefined || campaignRuns(repro) < CAMPAIGN_RUNS.min) return undefined;
-  return { failing: failingVariations(scenario, repro, options), passing: passingSeeds(scenario, repro, options) };
-}
-
-/** Converts the calls of handlers to steps. */
-export function stepsOfCalls(calls: readonly RecordedStep[], trace: TraceLog): Step[] {
-  const stepOf = stepReader(trace);
-  const latest = new Map<string, RecordedStep['after']>();
-  return calls.map(({ event, node, before, after, clock }) => {
-    const replaced = event.kind === 'start' ? (latest.get(node.id) ?? before) : before;
-    latest.set(node.id, after);
-    return { ...stepOf(event), state: { before: replaced, after }, clock };
-  });
+export function otherRunsOf(
+  { scenario, repro }: CampaignFailure,
+  { options, rerun }: RunRecord,
+): OtherRuns | undefined {
+  if (rerun === undefined || scenario.swarm === undefined || campaignRuns(repro) < CAMPAIGN_RUNS.min) return undefined;
+  const source = { scenario, repro, options, rerun };
+  return { failing: failingVariations(source), passing: passingSeeds(source) };
 }
 
 function campaignRuns({ origin }: Repro): number {
@@ -59,7 +56,7 @@ function* variationsOf(repro: Repro, written: WrittenOut): Generator<Repro> {
   }
 }
 
-function* failingVariations(scenario: Scenario, repro: Repro, options: Host): Generator<Step[]> {
+function* failingVariations({ scenario, repro, options, rerun }: Source): Generator<readonly Step[]> {
   const written = writtenOut(scenario, repro, options);
   const digests = new Set([runRepro(scenario, repro, { ...options, evidence: false }).result.digest]);
   let events = 0;
@@ -69,13 +66,13 @@ function* failingVariations(scenario: Scenario, repro: Repro, options: Host): Ge
     events += outcome.events;
     if (outcome.cause !== written.outcome?.cause) continue;
     const { plan: _, ...rest } = variation;
-    const { run, steps } = recordSteps(scenarioOf(scenario, variation), rest, null, { ...options, evidence: false });
-    if (!digests.has(run.result.digest)) yield stepsOfCalls(steps, run.result.trace!);
+    const { run, steps } = rerun(scenarioOf(scenario, variation), rest, { ...options, evidence: false });
+    if (!digests.has(run.result.digest)) yield steps;
     digests.add(run.result.digest);
   }
 }
 
-function* passingSeeds(scenario: Scenario, repro: Repro, options: Host): Generator<Step[]> {
+function* passingSeeds({ scenario, repro, options, rerun }: Source): Generator<readonly Step[]> {
   const { bug } = repro;
   let eventsLeft = Math.min(EVENTS_MAX, EVENTS_PER_SEED * campaignRuns(repro));
   for (let i = 1; i <= SEEDS_MAX && eventsLeft > 0; i++) {
@@ -84,10 +81,10 @@ function* passingSeeds(scenario: Scenario, repro: Repro, options: Host): Generat
     const seeded = reproOf({ scenario, seed, bug, property: undefined, digest: null }, {}, added);
     const limited = { ...scenario, budget: { ...scenario.budget, events: eventsLeft } };
     const all = { ...options, evidence: false, ...(endOnRecoveryFrom !== undefined && { endOnRecoveryFrom }) };
-    const recorded = unlessRefused(() => recordSteps(limited, seeded, null, all));
+    const recorded = unlessRefused(() => rerun(limited, seeded, all));
     if (recorded === null) return;
     const { verdict, result } = recorded.run;
     eventsLeft -= result.events;
-    if (verdict === 'ok') yield stepsOfCalls(recorded.steps, result.trace!);
+    if (verdict === 'ok') yield recorded.steps;
   }
 }

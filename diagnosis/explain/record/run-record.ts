@@ -1,8 +1,12 @@
 import { groupBy } from '../../../collections/maps.js';
-import type { Plain, TraceEvent, TraceLog } from '../../../engine/index.js';
+import { applyChanges, type Plain, type TraceEvent, type TraceLog } from '../../../engine/index.js';
+import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
+import type { Repro } from '../../repro/repro.js';
 import type { Focus, SourcePosition } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
+import type { Witness } from '../facts/proven-fact.js';
 import type { LibrarySteps } from '../library/library-steps.js';
+import type { ChainLink } from '../narrator.js';
 import type { CodePositions } from '../programs/code-positions.js';
 import type { Statements } from '../programs/statements.js';
 import type { FailingRepro } from '../suspect.js';
@@ -14,8 +18,8 @@ export interface Step {
   /** The `send` event of a delivered message. */
   readonly received: TraceEvent | undefined;
   readonly sends: readonly TraceEvent[];
-  /** Absent if the node's state is opaque. For a restart, `before` is the state before the crash. */
-  readonly state?: { readonly before: Plain; readonly after: Plain };
+  /** For a restart, `before` is the state before the crash. */
+  readonly state: { readonly before: Plain; readonly after: Plain };
   /** The step's reading of its monotonic clock, if it is known. */
   readonly clock?: number | undefined;
 }
@@ -32,6 +36,20 @@ export interface OtherRuns {
   readonly passing: Iterable<readonly Step[]>;
 }
 
+export type Rerun = (
+  scenario: Scenario,
+  repro: Repro,
+  options: Partial<RunOptions>,
+) => { readonly run: ScenarioRun; readonly steps: readonly Step[] };
+
+/** An event that the key steps may show. */
+export interface Candidate {
+  /** True if the event is shown even if the story is full. */
+  readonly isEssential: boolean;
+  /** Returns its link, and those without which a reader could not understand it. */
+  readonly describe: () => readonly ChainLink[];
+}
+
 /** A failing run, as far as its kind of node can see it. A fact that lacks one of the optional parts is not found. */
 export interface RunRecord extends FailingRepro {
   readonly trace: TraceLog;
@@ -41,9 +59,17 @@ export interface RunRecord extends FailingRepro {
   readonly steps: readonly Step[];
   readonly lineOf: (event: number, focus?: Focus) => SourcePosition | undefined;
   /** The steps on which the failure depends, with their writes that matter. The most relevant is first. */
-  readonly causes?: ReadonlyMap<Step, readonly Path[]>;
+  readonly causes: ReadonlyMap<Step, readonly Path[]>;
+  /** Returns the witnesses of the facts and the other events that matter, with the most relevant first. */
+  readonly candidates: (witnesses: readonly Witness[]) => readonly Candidate[];
   /** Returns the values that a step has read, and without whose last write it would have acted differently. */
   readonly decisiveInputs?: (step: Step) => readonly Input[];
+  /** Returns the fields of a step's message that its handler has neither read nor passed on. */
+  readonly unreadBy?: (step: Step) => readonly string[];
+  /** If an invariant is broken, the nodes whose state it has read or remembered. */
+  readonly judgedNodes?: readonly string[] | undefined;
+  /** Records another run of the same code. */
+  readonly rerun?: Rerun;
   readonly otherRuns?: OtherRuns | undefined;
   /** The elections and commits of a replicated log. */
   readonly log?: LibrarySteps | undefined;
@@ -52,8 +78,34 @@ export interface RunRecord extends FailingRepro {
   readonly statements?: Statements;
 }
 
+/** The contribution of a kind of node to an explanation. */
+export interface Recording {
+  readonly failing: FailingRepro;
+  /** The id of the last event that can have caused the failure. */
+  readonly last: number;
+  /** Absent if the run cannot be traced. */
+  readonly record?: RunRecord;
+  /** The key steps of a failure that no single steps explain, such as an overload. They replace the candidates. */
+  readonly summary?: readonly ChainLink[] | undefined;
+  /** @param isOptional true to leave the causal chain out if it would take further runs */
+  readonly chain: (isOptional: boolean) => Promise<readonly ChainLink[]>;
+}
+
+/** Returns the steps of a trace. A program's state is the part that it exposes. */
+export function stepsIn(trace: TraceLog, last = trace.length): Step[] {
+  const stepOf = stepReader(trace);
+  const states = new Map<string | null, Plain>();
+  const events = [...trace.events(['start', 'deliver', 'timer'])].filter(({ id }) => id <= last);
+  return events.map((event) => {
+    const before = states.get(event.node);
+    const after = applyChanges(before, event.changes ?? []);
+    states.set(event.node, after);
+    return { ...stepOf(event), state: { before, after } };
+  });
+}
+
 /** Returns a function that makes the step of an event, with the parts that every trace has. */
-export function stepReader(trace: TraceLog): (event: TraceEvent) => Step {
+export function stepReader(trace: TraceLog): (event: TraceEvent) => Omit<Step, 'state'> {
   const sends = groupBy(trace.events(['send']), ({ cause }) => cause);
   return (event) => ({
     event,

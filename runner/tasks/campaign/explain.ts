@@ -18,6 +18,9 @@ import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.j
 /** A grading report has a turning point only if the run has at most this many events, so that it takes seconds. */
 export const QUICK_EVENTS = 300;
 
+/** Without `--full`, a longer run gets no turning point, because its 1,000 reruns would take more than a few seconds. */
+const TURNING_EVENTS_MAX = 2_000;
+
 const STEPS = [
   'finding what the failure needs',
   'tracing the causal chain',
@@ -54,7 +57,7 @@ export async function explain(file: string, options: TaskOptions = {}): Promise<
  * Like `explain`, but also returns the minimized repro that the explanation refers to. If the signal is aborted, the
  * explanation is that of the smallest repro so far, without the parts that need further runs.
  *
- * @param isFull false to skip the search for a turning point in programs, where it takes minutes, and to limit the time
+ * @param isFull false to limit the time, and to skip the search for a turning point in programs and in long runs
  */
 export function explainWithRepro(
   file: string,
@@ -67,7 +70,7 @@ export function explainWithRepro(
     const shared = new ReportBudget();
     const small = given.plan === undefined ? await shrinkOnWorkers(given, SHRINK_RUNS, task, shared) : { repro: given };
     const budget = isFull ? undefined : shared;
-    const turningEventsMax = !isFull && (await hasPrograms(given, task)) ? 0 : Infinity;
+    const turningEventsMax = isFull ? Infinity : (await hasPrograms(given, task)) ? 0 : TURNING_EVENTS_MAX;
     const explanation = small && (await explainRepro(file, small.repro, { turningEventsMax, budget }, task));
     if (small === null || explanation === null) throw noFailure(file, 'explain');
     const sufficient = given.plan === undefined ? await sufficientFaults(given, task, budget) : undefined;

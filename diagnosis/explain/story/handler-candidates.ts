@@ -1,15 +1,18 @@
+import type { TraceEvent } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { mostRelevant, type Finding } from '../data-flow/backward-search.js';
+import { withSource } from '../data-flow/call-site.js';
 import type { Lead } from '../data-flow/dependencies.js';
-import { behaviourFact, writeFact, type Fact } from '../data-flow/fact.js';
+import { behaviourFact, writeFact } from '../data-flow/fact.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
 import type { Symptoms } from '../data-flow/symptoms.js';
 import type { RunFacts } from '../data-flow/watched-call.js';
 import type { Witness } from '../facts/proven-fact.js';
-import { countOf, mergeParallel } from '../fewer-links.js';
+import { countOf } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
-import { LINE_LENGTH, missedLink, stepLink } from './finding-in-words.js';
+import type { Candidate } from '../record/run-record.js';
+import { missedLink, stepLink } from './finding-in-words.js';
 import { routineLinks } from './routine-links.js';
 import { StoryFaults } from './story-faults.js';
 
@@ -19,11 +22,10 @@ export interface TracedFailure {
   readonly leads: readonly Lead[];
   readonly history: StepHistory;
   readonly runFacts: RunFacts;
+  /** The id of the last event that can have caused the failure. */
+  readonly last: number;
 }
 
-/** A story has this many lines, of which its faults take at most `FAULT_LINES_MAX`. Further faults make it longer. */
-const LINES_MAX = 14;
-const FAULT_LINES_MAX = 2;
 const FINDINGS_MAX = 30;
 /** The best findings may take two lines each. */
 const PROMINENT_MAX = 5;
@@ -32,20 +34,9 @@ const LOSSES_MAX = 3;
 const DROP_WEIGHT = 0.4;
 const REPETITIONS_MIN = 3;
 
-/**
- * Tells a failure of handlers in time order: its faults, and the steps and missing messages that matter most.
- *
- * @param last the id of the last event that can have caused the failure
- * @param withSource adds the position of a step's code to its link
- */
-export function protocolStory(
-  traced: TracedFailure,
-  witnesses: readonly Witness[],
-  last: number,
-  withSource: (link: ChainLink, facts: readonly Fact[]) => ChainLink,
-): ChainLink[] {
-  const { symptoms, leads, history, runFacts } = traced;
-  const faults = new StoryFaults(history.trace, last);
+/** Returns the steps and the missing messages that matter most to a failure of handlers. */
+export function handlerCandidates(traced: TracedFailure, witnesses: readonly Witness[]): Candidate[] {
+  const { symptoms, leads, history, runFacts, last } = traced;
   const required = [...symptoms.visible, ...witnesses.flatMap(({ event }) => history.stepAt(event.id) ?? [])];
   const ranked = mostRelevant([...leadsOf(witnesses, traced), ...leads], symptoms, history, FINDINGS_MAX, required);
   const prominent = ranked.slice(0, Math.max(PROMINENT_MAX, new Set(required).size));
@@ -53,26 +44,22 @@ export function protocolStory(
   const startUpEnd = history.steps.find((step) => step.title.startsWith('onRequest.'))?.event.id ?? 0;
   const eventful = new Set([...required, ...stepsAmong(prominent).filter(({ event }) => event.id >= startUpEnd)]);
   const routine = routineLinks(stepsAmong(ranked), eventful, history);
-  const losses = faults.strayLosses().map((send): Finding => ({ missed: { send, paths: [] } }));
+  const losses = new StoryFaults(history.trace, last)
+    .strayLosses()
+    .map((send): Finding => ({ missed: { send, paths: [] } }));
   const describe = (finding: Finding): ChainLink => {
     if ('missed' in finding) return missedLink(finding.missed, history);
     const { step, facts } = finding;
     const link =
-      routine.get(step) ?? withSource(stepLink(finding, history, runFacts, prominent.includes(finding)), facts);
+      routine.get(step) ??
+      withSource(stepLink(finding, history, runFacts, prominent.includes(finding)), facts, runFacts);
     return symptoms.isLiveness && !routine.has(step) ? withRepetitions(link, step, history) : link;
   };
-  const links = new Map<number, ChainLink>();
-  const needed = new Set([...prominent, ...(losses.length <= LOSSES_MAX ? losses : [])]);
-  const linesMax = LINES_MAX - Math.min(faults.count, FAULT_LINES_MAX);
-  for (const finding of new Set([...needed, ...ranked])) {
-    if (!needed.has(finding) && linesOf(links.values()) >= linesMax) break;
-    const added = [finding, ...firstTransmission(finding, ranked, history)].map(describe);
-    const news = added.filter(({ event }) => !links.has(event));
-    if (needed.has(finding) || linesOf([...links.values(), ...news]) <= linesMax)
-      for (const link of news) links.set(link.event, link);
-  }
-  const steps = [...links.values()];
-  return mergeParallel([...steps, ...faults.links(steps)].sort((a, b) => a.event - b.event));
+  const essential = new Set([...prominent, ...(losses.length <= LOSSES_MAX ? losses : [])]);
+  return Array.from(new Set([...essential, ...ranked]), (finding) => ({
+    isEssential: essential.has(finding),
+    describe: () => [finding, ...companionOf(finding, ranked, history)].map(describe),
+  }));
 }
 
 /** Makes the story show the writes that the facts are about, and the dropped messages that no data leads to. */
@@ -91,14 +78,18 @@ function stepsAmong(findings: readonly Finding[]): RecordedStep[] {
   return findings.flatMap((finding) => ('step' in finding ? finding.step : []));
 }
 
-function linesOf(links: Iterable<ChainLink>): number {
-  return [...links].reduce((lines, { says }) => lines + Math.ceil(says.length / LINE_LENGTH), 0);
-}
-
-function firstTransmission(finding: Finding, ranked: readonly Finding[], history: StepHistory): Finding[] {
-  const step = 'step' in finding ? history.firstTransmission(finding.step) : undefined;
+/** Returns the step that handled an earlier copy of a message, or that relied on a missing one. */
+function companionOf(finding: Finding, ranked: readonly Finding[], history: StepHistory): Finding[] {
+  const step =
+    'step' in finding ? history.firstTransmission(finding.step) : durableSender(finding.missed.send, history);
   if (step === undefined) return [];
   return [ranked.find((one) => 'step' in one && one.step === step) ?? { step, facts: [behaviourFact(step)] }];
+}
+
+/** A step that stores something as it sends a message may count on its arrival, as a queue does that removes a job. */
+function durableSender(send: TraceEvent, history: StepHistory): RecordedStep | undefined {
+  const sender = history.causeOf(send);
+  return sender && history.changedBy(sender).some(([half]) => half === 'durable') ? sender : undefined;
 }
 
 /** In a liveness failure, the last of many like steps at a node, for messages of one sender, stands for all of them. */

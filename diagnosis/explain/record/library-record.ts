@@ -1,63 +1,70 @@
+import { groupBy } from '../../../collections/maps.js';
 import type { TraceEvent } from '../../../engine/index.js';
+import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatSeconds } from '../../../engine/time.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
+import { runRepro } from '../../repro/run-repro.js';
 import { positionOf } from '../data-flow/call-site.js';
-import type { Recording } from '../explainer.js';
-import { guessAt } from '../facts/proven-fact.js';
-import { mergeParallel } from '../fewer-links.js';
-import { linkOf, Narrator, type ChainLink } from '../narrator.js';
+import type { Path } from '../data-flow/state-reads.js';
+import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { operationEvents } from '../programs/relevance.js';
-import type { RunRecord } from '../record/run-record.js';
-import type { FailingRepro } from '../suspect.js';
-import { LibraryLines } from './library-lines.js';
-import { LibrarySteps, type Election } from './library-steps.js';
+import { LibraryLines } from '../library/library-lines.js';
+import { LibrarySteps, type Election } from '../library/library-steps.js';
+import { stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
 
 /** Two elections and two commits among three nodes take about this many steps. */
 const STEPS_MAX = 18;
-/** Less important steps fill a story only up to this length. */
-const FILLED_MAX = 10;
+/** The number of changes of state that may fill a story. */
+const FILLERS_MAX = 10;
 const ELECTIONS_MAX = 3;
 const VOTES_MAX = 3;
 
-/** The parts of a recording in which a library differs from other programs. */
-export interface LibraryRecording extends Omit<Recording, 'record'>, Pick<RunRecord, 'lineOf'> {
-  readonly log: LibrarySteps;
-}
-
 /**
- * Records a failure of peers that run a protocol library. Its story has the elections, the commits and the messages
- * behind them, but no faults and crashes. Returns undefined for other programs.
+ * Adds to a record what peers that run a protocol library reveal: their elections, their commits and the conditions that
+ * each step has tested. Returns undefined for other programs.
  *
- * @param last the id of the event in which the failure showed
+ * @param stops the crashes, halts and restarts
  */
-export function recordLibrary(failing: FailingRepro, last: number): LibraryRecording | undefined {
-  const run = failing.failed;
-  if (!runsLibrary(run)) return undefined;
-  const log = new LibrarySteps(run.result.trace!, last);
-  const lines = new LibraryLines(failing, log);
+export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): RunRecord | undefined {
+  const { failed, trace, last, steps } = record;
+  if (!runsLibrary(failed)) return undefined;
+  const log = new LibrarySteps(trace, last);
+  const lines = new LibraryLines(record, log);
   if (lines.isEmpty) return undefined;
-  const lineOf: RunRecord['lineOf'] = (event, focus) => lines.of(event, focus?.isSelection).map(positionOf)[0];
-  const decisions = [...log.withCauses(log.ownerOf(last), 3), ...decisiveCommits(log)];
-  const guesses = decisions.flatMap((step) => guessAt(step, lineOf(step.id)));
-  const tell: Recording['tell'] = (witnesses) => {
-    const selected = selectSteps(
-      run,
-      log,
-      witnesses.map(({ event }) => log.ownerOf(event.id)),
-    );
-    const ids = new Set(selected.flatMap((step) => log.partsOf(step).map(({ id }) => id)));
-    const narrator = new Narrator(log.trace, ids, { ownCode: ids, failingStep: last, isLibrary: true });
-    const links = selected.flatMap((step) => {
+  const lineOf: RunRecord['lineOf'] = (event, focus) => lines.of(log.ownerOf(event).id, focus).map(positionOf)[0];
+  const byOwner = groupBy(steps, ({ event }) => log.ownerOf(event.id).id);
+  const parts = neededSteps(failed, log, []).flatMap(({ id }) => byOwner.get(id) ?? []);
+  const causes = new Map(parts.map((part) => [part, changedPaths(part.event)]));
+  const candidates: RunRecord['candidates'] = (witnesses) => {
+    const owners = witnesses.map(({ event }) => log.ownerOf(event.id));
+    const needed = neededSteps(failed, log, owners);
+    const all = [...needed, ...fillers(log)];
+    const ids = new Set(all.flatMap((step) => log.partsOf(step).map(({ id }) => id)));
+    const narrator = new Narrator(trace, ids, { ownCode: ids, failingStep: last, isLibrary: true });
+    const describe = (step: TraceEvent): ChainLink[] => {
       const link = folded(step, log, narrator);
       const line = lineOf(step.id);
-      return link === null ? [] : { ...link, ...(line && { source: { handler: step.name ?? 'start', ...line } }) };
-    });
-    return mergeParallel(links);
+      return link === null ? [] : [{ ...link, ...(line && { source: { handler: step.name ?? 'start', ...line } }) }];
+    };
+    return [
+      // The line of a restart would be the adapter's.
+      { isEssential: true, describe: () => stops.map(({ source: _, ...stop }) => stop) },
+      ...all.map((step, i): Candidate => ({ isEssential: i < needed.length, describe: () => describe(step) })),
+    ];
   };
-  return { log, lineOf, guesses, tell };
+  return { ...record, log, lineOf, causes, candidates, rerun };
+}
+
+const rerun: Rerun = (scenario, repro, options) => {
+  const run = runRepro(scenario, repro, { ...options, ...WITH_STATES, warnings: false });
+  return { run, steps: stepsIn(run.result.trace!) };
+};
+
+function changedPaths({ changes = [] }: TraceEvent): Path[] {
+  return changes.map(({ path }) => path).filter((path) => path.length > 1 && path[1] !== RECENTLY_APPLIED);
 }
 
 /** Without the hooks for messages, a library is known by the terms that all its nodes expose. */
@@ -80,7 +87,8 @@ function decisiveCommits(steps: LibrarySteps): TraceEvent[] {
   return [...firsts].filter((step) => step !== failing).slice(0, 2);
 }
 
-function selectSteps(run: ScenarioRun, steps: LibrarySteps, witnesses: readonly TraceEvent[]): TraceEvent[] {
+/** Returns the witnesses, and the elections, commits and operations behind the failure, with the most relevant first. */
+function neededSteps(run: ScenarioRun, steps: LibrarySteps, witnesses: readonly TraceEvent[]): TraceEvent[] {
   const commits = decisiveCommits(steps);
   const endsWithElection = steps.elections.at(-1)?.won === steps.ownerOf(steps.last);
   const [latest, ...earlier] = steps.elections.toReversed().slice(0, endsWithElection ? 2 : ELECTIONS_MAX);
@@ -100,12 +108,16 @@ function selectSteps(run: ScenarioRun, steps: LibrarySteps, witnesses: readonly 
     ...earlier.flatMap(ofElection),
     ...steps.withCauses(commits[1], 2),
   ];
+  return worthTelling(needed, steps).slice(0, STEPS_MAX);
+}
+
+function fillers(steps: LibrarySteps): TraceEvent[] {
   const changes = steps.all.filter((step) => steps.partsOf(step).some((part) => part.changes !== undefined));
-  const distinct = (all: readonly TraceEvent[]): TraceEvent[] =>
-    [...new Map(all.map((step) => [step.id, step])).values()].filter((step) => isWorthTelling(step, steps));
-  const length = Math.min(STEPS_MAX, Math.max(FILLED_MAX, distinct(needed).length));
-  const ranked = distinct([...needed, ...steps.roleChanges.toReversed(), ...changes.reverse()]);
-  return ranked.slice(0, length).sort((a, b) => a.id - b.id);
+  return worthTelling([...steps.roleChanges.toReversed(), ...changes.reverse()], steps).slice(0, FILLERS_MAX);
+}
+
+function worthTelling(all: readonly TraceEvent[], steps: LibrarySteps): TraceEvent[] {
+  return [...new Map(all.map((step) => [step.id, step])).values()].filter((step) => isWorthTelling(step, steps));
 }
 
 /** Restarts are listed with the crashes. An operation's outcome stands for its reply, and a heartbeat for its timer. */

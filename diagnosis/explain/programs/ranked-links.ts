@@ -4,34 +4,21 @@ import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
-import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
-import type { Repro } from '../../repro/repro.js';
-import { runRepro } from '../../repro/run-repro.js';
+import type { ScenarioRun } from '../../../harness/index.js';
 import { outcomeOf } from '../../shrink/outcome.js';
-import { explainRecording, type KeyFindings, type Recording } from '../explainer.js';
-import type { Witness } from '../facts/proven-fact.js';
-import { collapseRepeats, countIdentical, mergeParallel, withFirstTime } from '../fewer-links.js';
+import { collapseRepeats, countIdentical, mergeParallel } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
-import { recordLibrary } from '../library/library-story.js';
-import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
-import { overloadSteps } from '../overload-steps.js';
-import { stepReader } from '../record/run-record.js';
-import { isCrashFault, StoryFaults } from '../story/story-faults.js';
-import { isInTestHarness, type FailingRepro } from '../suspect.js';
-import { CodePositions } from './code-positions.js';
+import { Narrator, type ChainLink } from '../narrator.js';
+import { isCrashFault } from '../story/story-faults.js';
+import { isInTestHarness } from '../suspect.js';
+import type { CodePositions } from './code-positions.js';
 import { withExceptionSource } from './exception-source.js';
-import { guessedLines, type TracedPrograms } from './guessed-lines.js';
 import { missingEffect } from './missing-effect.js';
-import { operationStory } from './operation-story.js';
 import { isRoutine, isSocketPacket, isTcpPacket } from './packet-in-words.js';
 import { relevanceOf } from './relevance.js';
 import { repeatedRequests } from './repeated-requests.js';
 import { Statements } from './statements.js';
-import { stuckStep } from './stuck-step.js';
 
-const KEY_STEPS_MAX = 12;
-/** The number of key steps that faults cannot take. */
-const STEPS_MIN = 7;
 /** The number of crashes, halts and restarts in a story. */
 const STOPS_MAX = 8;
 /** A run with at most this many noteworthy events is listed in full. A longer one is listed by relevance. */
@@ -46,43 +33,26 @@ const MISSING_SCORE_MIN = 0.86;
  */
 const INTEREST = { effect: 1, unusualMessage: 1, confirmation: 0.9, ownCode: 0.8, payload: 0.6, other: 0.3 } as const;
 
-const COMPILED_SOURCE = /\.(go|rs)$/;
 const FAULT_EVENTS = ['fault', 'crash', 'halt', 'start'] as const;
 const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
-const OUTCOMES: ReadonlySet<string> = new Set(['ok', 'fail', 'info']);
 
-interface Story extends KeyFindings {
-  readonly events: number;
-  readonly links: ChainLink[];
-}
-
-/**
- * Explains a failure of programs: the causal chain, and the key steps in it.
- *
- * @param scenario the scenario with the repro's plan applied
- */
-export function programStory(
-  scenario: Scenario,
-  repro: Repro,
-  options: Pick<RunOptions, 'host'>,
-): Story & { readonly run: ScenarioRun } {
-  const { host } = options;
-  const early = new CodePositions();
-  const run = runRepro(scenario, repro, { host: { ...host, ...early.host }, ...WITH_STATES });
-  const observe = (last: number): CodePositions => {
-    if (last <= early.last) return early;
-    const late = new CodePositions(last);
-    runRepro(scenario, repro, { host: { ...host, ...late.host }, trace: 'events', evidence: false });
-    return late;
-  };
-  return { run, ...storyOf({ scenario, repro, failed: run, options }, observe) };
+/** The causal chain of a failure of programs. */
+export interface RankedLinks {
+  /** The id of the event in which the failure showed. */
+  readonly last: number;
+  /** The whole chain, in time order. */
+  readonly links: readonly ChainLink[];
+  /** Its steps, with the most relevant first. */
+  readonly ranked: readonly ChainLink[];
+  /** Its crashes, halts and restarts. */
+  readonly stops: readonly ChainLink[];
+  readonly statements: Statements;
+  readonly code: CodePositions;
 }
 
 /** @param observe returns the positions in the code for the steps that lead up to an event */
-function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions): Story {
-  const run = failing.failed;
+export function rankedLinks(run: ScenarioRun, observe: (last: number) => CodePositions): RankedLinks {
   const trace = run.result.trace!;
-  if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [], suspects: [] };
   const { last, unanswered } = endOfStory(run);
   const missing = unanswered === undefined ? undefined : missingEffect(run, unanswered);
   const start = startOfStory(run, last);
@@ -136,51 +106,7 @@ function storyOf(failing: FailingRepro, observe: (last: number) => CodePositions
     .filter(({ event }) => isStop(event))
     .sort((a, b) => (relevance.get(a.event) ?? 0) - (relevance.get(b.event) ?? 0))
     .slice(-STOPS_MAX);
-  const traced = { ranked: steps, statements, code, last };
-  const recording = recordPrograms(failing, traced, withFirstAttempts(steps, links, retries), stops);
-  return { events: last, links: links.map((link) => withFirstTime(link, trace)), ...explainRecording(recording) };
-}
-
-/**
- * Completes the recording. Its story is that of a library, of a long run's failing operation, or of the ranked steps.
- * @param stops the crashes, halts and restarts
- */
-function recordPrograms(
-  failing: FailingRepro,
-  traced: TracedPrograms,
-  ranked: readonly ChainLink[],
-  stops: readonly ChainLink[],
-): Recording {
-  const run = failing.failed;
-  const trace = run.result.trace!;
-  const { code, last, statements } = traced;
-  // The probes that explain a library would see only the client of a compiled server.
-  const isCompiled = [...code.positions.values()].some(({ file }) => COMPILED_SOURCE.test(file));
-  const library = isCompiled ? undefined : recordLibrary(failing, last);
-  const ofOperation = library ? undefined : operationStory(run);
-  const events = [...trace.events(['start', 'deliver', 'timer'])].filter(({ id }) => id <= last);
-  const steps = events.map(stepReader(trace));
-  const lineOf = library?.lineOf ?? ((event: number) => code.positions.get(event)?.statement);
-  const storyWith = (witnesses: readonly Witness[]): ChainLink[] => {
-    if (library === undefined)
-      return keyStepsAmong({ ranked: witnessesFirst(ranked, witnesses, trace) }, stops, run, last);
-    // The line of a restart would be the adapter's.
-    const bareStops = stops.map(({ source: _, ...stop }) => stop);
-    return keyStepsAmong({ ranked: library.tell(witnesses), stepsMin: Infinity }, bareStops, run, last);
-  };
-  return {
-    record: { ...failing, trace, last, steps, lineOf, code, statements, log: library?.log },
-    // Among thousands of steps, a line is not suspect merely because it ran shortly before the failure.
-    guesses: library?.guesses ?? (ofOperation && isCompiled ? [] : guessedLines(traced, trace)),
-    tell: (witnesses) => overloadSteps(run) ?? ofOperation ?? storyWith(witnesses),
-  };
-}
-
-function witnessesFirst(ranked: readonly ChainLink[], witnesses: readonly Witness[], trace: TraceLog): ChainLink[] {
-  if (witnesses.length === 0) return [...ranked];
-  const ids = new Set(witnesses.map(({ event }) => event.id));
-  const narrator = new Narrator(trace, ids);
-  return [...[...ids].flatMap((id) => narrator.describe(id) ?? []), ...ranked.filter(({ event }) => !ids.has(event))];
+  return { last, links, ranked: withFirstAttempts(steps, links, retries), stops, statements, code };
 }
 
 /** Returns the event in which the failure showed and, if something never happened, the last step that recorded a mark. */
@@ -204,32 +130,6 @@ function withFirstAttempts(
 ): ChainLink[] {
   const firstOf = new Map(retries.map(([first, retry]) => [retry, all.find(({ event }) => event === first)]));
   return [...new Set(ranked.flatMap((link) => [link, firstOf.get(link.event) ?? link]))];
-}
-
-interface Candidates {
-  /** The steps, with the most important first. */
-  readonly ranked: readonly ChainLink[];
-  readonly stepsMin?: number;
-}
-
-/** @param stops the crashes, halts and restarts */
-function keyStepsAmong(
-  { ranked, stepsMin = STEPS_MIN }: Candidates,
-  stops: readonly ChainLink[],
-  run: ScenarioRun,
-  last: number,
-): ChainLink[] {
-  const trace = run.result.trace!;
-  const faults = new StoryFaults(trace, last, (note) => !isCrashFault(note));
-  const stuck = stuckStep(run);
-  // The line of an operation's outcome repeats its invocation.
-  const isBareInvocation = ({ event, did, at }: ChainLink): boolean =>
-    trace.event(event).kind === 'invoke' &&
-    !did.includes('; ') &&
-    ranked.some((one) => one.event > event && one.at[0] === at[0] && OUTCOMES.has(trace.event(one.event).kind));
-  const others = ranked.filter((link) => link.event !== stuck[0]?.event && !isBareInvocation(link));
-  const steps = [...stuck, ...others].slice(0, Math.max(stepsMin, KEY_STEPS_MAX - faults.count - stops.length));
-  return [...stops, ...faults.links(steps), ...steps].sort((a, b) => a.event - b.event);
 }
 
 /** A merged link has the id of its last event. This gives it the highest score among all of its events. */

@@ -1,0 +1,28 @@
+import { recordSteps } from '../../../diagnosis/explain/data-flow/recorded-steps.js';
+import { fingerprint, watchCall } from '../../../diagnosis/explain/data-flow/watched-call.js';
+import type { CampaignFailure } from '../../../diagnosis/explain/record/other-runs.js';
+import type { Suspect } from '../../../diagnosis/index.js';
+import { nodesOf } from '../../../harness/schema/scenario.js';
+import { scenarioOf } from '../../../diagnosis/repro/run-repro.js';
+
+/** A trace does not show reads. If a handler has not read a field, it does the same when reading that field throws. */
+export function areFieldsUnread({ says, event }: Suspect, { scenario, repro }: CampaignFailure): boolean {
+  const [, fields] = /without reading the message's (.*)/.exec(says) ?? [];
+  if (fields === undefined) return true;
+  const planned = scenarioOf(scenario, repro);
+  const { plan: _, ...rest } = repro;
+  const step = recordSteps(planned, rest, null, {}).steps.find((recorded) => recorded.event.id === event)!;
+  const outcomeWith = (message: unknown): string => {
+    const run = { nodes: nodesOf(planned), protocol: planned.protocol, bug: repro.bug, host: undefined };
+    const { state, effects } = watchCall({ ...step, args: [message, step.args[1]] }, run);
+    return fingerprint([effects, state]);
+  };
+  const trapped = { ...(step.args[0] as object) };
+  for (const field of fields.split(' and '))
+    Object.defineProperty(trapped, field, {
+      get() {
+        throw new Error(`the handler reads ${field}`);
+      },
+    });
+  return outcomeWith(trapped) === outcomeWith(step.args[0]);
+}

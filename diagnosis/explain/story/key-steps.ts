@@ -1,0 +1,43 @@
+import type { Witness } from '../facts/proven-fact.js';
+import { mergeParallel, withFirstTime } from '../fewer-links.js';
+import { linkOf, type ChainLink } from '../narrator.js';
+import type { Candidate, RunRecord } from '../record/run-record.js';
+import { LINE_LENGTH } from './finding-in-words.js';
+import { isCrashFault, StoryFaults } from './story-faults.js';
+
+/** A story has this many lines, of which its faults take at most `FAULT_LINES_MAX`. Further faults make it longer. */
+const LINES_MAX = 14;
+const FAULT_LINES_MAX = 2;
+
+/** Tells a failure in time order: its faults, the essential events, and as many of the others as fit. */
+export function tellKeySteps({ trace, last, candidates }: RunRecord, witnesses: readonly Witness[]): ChainLink[] {
+  const ranked = candidates(witnesses);
+  const essential = ranked.flatMap(({ isEssential, describe }) => (isEssential ? describe() : []));
+  const showsCrashes = essential.some(({ event }) => trace.event(event).kind === 'crash');
+  const faults = new StoryFaults(trace, last, (note) => !showsCrashes || !isCrashFault(note));
+  const others = ranked.filter(({ isEssential }) => !isEssential);
+  const steps = filled(essential, others, LINES_MAX - Math.min(faults.count, FAULT_LINES_MAX));
+  const noted = steps.map((link) => withNote(link, witnesses));
+  const story = mergeParallel([...noted, ...faults.links(steps)].sort((a, b) => a.event - b.event));
+  return story.map((link) => withFirstTime(link, trace));
+}
+
+function filled(essential: readonly ChainLink[], others: readonly Candidate[], linesMax: number): ChainLink[] {
+  const links = new Map<number, ChainLink>();
+  for (const link of essential) if (!links.has(link.event)) links.set(link.event, link);
+  for (const { describe } of others) {
+    if (linesOf(links.values()) >= linesMax) break;
+    const added = describe().filter(({ event }) => !links.has(event));
+    if (linesOf([...links.values(), ...added]) <= linesMax) for (const link of added) links.set(link.event, link);
+  }
+  return [...links.values()];
+}
+
+function linesOf(links: Iterable<ChainLink>): number {
+  return [...links].reduce((lines, { says }) => lines + Math.ceil(says.length / LINE_LENGTH), 0);
+}
+
+function withNote(link: ChainLink, witnesses: readonly Witness[]): ChainLink {
+  const note = witnesses.find((witness) => witness.event.id === link.event && witness.note !== undefined)?.note;
+  return note === undefined ? link : linkOf({ ...link, did: link.did === '' ? note : `${link.did}, ${note}` });
+}

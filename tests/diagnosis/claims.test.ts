@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
 import { falseClaimsIn } from '../../bench/explanations/claims.js';
 import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
-import { makeRepro, type Suspect } from '../../diagnosis/index.js';
+import { mergeParallel, withFirstTime } from '../../diagnosis/explain/fewer-links.js';
+import { linkOf } from '../../diagnosis/explain/narrator.js';
+import { makeRepro, runRepro, type Suspect } from '../../diagnosis/index.js';
 import { defineProtocol, invariant, type Node } from '../../engine/index.js';
+import { formatSeconds } from '../../engine/time.js';
 import { defineScenario, runScenario, type ScenarioInput } from '../../harness/index.js';
 
 interface Pings {
@@ -59,6 +62,18 @@ it('counts the repeated messages of one sender, and a duplicate once', () => {
   const counts = report.keySteps.flatMap(({ says }) => /Ping.*\(×(\d+) since/.exec(says)?.[1] ?? []).map(Number);
   expect(counts).not.toEqual([]);
   expect(Math.max(...counts)).toBeLessThanOrEqual(20);
+});
+
+it('gives a merged step the time of its first node', () => {
+  const { failure } = storing();
+  const trace = runRepro(failure.scenario, failure.repro, { trace: 'events' }).result.trace!;
+  const deliveries = [...trace.events(['deliver'])].filter(({ peer }) => peer === 'n2');
+  const [first, last] = [deliveries[0]!, deliveries.findLast(({ node }) => node !== deliveries[0]!.node)!];
+  const message = { from: ['n2'], says: 'Ping' };
+  const links = [first, last].map(({ id, time, node }) => linkOf({ event: id, time, at: [node!], message, did: '' }));
+  expect(mergeParallel(links).map((link) => withFirstTime(link, trace).says)).toEqual([
+    `n2 → ${first.node}, ${last.node}  Ping (${first.node} first, at ${formatSeconds(first.time)})`,
+  ]);
 });
 
 it.each([

@@ -9,6 +9,7 @@ import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { CodePositions } from '../../diagnosis/explain/programs/code-positions.js';
 import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
 import { makeRepro, readRepro, type Repro } from '../../diagnosis/index.js';
+import { invariant } from '../../engine/index.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import { briefStoryLines, explanationLines } from '../../report/text/explain-screen.js';
 import { silentTerminal } from '../../report/text/terminal.js';
@@ -144,6 +145,47 @@ describe('the report of a library', () => {
     expect((await checkedReport(scenario, repro)).story).toContain(`n1 → n2  Copy (value 1), lost (${reason})`);
   });
 
+  it('names the condition behind a stall, and the last change before it', async () => {
+    const node = `let isOpen = true;
+      setTimeout(() => { isOpen = false; }, 100);
+      splitbrain.expose(() => ({ isOpen }));
+      const waiting = [];
+      splitbrain.onMessage(({ type }, from) => {
+        if (type === 'Stored') return waiting.shift()?.(null);
+        if (!isOpen) return;
+        splitbrain.send(from, { type: 'Stored' });
+      });
+      splitbrain.serve({ write: () => new Promise((done) => {
+        waiting.push(done);
+        splitbrain.send(splitbrain.peers[0], { type: 'Store' });
+      }) });`;
+    const clients = { count: 1, timeout: '50ms', operations: [{ request: 'write' }] } as const;
+    const setup = { nodes: 2, define: { library: true, requests: ['write'] }, clients, until: '1s', progress: '500ms' };
+    const scenario = scenarioOf({ 'node.js': node }, setup);
+    const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
+    const { report, story } = await checkedReport(scenario, repro);
+    expect(story).toMatch(/isOpen = false[^]*Store; n\d: ignores it/);
+    expect(report.suspects.find(({ says }) => says.endsWith('after testing this condition'))?.line).toBe(7);
+  });
+
+  it('names a duplicate that changes exposed state again', async () => {
+    const node = `let count = 0;
+      splitbrain.expose(() => ({ count }));
+      if (splitbrain.id === 'n1') setTimeout(() => splitbrain.send('n2', { type: 'Add' }), 10);
+      splitbrain.onMessage(() => { if (count >= 0) count++; });`;
+    const once = invariant({
+      name: 'Once',
+      says: 'A node counts the message once.',
+      memory: () => null,
+      afterStep: (_, { volatile }) => ((volatile as { count: number }).count > 1 ? 'counted twice' : null),
+    });
+    const network = { transport: 'datagram', duplicate: 1 } as const;
+    const scenario = scenarioOf({ 'node.js': node }, { nodes: 2, define: { library: true, invariants: [once as never] }, network });
+    const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
+    const { report } = await checkedReport(scenario, repro);
+    expect(report.suspects.map(({ says }) => says).join()).toMatch(/changes count, as it did for the same message/);
+  });
+
   it('has the line of an exception in serve', async () => {
     const script = [{ ...write, args: { key: 'x', value: null } }];
     const { warnings } = await runPrograms({ 'node.js': COPIES }, { nodes: 2, define, script });
@@ -158,4 +200,5 @@ it('a step that a test harness both starts and ends has the lines of the code un
   const report = code.host.codeReporter!(1)!;
   for (const file of ['raft/raft_test.go', 'raft/raft.go', 'labrpc/labrpc.go']) report({ file, line: 1, column: 1 });
   expect(code.positions.get(1)).toMatchObject({ file: 'raft/raft.go', statement: { file: 'raft/raft.go' } });
+  expect(code.firstLines.get(1)).toMatchObject({ file: 'raft/raft_test.go' });
 });

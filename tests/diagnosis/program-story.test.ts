@@ -7,6 +7,7 @@ import { runScenario, type Scenario } from '../../harness/index.js';
 import { packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { chainOf, makeRepro, writtenOut } from '../../diagnosis/index.js';
 import { scenarioOf } from '../runtime/programs.js';
+import { lacksPackages } from '../runtime/test-packages.js';
 
 const failureOf = (scenario: Scenario) => inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
 
@@ -164,9 +165,9 @@ describe('the key steps of a failure of programs', () => {
     );
   });
 
-  test.each([
+  test.skipIf(lacksPackages).each([
     ['node:sqlite', `new (require('node:sqlite').DatabaseSync)(':memory:')`, `db.prepare('SELECT 7').get();`, ''],
-    ['sqlite3', `new (require('sqlite3').Database)(':memory:')`, `db.get('SELECT 7', () => {`, '});'],
+    ['sqlite3', `new (require('@vscode/sqlite3').Database)(':memory:')`, `db.get('SELECT 7', () => {`, '});'],
   ])('cite a statement of %s at its own line', async (_, open, query, rest) => {
     const main = `const db = ${open}; const fail = () => { throw new Error('wrong'); }; setTimeout(() => {
       ${query}

@@ -70,6 +70,22 @@ describe('the suspects of handlers', () => {
     });
   });
 
+  it('include the step that breaks an invariant of its own node', async () => {
+    const atMostTwo = invariant<Copy, null>({
+      name: 'Two Updates',
+      says: 'A node counts at most two updates.',
+      memory: () => null,
+      afterStep: (_, { volatile }) => (volatile.updates > 2 ? 'too many updates' : null),
+    });
+    const counting = copying((node) => void node.volatile.updates++);
+    const protocol = { ...counting.protocol, invariants: [atMostTwo] };
+    const [first] = await suspectsOf({ ...counting, protocol, faults: [] } as Scenario);
+    expect(first).toMatchObject({
+      says: 'n2 gets Update from n1, and its own state then violates "Two Updates"',
+      code: expect.stringContaining('node.volatile.updates++') as string,
+    });
+  });
+
   it('are never in a helper of the engine', async () => {
     const suspects = await suspectsOf(
       copying((node, version) => {

@@ -66,10 +66,10 @@ function announcedWrite({ id, node }: TraceEvent, log: LibrarySteps, code: CodeP
 export function preemptions({ code, last, trace }: RunRecord): ProvenFact[] {
   const resumed = [...trace.events(['timer'])].filter(({ id, name }) => id <= last && name === 'preempted');
   return resumed.toReversed().flatMap(({ id, node }) => {
-    const source = code?.positions.get(id);
+    const source = code?.firstLines.get(id);
     const says = `other goroutines of ${node} run while one is at this line`;
     return source === undefined || isInTestHarness(source)
       ? []
-      : factOfLine({ ...positionOf(source), says, event: id, isWeak: resumed.length > SUSPECTS_MAX });
+      : factOfLine({ ...source, says, event: id, isWeak: resumed.length > SUSPECTS_MAX });
   });
 }

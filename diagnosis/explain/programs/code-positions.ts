@@ -16,6 +16,8 @@ export class CodePositions {
    * the query. Steps that ran only packages have no entry.
    */
   readonly positions = new Map<number, StepSource>();
+  /** The very first line of each step, even if it is in a test. A preempted goroutine resumes there. */
+  readonly firstLines = new Map<number, SourcePosition>();
   /** The lines behind the queries, file operations and marks of each step. */
   readonly uses = new Map<number, (SourcePosition & { readonly use: CodeUse })[]>();
   /** The number of packets that a step has read at once, if there were several. */
@@ -29,6 +31,7 @@ export class CodePositions {
     codeReporter: (event) => {
       if (event > this.last || event <= this.last - EVENTS_MAX) return undefined;
       return (frame, use) => {
+        if (!this.firstLines.has(event)) this.firstLines.set(event, positionOf(frame));
         if (use !== undefined) append(this.uses, event, { ...positionOf(frame), use });
         // A test's network both calls the code under test and sends its messages, so its lines are the last resort.
         const known = this.positions.get(event);

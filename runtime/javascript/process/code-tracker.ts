@@ -16,10 +16,10 @@ export function trackCode({ host }: SimulatedProcess, use?: CodeUse): StackFrame
 }
 
 /** Reports the line that has asked for a query. A query builder sends it several promises later, from its own code. */
-export function trackQuery(process: SimulatedProcess, use: CodeUse = 'query'): void {
+export function trackQuery(process: SimulatedProcess): void {
   const report = process.host.cluster.codeReporter();
   const frame = report && requestingFrame();
-  if (frame !== undefined) report!(frame, use);
+  if (frame !== undefined) report!(frame, 'query');
 }
 
 /**

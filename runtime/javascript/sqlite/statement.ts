@@ -1,6 +1,6 @@
 import { rowCountText } from '../../system/labels/sql-text.js';
 import { unwindIfEnded } from '../fs/operations.js';
-import { trackQuery } from '../process/code-tracker.js';
+import { operationTracker, trackQuery } from '../process/code-tracker.js';
 import { RESULT, type CApi } from './c-api.js';
 import type { SqliteLibrary } from './library.js';
 import { StatementTracer } from './statement-tracer.js';
@@ -32,6 +32,8 @@ export class Statement {
   /** The names of the columns while the statement is running. They can change between runs, with the schema. */
   private names: string[] | null = null;
   private readonly tracer: StatementTracer | undefined;
+  /** Reports the line that began the current execution. The trace has the statement in the step in which it ends. */
+  private trackLine: (() => void) | undefined;
 
   constructor(
     readonly connection: Owner,
@@ -44,7 +46,10 @@ export class Statement {
     const { traceEffects } = connection.library.process.host.cluster;
     this.tracer =
       traceEffects &&
-      new StatementTracer(this.sql, Array(length).fill(null), (one) => traceEffects({ statements: [one] }));
+      new StatementTracer(this.sql, Array(length).fill(null), (one) => {
+ this.trackLine?.();
+ traceEffects({ statements: [one] });
+ });
   }
 
   get isReadOnly(): boolean {
@@ -92,7 +97,8 @@ export class Statement {
     const { c, heap, process } = connection.library;
     if (unwindIfEnded(process)) return false;
     if (this.names === null) {
-      trackQuery(process, 'statement');
+      trackQuery(process);
+      this.trackLine = operationTracker(process, 'statement');
       connection.beforeStatement?.();
     }
     this.isStepping = true;

@@ -61,7 +61,7 @@ export class Database {
     if (typeof sql !== 'string') throw new TypeError('Argument 0 must be a string');
     checkCallback(callback, 1);
     const progress = { bytes: 0 };
-    const track = operationTracker(this.#scheduler.process, 'statement');
+    const track = operationTracker(this.#scheduler.process, 'query');
     this.#scheduler.schedule(true, callback, (connection) =>
       this.#submit(
         () => {

@@ -93,7 +93,7 @@ export class Statement {
   /** @param work returns the callback's arguments after the error */
   #call(args: unknown[], work: () => unknown[]): this {
     trackQuery(this.#scheduler.process);
-    const track = operationTracker(this.#scheduler.process, 'statement');
+    const track = operationTracker(this.#scheduler.process, 'query');
     const callback = popCallback(args);
     const parameters = parametersOf(args);
     let results: unknown[] = [];

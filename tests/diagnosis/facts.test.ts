@@ -180,7 +180,10 @@ describe('the report of a library', () => {
       afterStep: (_, { volatile }) => ((volatile as { count: number }).count > 1 ? 'counted twice' : null),
     });
     const network = { transport: 'datagram', duplicate: 1 } as const;
-    const scenario = scenarioOf({ 'node.js': node }, { nodes: 2, define: { library: true, invariants: [once as never] }, network });
+    const scenario = scenarioOf(
+      { 'node.js': node },
+      { nodes: 2, define: { library: true, invariants: [once as never] }, network },
+    );
     const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
     const { report } = await checkedReport(scenario, repro);
     expect(report.suspects.map(({ says }) => says).join()).toMatch(/changes count, as it did for the same message/);

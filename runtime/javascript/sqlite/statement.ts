@@ -47,9 +47,9 @@ export class Statement {
     this.tracer =
       traceEffects &&
       new StatementTracer(this.sql, Array(length).fill(null), (one) => {
- this.trackLine?.();
- traceEffects({ statements: [one] });
- });
+        this.trackLine?.();
+        traceEffects({ statements: [one] });
+      });
   }
 
   get isReadOnly(): boolean {

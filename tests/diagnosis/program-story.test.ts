@@ -173,7 +173,10 @@ describe('the key steps of a failure of programs', () => {
       ${query}
       console.log('done');
       setTimeout(fail); ${rest} }, 10);`;
-    expect((await keySteps(scenarioOf({ 'main.js': main }))).join('\n')).toMatch(/runs SELECT 7 → .* @2$/m);
+    const scenario = scenarioOf({ 'main.js': main });
+    const repro = await failureOf(scenario);
+    const { keySteps = [] } = await inMacrotask(() => chainOf(scenario, repro));
+    expect(keySteps.find(({ says }) => says.includes('runs SELECT 7'))?.source?.statement?.line).toBe(2);
   });
 
   test('give an error of a socket the line that opened the connection', async () => {

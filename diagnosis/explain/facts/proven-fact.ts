@@ -1,17 +1,7 @@
 import type { TraceEvent } from '../../../engine/index.js';
 import type { Focus } from '../data-flow/source-position.js';
-import type { Path } from '../data-flow/state-reads.js';
-import type { RunRecord } from '../record/run-record.js';
+import type { RunRecord, Witness } from '../record/run-record.js';
 import type { Suspect } from '../suspect.js';
-
-/** An event that proves a fact: a step, or the drop of a message. */
-export interface Witness {
-  readonly event: TraceEvent;
-  /** The step's write that the fact is about. */
-  readonly path?: Path;
-  /** A clause to add to the key step. */
-  readonly note?: string;
-}
 
 /** A statement about a failing run that a reader can check against its trace. */
 export interface ProvenFact {

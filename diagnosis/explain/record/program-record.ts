@@ -1,6 +1,5 @@
 import type { TraceLog } from '../../../engine/index.js';
 import { runRepro } from '../../repro/run-repro.js';
-import type { Witness } from '../facts/proven-fact.js';
 import { withFirstTime } from '../fewer-links.js';
 import { Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
@@ -10,10 +9,10 @@ import { rankedLinks, type RankedLinks } from '../programs/ranked-links.js';
 import { stuckStep } from '../programs/stuck-step.js';
 import type { FailingRepro } from '../suspect.js';
 import { recordLibrary } from './library-record.js';
-import { stepsIn, type Candidate, type Recording, type RunRecord } from './run-record.js';
+import { stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
 
-/** The number of ranked steps that faults and crashes cannot displace. */
-const ESSENTIAL_STEPS = 7;
+/** The number of ranked steps that faults and crashes cannot displace, and the number that are worth a line. */
+const STEPS = { essential: 7, max: 12 };
 const COMPILED_SOURCE = /\.(go|rs)$/;
 const OUTCOMES: ReadonlySet<string> = new Set(['ok', 'fail', 'info']);
 
@@ -55,7 +54,7 @@ function recordOf(failing: FailingRepro, { last, ranked, stops, statements, code
     const essential = [...stuckStep(failing.failed), ...stops, ...witnessLinks(witnesses, told, trace)];
     return [
       { isEssential: true, describe: () => essential },
-      ...told.map((link, i) => ({ isEssential: i < ESSENTIAL_STEPS, describe: () => [link] })),
+      ...told.slice(0, STEPS.max).map((link, i) => ({ isEssential: i < STEPS.essential, describe: () => [link] })),
     ];
   };
   const lineOf: RunRecord['lineOf'] = (event) => code.positions.get(event)?.statement;

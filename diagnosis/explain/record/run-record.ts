@@ -4,7 +4,6 @@ import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.j
 import type { Repro } from '../../repro/repro.js';
 import type { Focus, SourcePosition } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
-import type { Witness } from '../facts/proven-fact.js';
 import type { LibrarySteps } from '../library/library-steps.js';
 import type { ChainLink } from '../narrator.js';
 import type { CodePositions } from '../programs/code-positions.js';
@@ -41,6 +40,15 @@ export type Rerun = (
   repro: Repro,
   options: Partial<RunOptions>,
 ) => { readonly run: ScenarioRun; readonly steps: readonly Step[] };
+
+/** An event that proves a fact: a step, or the drop of a message. */
+export interface Witness {
+  readonly event: TraceEvent;
+  /** The step's write that the fact is about. */
+  readonly path?: Path;
+  /** A clause to add to the key step. */
+  readonly note?: string;
+}
 
 /** An event that the key steps may show. */
 export interface Candidate {

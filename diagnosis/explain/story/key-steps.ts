@@ -1,7 +1,6 @@
-import type { Witness } from '../facts/proven-fact.js';
 import { mergeParallel, withFirstTime } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
-import type { Candidate, RunRecord } from '../record/run-record.js';
+import type { Candidate, RunRecord, Witness } from '../record/run-record.js';
 import { LINE_LENGTH } from './finding-in-words.js';
 import { isCrashFault, StoryFaults } from './story-faults.js';
 

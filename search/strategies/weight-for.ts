@@ -5,7 +5,7 @@ import { allowedEverywhere } from '../../harness/swarm/allowed-faults.js';
 import { isOneCluster } from '../../harness/swarm/conditions.js';
 import { FEW_NODES, hasOwnTimeline } from '../../harness/swarm/plan-frame.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
-import { hasFixedRoles, tiersOf } from './probes/tiers.js';
+import { tiersOf } from './probes/tiers.js';
 
 /**
  * A strategy's weights for each kind of system: its number of seeds in each round of the portfolio. For programs, for
@@ -27,11 +27,6 @@ interface Weights {
    * an election, which mostly fails by never recovering, or one with a timeline of its own, which a walk cuts short.
    */
   readonly cluster?: number;
-  /**
-   * Replaces `cluster` if the nodes have fixed roles, such as a configuration master. Such a system seldom decides by
-   * quorums, and its bugs are in the timing of its failovers.
-   */
-  readonly fixedRoles?: number;
 }
 
 /** True for programs whose messages are the engine's own. */
@@ -56,11 +51,10 @@ export function hasWalks(scenario: Scenario): boolean {
 
 /** Selects the weight that applies to a scenario. */
 export function weightFor(scenario: Scenario, weights: Weights): number {
-  const { handlers, programs, peers, libraries, cluster, fixedRoles } = weights;
+  const { handlers, programs, peers, libraries, cluster } = weights;
   if (libraries !== undefined && runsLibrary(scenario)) return libraries;
   const suitsWalks = scenario.clients !== undefined && !hasOwnTimeline(scenario);
-  if (cluster !== undefined && suitsWalks && hasWalks(scenario))
-    return fixedRoles !== undefined && hasFixedRoles(scenario) ? fixedRoles : cluster;
+  if (cluster !== undefined && suitsWalks && hasWalks(scenario)) return cluster;
   if (nodeKindOf(scenario.protocol).hasProcesses !== true) return handlers;
   const tiers = tiersOf(scenario);
   const arePeers = tiers.length === 1 && tiers[0]!.nodes.length >= FEW_NODES;

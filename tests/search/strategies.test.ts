@@ -30,21 +30,6 @@ describe('the portfolio', () => {
     expect(namesIn(4)).toEqual(namesIn(1));
   });
 
-  it('gives a cluster with a master more walks and fewer phases than a symmetric one', () => {
-    const countsOf = (nodes) => {
-      const scenario = { ...genericScenario('raft'), nodes };
-      const names = seeds(600).map((seed) => strategyOf(scenario, seed).strategy.name);
-      const count = (strategy) => names.filter((name) => name === strategy).length;
-      return { walk: count('walk'), phases: count('phases') };
-    };
-    const symmetric = countsOf(['s1', 's2', 's3']);
-    const withMaster = countsOf(['master', 's1', 's2']);
-    expect(symmetric).toEqual(countsOf(3));
-    expect(withMaster.walk).toBeGreaterThan(1.5 * symmetric.walk);
-    expect(withMaster.phases).toBeGreaterThan(0);
-    expect(withMaster.phases).toBeLessThan(symmetric.phases / 4);
-  });
-
   it('does not blame a protocol for a script that its faults have foiled', () => {
     const scenario = withSettings(scenarioNamed('raft/membership-change'), { 'swarm.planner': '4' });
     const { verdict, checks } = fuzzSeed(scenario, '4', { settings });

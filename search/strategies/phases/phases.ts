@@ -37,7 +37,7 @@ export const phases: Strategy = {
   weight(scenario) {
     if (!allowsPhases(scenario)) return 0;
     const handlers = plannerRulesOf(scenario).deeperPortfolio ? 6 : 3;
-    return weightFor(scenario, { handlers, programs: 0, peers: 0, cluster: 7, fixedRoles: 1 });
+    return weightFor(scenario, { handlers, programs: 0, peers: 0, cluster: 5 });
   },
   search(context) {
     const { scenario, seed } = context;

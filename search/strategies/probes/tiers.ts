@@ -30,11 +30,6 @@ export function tiersOf(scenario: Scenario): Tier[] {
   }));
 }
 
-/** True if the names of the nodes show that they have different jobs, as `master`, `s1` and `s2` do. */
-export function hasFixedRoles(scenario: Scenario): boolean {
-  return new Set(nodesOf(scenario).map(withoutNumbers)).size > 1;
-}
-
 function withoutNumbers(node: string): string {
   return node.replaceAll(/\d+/g, '');
 }

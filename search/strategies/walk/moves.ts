@@ -39,15 +39,14 @@ export const MOVES: readonly Move[] = [
     applies: ({ nodes }) => nodes.length > 3,
     faults: ({ node, at, lasts }, { random, nodes }) => [cutOff([node, random.pick(nodes)], at, lasts)],
   },
-  { families: ['partition'], probability: 0.4, faults: leaveBehind },
   {
     families: ['partition'],
-    probability: 0.4,
+    probability: 0.45,
     faults: ({ node, peer, at, lasts }) => [{ do: 'partition', shape: { groups: [node, peer] }, at, for: lasts }],
   },
   {
     families: ['partition'],
-    probability: 0.25,
+    probability: 0.4,
     faults: ({ node, peer, at, lasts }) => [{ do: 'partition', shape: { from: node, to: peer }, at, for: lasts }],
   },
   {
@@ -76,7 +75,7 @@ export const MOVES: readonly Move[] = [
       { do: 'link', from: node, to: peer, rule: { hold: true }, at, for: Math.min(lasts, delayMax) },
     ],
   },
-  { families: ['link'], probability: 0.15, applies: mayBeLate, faults: lateLink },
+  { families: ['link'], probability: 0.25, applies: mayBeLate, faults: lateLink },
   { families: ['link'], probability: 0.3, applies: mayBeLate, faults: stragglers },
   {
     families: ['link'],
@@ -118,11 +117,6 @@ function mayBeLate({ delayMax }: WalkFrame): boolean {
 
 function cutOff(side: NodeSelector, at: Micros, lasts: Micros): TimedFault {
   return { do: 'partition', shape: { groups: [side, { not: side }] }, at, for: lasts };
-}
-
-/** Any node, and usually not the one that the move was aimed at, misses this period and the next. */
-function leaveBehind({ at, lasts }: MoveSite, { random, nodes }: WalkFrame): TimedFault[] {
-  return [cutOff(random.pick(nodes), at, 2 * lasts)];
 }
 
 /** The node acts on the first few messages after its restart, and no later message corrects it. */

@@ -10,21 +10,21 @@ interface Gait {
   readonly isolation: number;
   /** The probability for each node that it reboots at the end of a period. */
   readonly reboots: number;
-  /** The greatest length of the respite after a period. */
+  /** The probability of a respite after a period, and its greatest length. */
+  readonly respites: number;
   readonly respiteMax: Micros;
   readonly periodMin: Micros;
   /** The probability that a move lasts for several periods. */
   readonly overlap: number;
-  /** The probability that a move is aimed at the next sender of a message. */
+  /** The label of a message, and the probability that a move is aimed at its next sender. */
+  readonly aim: string;
   readonly aimed: number;
-  /** The probability that this message is a reply to a client. */
-  readonly aimedAtReplies: number;
 }
 
 const ANOTHER_NODE: NodeSelector = { random: 1, of: { not: 'subject' } };
 
 /**
- * Returns the faults of a series of periods, most of which outlast a timeout. The faults change all at once, after a
+ * Returns the faults of a series of periods, most of which outlast a timeout. The faults change all at once, or after a
  * short respite, so each recovery is interrupted. For example, n2 is cut off until the leader drops it. The leader
  * reboots just as n2 returns, admits n2 on its first message, and is cut off before n2 has caught up.
  */
@@ -42,38 +42,39 @@ export function periodFaults(frame: WalkFrame): Fault[] {
     }
     at += period;
     for (const node of nodes) if (random.chance(gait.reboots)) faults.push(...endingBy([reboot(frame, node, at)], end));
-    at += random.integer(0, gait.respiteMax);
+    if (random.chance(gait.respites)) at += random.integer(0, gait.respiteMax);
   }
   return faults;
 }
 
 function drawGait(frame: WalkFrame): Gait {
-  const { scenario, random, allowed, timeout } = frame;
+  const { scenario, random, allowed, labels, timeout } = frame;
   const possible = MOVES.filter(
     (move) => move.families.every((family) => allowed.families.includes(family)) && (move.applies?.(frame) ?? true),
   );
   const chosen = possible.filter(({ probability }) => random.chance(probability));
+  const aimsAtReplies = scenario.clients !== undefined && random.chance(0.75);
   return {
     moves: chosen.length > 0 ? chosen : possible,
-    movesPerPeriod: random.pick([1, 2]),
+    movesPerPeriod: random.pick([1, 2, 2, 3]),
     isolation: possible.includes(ISOLATE) ? random.pick([0, 0.8]) : 0,
-    reboots: allowed.families.includes('crash') ? random.pick([0, 0.1, 0.25]) : 0,
-    respiteMax: Math.ceil(timeout * random.pick([0.3, 0.3, 1])),
-    periodMin: Math.ceil(timeout * random.pick([0.5, 0.7, 0.9, 1.2])),
+    reboots: allowed.families.includes('crash') ? random.pick([0, 0.15, 0.4]) : 0,
+    respites: random.pick([0.5, 1, 1]),
+    respiteMax: Math.ceil(timeout * random.pick([0.3, 1, 1])),
+    periodMin: Math.ceil(timeout * random.pick([0.35, 0.9, 0.9, 1.8])),
     overlap: random.pick([0.1, 0.4]),
-    aimed: random.pick([0.5, 0.95, 0.95]),
-    aimedAtReplies: scenario.clients === undefined ? 0 : random.pick([0.5, 1]),
+    aim: aimsAtReplies || labels.length === 0 ? 'reply:ok' : random.pick(labels),
+    aimed: random.pick([0, 0.5, 0.9, 0.9]),
   };
 }
 
-/** An aimed move waits for a message, and hits its sender. The sender of a reply, for example, is a leader. */
-function moveFaults(frame: WalkFrame, gait: Gait, move: Move, at: Micros, lasts: Micros): Fault[] {
-  const { random, nodes, labels, timeout, end } = frame;
+/** An aimed move waits for the gait's message, and hits its sender. The sender of a reply, for example, is a leader. */
+function moveFaults(frame: WalkFrame, { aim, aimed }: Gait, move: Move, at: Micros, lasts: Micros): Fault[] {
+  const { random, nodes, timeout, end } = frame;
   const node = random.pick(nodes);
   const peer = random.pick(nodes.filter((other) => other !== node));
-  if (!random.chance(gait.aimed)) return endingBy(move.faults({ node, peer, at, lasts }, frame), end);
-  const sent = labels.length === 0 || random.chance(gait.aimedAtReplies) ? 'reply:ok' : random.pick(labels);
-  const when = { sent, from: at, until: at + timeout };
+  if (!random.chance(aimed)) return endingBy(move.faults({ node, peer, at, lasts }, frame), end);
+  const when = { sent: aim, from: at, until: at + timeout };
   const faults = endingBy(move.faults({ node: 'subject', peer: ANOTHER_NODE, at, lasts }, frame), end - timeout);
   return faults.map(({ at: start, ...fault }) => ({ ...fault, when, ...(start > at && { after: start - at }) }));
 }

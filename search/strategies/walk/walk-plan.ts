@@ -51,7 +51,7 @@ function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly s
   const { types, isDatagram } = trafficOf({ ...scenario, protocol });
   const timeout = Math.max(4 * roundTrip, drawTimeout(context, random, limit));
   // On a slow network, an exchange of messages takes a good part of a period, so a fault often falls into it.
-  const slowRoundTrip = allowed.families.includes('link') ? timeout * random.pick([0, 1 / 12, 1 / 6, 1 / 4]) : 0;
+  const slowRoundTrip = allowed.families.includes('link') ? timeout * random.pick([0, 0, 1 / 8, 1 / 8, 1 / 3]) : 0;
   return {
     scenario,
     random,
@@ -77,8 +77,8 @@ function drawTimeout(context: SearchContext, random: PlanRandom, limit: Micros):
   const timerMax = runsLibrary(context.scenario) ? limit : horizonOf(context.scenario);
   const timers = observe(context).timers.filter((delay) => delay <= timerMax);
   return random.weighted<() => Micros>([
-    [reactions.length > 0 ? 8 : 0, () => random.weighted(reactions.map((delay) => [delay, delay]))],
-    [reactions.length === 0 && timers.length > 0 ? 1 : 0, () => random.pick(timers)],
+    [reactions.length > 0 ? 7 : 0, () => random.weighted(reactions.map((delay) => [delay, delay]))],
+    [timers.length > 0 ? 1 : 0, () => random.pick(timers)],
     [2, () => random.logUniform(limit / 10, limit / 3)],
   ])();
 }
@@ -88,31 +88,29 @@ function networkRules(frame: WalkFrame): Fault[] {
   const { random, allowed, labels, isDatagram, begin, end, timeout, roundTrip, delayMax } = frame;
   if (!allowed.families.includes('link')) return [];
   const throughout = { do: 'link', at: begin, for: end - begin } as const;
-  const mayOvertake = isDatagram && delayMax > 0;
-  const usual = mayOvertake && random.chance(0.5) ? unevenLatency(frame) : { uniform: [0, roundTrip] as const };
+  const usual: Distribution = { uniform: [0, roundTrip] };
   const late = (percent: number): Distribution =>
     withTail(usual, percent, { uniform: [0, Math.min(delayMax, random.logUniform(timeout / 2, 5 * timeout))] });
-  const latency = mayOvertake && random.chance(0.25) ? late(random.pick([5, 5, 25])) : usual;
-  const faults: Fault[] = [{ ...throughout, from: 'all', to: 'all', rule: { latency } }];
+  const mayOvertake = isDatagram && delayMax > 0;
+  const rule = {
+    latency: mayOvertake && random.chance(0.45) ? late(random.pick([5, 25])) : usual,
+    ...(isDatagram && random.chance(0.25) && { loss: 0.1 }),
+  };
+  const faults: Fault[] = [{ ...throughout, from: 'all', to: 'all', rule }];
   if (mayOvertake && labels.length > 0 && random.chance(0.35))
     faults.push({ ...throughout, types: random.sample(labels, random.integer(1, 2)), rule: { latency: late(60) } });
   return faults;
 }
 
-/** Most messages are fast, so a whole exchange often overtakes one of the slow ones. */
-function unevenLatency({ roundTrip, delayMax }: WalkFrame): Distribution {
-  return withTail({ uniform: [0, Math.ceil(roundTrip / 10)] }, 25, { uniform: [0, Math.min(3 * roundTrip, delayMax)] });
-}
-
-/** Each client sends a few requests in a period. Some wait long enough to get the late answer of a deposed leader. */
+/** Each client sends a few requests in a period, and soon gives up on a node that is cut off. */
 function drawLoad({ random, end, timeout, roundTrip }: WalkFrame, clients: ClientsConfig): OpeningPhase {
-  const patience = Math.max(4 * roundTrip, random.logUniform(timeout / 2, 4 * timeout));
+  const patience = Math.max(4 * roundTrip, random.logUniform(timeout / 4, 4 * timeout));
   return {
     until: end,
     timeout: Math.min(patience, clients.timeout ?? DEFAULT_TIMEOUT),
-    think: { exponential: { mean: random.logUniform(timeout / 5, timeout) } },
+    think: { exponential: { mean: random.logUniform(timeout / 10, 0.8 * timeout) } },
     ...(random.chance(0.7) && { keys: 1 }),
-    ...(random.chance(0.5) && { extraClients: random.integer(2, 5) }),
+    ...(random.chance(0.25) && { extraClients: 3 }),
     ...((clients.target ?? 'leader') === 'leader' && random.chance(0.65) && { target: 'random' as const }),
   };
 }

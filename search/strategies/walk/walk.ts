@@ -19,7 +19,7 @@ const WALKS = { costly: 1, cheap: 2 };
 export const walk: Strategy = {
   name: 'walk',
   weight: (scenario) =>
-    hasWalks(scenario) ? weightFor(scenario, { handlers: 3, programs: 0, peers: 0, cluster: 9, fixedRoles: 18 }) : 0,
+    hasWalks(scenario) ? weightFor(scenario, { handlers: 3, programs: 0, peers: 0, cluster: 14 }) : 0,
   search(context) {
     const { scenario, seed, run } = context;
     if (!allowsWalk(scenario)) return null;

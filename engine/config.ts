@@ -118,6 +118,11 @@ export type TargetPolicy =
   | 'pinned'
   /** Asks the running node with the lowest mean latency, and the next nearest on each retry. Follows redirects like `pinned`. */
   | 'nearest'
+  /**
+   * Like `pinned`, but passes over the nodes that are down or cut off from the client, as if connecting to them failed at
+   * once. A retry goes to the next node.
+   */
+  | 'failover'
   /** Uses only the selected nodes, such as one side of a partition. */
   | {
       readonly nodes: NodeSelector;

@@ -55,13 +55,14 @@ export class ClientTargets {
   }
 
   /** @param draw returns a number in [0, 1); called only if a random choice is needed */
-  target({ client, group, attempt, asked, leader: hint }: TargetingState, draw: () => number): number {
+  target(state: TargetingState, draw: () => number): number {
+    const { client, group, attempt, asked, leader: hint } = state;
     const { groups } = this.kernel.nodes;
     // In a composed system, a script can call any part. The policy describes only the part that clients normally call.
     const policy = group === groups.ofClient(client) ? this.policy : 'leader';
     const leader = this.kernel.boundaries !== null && hint !== NONE && groups.of(hint) !== group ? NONE : hint;
-    const all = this.everyNode[group]!;
-    const own = this.followsMembers ? this.membersAmong(all) : all;
+    const own = this.currentNodes(group);
+    if (policy === 'failover') return this.nextReachable({ ...state, leader }, own);
     const isPinned = typeof policy === 'object' ? policy.isPinned === true : policy === 'pinned';
     if (leader !== NONE && (policy === 'leader' || (isPinned && attempt > 1))) return leader;
     if (policy === 'nearest') return this.nearest({ client, group, attempt, asked, leader }, own);
@@ -111,13 +112,13 @@ export class ClientTargets {
     // A client program can get stuck, for example on a dead connection, so a second one reads too.
     const clientsMin = Math.min(clients.length, needsEveryClient ? Infinity : redirects ? 1 : 2);
     if (redirects && policy === 'leader') return clients.slice(0, clientsMin).map((client) => ({ client, node: NONE }));
-    if (policy === 'sticky' || policy === 'pinned') {
+    if (policy === 'sticky' || policy === 'pinned' || policy === 'failover') {
       // Such a client may rely on what its own node has seen, so it must not read from another.
       return clients
         .slice(0, Math.max(own.length, clientsMin))
         .map((client) => ({ client, node: own[Math.floor(client / groups.clientGroups) % own.length]! }))
         .filter(({ node }) => this.isMember(node))
-        .map(({ client, node }) => ({ client, node: redirects && policy === 'pinned' ? NONE : node }));
+        .map(({ client, node }) => ({ client, node: redirects && policy !== 'sticky' ? NONE : node }));
     }
     const nobody = (role: string): void =>
       void this.kernel.reportedNotChecked.set(`final reads from ${role}`, 'no node had that name or role');
@@ -126,6 +127,23 @@ export class ClientTargets {
     ).filter((node) => this.isMember(node));
     const length = nodes.length === 0 ? 0 : Math.max(nodes.length, clientsMin);
     return Array.from({ length }, (_, i) => ({ client: clients[i % clients.length]!, node: nodes[i % nodes.length]! }));
+  }
+
+  private currentNodes(group: number): readonly number[] {
+    const all = this.everyNode[group]!;
+    return this.followsMembers ? this.membersAmong(all) : all;
+  }
+
+  /** Chooses by the policy `failover`. A client that reaches no node asks the one whose turn it is. */
+  private nextReachable({ client, attempt, asked, leader }: TargetingState, own: readonly number[]): number {
+    const { nodes, network } = this.kernel;
+    const endpoint = nodes.count + client;
+    const isReachable = (node: number): boolean =>
+      nodes.isUp(node) && network.links.reachable(endpoint, node) && network.links.reachable(node, endpoint);
+    if (attempt > 1 && leader !== NONE && isReachable(leader)) return leader;
+    const first = attempt > 1 ? own.indexOf(asked) + 1 : Math.floor(client / nodes.groups.clientGroups);
+    const inTurn = own.map((_, i) => own[(first + i) % own.length]!);
+    return inTurn.find(isReachable) ?? inTurn[0]!;
   }
 
   private isMember(node: number): boolean {

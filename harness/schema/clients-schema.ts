@@ -31,7 +31,7 @@ const request = {
 
 const keys = count.optional().describe('The number of distinct keys. Default: 1');
 const target = z
-  .union([z.enum(['leader', 'random', 'sticky', 'pinned', 'nearest']), z.strictObject({ nodes: selector })])
+  .union([z.enum(['leader', 'random', 'sticky', 'pinned', 'nearest', 'failover']), z.strictObject({ nodes: selector })])
   .optional()
   .describe('How clients choose the node to send a request to');
 

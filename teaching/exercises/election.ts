@@ -219,15 +219,15 @@ export const protocol = defineProtocol<Election>({
       },
     },
     {
-      says: 'has never two leaders in a term',
+      says: 'elects exactly one leader when votes arrive late',
       scenario: { nodes: 5, until: '30s', network, properties, faults: lateVotes },
     },
     {
-      says: 'nor after crashes',
+      says: 'elects exactly one leader when voters restart',
       scenario: { nodes: 4, until: '13s', network, properties, faults: restartingVoters },
     },
     {
-      says: 'nor in contested elections',
+      says: 'elects exactly one leader in contested elections',
       scenario: {
         nodes: 5,
         until: '65s',
@@ -248,7 +248,7 @@ export const protocol = defineProtocol<Election>({
       },
     },
     {
-      says: 'nor when a request arrives a term late',
+      says: 'elects exactly one leader when a request arrives a term late',
       scenario: { nodes: 5, until: '20s', network, properties, faults: requestFromEarlierTerm },
     },
   ],

@@ -27,7 +27,10 @@ export interface ProgramExercise extends Pick<Exercise, 'task' | 'seeds' | 'goal
 
 /** A requirement that the student's protocol must meet with every seed. */
 export interface Goal {
-  /** A short description, such as `elects a leader`. It also determines the name of the goal's scenario. */
+  /**
+   * A short description, such as `elects a leader`. It also determines the name of the goal's scenario. A grade shows it
+   * alone, after ✓ or ✗, so it should name the situation and not one of the ways to fail.
+   */
   readonly says: string;
   /** The points for reaching the goal, 0 or more. Default: 1. */
   readonly weight?: number;

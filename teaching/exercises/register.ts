@@ -212,9 +212,9 @@ export const protocol = defineProtocol<Register>({
         ],
       },
     },
-    { says: 'never returns an older value than an earlier read', scenario: scheduled(partialWrites) },
-    { says: 'is linearizable when messages overtake each other', scenario: scheduled(twoSites) },
-    { says: 'is linearizable when nodes restart during operations', scenario: scheduled(interruptedWrites) },
+    { says: 'serves linearizable reads after a partial write', scenario: scheduled(partialWrites) },
+    { says: 'serves clients correctly when messages overtake each other', scenario: scheduled(twoSites) },
+    { says: 'serves clients correctly when nodes restart during operations', scenario: scheduled(interruptedWrites) },
     { says: 'waits for a majority during long partitions', scenario: scheduled(longPartitions) },
   ],
 };

@@ -3,7 +3,7 @@ import type { AnyProtocol } from '../../engine/index.js';
 import { runScenario } from '../../harness/index.js';
 import { election } from '../../teaching/exercises/election.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
-import { scenarioOfGoal, type Goal } from '../../teaching/exercises/index.js';
+import { exercises, scenarioOfGoal, type Goal } from '../../teaching/exercises/index.js';
 import { exactlyOnce } from '../../teaching/exercises/labs/exactly-once.js';
 import { linearizableStore } from '../../teaching/exercises/labs/linearizable-store.js';
 import { replicatedLog } from '../../teaching/exercises/labs/replicated-log.js';
@@ -74,4 +74,9 @@ describe.each([
     const expected = goals.map(({ state = {} }) => (Object.keys(state).join() === 'sizeMax' ? null : starterViolates));
     expect(goals.map((goal) => firstMiss(goal, protocolOf(start), 3))).toEqual(expected);
   });
+});
+
+it('names each goal so that it can be read alone, without accusing an answer of one particular mistake', () => {
+  const goals = exercises.flatMap(({ goals: own, program }) => [...own, ...(program?.goals ?? [])]);
+  expect(goals.map(({ says }) => says).filter((says) => /^(nor|and|or|still)\b|\bnever\b/.test(says))).toEqual([]);
 });

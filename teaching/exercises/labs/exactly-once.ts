@@ -73,7 +73,11 @@ request 7? You will use your answer again in lab 4.`,
   seeds: LAB_SEEDS,
   goals: [
     { says: 'executes a retried request once', state: once, scenario: server([loss], { operations: everyUpdate }) },
-    { says: 'repeats the original result', state: once, scenario: server([loss], { operations: toggles }) },
+    {
+      says: 'answers a retried request with its original result',
+      state: once,
+      scenario: server([loss], { operations: toggles }),
+    },
     {
       says: 'ignores late copies of earlier requests',
       state: once,

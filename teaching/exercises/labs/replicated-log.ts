@@ -53,7 +53,7 @@ arrives? Is an entry safe once a majority has it? Is the entry at an index still
       target: 'leader',
       think: between(100, 300),
     }),
-    underFaults('commits only with a majority', 5, leadersInMinority),
+    underFaults('replicates correctly when a leader is in a minority', 5, leadersInMinority),
     underFaults('elects a node whose log is up to date', 3, outdatedLongLog, impatient),
     underFaults('repairs logs that have diverged', 3, overwrittenLongLog, impatient),
     underFaults('tolerates partitions of four nodes', 4, [...shortTenures(200, 5, 20, 0), ...changingPartitions]),
@@ -62,6 +62,6 @@ arrives? Is an entry safe once a majority has it? Is the entry at an index still
     }),
     underFaults('tolerates lost, late and duplicated messages', 3, [...unreliableLinks, ...shortTenures(300, 60, 150)]),
     underFaults('forgets the replies of earlier terms', 5, returningLeader, impatient),
-    electionsOnly('still has one leader per term', 5, '15s', lateVotes),
+    electionsOnly('elects exactly one leader when votes arrive late', 5, '15s', lateVotes),
   ],
 };

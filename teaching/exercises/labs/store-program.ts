@@ -93,7 +93,7 @@ a request can both be in the log, so when can you detect the second? How does a 
       ...faults.powerCuts,
       lastCrash,
     ]),
-    goal('never reads from a minority', 2, 5, [...unawareMinorities, lastCrash], { count: 5 }),
+    goal('serves fresh reads when a leader is in a minority', 2, 5, [...unawareMinorities, lastCrash], { count: 5 }),
     goal('tolerates partitions and unreliable links', 1, 5, [
       ...faults.unreliableLinks,
       ...faults.changingPartitions,

@@ -183,6 +183,8 @@ export interface TraceHeader {
   /** The message types and roles that the protocol declares, in its order. They determine the visualizer's colours. */
   readonly messageTypes?: readonly string[];
   readonly roles?: readonly string[];
+  /** The protocol's word for a period of leadership, such as `ballot`, unless it is `term`. */
+  readonly termName?: string;
   /** Present if the scenario has `parts`. */
   readonly layout?: TraceLayout;
 }

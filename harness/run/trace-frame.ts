@@ -11,7 +11,7 @@ import { traceLayout, withTwins } from './trace-layout.js';
 /** Returns the header record for this run's trace file. */
 export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLevel): TraceHeader {
   const { scenario } = run;
-  const { onMessage, roles } = scenario.protocol;
+  const { onMessage, roles, termName } = scenario.protocol;
   const layout = traceLayout(scenario, run.result.byzantine);
   return {
     format: 'splitbrain-trace',
@@ -33,6 +33,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     clients: clientsOf(scenario, run.added),
     messageTypes: Object.keys(onMessage),
     ...(roles !== undefined && { roles }),
+    ...(termName !== undefined && { termName }),
     ...(layout !== undefined && { layout }),
   };
 }

@@ -1,12 +1,22 @@
 import type { JSX } from 'preact';
+import { counted } from '../../checkers/values.js';
 import { formatDuration } from '../../engine/time.js';
 import type { Stretch } from '../exports/stretch.js';
 import type { FaultBand } from '../model/faults.js';
 import type { MessageLeg } from '../model/messages.js';
-import { messageColour, messageLegend, type LegendEntry } from '../model/message-groups.js';
 import { laneOrder } from '../model/parts.js';
 import type { RunModel } from '../model/run-model.js';
 import { describeFault } from '../model/sentences.js';
+import { arrowLabels } from './arrow-labels.js';
+import {
+  arrowOf,
+  drawArrow,
+  drawEnding,
+  messagePens,
+  type MessageArrow,
+  type MessagePen,
+  type Point,
+} from './message-arrows.js';
 import { INK, Picture, pictureText, TimeAxis, Label } from './picture.js';
 import { scaleOf, tenths, type Scale } from './plots/scale.js';
 
@@ -14,6 +24,14 @@ const WIDTH = 900;
 const GUTTER = 70;
 const RIGHT = WIDTH - 16;
 const LANE = 46;
+/** The lanes of a diagram with labels are further apart, up to this total height. */
+const LABELLED_LANE = 124;
+const LABELLED_HEIGHT_MAX = 940;
+/** A diagram with more messages than this has no labels. */
+const LABELLED_MAX = 120;
+const LEGEND_TYPES_MAX = 14;
+/** The width of a symbol in the legend. */
+const SAMPLE = 32;
 const TOP = 64;
 const LEGEND_ROW = 18;
 /**
@@ -28,24 +46,36 @@ interface Layout {
   readonly x: Scale;
   readonly y: (name: string) => number;
   readonly bottom: number;
+  /** The distance between two lanes. */
+  readonly lane: number;
 }
 
 /** Renders a time range of a run as a space-time diagram, with lanes, messages, leaders and faults. */
 export function runPicture(model: RunModel, stretch: Stretch): string {
   const { from, until } = stretch;
   const names = laneOrder(model);
-  const bottom = TOP + names.length * LANE;
+  const legs = legsIn(model, stretch);
+  const isLabelled = legs.length <= LABELLED_MAX;
+  const roomy = Math.min(LABELLED_LANE, Math.floor(LABELLED_HEIGHT_MAX / names.length));
+  const lane = isLabelled ? Math.max(LANE, roomy) : LANE;
+  const bottom = TOP + LANE + (names.length - 1) * lane;
   const ofTime = scaleOf(from, until, GUTTER, RIGHT);
   const places: Layout = {
     model,
     stretch,
     x: (event) => ofTime(model.timeOf(event)),
-    y: (name) => TOP + (names.indexOf(name) + 0.5) * LANE,
+    y: (name) => TOP + LANE / 2 + names.indexOf(name) * lane,
     bottom,
+    lane,
   };
   const { scenario, seed } = model.record.header;
   const title = `${scenario}, seed ${seed}, ${formatDuration(from)} to ${formatDuration(until)}`;
-  const legend = legendLayout(messageLegend(model));
+  const arrows = legs.map((leg) =>
+    arrowOf(model, leg, stretch, (name, time) => ({ x: ofTime(time), y: places.y(name) })),
+  );
+  const pens = messagePens(model, legs);
+  const { labels, unlabelled } = arrowLabels(model, isLabelled ? arrows : [], { left: GUTTER - 20, right: WIDTH - 6 });
+  const legend = legendLayout(legendOf(pens, arrows, unlabelled));
   return pictureText(
     <Picture title={title} width={WIDTH} height={bottom + 46 + (legend.at(-1)?.down ?? 0)}>
       <Label x={8} y={18} bold>
@@ -57,15 +87,16 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
         .filter((fault) => isVisible(places, fault.beginsAt, fault.endsAt))
         .map((fault) => faultOf(places, fault))}
       {names.map((name) => laneOf(places, name))}
-      {legsIn(places).map((leg) => messageOf(places, leg))}
+      {arrows.map((arrow) => drawArrow(model, arrow, pens))}
+      {labels}
       {names.map((name) => leadersOf(places, name))}
-      {legend.map(({ name, colour, left, down }) => legendEntry(name, INK.messages[colour], left, bottom + 34 + down))}
+      {legend.map((item) => legendEntry(item, item.left, bottom + 34 + item.down))}
     </Picture>,
   );
 }
 
 /** Shades the lanes of every other copy of a part, so that the groups stand out. */
-function copyBands({ model, y }: Layout): JSX.Element[] {
+function copyBands({ model, y, lane }: Layout): JSX.Element[] {
   return model.parts
     .flatMap(({ copies }) => copies)
     .filter((_, index) => index % 2 === 0)
@@ -73,7 +104,7 @@ function copyBands({ model, y }: Layout): JSX.Element[] {
       <rect
         y={y(nodes[0]!) - LANE / 2}
         width={WIDTH}
-        height={nodes.length * LANE}
+        height={LANE + (nodes.length - 1) * lane}
         fill={INK.faint}
         fill-opacity="0.5"
       />
@@ -116,7 +147,7 @@ function laneOf(places: Layout, name: string): JSX.Element {
       {roles
         .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isVisible(places, from, to))
         .map(({ from, to }) => (
-          <path d={`M${x(from)} ${at}H${x(to)}`} stroke={INK.leader} stroke-width="9" />
+          <path d={`M${x(from)} ${at}H${x(to)}`} stroke={INK.leader} stroke-width="14" />
         ))}
       {statuses
         .filter(({ status, from, to }) => status === 'down' && isVisible(places, from, to))
@@ -133,65 +164,66 @@ function leadersOf(places: Layout, name: string): JSX.Element[] {
   return (model.lanes.get(name)?.roles ?? [])
     .filter(({ role, from, to }) => model.roles.get(role.name)?.leads === true && isVisible(places, from, to))
     .map(({ role, from }) => (
-      <Label x={x(from) + 4} y={y(name) - 8}>
+      <Label x={x(from) + 12} y={y(name) + 3.6} size={10.5} on={INK.leader}>
         {`${role.name}${role.term === undefined ? '' : `, ${model.termNameOf(name)} ${role.term}`}`}
       </Label>
     ));
 }
 
-function legsIn({ model: { messages, background, lastAt }, stretch }: Layout): readonly MessageLeg[] {
+function legsIn({ messages, background, lastAt, timeOf }: RunModel, { from, until }: Stretch): readonly MessageLeg[] {
   const legs: MessageLeg[] = [];
-  messages.overlapping(lastAt(stretch.from), lastAt(stretch.until), (leg) => void legs.push(leg));
+  messages.overlapping(lastAt(from - 1), lastAt(until), (leg) => {
+    const sent = timeOf(leg.sentAt);
+    const ended = timeOf(leg.endedAt);
+    // A message that a node delivers to itself at once would be an arrowhead without a line.
+    const isPoint = leg.from === leg.to && sent === ended;
+    if (sent < until && (ended > from || sent >= from) && !isPoint) legs.push(leg);
+  });
   return (legs.length > MESSAGES_MAX ? legs.filter((leg) => !background.has(leg)) : legs).slice(0, MESSAGES_MAX);
 }
 
-/**
- * Draws a message as a line from sender to receiver. The line of a lost message is dashed and stops two thirds of the
- * way across.
- */
-function messageOf({ model, x, y }: Layout, leg: MessageLeg): JSX.Element {
-  const { type, from, to, sentAt, endedAt, outcome } = leg;
-  const isLost = outcome === 'lost';
-  const end = { x: x(endedAt), y: isLost ? tenths((y(from) + 2 * y(to)) / 3) : y(to) };
-  const colour = INK.messages[messageColour(model, type)];
-  return (
-    <>
-      <path
-        d={`M${x(sentAt)} ${y(from)}L${end.x} ${end.y}`}
-        stroke={colour}
-        stroke-dasharray={isLost ? '3 3' : undefined}
-      >
-        <title>{type}</title>
-      </path>
-      {isLost ? (
-        <Label x={end.x - 4} y={end.y + 4} fill={INK.bad}>
-          ✕
-        </Label>
-      ) : (
-        <circle cx={end.x} cy={end.y} r="2.4" fill={colour} />
-      )}
-    </>
-  );
+/** An entry of the legend. `sample` draws its symbol from a point on. */
+interface LegendItem {
+  readonly name: string;
+  readonly sample?: (start: Point) => JSX.Element;
+}
+
+/** Lists the types and the endings of the messages that are drawn. */
+function legendOf(pens: readonly MessagePen[], arrows: readonly MessageArrow[], unlabelled: number): LegendItem[] {
+  const types = pens.slice(0, LEGEND_TYPES_MAX).map(({ name, colour, dashes }): LegendItem => ({
+    name,
+    sample: ({ x, y }) => (
+      <path d={`M${x} ${y}h${SAMPLE}`} stroke={INK.messages[colour]} stroke-width="1.6" stroke-dasharray={dashes} />
+    ),
+  }));
+  const endings = (['in flight', 'lost'] as const)
+    .filter((state) => arrows.some((arrow) => arrow.state === state))
+    .map((state): LegendItem => ({
+      name: state,
+      sample: ({ x, y }) => drawEnding(state, { x: x + SAMPLE - 4, y }, 0, INK.text),
+    }));
+  const note = { name: `(no room to label ${counted(unlabelled, 'message')})` };
+  return [...types, ...endings, ...(unlabelled > 0 ? [note] : [])];
 }
 
 /** Arranges the legend in rows. One row is not enough for labels such as `200 POST /orders/:id`. */
-function legendLayout(entries: readonly LegendEntry[]): (LegendEntry & { left: number; down: number })[] {
+function legendLayout(items: readonly LegendItem[]): (LegendItem & { left: number; down: number })[] {
   let [next, down] = [GUTTER, 0];
-  return entries.slice(0, Object.keys(INK.messages).length).map((entry) => {
-    const width = 23 + entry.name.length * 7;
+  return items.map((item) => {
+    const width = SAMPLE + 5 + item.name.length * 7;
     if (next > GUTTER && next + width > WIDTH) [next, down] = [GUTTER, down + LEGEND_ROW];
     const left = next;
-    next += width + 17;
-    return { ...entry, left, down };
+    next += width + 12;
+    return { ...item, left, down };
   });
 }
 
-function legendEntry(type: string, colour: string, left: number, y: number): JSX.Element {
+function legendEntry({ name, sample }: LegendItem, left: number, y: number): JSX.Element {
   return (
     <>
-      <path d={`M${left} ${y - 4}h18`} stroke={colour} stroke-width="3" />
-      <Label x={left + 23} y={y}>
-        {type}
+      {sample?.({ x: left, y: y - 4 })}
+      <Label x={left + SAMPLE + 5} y={y}>
+        {name}
       </Label>
     </>
   );

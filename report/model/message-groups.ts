@@ -45,9 +45,11 @@ export interface LegendEntry {
   readonly colour: MessageColour;
 }
 
-/** Lists the messages of a run, most frequent first. Requests and replies come first only in a composed system. */
-export function messageLegend(model: Source): readonly LegendEntry[] {
-  const { types } = model.messages;
+/**
+ * Lists message types, by default those of the whole run with the most frequent first. Requests and replies come first
+ * only in a composed system.
+ */
+export function messageLegend(model: Source, types: readonly string[] = model.messages.types): readonly LegendEntry[] {
   const own = types
     .filter((type) => !isRequestOrReply(type))
     .map((name) => ({ name, colour: messageColour(model, name) }));

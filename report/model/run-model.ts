@@ -81,7 +81,7 @@ export function buildRunModel(record: PageRecord): RunModel {
   });
   const timeOf = (at: number): number => (at < 0 ? 0 : at >= times.length ? endTime : (times[at] ?? endTime));
   const lastAt = (time: number): number => firstAbove(times, time) - 1;
-  const termNameOf = (node: string): string => (copies.get(node)?.part ?? record.about)?.termName ?? 'term';
+  const termNameOf = (node: string): string => (copies.get(node)?.part ?? record.about ?? header).termName ?? 'term';
   const operations = findOperations(record.history, events);
   const placeOf = (violation: Violation): number => {
     const noticed = violation.event === undefined ? undefined : positionOf(violation.event);

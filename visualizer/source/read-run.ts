@@ -106,7 +106,7 @@ function readHeader(header: UnknownRecord, events: readonly TraceEvent[]): Trace
   const listed = isStrings(header['nodes']) ? header['nodes'] : [];
   const level = header['level'] === 'states' || header['level'] === 'off' ? header['level'] : 'events';
   const participants = withUnlisted(listed, clients, events);
-  const { layout, messageTypes, roles } = header;
+  const { layout, messageTypes, roles, termName } = header;
   return {
     format: TRACE_FORMAT,
     version: TRACE_VERSION,
@@ -121,6 +121,7 @@ function readHeader(header: UnknownRecord, events: readonly TraceEvent[]): Trace
     ...participants,
     ...(isStrings(messageTypes) && { messageTypes }),
     ...(isStrings(roles) && { roles }),
+    ...(typeof termName === 'string' && { termName }),
     ...(isLayoutOf(layout, participants.nodes) ? { layout } : {}),
   };
 }

@@ -1,24 +1,26 @@
 import { render } from 'preact';
-import { LESSON_ELEMENT_ID, RUN_ELEMENT_ID, type OwnLesson } from '../report/embed/embed-run.js';
+import { RUN_ELEMENT_ID, type OwnLesson } from '../report/embed/embed-run.js';
 import { readEmbeddedRun } from './source/embedded-run.js';
 import { EngineInPage } from './source/engine-in-page.js';
 import { resolveFragment } from './source/address.js';
+import { ownLesson as lesson } from './source/own-lesson.js';
 import { makePageState, Page } from './app/page.js';
 
 async function start(root: HTMLElement): Promise<void> {
   const embedded = await readEmbeddedRun(document, RUN_ELEMENT_ID);
-  const lesson = ownLesson(document);
   const own = lesson === null ? (embedded?.ok === true ? embedded.record.own : undefined) : programOf(lesson);
   const shown = makePageState(new EngineInPage(document, own), embedded);
   // Use the URL from the event, because the view may have overwritten `location` in the meantime.
   addEventListener('hashchange', ({ newURL }) => void shown.follow(new URL(newURL).hash));
   render(<Page shown={shown} />, root);
-  await shown.follow(resolveFragment(location.search, location.hash, lesson?.file ?? null));
-}
-
-function ownLesson(page: Document): OwnLesson | null {
-  const text = page.getElementById(LESSON_ELEMENT_ID)?.textContent.trim() ?? '';
-  return text === '' ? null : (JSON.parse(text) as OwnLesson);
+  await shown.follow(
+    resolveFragment(
+      location.search,
+      location.hash,
+      lesson?.exercise?.name ?? lesson?.file ?? null,
+      lesson?.exercise === undefined ? 'lesson' : 'exercise',
+    ),
+  );
 }
 
 /** Returns a script that adds a user's lesson to the built-in ones. */

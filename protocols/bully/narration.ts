@@ -21,6 +21,11 @@ const rivalCoordinators: Conclusion<Bully> = (nodes, _, { reachedBy }) => {
 
 export const bullyNarration: Narration<Bully> = {
   caption: (step) => (step.marks.has('stepped-down') ? undefined : (electionCaption(step) ?? followerCaption(step))),
+  glossary: {
+    coordinator: 'The coordinator is the leader. It should be the running node with the highest number',
+    challenges: 'A node that misses the coordinator asks every higher node whether it is still running',
+  },
+  triggers: ['elect'],
   consequences: {
     delivery: 'A node that gets no answer concludes that the others have crashed, so two coordinators may be elected',
     timing: 'A slow node looks like a crashed one, so two coordinators may be elected',
@@ -55,7 +60,9 @@ function electionCaption(step: BullyStep): StepCaption {
   const { id, marks, message, before, sent, nodes } = step;
   const phase = step.timer === 'onTimeout' ? before.volatile?.calls?.phase : undefined;
   if (marks.has('became-coordinator')) {
-    if (id === nodes.at(-1)?.id) return `${id} has the highest number, so it becomes the coordinator`;
+    const rival = nodes.find((node) => node.id !== id && isCoordinator(node));
+    const outcome = rival === undefined ? 'becomes the coordinator' : `takes over from ${rival.id}`;
+    if (id === nodes.at(-1)?.id) return `${id} has the highest number, so it ${outcome}`;
     return { decisive: `No higher node has answered, so ${id} becomes the coordinator` };
   }
   if (marks.has('election')) {

@@ -16,7 +16,7 @@ export const loadBalancerNarration: Narration<LoadBalancer> = {
         }),
         readmitted: ({ server }) => `${id} gives the ejected server ${server} another chance`,
         'failed-open': ({ server }) => `No server is in rotation, so ${id} tries ${server} anyway`,
-        retried: ({ server }) => `The call to ${server} has failed, so ${id} tries another server`,
+        retried: ({ server }) => `After a failed call to ${server}, ${id} tries another server`,
       }) ??
       (chosen && { routine: `${id} picks ${chosen.id} for the request` })
     );

@@ -28,6 +28,13 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
   readonly lessons?: Readonly<Record<string, string | Conclusion<P>>>;
   /** For an assumption of the fault model, what may follow in this protocol once a fault has broken it. */
   readonly consequences?: Readonly<Partial<Record<Assumption, string>>>;
+  /**
+   * Definitions without the last full stop, by the lower-case word that needs them. An introduction gives each below the
+   * first stop that uses the word.
+   */
+  readonly glossary?: Readonly<Record<string, string>>;
+  /** The requests that only start something. Their replies get no caption, because they say nothing of the outcome. */
+  readonly triggers?: readonly string[];
   /** True if the conclusion and the lessons allow for Byzantine nodes. Otherwise a run with one shows neither. */
   readonly toleratesByzantine?: boolean;
   /** The role to show on the Stage, if it differs from the protocol's own. */
@@ -37,6 +44,8 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
   readonly idea?: Idea<P>;
   /** For a key-value store, the value of a key in a node's copy of the data, or undefined if it has none. */
   storedValue?(node: PicturedNode<P>, key: string): Plain;
+  /** True if that value is only in the node's log, and the node does not know yet that it is committed. */
+  isUncommitted?(node: PicturedNode<P>, key: string): boolean;
   /** True if a node is not among the first `replicas` nodes for a key, so that it stores the key only for another. */
   isStandIn?(node: PicturedNode<P>, key: string, replicas: number): boolean;
   /** True if the facts make the rows of the figure unnecessary on the Stage. */
@@ -46,8 +55,8 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
    * `after` gives for the latest listed message that the node received.
    */
   readonly idleRole?: { readonly name: string; readonly after: Readonly<Record<string, string>> };
-  /** State that is too large to show beside the node. */
-  table?(node: RunningNode<P>): FactTable | null;
+  /** State that is too large to show beside the node, or null for as long as it does not matter. */
+  table?(node: RunningNode<P>, nodes: readonly PicturedNode<P>[]): FactTable | null;
   /** The values to show on a message of each type, in about 20 characters. */
   readonly labels?: { readonly [K in MessageType<P>]?: (message: MessageOfType<P, K>) => string | Refusal };
   /** The timers to draw as a ring that runs down. */

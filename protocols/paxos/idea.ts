@@ -14,12 +14,15 @@ interface BallotRecord {
   promises: readonly Readonly<Promise1b>[];
   /** The value of phase 2, once that has begun. */
   value?: string;
+  /** The acceptors that have promised, whether or not the proposer has counted them. */
+  readonly promisers: Set<string>;
   readonly voters: Set<string>;
 }
 
 /** Shows the majority that chooses a value, and the promise through which a later ballot finds that value. */
 export const paxosIdea: Idea<Paxos> = {
-  remembers: ({ marks, message }) => marks.has('began-ballot') || marks.has('voted') || message?.type === 'Phase1b',
+  remembers: ({ marks, message }) =>
+    ['began-ballot', 'promised', 'voted'].some((mark) => marks.has(mark)) || message?.type === 'Phase1b',
   draw(nodes, steps) {
     const columns = nodes.map(({ id }) => id);
     const ballots = ballotsIn(steps);
@@ -46,8 +49,10 @@ function ballotsIn(steps: readonly NarratedStep<Paxos>[]): BallotRecord[] {
         proposer: id,
         wanted: showValue(proposal),
         promises: [],
+        promisers: new Set(),
         voters: new Set(),
       });
+    if (message?.type === 'Phase1a' && marks.has('promised')) recordOf(message.bal)?.promisers.add(id);
     if (message?.type === 'Phase2a' && marks.has('voted')) {
       // A proposer that has lost its disk can use one ballot for two values.
       const isVotedFor = ({ name, value }: BallotRecord): boolean =>
@@ -64,15 +69,17 @@ function ballotsIn(steps: readonly NarratedStep<Paxos>[]): BallotRecord[] {
 }
 
 /** Returns the promise that reports the vote with the highest ballot, whose value the proposer must adopt. */
-function bindingPromise({ promises }: BallotRecord): Readonly<Promise1b> | undefined {
+export function bindingPromise({ promises }: Pick<BallotRecord, 'promises'>): Readonly<Promise1b> | undefined {
   return promises.filter(({ maxVBal }) => maxVBal !== null).sort((a, b) => compareBallots(b.maxVBal, a.maxVBal))[0];
 }
 
 function rowsOf(ballot: BallotRecord, acceptors: readonly string[], isChosen: boolean): IdeaRow[] {
-  const { name, promises, voters, value = '', wanted } = ballot;
+  const { name, promises, promisers, voters, value = '', wanted } = ballot;
   const promiseOf = (acceptor: string): IdeaCell | null => {
     const promise = promises.find(({ from }) => from === acceptor);
-    if (promise === undefined) return null;
+    // A vote implies the promise of its ballot.
+    const hasPromised = promisers.has(acceptor) || voters.has(acceptor);
+    if (promise === undefined) return hasPromised ? cell('not counted', 'open') : null;
     if (promise.maxVBal === null) return cell('has none', 'member');
     return cell(
       `has ${showValue(promise.maxVal)}`,

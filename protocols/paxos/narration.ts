@@ -1,14 +1,20 @@
-import { sameBallot, showBallot } from '../parts/ballot.js';
+import { compareBallots, sameBallot, showBallot } from '../parts/ballot.js';
 import { listed, majorityTally, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
-import { showValue } from '../parts/values.js';
+import { sameValue, showValue } from '../parts/values.js';
 import { paxosConclusion } from './conclusion.js';
-import { paxosIdea } from './idea.js';
+import { bindingPromise, paxosIdea } from './idea.js';
 import type { Paxos } from './shape.js';
 
 type PaxosStep = NarratedStep<Paxos>;
 
 export const paxosNarration: Narration<Paxos> = {
   caption: (step) => proposerCaption(step) ?? acceptorCaption(step) ?? learnerCaption(step),
+  glossary: {
+    acceptors: 'Every node is an acceptor, which votes on values',
+    ballot: 'A ballot is one attempt to choose a value. Its number and its proposer’s name make it unique',
+    majority: 'A majority is more than half of the acceptors, so any two majorities share one',
+    chosen: 'A value is chosen once a majority has accepted it in one ballot, even if no node knows that yet',
+  },
   conclusion: paxosConclusion,
   lessons: { progress: paxosConclusion },
   consequences: {
@@ -44,7 +50,15 @@ export const paxosNarration: Narration<Paxos> = {
   },
 };
 
-function proposerCaption({ id, after: { volatile }, marks, message, timer, sent }: PaxosStep): StepCaption {
+function proposerCaption(step: PaxosStep): StepCaption {
+  const {
+    id,
+    after: { volatile },
+    marks,
+    message,
+    timer,
+    sent,
+  } = step;
   const ballot = showBallot(volatile.ballot);
   const own = showValue(volatile.proposal);
   if (marks.has('began-ballot')) {
@@ -56,16 +70,25 @@ function proposerCaption({ id, after: { volatile }, marks, message, timer, sent 
     return `${id} gives up ballot ${ballot}, because ${message?.sender} has promised a higher one`;
   const [first] = sent;
   if (first?.type === 'Forward') return `${id} forwards ${own} to the distinguished proposer ${first.receiver}`;
-  if (first?.type !== 'Phase2a') return undefined;
-  const value = showValue(first.val);
-  return marks.has('adopted-value')
-    ? {
-        decisive: `A promise reports that ${value} was already accepted, so ${id} must propose ${value} instead of its own ${own}`,
-      }
-    : `A majority (${listed(volatile.promises.map(({ from }) => from))}) has promised, so ${id} asks the acceptors to accept ${value}`;
+  return first?.type === 'Phase2a' ? proposalCaption(step, showValue(first.val)) : undefined;
 }
 
-function acceptorCaption({ id, marks, message, after, nodes }: PaxosStep): StepCaption {
+/** Gives the rule of phase 2 (a) only if the proposer has followed it. */
+function proposalCaption({ id, after: { volatile }, marks, nodes }: PaxosStep, value: string): StepCaption {
+  const promisers = [...new Set(volatile.promises.map(({ from }) => from))];
+  const request = `${id} asks the acceptors to accept ${value}`;
+  if (2 * promisers.length <= nodes.length) return { decisive: `${request}, although no majority has promised` };
+  const binding = bindingPromise(volatile);
+  if (binding !== undefined && showValue(binding.maxVal) !== value)
+    return { decisive: `${request}, although the promise of ${binding.from} binds it to ${showValue(binding.maxVal)}` };
+  if (!marks.has('adopted-value')) return `A majority (${listed(promisers)}) has promised, so ${request}`;
+  const own = showValue(volatile.proposal);
+  return {
+    decisive: `A promise reports that ${value} was already accepted, so ${id} must propose ${value} instead of its own ${own}`,
+  };
+}
+
+function acceptorCaption({ id, marks, message, before, after, nodes }: PaxosStep): StepCaption {
   if (message?.type !== 'Phase1a' && message?.type !== 'Phase2a') return undefined;
   const ballot = showBallot(message.bal);
   const refusal = marks.get('refused-phase-1') ?? marks.get('refused-phase-2');
@@ -76,8 +99,13 @@ function acceptorCaption({ id, marks, message, after, nodes }: PaxosStep): StepC
     return { routine: `${id} promises to reject ballots below ${ballot}${report}` };
   }
   if (!marks.has('voted')) return { routine: `${id} already knows the chosen value, and tells ${message.sender}` };
-  const voters = nodes.filter(({ durable }) => sameBallot(durable.acceptor.maxVBal, maxVBal)).length;
+  const voters = nodes.filter(
+    ({ durable: { acceptor } }) => sameBallot(acceptor.maxVBal, maxVBal) && sameValue(acceptor.maxVal, maxVal),
+  ).length;
   const text = `${id} accepts ${showValue(maxVal)} in ballot ${ballot}`;
+  const promised = before.durable.acceptor.maxBal;
+  if (compareBallots(message.bal, promised) < 0)
+    return { decisive: `${text}, although it has promised the higher ballot ${showBallot(promised)}` };
   return voters === Math.floor(nodes.length / 2) + 1
     ? { decisive: `${text}, which makes a majority: the value is chosen` }
     : { routine: text };

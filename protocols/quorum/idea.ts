@@ -6,6 +6,8 @@ import type { Begun, Quorum } from './shape.js';
 /** A read or a write, with the replies that its coordinator has counted. Positions are indexes of remembered steps. */
 interface CountedRequest extends Begun {
   readonly beginsAt: number;
+  /** The N nodes to which the key belongs. */
+  readonly owners: readonly string[];
   /** The value that each node of the quorum has stored or reported. */
   readonly replies: Map<string, string>;
   answer?: { readonly at: number; readonly text: string };
@@ -34,18 +36,30 @@ export const quorumIdea: Idea<Quorum> = {
     return {
       title: 'Strict quorums overlap if R + W > N',
       columns,
-      rows: [row('write set', 'W', write), row('read set', 'R', read), overlap],
+      rows: [replicaRow(latest, columns), row('write set', 'W', write), row('read set', 'R', read), overlap],
       takeaway: read === undefined ? writeTakeaway(write) : readTakeaway(read, write, shared),
     };
   },
 };
 
+function replicaRow(request: CountedRequest | undefined, columns: readonly string[]): IdeaRow {
+  const owners = request?.owners ?? [];
+  return {
+    name: 'replicas',
+    note: request === undefined ? 'no key yet' : `of ${request.key}, N = ${owners.length}`,
+    cells: columns.map((id) => (owners.includes(id) ? cell('✓') : null)),
+  };
+}
+
 function requestsIn(steps: readonly NarratedStep<Quorum>[]): CountedRequest[] {
   const requests = new Map<string, CountedRequest>();
   for (const [at, step] of steps.entries()) {
-    const { message, before } = step;
+    const { message, before, after } = step;
     const begun = begunIn(step);
-    if (begun !== null) requests.set(begun.ref, { ...begun, beginsAt: at, replies: new Map() });
+    if (begun !== null) {
+      const owners = after.volatile.operations.get(begun.ref)?.owners ?? [];
+      requests.set(begun.ref, { ...begun, beginsAt: at, owners, replies: new Map() });
+    }
     if (message?.type !== 'Replicated' && message?.type !== 'Fetched') continue;
     const request = requests.get(message.ref);
     // A reply after the answer or the timeout is not a part of the quorum.

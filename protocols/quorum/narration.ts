@@ -16,6 +16,14 @@ type QuorumStep = NarratedStep<Quorum>;
 
 export const quorumNarration: Narration<Quorum> = {
   caption: (step) => answerCaption(step) ?? coordinatorCaption(step) ?? replicaCaption(step),
+  glossary: {
+    w: 'Each key is stored on N nodes, its replicas. A write waits for W of them, the write quorum',
+    r: 'A read waits for R of the N replicas, the read quorum',
+    repair: 'Read repair sends the newest value that a read has found to the replicas that lack it',
+  },
+  // A node is a replica of some keys only, so one that stores none is not called that.
+  shownRole: ({ id, durable: { store, membership } }) =>
+    store.size === 0 && membership?.members.includes(id) !== false ? 'node' : undefined,
   consequences: {
     durability: 'Repair can copy values back from other replicas, but a write is lost if no other replica has it',
   },
@@ -86,6 +94,9 @@ function answerCaption(step: QuorumStep): StepCaption {
   const operation = before.volatile?.operations.get(ref);
   const from = listed(answered.quorum);
   const isRead = operation ? 'replies' in operation : after.volatile.begun?.version === null;
+  const heard = new Set(answered.quorum).size;
+  if (operation !== undefined && heard < needed)
+    return { decisive: `${id} answers after hearing only from ${from}, although ${isRead ? 'R' : 'W'} = ${needed}` };
   if (!isRead)
     return `W = ${needed} is reached: ${storedText(key, versions)} is on ${from}, so ${id} confirms the write`;
   const result =

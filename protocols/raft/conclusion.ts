@@ -30,8 +30,19 @@ export const raftConclusion: Conclusion<Raft> = (nodes, _, { reachedBy }) => {
   );
 };
 
-function votersOf({ volatile }: Server): readonly string[] {
+export function votersOf({ volatile }: Server): readonly string[] {
   return volatile.configurations.at(-1)?.configuration.voters ?? [];
+}
+
+/** Lists the servers that have an entry on disk, in their log or in a snapshot. */
+export function holdersOf(nodes: readonly PicturedNode<Raft>[], index: number, term: number | undefined): string[] {
+  return nodes
+    .filter(
+      ({ durable: { log, snapshot } }) =>
+        (snapshot?.lastIncludedIndex ?? 0) >= index ||
+        log.some((entry) => entry.index === index && entry.term === term),
+    )
+    .map(({ id }) => id);
 }
 
 function storageText(nodes: readonly PicturedNode<Raft>[], alive: readonly Server[]): string | null {
@@ -40,13 +51,7 @@ function storageText(nodes: readonly PicturedNode<Raft>[], alive: readonly Serve
   const witness = alive.find(({ volatile }) => volatile.commitIndex === index)!;
   const term =
     witness.durable.log.find((entry) => entry.index === index)?.term ?? witness.durable.snapshot?.lastIncludedTerm;
-  const holders = nodes
-    .filter(
-      ({ durable: { log, snapshot } }) =>
-        (snapshot?.lastIncludedIndex ?? 0) >= index ||
-        log.some((entry) => entry.index === index && entry.term === term),
-    )
-    .map(({ id }) => id);
+  const holders = holdersOf(nodes, index, term);
   const count = `${holders.length} of ${nodes.length} disks`;
   return includesMajority(holders, votersOf(witness))
     ? `The log is committed up to entry ${index}, which a majority stores (${count})`

@@ -1,14 +1,15 @@
-import type { NodeId } from '../../engine/index.js';
+import type { NodeId, PicturedNode, Plain } from '../../engine/index.js';
 import { commandText } from '../parts/figure.js';
 import {
   ELECTION_TIMEOUT,
+  includesMajority,
   listed,
   majorityTally,
   type NarratedStep,
   type Narration,
   type StepCaption,
 } from '../parts/narration.js';
-import { raftConclusion } from './conclusion.js';
+import { holdersOf, raftConclusion, votersOf } from './conclusion.js';
 import { firstUnanswered } from './replication.js';
 import type { Entry, Raft } from './shape.js';
 
@@ -30,6 +31,15 @@ export const raftNarration: Narration<Raft> = {
       success ? `has up to ${matchIndex}` : { refusal: `no, term ${term}` },
     InstallSnapshot: ({ snapshot }) => `up to ${snapshot.lastIncludedIndex}`,
   },
+  glossary: {
+    term: 'A term is a numbered period with at most one leader. Each election begins a new term',
+    majority: 'A majority is more than half of the servers, so any two majorities share a server',
+    noop: 'Each server keeps a log of numbered entries. A new leader begins with a noop, an entry that changes nothing',
+    commits: 'A committed entry can no longer be lost, so the servers may apply it',
+    appends:
+      'For each follower, the leader notes the last entry that it has confirmed (matchIndex) and the next one to send ' +
+      '(nextIndex)',
+  },
   conclusion: raftConclusion,
   lessons: { progress: raftConclusion },
   consequences: {
@@ -41,7 +51,9 @@ export const raftNarration: Narration<Raft> = {
   facts: ({ durable: { currentTerm, votedFor } }) => ({
     'voted for': votedFor?.term === currentTerm ? votedFor.candidate : null,
   }),
-  table({ id, volatile: { role, progress } }) {
+  table({ id, volatile: { role, progress } }, nodes) {
+    // The indexes would only distract from the first election.
+    if (!nodes.some(hasCommands)) return null;
     const followers = Object.entries(progress)
       .filter(([peer]) => peer !== id)
       // The leader advances `nextIndex` when it sends entries. In Figure 2, it waits for their acknowledgement.
@@ -51,7 +63,8 @@ export const raftNarration: Narration<Raft> = {
       );
     return role === 'leader' ? { title: `leader ${id}`, columns: Object.fromEntries(followers) } : null;
   },
-  storedValue: ({ volatile }, key) => volatile?.machine.data.get(key),
+  storedValue: (node, key) => unappliedWrite(node, key)?.value ?? node.volatile?.machine.data.get(key),
+  isUncommitted: (node, key) => node.volatile !== null && unappliedWrite(node, key) !== undefined,
   timeouts: { election: ELECTION_TIMEOUT },
   tally(node, { inbox }) {
     const { role, votes, preVoteAskedAt } = node.volatile;
@@ -66,6 +79,17 @@ export const raftNarration: Narration<Raft> = {
     return majorityTally(role === 'candidate' ? 'votes' : 'pre-votes', votes, refused, voters.length);
   },
 };
+
+function hasCommands({ durable: { log, snapshot } }: PicturedNode<Raft>): boolean {
+  return snapshot !== null || log.some(({ command }) => command.op !== 'noop');
+}
+
+/** Returns the latest write to a key that a server has in its log, but has not applied. */
+function unappliedWrite({ durable, volatile }: PicturedNode<Raft>, key: string): { readonly value: Plain } | undefined {
+  return durable.log
+    .flatMap(({ index, command }) => (index > (volatile?.lastApplied ?? 0) && command.op === 'write' ? command : []))
+    .findLast((write) => write.key === key);
+}
 
 function victoryCaption({ id, before, after, nodes, message }: RaftStep): StepCaption {
   if (message === undefined) return { routine: `${id} is the only voter, so it becomes the leader at once` };
@@ -99,10 +123,25 @@ function electionCaption(step: RaftStep): StepCaption {
   return undefined;
 }
 
-function voteCaption({ id, before, after, nodes, marks, message }: RaftStep): StepCaption {
+/** True if Figure 2, or the rule that protects a working leader, lets the server refuse the request. */
+function mayRefuse({ before, after: { durable }, message }: RaftStep): boolean {
+  if (message?.type !== 'RequestVote') return true;
+  const { currentTerm, votedFor, log, snapshot } = durable;
+  const leader = before.volatile?.leader ?? message.sender;
+  const isIgnored = leader !== message.sender && before.durable.currentTerm === currentTerm;
+  const hasVoted = votedFor?.term === currentTerm && votedFor.candidate !== message.sender;
+  const lastTerm = log.at(-1)?.term ?? snapshot?.lastIncludedTerm ?? 0;
+  const lastIndex = log.at(-1)?.index ?? snapshot?.lastIncludedIndex ?? 0;
+  const isBehind = (message.lastLogTerm - lastTerm || message.lastLogIndex - lastIndex) < 0;
+  return message.term < currentTerm || isIgnored || hasVoted || isBehind;
+}
+
+function voteCaption(step: RaftStep): StepCaption {
+  const { id, before, after, nodes, marks, message } = step;
   const term = after.durable.currentTerm;
   const refusal = marks.get('rejected-vote') ?? marks.get('rejected-pre-vote');
   if (refusal !== undefined) {
+    if (!mayRefuse(step)) return `${id} refuses to vote for ${message?.sender}, although Raft’s rules allow the vote`;
     const text = `${id} refuses to vote for ${message?.sender}, because ${refusal.why}`;
     return refusal.why?.includes('log') === true && marks.has('rejected-vote') ? text : { routine: text };
   }
@@ -133,15 +172,36 @@ function leaderCaption(step: RaftStep): StepCaption {
   }
   const from = before.volatile?.commitIndex ?? 0;
   const committed = after.durable.log.filter(({ index }) => index > from && index <= after.volatile.commitIndex);
-  if (committed.length > 0) {
-    const text = `A majority has stored ${entriesPhrase(committed)}, so ${id} commits ${committed.length === 1 ? 'it' : 'them'}`;
-    return committed.every(({ command }) => command.op === 'noop') ? { routine: text } : { decisive: text };
-  }
+  if (committed.length > 0) return commitCaption(step, committed);
   if (request === undefined) return undefined;
   const added = addedEntries(step);
-  if (added.length > 0) return `${id} appends ${entriesPhrase(added)} to its log and sends it to the followers`;
+  if (added[0] !== undefined) return appendCaption(step, added[0], entriesPhrase(added));
   const isConfirming = request === 'read' && sent.length > 0;
   return isConfirming ? { routine: `${id} checks that it is still the leader before it answers the read` } : undefined;
+}
+
+/** Gives Raft's rule only if the servers' disks bear it out. A planted bug or a wiped disk can break it. */
+function commitCaption({ id, before, after, nodes }: RaftStep, committed: readonly Entry[]): StepCaption {
+  const { index, term } = committed.at(-1)!;
+  const entries = entriesPhrase(committed);
+  if (term !== after.durable.currentTerm)
+    return { decisive: `${id}, which has a planted bug, treats ${entries} as committed` };
+  // A commit can make the leader append the next configuration in the same step.
+  const electorates = [votersOf(after), votersOf({ ...after, volatile: before.volatile ?? after.volatile })];
+  const holders = holdersOf(nodes, index, term);
+  if (!electorates.some((voters) => includesMajority(holders, voters)))
+    return { decisive: `${id} treats ${entries} as committed, although no majority of the voters has entry ${index}` };
+  const text = `A majority has stored ${entries}, so ${id} commits ${committed.length === 1 ? 'it' : 'them'}`;
+  return committed.every(({ command }) => command.op === 'noop') ? { routine: text } : { decisive: text };
+}
+
+function appendCaption({ id, before }: RaftStep, { session }: Entry, entries: string): StepCaption {
+  const original = before.durable.log.find(
+    (entry) =>
+      session !== null && entry.session?.client === session.client && entry.session.sequence === session.sequence,
+  );
+  if (original === undefined) return `${id} appends ${entries} to its log and sends it to the followers`;
+  return `The retry becomes ${entries} at ${id}. Entry ${original.index} is the same request, so it takes effect only once`;
 }
 
 function followerCaption(step: RaftStep): StepCaption {
@@ -150,10 +210,19 @@ function followerCaption(step: RaftStep): StepCaption {
   const { log } = after.durable;
   const first = log[0]?.index ?? Infinity;
   const lost = before.durable.log.filter(({ index, term }) => index >= first && log[index - first]?.term !== term);
-  if (lost.length > 0)
-    return `${id} discards ${entriesPhrase(lost)}, because the log of the leader ${message.sender} differs`;
+  if (lost[0] !== undefined) {
+    const { index, term } = lost[0];
+    const isConflict = message.entries.some((entry) => entry.index === index && entry.term !== term);
+    const reason = isConflict
+      ? `because the log of the leader ${message.sender} differs`
+      : 'although no new entry conflicts';
+    return `${id} discards ${entriesPhrase(lost)}, ${reason}`;
+  }
   const added = addedEntries(step);
-  if (added.length > 0) return { routine: `${id} copies ${entriesPhrase(added)} from ${message.sender}` };
+  if (added.length > 0) {
+    const verb = added.every(({ command }) => command.op === 'noop') ? 'receives' : 'copies';
+    return { routine: `${id} ${verb} ${entriesPhrase(added)} from ${message.sender}` };
+  }
   if (!sent.some((reply) => reply.type === 'AppendEntriesReply' && !reply.success)) return undefined;
   if (message.term < after.durable.currentTerm)
     return `${id} rejects ${message.sender}, because term ${message.term} is over`;

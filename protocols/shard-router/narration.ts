@@ -15,8 +15,7 @@ export const shardRouterNarration: Narration<ShardRouter> = {
       'map-adopted': ({ epoch }) => `${id} now routes requests by the map of epoch ${epoch}`,
       committing: () => `${id} holds every lock of its transaction, and tries to commit at the primary key`,
       'rolling-forward': ({ key }) => `The lock on ${key} belongs to a committed transaction, so ${id} completes it`,
-      'rolling-back': ({ key }) =>
-        `The transaction that locked ${key} has lost its primary lock, so ${id} rolls it back`,
+      'rolling-back': ({ key }) => `${id} rolls back the transaction that locked ${key}, whose primary lock is gone`,
     });
   },
   conclusion(_, marks) {

@@ -45,8 +45,11 @@ function takeaway(senders: ReadonlyMap<number, string>, steps: Steps): string {
   if (last === undefined) return 'The generals win only if both attack';
   const [number, sender] = last;
   const plan = planOf(sender, steps);
-  const doubt = `General ${sender} sees the same whether or not ${messengerName(number)} arrives`;
-  return plan === null
-    ? `${doubt}. Only another messenger can settle that, and then that one is the last`
-    : `${doubt}, so ${sender} ${plan}s in both cases. Another messenger would only move the doubt to the other general`;
+  const name = messengerName(number);
+  if (plan === null)
+    return `General ${sender} cannot tell whether ${name} arrives. Only another messenger can settle that, and then that one is in doubt`;
+  // A general who retreats was waiting for a reply, so he might have attacked if his messenger had arrived.
+  if (plan === 'retreat')
+    return `General ${sender} has had no reply to ${name}, and retreats. He cannot tell whether ${name} or its reply was lost`;
+  return `General ${sender} waits for no reply to ${name}, so he attacks whether or not it arrives. Another messenger would only move the doubt to the other general`;
 }

@@ -21,6 +21,10 @@ export const twoGeneralsNarration: Narration<TwoGenerals> = {
       ? 'Both generals attack, but only by luck: whoever sent the last messenger could not know that it arrived'
       : 'The generals agree only by giving up: neither heard enough to attack';
   },
+  glossary: {
+    messenger: 'The generals win only if both attack. Their only link is a messenger, who may be captured',
+    acknowledgement: 'An acknowledgement is a messenger who confirms that the previous one has arrived',
+  },
   lessons: { 'coordinated attack': 'More messengers would not help, because the last one can always be lost' },
   labels: { Messenger: ({ number }) => (number === 0 ? 'attack at dawn' : `acknowledgement ${number}`) },
   facts: ({ volatile }) => ({ heard: volatile && heardText(volatile.heard) }),

@@ -24,6 +24,11 @@ const PHASES: Readonly<Record<string, string>> = {
 
 export const twoPhaseCommitNarration: Narration<TwoPhaseCommit> = {
   caption: (step) => decisionCaption(step) ?? votingCaption(step) ?? null,
+  glossary: {
+    coordinator: 'A transaction must commit on all nodes, or abort on all. The coordinator decides which',
+    participant: 'The participants are the other nodes of the transaction',
+    log: 'The log is a node’s record on disk, which survives a crash',
+  },
   consequences: {
     durability: 'The node has forgotten its votes and decisions, so some nodes may commit while others abort',
     restart:
@@ -126,7 +131,7 @@ function votingCaption(step: CommitStep): StepCaption {
     const who = blocked.length === 1 ? `The participant ${id} is` : `The participants ${listed(blocked)} are`;
     const text = `${who} blocked: after voting Yes, a node may neither commit nor abort until it hears the decision`;
     const isLast = nodes.every((node) => isBlocked(node) || !node.volatile?.asked.size);
-    return isLast ? { decisive: text } : { routine: text };
+    return isLast ? { decisive: text } : null;
   }
   const type = sent[0]?.type;
   if (type === 'VoteReq') return `The coordinator ${id} asks ${receiversOf(step, type)} whether they can commit`;

@@ -1,5 +1,12 @@
 import { commandText } from '../parts/figure.js';
-import { majorityTally, receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
+import {
+  listed,
+  majorityTally,
+  receiversOf,
+  type NarratedStep,
+  type Narration,
+  type StepCaption,
+} from '../parts/narration.js';
 import { zabConclusion } from './conclusion.js';
 import type { Txn } from './history.js';
 import { zabIdea } from './idea.js';
@@ -10,6 +17,14 @@ type ZabStep = NarratedStep<Zab>;
 
 export const zabNarration: Narration<Zab> = {
   caption: (step) => electionCaption(step) ?? recoveryCaption(step) ?? broadcastCaption(step),
+  glossary: {
+    history: 'A node’s history is the list of the writes that it has stored',
+    prospective: 'A prospective leader may not propose writes until a majority has its history',
+    epoch: 'An epoch is a numbered period with at most one established leader',
+    transaction: 'A transaction is one write. Its id, the zxid, is the epoch and a counter',
+    commits: 'A committed transaction can no longer be lost',
+    delivers: 'To deliver a transaction is to apply it to the data',
+  },
   consequences: {
     durability: 'The node has forgotten the proposals that it acknowledged, so a new leader may lack committed writes',
   },
@@ -97,12 +112,19 @@ function recoveryCaption(step: ZabStep): StepCaption {
     : caption(`Synchronization: ${id} brings the history of ${followers} in line with its own`);
 }
 
-function broadcastCaption({ id, sent, message }: ZabStep): StepCaption {
+function broadcastCaption({ id, sent, message, before, nodes }: ZabStep): StepCaption {
   const [first] = sent;
   if (first?.type === 'PROPOSE')
     return `${id} proposes ${commandText(first.txn.command)} as transaction ${showZxid(first.txn.zxid)}`;
-  if (first?.type === 'COMMIT')
-    return { decisive: `A majority has acknowledged transaction ${showZxid(first.zxid)}, so ${id} commits it` };
+  const commit = sent.find((next) => next.type === 'COMMIT');
+  if (commit !== undefined) {
+    const transaction = `transaction ${showZxid(commit.zxid)}`;
+    const earlier = before.volatile?.proposals.get(commit.zxid.counter)?.ackers ?? [];
+    const ackers = [...new Set([...earlier, message?.sender ?? id])];
+    return 2 * ackers.length > nodes.length
+      ? { decisive: `A majority has acknowledged ${transaction}, so ${id} commits it` }
+      : { decisive: `${id} commits ${transaction}, with acknowledgements only from ${listed(ackers)}` };
+  }
   if (message?.type === 'PROPOSE')
     return { routine: `${id} writes transaction ${showZxid(message.txn.zxid)} to its history` };
   return message?.type === 'COMMIT' ? { routine: `${id} delivers transaction ${showZxid(message.zxid)}` } : null;

@@ -109,16 +109,20 @@ export function* embedLongRun(pageHtml: string, record: LongRecord, pack?: Pack)
   yield close + page.slice(place.index + element.length);
 }
 
-/** The lesson with which a page opens: a user's file with its text, or the name of a built-in lesson. */
+/** The lesson or exercise with which a page opens: a user's file with its content, or the name of a built-in lesson. */
 export interface OwnLesson {
   readonly file: string;
   readonly text?: string;
+  /** An `Exercise`, which is plain data. */
+  readonly exercise?: { readonly name: string };
+  /** The images of the text as `data:` URLs, by the address that the text gives. */
+  readonly images?: Readonly<Record<string, string>>;
 }
 
 /** The `id` of the HTML element that contains the lesson. */
 export const LESSON_ELEMENT_ID = 'lesson';
 
-/** Embeds a lesson in a visualizer page that has no run. */
+/** Embeds a lesson or an exercise in a visualizer page that has no run. */
 export function embedLesson(pageHtml: string, lesson: OwnLesson): string {
   return pageHtml.replace(/(<script\b[^>]*\bid="?lesson"?[^>]*>)(?=<\/script>)/, (open) => open + toSafeJson(lesson));
 }

@@ -110,9 +110,10 @@ function recordedFacts(model: RunModel, node: string, cursor: number): NodeFacts
 export function factTables(model: RunModel, cursor: number): readonly FactTable[] | null {
   const { table } = narrationOf(model, '');
   if (table === undefined || !model.hasStates || model.parts.length > 0) return null;
-  return picturedNodes<AnyShape>(model.nodes, model.states.at(cursor))
+  const nodes = picturedNodes<AnyShape>(model.nodes, model.states.at(cursor));
+  return nodes
     .filter((node): node is RunningNode<AnyShape> => node.volatile !== null)
-    .flatMap((node) => attempt(() => table(node)) ?? []);
+    .flatMap((node) => attempt(() => table(node, nodes)) ?? []);
 }
 
 function stateFacts({ state, role }: NodeImage): Record<string, string> {

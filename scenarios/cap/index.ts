@@ -18,12 +18,12 @@ const write = (at: string, client: string, value: number): ScriptedRequest => ({
 const read = (at: string, client: string): ScriptedRequest => ({ at, client, request: 'read', args: { key } });
 
 const shared = {
-  // Pinned clients take the nodes in this order.
+  // The clients take the nodes in this order, each beginning at its home.
   nodes: [...Object.values(homes), 'n2', 'n4', 'n5'],
   network: { latency: '10ms' },
   clocks: 'true',
   until: '5s',
-  clients: { count: 0, operations: [], target: 'pinned', retry: true, attemptTimeout: '150ms', timeout: '280ms' },
+  clients: { count: 0, operations: [], target: 'failover', retry: true, attemptTimeout: '150ms', timeout: '280ms' },
   script: [
     write('120ms', 'c1', 1),
     write('450ms', 'c2', 2),

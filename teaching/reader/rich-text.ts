@@ -9,12 +9,14 @@ export type TextNode = string | TextElement;
 export interface TextElement {
   readonly tag: Tag;
   readonly href?: string;
+  /** The address of an image, as the author wrote it. Its words are the alternative text. */
+  readonly src?: string;
   /** The alignment of a table cell's column. */
   readonly align?: 'left' | 'center' | 'right';
   readonly words: readonly TextNode[];
 }
 
-export type Tag = 'p' | 'ul' | 'ol' | 'li' | 'pre' | 'blockquote' | 'em' | 'strong' | 'code' | 'a' | TableTag;
+export type Tag = 'p' | 'ul' | 'ol' | 'li' | 'pre' | 'blockquote' | 'em' | 'strong' | 'code' | 'a' | 'img' | TableTag;
 type TableTag = 'table' | 'thead' | 'tbody' | 'tr' | 'th' | 'td';
 
 /** Markdown pads short rows, so a few kilobytes can describe a million cells. A larger table is shown as its source. */
@@ -45,6 +47,10 @@ export function richTextOf(tokens: readonly Token[]): readonly TextNode[] {
       case 'list': {
         const { ordered, items } = token as Tokens.List;
         return [{ tag: ordered ? 'ol' : 'ul', words: richTextOf(items) }];
+      }
+      case 'image': {
+        const { href, text } = token as Tokens.Image;
+        return [{ tag: 'img', src: href, words: [text] }];
       }
       case 'link': {
         const { href, tokens: inner } = token as Tokens.Link;
@@ -83,6 +89,11 @@ function tableOf({ header, rows, raw }: Tokens.Table): TextElement {
 /** Converts inline Markdown to rich text. */
 export function inlineRichText(sentence: string): readonly TextNode[] {
   return richTextOf(new MarkdownLexer().inlineTokens(sentence));
+}
+
+/** Lists the addresses of the images in a text. */
+export function imagesIn(words: readonly TextNode[]): string[] {
+  return words.flatMap((word) => (typeof word === 'string' ? [] : (word.src ?? imagesIn(word.words))));
 }
 
 /** Returns the text without its markup. Table cells are separated by spaces. */

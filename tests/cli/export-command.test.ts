@@ -75,3 +75,17 @@ it.each([
 ])('rejects %j', async (flags, says) => {
   expect(await place.refusal(['export', 'events.jsonl', ...flags])).toContain(says);
 });
+
+it('turns a lesson with its images into one page, and names an image that it cannot show', async () => {
+  const step = '```step\nscenario: two-generals/intro\n```';
+  place.write('states.svg', '<svg/>');
+  place.write(
+    'lesson.md',
+    `# Title\n\n## Step\n\n${step}\n\n![States](states.svg) ![Map](https://example.org/map.png)\n`,
+  );
+  const { status, stderr } = await place.run(['export', 'lesson.md', '--to', 'html', '--out', 'lesson.html']);
+  expect(status).toBe(0);
+  expect(stderr).toContain('the image "https://example.org/map.png" is not shown');
+  expect(readFileSync(place.path('lesson.html'), 'utf8')).toContain(`;base64,${btoa('<svg/>')}`);
+  expect(await place.refusal(['export', 'lesson.md', '--to', 'svg'])).toContain('expected html for a lesson');
+});

@@ -45,6 +45,20 @@ it('calls a value chosen from the second of three votes, and explains its adopti
   expect(tableAt('paxos', 200, { 'faults.0.at': '50ms' })).toContain('B is chosen');
 });
 
+it('makes the argument of the last messenger only for a general who awaits no reply', () => {
+  expect(tableAt('two-generals', 120)).toContain('he attacks whether or not it arrives');
+  expect(tableAt('two-generals', 120, { 'faults.0.at': '10ms' })).toContain(
+    'has had no reply to the plan, and retreats',
+  );
+});
+
+it('shows N and the replicas of the key, and a promise that came too late to be counted', () => {
+  const model = modelOf('quorum/intro', { nodes: '5' });
+  expect(ideaTableAt(model, model.lastAt(240_000))!.rows[0]!.note).toBe('of x, N = 3');
+  expect(tableAt('quorum', 240, { nodes: '5' })).toContain('replicas | - | ✓ | ✓ | - | ✓');
+  expect(tableAt('paxos', 70)).toContain('promised 1.n1 | has none | has none | not counted');
+});
+
 it('shows who waits for whom in two-phase commit', () => {
   expect(tableAt('two-phase-commit', 30)).toContain('waits for | n2 n3 n4 | - | - | -');
   expect(tableAt('two-phase-commit', 280)).toContain('waits for | is down | n1 | n1 | n1');

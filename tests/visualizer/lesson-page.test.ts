@@ -118,7 +118,8 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
     await page.evaluate(() => (location.hash = '#lesson=broadcast-order&step=5'));
     await page.getByRole('heading', { name: 'Total order' }).waitFor({ timeout: 30_000 });
     // By 90 ms, the sequencer has given "Yes" a position.
-    while (!(await page.locator('.clock').innerText()).startsWith('0.09')) await page.keyboard.press('ArrowRight');
+    while (!(await page.locator('.clock').innerText()).startsWith('0.09'))
+      await page.keyboard.press('Shift+ArrowRight');
     await page.keyboard.press('1');
     await page.keyboard.press('c');
     await expect.poll(() => page.locator('.task').innerText(), { timeout: 30_000 }).toContain('too late');

@@ -37,7 +37,7 @@ async function partitionAt(page: Page, lineY: number): Promise<string> {
   const above: string[] = [];
   const below: string[] = [];
   for (const name of ['n1', 'n2', 'n3', 'c1', 'c2']) {
-    const drawn = page.locator(`.node[aria-label^="${name}"], .client[aria-label^="Client ${name}"]`);
+    const drawn = page.locator(`.node [aria-label^="${name}"], .client [aria-label^="Client ${name}"]`);
     const y = await drawn.evaluate((group: SVGGElement) => group.getScreenCTM()!.f);
     (y < lineY ? above : below).push(name);
   }

@@ -20,7 +20,7 @@ describe.skipIf(browserMissing)('visualizer accessibility', () => {
     const opened = await openPage(browser, embedRun(html, record), { reducedMotion: 'reduce' }, '#view=inspect');
     const found = (...parts: string[]) => violationsInBothThemes(opened.page, ...parts);
     expect(await found()).toEqual([]);
-    const node = opened.page.locator('.node').first();
+    const node = opened.page.locator('.node').getByRole('button').first();
     await node.focus();
     expect(await node.evaluate((element) => element === document.activeElement)).toBe(true);
     await opened.page.keyboard.press('?');

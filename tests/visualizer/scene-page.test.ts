@@ -53,7 +53,7 @@ describe.skipIf(browserMissing)('the scene', { timeout: 60_000 }, () => {
     await page.mouse.down();
     await page.mouse.move(start.x - 150, start.y, { steps: 3 });
     await page.mouse.up();
-    await poll(sides).toEqual(['n1 n2 n3 n5', 'n4']);
+    await poll(sides).toEqual(['n4', 'n1 n2 n3 n5']);
 
     const touch = await page.context().newCDPSession(page);
     const [from, to] = [await centreOf(node('n2').locator('.node-body')), await centreOf(node('n4'))];

@@ -40,7 +40,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
 
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const texts = (selector: string): Promise<string[]> => page.locator(selector).allTextContents();
-  const factsOf = (node: string): Promise<string[]> => texts(`.node[aria-label^="${node}:"] .node-fact`);
+  const factsOf = (node: string): Promise<string[]> => texts(`.node:has([aria-label^="${node}:"]) .node-fact`);
   const caption = (text: string): Promise<void> => page.locator('.stage-caption', { hasText: text }).waitFor();
 
   it('shows the votes, and each leader’s indexes, during a partition', async () => {

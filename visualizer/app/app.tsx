@@ -3,8 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Signal } from '@preact/signals';
 import { About, RunHeader, Violations } from '../header/run-header.js';
 import { RunIdentity } from '../header/run-identity.js';
-import { StageHeader } from '../header/stage-header.js';
-import type { LiveRun } from '../interactive/live-run.js';
+import { StageHeader, StageSummary } from '../header/stage-header.js';
 import { stepOfRun, type LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { lastInitialStart, openStep, showPointOfInterest } from '../playback/initial-view.js';
 import { autoplay, keepPlaying } from '../playback/keep-playing.js';
@@ -51,6 +50,7 @@ export function App(props: AppProps): JSX.Element {
   }, [record]);
   // Lessons and exercises choose their runs and manage the URL themselves.
   const isFree = lesson === undefined && back === undefined;
+  const placedView = placedViewOf(address);
   useEffect(() => {
     document.title = `${record.header.scenario} · seed ${record.header.seed} · splitbrain`;
   }, [record]);
@@ -60,7 +60,7 @@ export function App(props: AppProps): JSX.Element {
   useEffect(() => keepPlaying(view), [view]);
   useEffect(() => (isFree ? syncAddress(view) : undefined), [view]);
   useLayoutEffect(() => {
-    if (isStage && isFree && (address?.view.at ?? address?.view.event) === undefined) autoplay(view);
+    if (isStage && lesson === undefined && placedView === null) autoplay(view);
   }, [address]);
   return (
     <RunContext.Provider value={view}>
@@ -72,12 +72,12 @@ export function App(props: AppProps): JSX.Element {
       )}
       {isStage ? <StageHeader lesson={lesson} hasSettings={isFree} /> : <RunHeader hasSettings={isFree} />}
       {showsResult ? <RunSummary isExplained={isExplained} /> : null}
-      {live && showsBranches(live, lesson, isStage) ? <Branches live={live} /> : null}
+      <BranchRow live={live} lesson={lesson} isStage={isStage} />
       <Notices notices={[...warnings, ...missing, ...props.notices, ...(record.narration?.problems ?? [])]} />
       {isStage ? (
         <Stage lesson={lesson} canRestart={isFree} />
       ) : isExplained ? (
-        <Explain />
+        <Explain isPlaced={placedView === 'explain'} />
       ) : (
         <Inspect lesson={lesson} />
       )}
@@ -85,6 +85,12 @@ export function App(props: AppProps): JSX.Element {
       <Help />
     </RunContext.Provider>
   );
+}
+
+/** Returns the view for which a link chooses a position, or null if it chooses none. */
+function placedViewOf(address: AppProps['address']): string | null {
+  const { at, event, view = 'inspect' } = address?.view ?? {};
+  return (at ?? event) === undefined ? null : view;
 }
 
 function RunSummary({ isExplained }: { readonly isExplained: boolean }): JSX.Element {
@@ -97,10 +103,18 @@ function RunSummary({ isExplained }: { readonly isExplained: boolean }): JSX.Ele
   );
 }
 
-function showsBranches(live: LiveRun, lesson: LessonPlayer | undefined, isStage: boolean): boolean {
-  // A task shows the branch bar from the start, so that the layout does not shift when the user first changes the run.
-  const expectsBranches = !isStage && lesson !== undefined && lesson.step.value.task !== null;
-  return expectsBranches || live.branches.value.length > 1;
+/** The Stage and a task keep the room for the branches, so that nothing moves when the user first changes the run. */
+function BranchRow(props: {
+  readonly live: AppProps['live'];
+  readonly lesson: LessonPlayer | undefined;
+  readonly isStage: boolean;
+}): JSX.Element | null {
+  const { live, lesson, isStage } = props;
+  const isExpected = !isStage && lesson !== undefined && lesson.step.value.task !== null;
+  const branches = live && (isExpected || live.branches.value.length > 1) ? <Branches live={live} /> : null;
+  if (!isStage) return branches;
+  // A summary could answer a lesson's question.
+  return <div class="stage-branches">{branches ?? (lesson === undefined ? <StageSummary /> : null)}</div>;
 }
 
 function Notices({ notices }: { readonly notices: readonly string[] }): JSX.Element | null {

@@ -81,6 +81,7 @@ export function viewOfBranch({ record, fork }: Branch, before: ViewContext): Vie
     else view.player.goTo(last);
     leaveRoomAfter(view.axis, view.axis.of(last));
   } else view.player.seek(player.now.peek());
-  if (isStage && player.playing.peek()) view.player.togglePlay();
+  // A presenter who interferes on the way to a stop keeps setting the pace.
+  if (isStage && player.playing.peek() && player.approach.peek() === null) view.player.togglePlay();
   return view;
 }

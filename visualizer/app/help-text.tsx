@@ -1,11 +1,22 @@
 import type { JSX } from 'preact';
 import { useRun } from './view-context.js';
 
-const KEYS: readonly (readonly [string, string])[] = [
+type Keys = readonly (readonly [keys: string, effect: string])[];
+
+const STAGE_KEYS: Keys = [
+  ['→ ←, n p', 'play to the next caption, or go back one'],
+  ['Page Down, Page Up', 'the same; in a lesson, the next or previous step'],
+  ['Shift + → ←', 'next or previous event'],
+];
+
+const INSPECT_KEYS: Keys = [
   ['→ ←', 'next or previous event'],
   ['Shift + → ←', 'pan the diagrams'],
   ['Page Down, Page Up', '50 events forward or back'],
   ['n, p', 'next or previous story entry'],
+];
+
+const KEYS: Keys = [
   ['Space', 'play or pause'],
   ['Home, End', 'go to the start or end'],
   ['+ −', 'zoom in or out'],
@@ -21,21 +32,22 @@ const KEYS: readonly (readonly [string, string])[] = [
 ];
 
 /** The keys that change a run, which work only if the browser can re-run it. */
-const LIVE_KEYS: typeof KEYS = [
+const LIVE_KEYS: Keys = [
   ['c, f, x', 'crash or restart, pause, or isolate the node'],
   ['u', 'fire its timer now'],
   ['j, w, y', 'advance its clock by 1 s; crash it and wipe its disk; start a twin'],
   ['d, l, b, k', 'deliver, drop, duplicate or delay the message'],
   ['h', 'heal the network'],
-  ['a, e', 'send a client request; list pending events'],
+  ['a, e', 'send a client request; list pending events or, on the Stage, select the next message'],
 ];
 
 export function HelpText(): JSX.Element {
-  const { live } = useRun();
+  const { live, viewMode } = useRun();
+  const stepping = viewMode.value === 'stage' ? STAGE_KEYS : INSPECT_KEYS;
   return (
     <>
       <dl class="keys">
-        {[...KEYS, ...(live === null ? [] : LIVE_KEYS)].map(([key, does]) => (
+        {[...stepping, ...KEYS, ...(live === null ? [] : LIVE_KEYS)].map(([key, does]) => (
           <div key={key}>
             <dt>
               <kbd>{key}</kbd>

@@ -3,15 +3,15 @@ import { Cluster } from '../cluster/cluster.js';
 import { EventPanel } from '../events/event-panel.js';
 import { EventTable } from '../events/event-table.js';
 import { StoryPanel } from '../events/story-panel.js';
-import { ClientHistory } from '../history/history.js';
 import { LessonPanel } from '../lesson-panel/lesson-panel.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { SpaceTime } from '../space-time/space-time.js';
-import { StatePanel } from '../state/state-panel.js';
+import { StatePanel } from '../state/lazy-state-panel.js';
 import { comparedBranch, ParentBranch } from './parent-branch.js';
 import { lazy } from './lazy.js';
 import { useRun } from './view-context.js';
 
+const ClientHistory = lazy(async () => (await import('../history/history.js')).ClientHistory);
 const LoadPanel = lazy(async () => (await import('../load/load-panel.js')).LoadPanel);
 const OutcomesPanel = lazy(async () => (await import('../history/outcomes-panel.js')).OutcomesPanel);
 const ProgramPanel = lazy(async () => (await import('../events/program-panel.js')).ProgramPanel);

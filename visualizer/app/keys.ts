@@ -1,12 +1,25 @@
 import { goTo, step, switchView } from '../playback/go-to.js';
-import { actionsNow, intervene, toggleTool } from '../interactive/manual-actions.js';
+import { actionsNow, intervene, selectNextMessage, toggleTool } from '../interactive/manual-actions.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
+import { nextCaption, previousCaption } from '../playback/caption-keys.js';
 import { clearSelection, togglePlay } from '../playback/keep-playing.js';
 import { togglePresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 
-/** The number of events by which each key moves the cursor. */
-const SHORTCUTS: Readonly<Record<string, (view: ViewContext, event: KeyboardEvent) => unknown>> = {
+type Shortcuts = Readonly<Record<string, (view: ViewContext, event: KeyboardEvent) => unknown>>;
+
+/** The keys that have another meaning on the Stage. Remotes send either Page Down and Page Up, or the arrow keys. */
+const STAGE_SHORTCUTS: Shortcuts = {
+  ArrowRight: (view, { shiftKey }) => (shiftKey ? step(view, 1) : nextCaption(view)),
+  ArrowLeft: (view, { shiftKey }) => (shiftKey ? step(view, -1) : previousCaption(view)),
+  PageDown: nextCaption,
+  PageUp: previousCaption,
+  n: nextCaption,
+  p: previousCaption,
+  e: selectNextMessage,
+};
+
+const SHORTCUTS: Shortcuts = {
   ArrowRight: (view, { shiftKey }) => (shiftKey ? view.axis.pan(0.15) : step(view, 1)),
   ArrowLeft: (view, { shiftKey }) => (shiftKey ? view.axis.pan(-0.15) : step(view, -1)),
   PageDown: (view) => step(view, 50),
@@ -65,7 +78,7 @@ function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
   if (helpOpen.value) return false;
   // If a button has focus, let the space bar activate the button.
   if (event.key === ' ' && event.target instanceof HTMLButtonElement) return false;
-  const shortcut = SHORTCUTS[event.key];
+  const shortcut = (view.viewMode.value === 'stage' ? STAGE_SHORTCUTS[event.key] : undefined) ?? SHORTCUTS[event.key];
   shortcut?.(view, event);
   return shortcut !== undefined || handleInterventionKey(event.key, view);
 }
@@ -89,7 +102,7 @@ function handleInterventionKey(key: string, view: ViewContext): boolean {
     pinnedMessage.value = null;
     return true;
   }
-  if (key === 'a' || (key === 'e' && view.viewMode.value === 'inspect')) {
+  if (key === 'a' || key === 'e') {
     toggleTool(view, key === 'e' ? 'pending' : 'request');
     return true;
   }
@@ -109,7 +122,7 @@ function isTyping(event: KeyboardEvent): boolean {
   if (!(target instanceof HTMLInputElement)) return false;
   // In a lesson's question, leave the space bar and the arrow keys to the radio buttons.
   if (target.type === 'radio') return event.key === ' ' || event.key.startsWith('Arrow');
-  // The only slider on the page sets the playback position. When it has focus, the arrow keys should still step by one
-  // event, not by one microsecond.
+  // The only slider on the page sets the playback position. When it has focus, the arrow keys should still step by an
+  // event or a caption, not by one microsecond.
   return target.type !== 'range' && target.type !== 'checkbox';
 }

@@ -11,7 +11,7 @@ import { App } from './app.js';
 import { makeLiveRun } from '../interactive/live-run.js';
 import type { Content } from './content.js';
 import { Playground } from '../playground/playground.js';
-import { Teaching, type RunOrShowError } from '../lesson-panel/teaching.js';
+import type { RunOrShowError, Teaching } from '../lesson-panel/teaching.js';
 import { debuggingView, firstViewMode, type ViewMode } from './view-mode.js';
 import { Problem } from './problem.js';
 import { lazy } from './lazy.js';
@@ -59,15 +59,20 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
       content.value = { record, notices: [...notices, ...(record.notes ?? [])], live, address, visit: ++visits };
     });
   };
-  const showLesson = (lesson: Lesson, step: number, requested: string | null): Promise<void> => {
+  const showLesson = async (lesson: Lesson, step: number, requested: string | null): Promise<void> => {
+    const lessons = await teaching();
     viewMode.value = hasSinglePanel() || requested === 'inspect' ? 'inspect' : 'stage';
-    return teaching.startLesson(lesson, step);
+    return lessons.startLesson(lesson, step);
   };
   const showCatalogue = async (): Promise<void> => {
     content.value = { ...(await engine.call('overview')), draw: (scenario) => engine.call('thumbnail', scenario) };
   };
   const attempt = inTurn(content, isBusy);
-  const teaching = new Teaching(engine, content, attempt);
+  let loaded: Promise<Teaching> | undefined;
+  const teaching = (): Promise<Teaching> =>
+    (loaded ??= import('../lesson-panel/teaching.js').then(
+      (module) => new module.Teaching(engine, content, attempt, viewMode),
+    ));
   return {
     content,
     isBusy,
@@ -79,11 +84,7 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
         const fields = new URLSearchParams(hash.replace(/^#/, ''));
         if (step !== null) return showLesson(await engine.call('lesson', step.lesson), step.index, fields.get('view'));
         const exercise = fields.get('exercise');
-        if (exercise !== null) {
-          // The runs that an exercise opens are failures of the student's code.
-          viewMode.value = 'explain';
-          return teaching.showExercise(exercise);
-        }
+        if (exercise !== null) return (await teaching()).showExercise(exercise);
         const address = readAddress(hash);
         if (hash === CATALOGUE) await showCatalogue();
         else if (embedded !== null && !embedded.ok) content.value = embedded;

@@ -58,6 +58,8 @@ export interface SideBySide {
   readonly staleReads: ReadonlySet<OperationSpan>;
   /** Returns the value that a node stores, such as `x=1`. */
   valueText(node: string, cursor: number): string;
+  /** True if the node does not know yet whether that value is committed. */
+  isUncommitted(node: string, cursor: number): boolean;
 }
 
 export const RunContext = createContext<ViewContext | null>(null);

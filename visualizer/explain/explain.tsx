@@ -4,7 +4,6 @@ import { useSignal } from '@preact/signals';
 import { LowerPanel } from '../app/inspect.js';
 import { useRun, type ViewContext } from '../app/view-context.js';
 import { lowerPanels } from '../load/lower-panel.js';
-import { goTo } from '../playback/go-to.js';
 import { SpaceTime } from '../space-time/space-time.js';
 import { StatePanel } from '../state/state-panel.js';
 import { CompareRuns } from './compare-runs.js';
@@ -14,8 +13,12 @@ import { KeyStepPanels } from './key-steps.js';
 /** If the key steps span more events than this, the diagram would be too dense to show them all at once. */
 const SPAN_MAX = 400;
 
-/** The Explain view: the key steps of a failure with their code, or the failing run beside a passing one. */
-export function Explain(): JSX.Element {
+/**
+ * The Explain view: the key steps of a failure with their code, or the failing run beside a passing one.
+ *
+ * @param props.isPlaced true if a link has chosen the position
+ */
+export function Explain({ isPlaced }: { readonly isPlaced: boolean }): JSX.Element {
   const view = useRun();
   const { model } = view;
   const isComparing = useSignal(false);
@@ -29,7 +32,7 @@ export function Explain(): JSX.Element {
   return (
     <main class="explain">
       <div class="column">
-        <KeyStepPanels keySteps={keySteps} onCompare={() => (isComparing.value = true)} />
+        <KeyStepPanels keySteps={keySteps} opensAtCause={!isPlaced} onCompare={() => (isComparing.value = true)} />
       </div>
       <div class="column">
         <SpaceTime numbered={keySteps?.steps} hasLegend={false} />
@@ -50,12 +53,7 @@ function ReplayedState(): JSX.Element {
 }
 
 function showSteps(view: ViewContext, steps: readonly PlacedStep[]): void {
-  const { model, axis, player } = view;
-  const { about, footer } = model.record;
-  // An outage is reported at a deadline, when nothing of interest happens, so start at its cause instead.
-  const isAtDeadline =
-    about?.unrecovered !== undefined && footer.violations.some((one) => model.placeOf(one) === player.cursor.peek());
-  if (isAtDeadline && steps[0] !== undefined) goTo(view, steps[0].at);
+  const { axis, player } = view;
   const [first, last] = [steps[0]?.at ?? 0, Math.max(steps.at(-1)?.at ?? Infinity, player.cursor.peek())];
   if (last - first > SPAN_MAX) return;
   const margin = 3 + (last - first) / 20;

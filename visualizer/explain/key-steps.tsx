@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal, type Signal } from '@preact/signals';
 import { legible } from '../../checkers/report/legible.js';
 import type { SourcePosition } from '../../diagnosis/index.js';
 import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
 import { formatSeconds } from '../../engine/time.js';
-import { useRun } from '../app/view-context.js';
+import { useRun, type ViewContext } from '../app/view-context.js';
 import { revealLine } from '../events/story-panel.js';
 import { goTo } from '../playback/go-to.js';
 import type { KeySteps, PlacedStep } from './explanation-of.js';
@@ -14,6 +14,8 @@ import { SourcePanel } from './source-panel.js';
 interface KeyStepProps {
   /** Null while the engine is searching for them. */
   readonly keySteps: KeySteps | null;
+  /** True to start at the first suspect, or else at the first key step. */
+  readonly opensAtCause: boolean;
   readonly onCompare: () => void;
 }
 
@@ -24,7 +26,7 @@ interface ShownSuspect {
 }
 
 /** The list of key steps and, below it, the code of the step at the cursor. */
-export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Element {
+export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProps): JSX.Element {
   const view = useRun();
   const { model, player } = view;
   const steps = keySteps?.steps ?? [];
@@ -40,6 +42,13 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
   const coded = chosen ?? past.findLast(hasSource) ?? past.at(-1) ?? steps.find(hasSource);
   const current = chosen ?? past.at(-1);
   const list = useRef<HTMLOListElement>(null);
+  useLayoutEffect(() => {
+    if (!opensAtCause || steps[0] === undefined) return;
+    const suspects = model.record.explanation?.suspects ?? [];
+    const [first] = withoutGuesses(suspects);
+    if (first === undefined) showStep(steps[0]);
+    else suspect.value = goToSuspect(view, suspects.indexOf(first));
+  }, [keySteps]);
   // A step that was just clicked stays under the pointer.
   useEffect(() => {
     if (chosen === undefined) revealLine(list.current!, list.current!.querySelector('[aria-current]'));
@@ -85,6 +94,13 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
   );
 }
 
+function goToSuspect(view: ViewContext, index: number): ShownSuspect {
+  const { model, player } = view;
+  const at = model.positionOf(model.record.explanation?.suspects?.[index]?.event ?? 0) ?? player.cursor.value;
+  goTo(view, at);
+  return { index, at };
+}
+
 function hasSource({ source }: PlacedStep): boolean {
   return source !== undefined;
 }
@@ -104,15 +120,11 @@ function Code({ steps, coded, clicked }: CodeProps): JSX.Element | null {
   const listed = showsGuesses.value ? suspects : withoutGuesses(suspects);
   if (!steps.some(hasSource) && suspects.length === 0) return null;
   const shown = clicked.value?.at === player.cursor.value ? suspects[clicked.value.index] : undefined;
-  const show = (index: number): void => {
-    const at = model.positionOf(suspects[index]!.event ?? 0) ?? player.cursor.value;
-    clicked.value = { index, at };
-    goTo(view, at);
-  };
   return (
     <SourcePanel
       source={shown ? { handler: '', ...shown } : coded?.source}
-      title={shown ? legible(shown.says) : `Step ${steps.indexOf(coded!) + 1}`}
+      title={shown ? 'Suspect' : `Step ${steps.indexOf(coded!) + 1}`}
+      reason={shown && legible(shown.says)}
     >
       <div class="suspects" role="group" aria-label="Suspects">
         {listed.length === 0 ? null : <strong>{showsGuesses.value ? 'Suspects and guesses' : 'Suspects'}</strong>}
@@ -122,7 +134,7 @@ function Code({ steps, coded, clicked }: CodeProps): JSX.Element | null {
             type="button"
             title={suspect.says}
             aria-pressed={suspect === shown}
-            onClick={() => show(suspects.indexOf(suspect))}
+            onClick={() => (clicked.value = goToSuspect(view, suspects.indexOf(suspect)))}
           >
             <Location position={suspect} />
           </button>

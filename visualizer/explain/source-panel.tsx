@@ -7,17 +7,20 @@ import { useRun } from '../app/view-context.js';
 export function SourcePanel({
   source,
   title,
+  reason,
   children,
 }: {
   readonly source: StepSource | undefined;
   readonly title: string;
+  /** The evidence against a suspect. */
+  readonly reason: string | undefined;
   readonly children?: ComponentChildren;
 }): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const line = box.current!.querySelector<HTMLElement>('[aria-current]');
     if (line !== null) box.current!.scrollTop = line.offsetTop - (box.current!.clientHeight - line.offsetHeight) / 2;
-  }, [source]);
+  }, [source?.file, (source?.statement ?? source)?.line, reason]);
   const files = source === undefined ? [] : [...new Set([source.file, (source.statement ?? source).file])];
   return (
     <section class="panel source" aria-label="Source">
@@ -25,6 +28,7 @@ export function SourcePanel({
         <h2>{title}</h2>
         {source === undefined ? null : <code>{sourceText(source)}</code>}
       </header>
+      {reason === undefined ? null : <p class="suspect-reason">{reason}</p>}
       <div class="scroll-y" ref={box} tabIndex={0} role="group" aria-label="Source lines">
         {source === undefined ? <p class="quiet">This step has no source line.</p> : null}
         {files.map((file) => (

@@ -3,6 +3,7 @@ import type { TraceFooter, Violation } from '../../engine/index.js';
 import { formatFrame } from '../../engine/stack-frames.js';
 import type { Published } from '../../report/embed/embed-run.js';
 import { describeViolation } from '../../report/model/sentences.js';
+import { isOriginalRun } from '../../report/model/original-run.js';
 import { shownVerdict, VERDICT_SIGNS, violationsText } from '../../report/model/shown-verdict.js';
 import { ExportMenu } from './export-menu.js';
 import { SettingsMenu } from './settings-menu.js';
@@ -53,6 +54,7 @@ export function About(): JSX.Element | null {
   if (about === undefined) return null;
   return (
     <p class="about" tabIndex={0}>
+      {isOriginalRun(model.record) ? null : <em>Without this run’s changes: </em>}
       {about.summary} {about.teaches === undefined ? null : <strong>{about.teaches}</strong>}
       {about.published === undefined ? null : <Source published={about.published} />}
       {readOnly === undefined ? null : (

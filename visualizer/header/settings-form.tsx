@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals';
 import { Alert } from '../app/controls.js';
 import { openRun } from '../app/view-address.js';
 import { useRun } from '../app/view-context.js';
-import { changedRepro } from '../interactive/changed-repro.js';
+import { changedRepro, NO_FAULTS, OWN_FAULTS } from '../interactive/changed-repro.js';
 import { Options } from '../interactive/request-form.js';
 import type { RunSetup, SettingField } from '../live/run-setup.js';
 import { RunIdentity } from './run-identity.js';
@@ -14,6 +14,8 @@ export function SettingsForm({ setup, close }: { readonly setup: RunSetup; reado
   const problem = useSignal<string | null>(null);
   const bug = useSignal(header.bug ?? 'none');
   const seed = { path: 'seed', label: 'Seed', value: header.seed, expected: 'any text' };
+  const areFaultsOff = header.settings['faults'] === NO_FAULTS;
+  const wantsFaults = useSignal(!areFaultsOff);
   const apply = async (form: HTMLFormElement): Promise<void> => {
     const data = new FormData(form);
     const changes = [seed, ...setup.environment, ...setup.options].flatMap(({ path, value }) => {
@@ -21,6 +23,7 @@ export function SettingsForm({ setup, close }: { readonly setup: RunSetup; reado
       return text === value ? [] : [[path, text] as const];
     });
     if (bug.value !== (header.bug ?? 'none')) changes.push(['bug', bug.value]);
+    if (wantsFaults.value === areFaultsOff) changes.push(['faults', areFaultsOff ? OWN_FAULTS : NO_FAULTS]);
     try {
       openRun(await live!.validate(changedRepro(repro!, Object.fromEntries(changes))), { view: viewMode.value });
       close();
@@ -47,6 +50,16 @@ export function SettingsForm({ setup, close }: { readonly setup: RunSetup; reado
           </label>
         )}
         <p class="footnote">{setup.bugs.find(({ name }) => name === bug.value)?.summary}</p>
+        {setup.hasFaults || areFaultsOff ? (
+          <label>
+            Scripted faults
+            <input
+              type="checkbox"
+              checked={wantsFaults.value}
+              onChange={(event) => (wantsFaults.value = event.currentTarget.checked)}
+            />
+          </label>
+        ) : null}
         {[...setup.environment, seed].map(fieldInput)}
         {setup.options.length === 0 ? null : (
           <details>

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { isOriginalRun } from '../../report/model/original-run.js';
 import { shownVerdict, violationsText } from '../../report/model/shown-verdict.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { runTitle } from '../../teaching/catalogue/titles.js';
@@ -14,23 +15,34 @@ export function StageHeader(props: {
   readonly lesson: LessonPlayer | undefined;
   readonly hasSettings: boolean;
 }): JSX.Element {
-  const { header, about } = useRun().model.record;
-  // A scenario's summary and its planted bug could answer a lesson's question.
+  const { header } = useRun().model.record;
+  // A scenario's planted bug could answer a lesson's question.
   const isLesson = props.lesson !== undefined;
   return (
     <header class="stage-header">
       <BrandLink />
       <h1 title={isLesson ? undefined : header.scenario}>{props.lesson?.lesson.title ?? runTitle(header)}</h1>
-      {isLesson || header.bug === undefined ? null : <span class="stage-bug">bug: {header.bug}</span>}
-      <p class="stage-summary" title={isLesson ? undefined : about?.summary}>
-        {isLesson ? null : about?.summary}
-      </p>
+      {isLesson || header.bug === undefined ? null : (
+        <span class="stage-bug" title={header.bug}>
+          bug: {header.bug}
+        </span>
+      )}
       {props.lesson?.isAsking.value === true || storePairOf(header) ? null : <ViolationBadge />}
       {props.hasSettings ? <SettingsMenu /> : null}
       <SlideButtons />
       <ViewButtons />
     </header>
   );
+}
+
+/** The scenario's summary, for as long as it describes the run. */
+export function StageSummary(): JSX.Element | null {
+  const { record } = useRun().model;
+  return isOriginalRun(record) ? (
+    <section class="stage-summary" aria-label="About this run" title={record.about?.summary}>
+      {record.about?.summary}
+    </section>
+  ) : null;
 }
 
 /** Names the violated properties, but only once playback has reached the violation. A warning shows at the end. */

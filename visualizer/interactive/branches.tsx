@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { shownVerdict, VERDICT_SIGNS } from '../../report/model/shown-verdict.js';
 import { formatSeconds } from '../../engine/time.js';
 import type { Repro } from '../../diagnosis/index.js';
@@ -13,9 +14,16 @@ import { useRun } from '../app/view-context.js';
 /** The branch bar, with one button for each branch of the run. */
 export function Branches({ live }: { readonly live: LiveRun }): JSX.Element {
   const shown = live.shown.value;
+  const list = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const box = list.current!;
+    const button = box.querySelector('[aria-pressed="true"]')!;
+    // `scrollIntoView` would scroll the page too.
+    box.scrollLeft += button.getBoundingClientRect().right - box.getBoundingClientRect().right;
+  }, [shown]);
   return (
     <section class="branches" aria-label="Branches of this run">
-      <div role="group" aria-label="Branch" class="branch-list">
+      <div role="group" aria-label="Branch" class="branch-list" ref={list}>
         {live.branches.value.map((branch, index) => (
           <button type="button" key={index} aria-pressed={branch === shown} onClick={() => (live.shown.value = branch)}>
             <span aria-label={shownVerdict(branch.record.footer)}>
@@ -42,7 +50,7 @@ function Comparison(props: { readonly live: LiveRun; readonly fork: Fork }): JSX
   const { live, fork } = props;
   return (
     <>
-      <button type="button" onClick={() => goTo(view, fork.sameEvents)}>
+      <button type="button" class="first-difference" onClick={() => goTo(view, fork.sameEvents)}>
         first difference: event {view.model.events[fork.sameEvents]?.id ?? 'none'}
       </button>
       <button

@@ -3,6 +3,11 @@ import type { Repro } from '../../diagnosis/index.js';
 /** The scene is not legible with more nodes than this, and each change re-executes the whole run. */
 const NODES_MAX = 50;
 
+/** The value of the setting `faults` that switches off the scenario's own faults. */
+export const NO_FAULTS = '[]';
+/** The value for `faults` that restores them. */
+export const OWN_FAULTS = 'own';
+
 /**
  * Returns the repro of a fresh run of the same scenario with some values changed. Interventions are dropped, because
  * they refer to events of the old run.
@@ -18,6 +23,10 @@ export function changedRepro(text: string, changes: Readonly<Record<string, stri
   if (Number(changed['nodes']) > NODES_MAX)
     throw new Error(`nodes: expected at most ${NODES_MAX} in the visualizer, got ${changed['nodes']}`);
   const settings = { ...old.settings, ...changed };
+  // A setting such as `faults.0.at` would refer to a fault that no longer exists.
+  if (changed['faults'] === NO_FAULTS)
+    for (const path of Object.keys(settings)) if (path.startsWith('faults.')) delete settings[path];
+  if (changed['faults'] === OWN_FAULTS) delete settings['faults'];
   const range = /^(.+?)\s+to\s+(.+)$/.exec(changed['network.latency'] ?? '');
   if (range !== null) settings['network.latency'] = JSON.stringify({ uniform: range.slice(1) });
   // A repro without a bug falls back to the scenario's own bug, which only a setting can turn off.

@@ -7,6 +7,7 @@ import type { PageAction } from '../../report/model/page-action.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import type { ViewContext } from '../app/view-context.js';
+import { flightsAt } from '../stage/scene/layout/flights.js';
 import { isTwin } from '../../engine/byzantine/twin-names.js';
 import { groupOf } from '../../report/model/protocol-views.js';
 
@@ -88,6 +89,32 @@ export function pinnedLeg({ model, player, pinnedMessage }: ViewContext): Messag
   const leg = at === undefined ? undefined : model.messages.begunBy.get(at);
   const cursor = player.cursor.value;
   return leg === undefined || leg.sentAt > cursor || leg.endedAt <= cursor ? null : leg;
+}
+
+/** Two runs side by side get the same actions, but a message exists in only one of them. */
+export function canSelectMessages({ live, model, viewMode, sideBySide }: ViewContext): boolean {
+  const isPaired =
+    sideBySide !== undefined || (viewMode.value === 'stage' && storePairOf(model.record.header) !== undefined);
+  return live !== null && !isPaired;
+}
+
+export function selectMessage(
+  { model, pinnedMessage, pinnedNode, player, viewMode }: ViewContext,
+  leg: MessageLeg,
+): void {
+  // The Stage holds playback by itself while something is selected.
+  if (viewMode.value === 'stage') pinnedNode.value = null;
+  else player.playing.value = false;
+  pinnedMessage.value = model.events[leg.sentAt]!.id;
+}
+
+/** Selects the message in flight that follows the selected one. */
+export function selectNextMessage(view: ViewContext): void {
+  const { flights } = flightsAt(view.model, view.player.cursor.value, view.player.now.value);
+  const legs = flights.filter(({ isLost }) => !isLost).map(({ leg }) => leg);
+  const selected = pinnedLeg(view);
+  const next = legs[(legs.findIndex((leg) => leg === selected) + 1) % legs.length];
+  if (next !== undefined && canSelectMessages(view)) selectMessage(view, next);
 }
 
 /** Returns the actions currently available for the selected node or message, and for the network. */

@@ -1,7 +1,10 @@
 import { batch, type Signal } from '@preact/signals';
+import type { Exercise } from '../../teaching/exercises/index.js';
 import type { Lesson } from '../../teaching/reader/lesson.js';
 import { lessonAddress, slideParameters } from '../source/address.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
+import { ownLesson } from '../source/own-lesson.js';
+import type { ViewMode } from '../app/view-mode.js';
 import type { Content } from '../app/content.js';
 import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
 import { makeLiveRun } from '../interactive/live-run.js';
@@ -19,14 +22,17 @@ export class Teaching {
     private readonly engine: EngineInPage,
     private readonly content: Signal<Content | null>,
     private readonly attempt: RunOrShowError,
+    private readonly viewMode: Signal<ViewMode>,
   ) {}
 
   async showExercise(name: string): Promise<void> {
     const { engine, content } = this;
-    const exercise = await engine.call('exercise', name);
-    const viewRun = (student: EngineInPage, run: string, seed: string): Promise<void> =>
+    const own = ownLesson?.exercise as Exercise | undefined;
+    const exercise = await engine.call('exercise', own?.name === name ? own : name);
+    const viewRun = (student: EngineInPage, run: string, seed: string | null): Promise<void> =>
       this.attempt('This run cannot be shown', async () => {
-        const record = await student.call('open', await student.call('shrunk', run, seed));
+        const record = await student.call('open', seed === null ? run : await student.call('shrunk', run, seed));
+        this.viewMode.value = seed === null ? 'stage' : 'explain';
         const back = (): void => void (content.value = { playground });
         content.value = { record, notices: [], live: makeLiveRun(student, record), address: null, back };
       });

@@ -3,7 +3,7 @@ import type { OwnModule } from '../../harness/instances/module-instance.js';
 import { LiveEngine } from './live-engine.js';
 import { protocolsIn, scenarioIn, type ProtocolFile } from './own-scenario.js';
 import type { CodePosition } from '../playground/code-problem.js';
-import { StudentCode } from './student-code.js';
+import { StudentCode, type ExerciseSource } from './student-code.js';
 
 /** A request from the page to the worker, which runs the engine's methods one at a time. */
 
@@ -31,7 +31,7 @@ interface Scope {
   ownCode(modules: readonly OwnModule[], file: string): void;
   ownText(yaml: string, file: string, protocols: readonly ProtocolFile[]): void;
   /** Registers a student's protocol. */
-  ownProtocol(exercise: string, origin: Error, modules: readonly OwnModule[]): void;
+  ownProtocol(exercise: ExerciseSource, origin: Error, modules: readonly OwnModule[]): void;
   /** Called on every loop iteration in a student's protocol, with the loop's line number. */
   onLoopIteration(line: number): void;
   /** Lesson sources by name, appended to this script by the build. */

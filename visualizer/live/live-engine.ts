@@ -45,7 +45,7 @@ import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import type { PairedRun } from './paired-run.js';
 import { setupOf, type RunSetup } from './run-setup.js';
 import { shrunkFailure } from './shrunk-failure.js';
-import { exerciseNamed } from './student-code.js';
+import { exerciseOf, type ExerciseSource } from './student-code.js';
 import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
 import type { TextNode } from '../../teaching/reader/rich-text.js';
@@ -75,6 +75,7 @@ export type LiveRecord = PageRecord & { readonly repro: string };
 
 /** An exercise in the form that the in-browser code editor (the playground) uses, with a repro for each goal. */
 export interface ShownExercise {
+  readonly source: ExerciseSource;
   readonly name: string;
   readonly title: string;
   readonly task: readonly TextNode[];
@@ -126,10 +127,10 @@ export class LiveEngine {
   }
 
   /** @throws UsageError if there is no such exercise. */
-  exercise(name: string): ShownExercise {
-    const { title, task, start, goals, seeds = GOAL_SEEDS } = exerciseNamed(name);
+  exercise(source: ExerciseSource): ShownExercise {
+    const { name, title, task, start, goals, seeds = GOAL_SEEDS } = exerciseOf(source);
     const runs = goals.map(({ says }) => ({ says, run: reproOf(goalName(name, says)) }));
-    return { name, title, task: readText(task), start, seeds, goals: runs };
+    return { source, name, title, task: readText(task), start, seeds, goals: runs };
   }
 
   /** @throws UsageError if there is no such lesson. */

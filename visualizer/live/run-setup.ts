@@ -32,6 +32,8 @@ export interface RunSetup {
   /** The node count, the network and the duration. */
   readonly environment: readonly SettingField[];
   readonly options: readonly SettingField[];
+  /** True if the run has faults of the scenario's own, which the setting `faults` replaces. */
+  readonly hasFaults: boolean;
   readonly requests: readonly DeclaredRequest[];
 }
 
@@ -41,6 +43,7 @@ export function setupOf(scenario: Scenario): RunSetup {
     bugs: Object.entries(protocol.bugs).map(([name, { summary }]) => ({ name, summary })),
     // An explicit plan replaces the scenario's environment, so these settings would have no effect.
     environment: scenario.plan === undefined ? environmentOf(scenario) : [],
+    hasFaults: scenario.plan === undefined && (scenario.faults ?? []).length > 0,
     options: isComposed(protocol)
       ? partsOf(scenario).flatMap(({ name, protocol }) =>
           optionsOf(protocol, {}, `parts.${name}.options.`, `${name}: `),

@@ -7,9 +7,13 @@ import type { Scenario } from '../../harness/index.js';
 import type { CodePosition } from '../playground/code-problem.js';
 import { ourModule } from './own-scenario.js';
 
-export function exerciseNamed(name: string): Exercise {
-  const found = exercises.find((one) => one.name === name);
-  if (found === undefined) throw new UsageError('exercise', `unknown exercise "${name}"`);
+/** The name of a built-in exercise, or a teacher's own exercise. */
+export type ExerciseSource = string | Exercise;
+
+export function exerciseOf(source: ExerciseSource): Exercise {
+  if (typeof source !== 'string') return source;
+  const found = exercises.find((one) => one.name === source);
+  if (found === undefined) throw new UsageError('exercise', `unknown exercise "${source}"`);
   return found;
 }
 
@@ -23,7 +27,7 @@ export class StudentCode {
 
   /** @param origin an error that was created on the line before the student's first line */
   constructor(
-    private readonly exercise: string,
+    private readonly exercise: ExerciseSource,
     private readonly origin: Error,
     private readonly modules: readonly OwnModule[],
   ) {}
@@ -36,7 +40,7 @@ export class StudentCode {
     };
     if (typeof protocol?.onStart !== 'function')
       throw new UsageError('protocol', 'the code must export a `protocol` created with defineProtocol');
-    const chosen = exerciseNamed(this.exercise);
+    const chosen = exerciseOf(this.exercise);
     const watched = mapProtocols(withOwnInstances(protocol, this.modules, ourModule), (own) => ({
       ...this.watchedFields(own),
       onMessage: this.watchedFields(own.onMessage),

@@ -39,5 +39,9 @@ export function clearSelection({ pinnedNode, pinnedMessage, openTool, viewMode }
 
 /** Starts playback, unless the user has asked the system for less motion. */
 export function autoplay({ player }: ViewContext): void {
-  if (!player.playing.peek() && !matchMedia('(prefers-reduced-motion: reduce)').matches) player.togglePlay();
+  if (!player.playing.peek() && !prefersStillness()) player.togglePlay();
+}
+
+export function prefersStillness(): boolean {
+  return matchMedia('(prefers-reduced-motion: reduce)').matches;
 }

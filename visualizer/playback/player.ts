@@ -1,10 +1,12 @@
-import { batch, computed, signal, untracked, type ReadonlySignal, type Signal } from '@preact/signals';
+import { computed, signal, untracked, type ReadonlySignal, type Signal } from '@preact/signals';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { StoryItem } from '../../report/model/story.js';
 import type { ClusterImage } from '../../report/model/node-states.js';
 import type { Caption } from '../../report/model/captions/captions.js';
 import type { ViewMode } from '../app/view-mode.js';
 import { StoryPlayer } from '../events/story-player.js';
+import { createPosition, type PlaybackPosition } from './position.js';
+import { createPresenter, type Presenter } from './presenter.js';
 import { StagePacer, type Pace, type Pacer } from './stage-pacer.js';
 
 /** Playback speeds. `rate` is in simulated microseconds per wall-clock second. */
@@ -33,11 +35,7 @@ const FLIGHT_SECONDS = 0.7;
 const QUIET_SECONDS = 0.4;
 
 /** The playback position and its controls. */
-export interface Player {
-  /** The index of the last event that has happened, or -1 before the first event. */
-  readonly cursor: ReadonlySignal<number>;
-  /** The current time in microseconds, between the cursor's event and the next one. */
-  readonly now: ReadonlySignal<number>;
+export interface Player extends PlaybackPosition, Presenter {
   readonly image: ReadonlySignal<ClusterImage>;
   /** The cluster state one event earlier, used to show what changed. */
   readonly before: ReadonlySignal<ClusterImage>;
@@ -50,48 +48,36 @@ export interface Player {
   readonly stopsAt: Signal<number | null>;
   /** The entry in the story panel at which playback is currently waiting. */
   readonly currentEntry: ReadonlySignal<StoryItem | null>;
-  /** The caption that the Stage's automatic speed is showing. Null when paused or playing at a fixed speed. */
+  /** The caption that playback is holding on the Stage. Null when paused or playing at a fixed speed. */
   readonly pacedCaption: ReadonlySignal<Caption | null>;
+  /** The caption that the Stage shows. */
+  readonly caption: ReadonlySignal<Caption>;
   readonly pace: ReadonlySignal<Pace>;
   /** If set, it creates the pacer of the Stage in place of the usual one. */
   readonly ownPacer: Signal<(() => Pacer) | null>;
-  goTo(at: number): void;
-  seek(time: number): void;
   togglePlay(): void;
   /** Advances playback by this many wall-clock seconds. */
   advance(seconds: number): void;
 }
 
 export function createPlayer(model: RunModel, viewMode: ReadonlySignal<ViewMode>): Player {
-  const cursor = signal(-1);
-  const now = signal(0);
+  const position = createPosition(model);
+  const { cursor, now, goTo, seek, isAtEnd } = position;
   const playing = signal(false);
+  const presenter = createPresenter(model, position, playing);
   const speed = signal(STORY);
   const stopsAt = signal<number | null>(null);
   const story = new StoryPlayer(model, SPEEDS[suitableSpeed(model)]!.rate);
-  const isPaced = computed(() => playing.value && speed.value === STORY && viewMode.value === 'stage');
+  const { approach, report, scanFrom: scan, captionAt: captionOf } = presenter;
+  const isAutomatic = computed(() => playing.value && approach.value === null && speed.value === STORY);
+  const isPaced = computed(() => isAutomatic.value && viewMode.value === 'stage');
   const ownPacer = signal<(() => Pacer) | null>(null);
-  const usualPacer = (): Pacer => new StagePacer(model, cursor.value);
+  const usualPacer = computed(() => {
+    const captions = report.value;
+    return (): Pacer => new StagePacer(model, cursor.value, captions === null ? scan : () => captions);
+  });
   // A new pacer starts from the cursor each time paced playback begins. Inspect never computes the captions.
-  const pacer = computed(() => (isPaced.value ? untracked(ownPacer.value ?? usualPacer) : null));
-  const last = model.events.length - 1;
-  // Several events can happen at the last instant, so the time alone does not show that the run is over.
-  const isAtEnd = (): boolean => cursor.value === last && now.value >= model.endTime;
-
-  const goTo = (at: number): void => {
-    const wanted = Math.max(-1, Math.min(last, at));
-    batch(() => {
-      cursor.value = wanted;
-      now.value = model.timeOf(wanted);
-    });
-  };
-  const seek = (time: number): void => {
-    const wanted = Math.max(0, Math.min(model.endTime, time));
-    batch(() => {
-      now.value = wanted;
-      cursor.value = model.lastAt(wanted);
-    });
-  };
+  const pacer = computed(() => (isPaced.value ? untracked(ownPacer.value ?? usualPacer.value) : null));
   const pass = (seconds: number): void => {
     if (speed.value === STORY) {
       const reached = (pacer.value ?? story).advance(seconds, cursor.value, now.value);
@@ -101,27 +87,28 @@ export function createPlayer(model: RunModel, viewMode: ReadonlySignal<ViewMode>
     }
     seek(now.value + elapsedUs(model, speed.value, seconds, cursor.value, now.value));
   };
+  const pacedCaption = computed(() => presenter.heldCaption.value ?? pacer.value?.caption?.value ?? null);
   return {
-    cursor,
-    now,
+    ...position,
+    ...presenter,
     playing,
     speed,
     stopsAt,
     ownPacer,
     currentEntry: story.currentEntry,
-    pacedCaption: computed(() => pacer.value?.caption?.value ?? null),
-    pace: computed(() => pacer.value?.pace?.value ?? 'normal'),
+    pacedCaption,
+    caption: computed(() => pacedCaption.value ?? captionOf(cursor.value)),
+    pace: computed(() => approach.value?.paceAt(now.value) ?? pacer.value?.pace?.value ?? 'normal'),
     image: computed(() => model.states.at(cursor.value)),
     before: computed(() => model.states.at(cursor.value - 1)),
     chain: computed(() => (playing.value || cursor.value < 0 ? [] : model.chainOf(cursor.value))),
-    goTo,
-    seek,
     togglePlay() {
       if (!playing.value && isAtEnd()) goTo(-1);
       story.forget();
       playing.value = !playing.value;
     },
     advance(seconds) {
+      if (approach.value !== null) return presenter.approachStop(seconds);
       const from = cursor.value;
       pass(seconds);
       const stop = stopsAt.value ?? pacer.value?.violationAt ?? null;

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { RunModel } from '../../report/model/run-model.js';
+import { nextCaption, previousCaption } from './caption-keys.js';
 import { goToTime, step } from './go-to.js';
 import { isHeld, togglePlay } from './keep-playing.js';
 import { SPEEDS, STORY } from './player.js';
@@ -43,7 +44,7 @@ export function Scrubber(): JSX.Element {
           aria-label="Speed"
           onChange={(event) => (player.speed.value = Number(event.currentTarget.value))}
         >
-          <option value={String(STORY)}>{viewMode.value === 'stage' ? 'automatic speed' : 'story mode'}</option>
+          <option value={String(STORY)}>{viewMode.value === 'stage' ? 'auto speed' : 'story mode'}</option>
           {SPEEDS.map((speed, index) => (
             <option key={speed.rate} value={String(index)}>
               {speed.says}
@@ -61,10 +62,26 @@ function Transport(): JSX.Element {
   const { player } = view;
   const isMoving = player.playing.value && !isHeld(view);
   const move = (by: number) => () => step(view, by);
+  const isStage = view.viewMode.value === 'stage';
+  const shift = isStage ? 'Shift + ' : '';
   return (
     <div class="transport">
       <IconButton label="Go to start" shortcut="Home" path="M5 4v12M16 4 8 10l8 6z" onClick={move(-Infinity)} />
-      <IconButton label="Previous event" shortcut="←" path="M14 4 6 10l8 6z" onClick={move(-1)} />
+      {isStage ? (
+        <IconButton
+          label="Previous caption"
+          shortcut="←"
+          path="M10 5 3 10l7 5zM17 5l-7 5 7 5z"
+          onClick={() => previousCaption(view)}
+        />
+      ) : null}
+      <IconButton
+        class="icon by-event"
+        label="Previous event"
+        shortcut={`${shift}←`}
+        path="M14 4 6 10l8 6z"
+        onClick={move(-1)}
+      />
       <IconButton
         class="icon play"
         label={isMoving ? 'Pause' : 'Play'}
@@ -72,7 +89,21 @@ function Transport(): JSX.Element {
         path={isMoving ? 'M6 4h3v12H6zM11 4h3v12h-3z' : 'M6 3.5 16 10 6 16.5z'}
         onClick={() => togglePlay(view)}
       />
-      <IconButton label="Next event" shortcut="→" path="M6 4l8 6-8 6z" onClick={move(1)} />
+      <IconButton
+        class="icon by-event"
+        label="Next event"
+        shortcut={`${shift}→`}
+        path="M6 4l8 6-8 6z"
+        onClick={move(1)}
+      />
+      {isStage ? (
+        <IconButton
+          label="Next caption"
+          shortcut="→"
+          path="M10 5l7 5-7 5zM3 5l7 5-7 5z"
+          onClick={() => nextCaption(view)}
+        />
+      ) : null}
       <IconButton label="Go to end" shortcut="End" path="M15 4v12M4 4l8 6-8 6z" onClick={move(Infinity)} />
     </div>
   );

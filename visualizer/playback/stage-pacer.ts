@@ -1,5 +1,5 @@
 import { signal, type Signal } from '@preact/signals';
-import { scanFrom, type Caption, type CaptionScan } from '../../report/model/captions/captions.js';
+import type { Caption, CaptionSequence } from '../../report/model/captions/captions.js';
 import type { RunModel } from '../../report/model/run-model.js';
 
 /** The time that a typical message takes to cross the screen. */
@@ -41,7 +41,7 @@ export class StagePacer {
   readonly pace = signal<Pace>('normal');
   /** The position of the first violation, at which playback stops. */
   readonly violationAt: number | undefined;
-  private scan: CaptionScan;
+  private scan: CaptionSequence;
   private major: readonly Caption[] = [];
   /** The normal and the current rate, in simulated microseconds per second. */
   private readonly usualRate: number;
@@ -54,14 +54,23 @@ export class StagePacer {
   private followSeconds = FOLLOW_SECONDS;
   private secondsStill = 0;
 
-  /** @param cursor the index of the event from which playback starts */
+  /**
+   * @param cursor the index of the event from which playback starts
+   * @param scanFrom returns the captions from a position on
+   */
   constructor(
     private readonly model: RunModel,
     cursor: number,
+    private readonly scanFrom: (cursor: number) => CaptionSequence,
   ) {
-    this.scan = scanFrom(model, cursor);
+    this.scan = scanFrom(cursor);
     this.readAhead(cursor);
-    this.violationAt = model.story.find(({ kind }) => kind === 'violation')?.at;
+    // A report tells its violation after the key step that causes it, which can be one event later than the story.
+    const isViolation = ({ kind }: { readonly kind: string }): boolean => kind === 'violation';
+    const isComplete = this.scan.captions[0]!.at < 0;
+    this.violationAt = (
+      (isComplete ? this.scan.captions.find(isViolation) : null) ?? model.story.find(isViolation)
+    )?.at;
     this.rate = this.usualRate = Math.max(1, model.flightUs) / FLIGHT_SECONDS;
     this.caption = signal(this.scan.at(cursor));
     this.secondsToRead = readingSeconds(this.caption.peek());
@@ -98,8 +107,7 @@ export class StagePacer {
 
   private readAhead(cursor: number): void {
     // The user can move the cursor during playback.
-    if (cursor > this.scan.next + AHEAD_EVENTS || cursor < this.scan.captions[0]!.at)
-      this.scan = scanFrom(this.model, cursor);
+    if (cursor > this.scan.next + AHEAD_EVENTS || cursor < this.scan.captions[0]!.at) this.scan = this.scanFrom(cursor);
     const { scan } = this;
     if (scan.next < cursor + AHEAD_EVENTS) scan.at(Math.max(scan.next, cursor) + FRAME_EVENTS);
     this.major = stopsOf(scan.captions);

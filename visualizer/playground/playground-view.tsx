@@ -156,7 +156,7 @@ async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error
   const { code, results, student } = work;
   results.value = [];
   student.value?.stop();
-  const one = new StudentEngine(exercise.name, compile(code.value));
+  const one = new StudentEngine(exercise.source, compile(code.value));
   student.value = one;
   let hasThrown = false;
   for (const [goal, { run }] of exercise.goals.entries()) {
@@ -180,7 +180,7 @@ async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error
 function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
   const { results, student } = work;
   const opening = useSignal<string | null>(null);
-  const view = (run: string, seed: string): void => {
+  const view = (run: string, seed: string | null): void => {
     opening.value = run;
     void viewRun(student.value!, run, seed).finally(() => (opening.value = null));
   };
@@ -201,6 +201,11 @@ function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
                 {known.reached} of {exercise.seeds} seeds
               </span>
             )}
+            {isReached ? (
+              <button type="button" disabled={opening.value !== null} onClick={() => view(run, null)}>
+                watch run
+              </button>
+            ) : null}
             {missed === null ? null : (
               <p>
                 Seed {missed.seed}: {missed.says ?? 'the result is undecided'}{' '}

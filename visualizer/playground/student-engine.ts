@@ -1,6 +1,7 @@
 import { asFunction } from '../../harness/instances/instrument.js';
 import type { EngineAnswer } from '../live/engine-worker.js';
 import type { SeedVerdict } from '../live/live-engine.js';
+import type { ExerciseSource } from '../live/student-code.js';
 import { EngineInPage } from '../source/engine-in-page.js';
 import { CodeProblem, type CodePosition } from './code-problem.js';
 import type { CompiledCode } from './compile.js';
@@ -19,7 +20,7 @@ export class StudentEngine extends EngineInPage {
   private thrownAt: CodePosition | null = null;
 
   constructor(
-    exercise: string,
+    exercise: ExerciseSource,
     private readonly code: CompiledCode,
   ) {
     // The error records the line before the student's first line, from which the worker counts stack positions.

@@ -39,5 +39,6 @@ function withStorage<T>(use: (storage: Storage) => T): T | null {
 export interface PlaygroundProps {
   readonly exercise: ShownExercise;
   readonly work: StudentWork;
-  readonly viewRun: (engine: EngineInPage, run: string, seed: string) => Promise<void>;
+  /** Explains the shrunk failure of a seed. Without a seed, it shows the goal's first run on the Stage. */
+  readonly viewRun: (engine: EngineInPage, run: string, seed: string | null) => Promise<void>;
 }

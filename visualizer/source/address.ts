@@ -54,13 +54,18 @@ const OMITTED_FIELDS: ReadonlySet<string> = new Set(['format', 'version', 'prope
 
 /**
  * Merges the query string into the URL fragment. If both contain a parameter, the fragment takes precedence. If neither
- * names a lesson, exercise or scenario, the returned fragment points to `own`, the lesson embedded in the page.
+ * names a lesson, exercise or scenario, the returned fragment points to `own`, the lesson or exercise in the page.
  */
-export function resolveFragment(search: string, hash: string, own: string | null): string {
+export function resolveFragment(
+  search: string,
+  hash: string,
+  own: string | null,
+  kind: 'lesson' | 'exercise' = 'lesson',
+): string {
   const fields = new URLSearchParams(search);
   if (fields.size === 0 && (hash !== '' || own === null)) return hash;
   for (const [name, value] of new URLSearchParams(hash.slice(1))) fields.set(name, value);
-  if (own !== null && !['lesson', 'exercise', 'scenario'].some((name) => fields.has(name))) fields.set('lesson', own);
+  if (own !== null && !['lesson', 'exercise', 'scenario'].some((name) => fields.has(name))) fields.set(kind, own);
   return `#${fields.toString()}`;
 }
 

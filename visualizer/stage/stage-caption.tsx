@@ -1,15 +1,24 @@
 import type { JSX } from 'preact';
-import { captionAt, type Caption } from '../../report/model/captions/captions.js';
-import { useRun, useRunComputed } from '../app/view-context.js';
+import { isIntroduction, type Caption } from '../../report/model/captions/captions.js';
+import { useRun } from '../app/view-context.js';
 
 /** A longer caption gets smaller type, so that it still fits on two lines. */
 const LONG_CAPTION = 115;
 
 /** @param props.isAsking true while a lesson asks a question, which the result of the run could answer */
 export function StageCaption({ isAsking }: { readonly isAsking: boolean }): JSX.Element {
+  return <CaptionText caption={useRun().player.caption.value} isAsking={isAsking} />;
+}
+
+/** The line below the caption. A run that has any notes keeps the room for them, so that the cluster does not move. */
+export function CaptionNote(): JSX.Element | null {
   const { model, player } = useRun();
-  const caption = useRunComputed(() => player.pacedCaption.value ?? captionAt(model, player.cursor.value)).value;
-  return <CaptionText caption={caption} isAsking={isAsking} />;
+  if (player.report.value === null && !isIntroduction(model)) return null;
+  return (
+    <p class="stage-note" aria-live="polite">
+      {player.caption.value.note}
+    </p>
+  );
 }
 
 export function CaptionText(props: {

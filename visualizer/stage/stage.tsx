@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { isIntroduction } from '../../report/model/captions/captions.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { storePairOf } from '../../scenarios/cap/store-pair.js';
 import { LowerPanel } from '../app/inspect.js';
 import { comparedBranch, ParentBranch } from '../app/parent-branch.js';
@@ -9,13 +11,14 @@ import { EventPanel } from '../events/event-panel.js';
 import { LessonPanel } from '../lesson-panel/lesson-panel.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { SpaceTime } from '../space-time/space-time.js';
-import { StatePanel } from '../state/state-panel.js';
+import { StatePanel } from '../state/lazy-state-panel.js';
 import { StageTools } from './controls/stage-tools.js';
 import { LogGrid } from './logs/log-grid.js';
 import { Scene } from './scene/scene.js';
-import { PaceBadge, StageCaption } from './stage-caption.js';
+import { CaptionNote, PaceBadge, StageCaption } from './stage-caption.js';
 
 const DepartureNotice = lazy(async () => (await import('./departure-notice.js')).DepartureNotice);
+const FailureReport = lazy(async () => (await import('./failure-report.js')).FailureReport);
 const TwoStores = lazy(async () => (await import('./side-by-side/two-stores.js')).TwoStores);
 const IdeaPanel = lazy(async () => (await import('./logs/idea-panel.js')).IdeaPanel);
 const LostCommits = lazy(async () => (await import('./logs/lost-commits.js')).LostCommits);
@@ -44,6 +47,7 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
         <OneCluster
           focus={lesson === undefined ? ['idea', 'logs'] : focus}
           isAsking={isAsking}
+          hasNotes={lesson === undefined}
           canRestart={canRestart}
         />
       )}
@@ -52,16 +56,26 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
         {lower === null ? null : <LowerPanel />}
       </div>
       {lesson === undefined ? null : <LessonPanel player={lesson} />}
+      {lesson === undefined && playsAsReport(view.model) ? <FailureReport /> : null}
     </main>
   );
+}
+
+/** A violation that a scenario exists to show, or that a class has caused in an introduction, keeps its narration. */
+function playsAsReport(model: RunModel): boolean {
+  const { header, footer, about } = model.record;
+  const isStory = (about?.expected === true || isIntroduction(model)) && header.bug === undefined;
+  return footer.violations.length > 0 && (!isStory || header.plan !== undefined);
 }
 
 function OneCluster(props: {
   readonly focus: readonly string[];
   readonly isAsking: boolean;
+  /** False in a lesson, which has its own text. */
+  readonly hasNotes: boolean;
   readonly canRestart: boolean;
 }): JSX.Element {
-  const { focus, isAsking, canRestart } = props;
+  const { focus, isAsking, hasNotes, canRestart } = props;
   const view = useRun();
   const parent = comparedBranch(view);
   return (
@@ -84,7 +98,10 @@ function OneCluster(props: {
         )}
       </div>
       <div class="stage-footer">
-        <StageCaption isAsking={isAsking} />
+        <div class="stage-words">
+          <StageCaption isAsking={isAsking} />
+          {hasNotes ? <CaptionNote /> : null}
+        </div>
         {view.model.record.about?.departures ? <DepartureNotice isAsking={isAsking} /> : null}
         <StageTools canRestart={canRestart} />
       </div>

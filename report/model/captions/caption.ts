@@ -3,11 +3,15 @@ export interface Caption {
   readonly at: number;
   /** A complete sentence. */
   readonly text: string;
-  readonly kind: 'opening' | 'fault' | 'protocol' | 'client' | 'message' | 'violation' | 'conclusion';
+  /** A second, smaller line, such as the definition of a word that the sentence is the first to use. */
+  readonly note?: string;
+  readonly kind: 'step' | 'opening' | 'fault' | 'protocol' | 'client' | 'message' | 'violation' | 'conclusion';
   /** The nodes and clients that the sentence is about. */
   readonly nodes: readonly string[];
   /** False for routine activity, for which playback need not slow down. */
   readonly isMajor: boolean;
+  /** True if a presenter's key stops here. No two stops have the same sentence. */
+  readonly isStop: boolean;
   /** True if an earlier caption of the run has reported the same kind of thing. */
   readonly isRepeat?: boolean;
   /** True for an event that decides the outcome, which playback reaches in slow motion. */
@@ -23,4 +27,16 @@ export interface Draft extends Pick<Caption, 'text' | 'kind' | 'nodes' | 'isDeci
   readonly topic?: string | null;
   /** True if the text gives the reason for a decision. It is kept even if it is routine and closely follows another. */
   readonly explains?: boolean;
+  /** Of the drafts with the same value, only the first after each fault becomes a caption. */
+  readonly once?: string;
+}
+
+/** The first two long words of a sentence identify its topic, whatever its names, keys and numbers. */
+export function topicOf(sentence: string): string {
+  return (
+    sentence
+      .match(/(?<![\p{L}-])\p{L}{4,}(?![\p{L}-])/gu)
+      ?.slice(0, 2)
+      .join(' ') ?? sentence.replaceAll(/\d/g, '')
+  );
 }

@@ -10,10 +10,11 @@ import type { Caption, Draft } from './caption.js';
 import { faultCaption, lifecycleCaption } from './fault-captions.js';
 import { lostCommitCaption } from '../lost-commits.js';
 import { operationCaption, retryCaption } from './operation-captions.js';
-import { perRun, previewLength } from '../protocol-views.js';
+import { narrationOf, perRun, previewLength } from '../protocol-views.js';
 import { resultCaption } from './result-captions.js';
 import type { RunModel } from '../run-model.js';
 import { lossCaption, stepCaption } from './step-captions.js';
+import { StopChooser } from './stops.js';
 
 export type { Caption };
 
@@ -26,11 +27,24 @@ const LOOK_BACK = 2_048;
 /** Describing one of these events needs the states around it, so that search skips it unless it changes a role. */
 const STEP_KINDS: ReadonlySet<string> = new Set(['deliver', 'timer', 'sync', 'connection', 'send', 'mark']);
 
+/** The captions of a run from some position on. */
+export interface CaptionSequence {
+  /** The captions that are known so far, in ascending order of position. */
+  readonly captions: readonly Caption[];
+  /** The position of the first event that has not been read. */
+  readonly next: number;
+  /** Reads the events up to the position `cursor`, and returns the caption that applies there. */
+  at(cursor: number): Caption;
+}
+
 /** Writes the captions of a run in order, and only as far as they are needed, because that replays every state. */
-export class CaptionScan {
+class CaptionScan implements CaptionSequence {
   readonly captions: Caption[];
   private readonly counts = new Map<string, number>();
   private readonly seen = new Set<Draft['topic']>();
+  private readonly stops: StopChooser;
+  /** The sentence of the latest caption, as it was drafted. */
+  private lastDraft = '';
 
   /**
    * @param next the position of the first event that has not been read
@@ -42,9 +56,10 @@ export class CaptionScan {
     first = plainCaption('opening', opening(model)),
   ) {
     this.captions = [first];
+    const glossary = next === 0 && isIntroduction(model) ? narrationOf(model, '').glossary : undefined;
+    this.stops = new StopChooser(glossary ?? {});
   }
 
-  /** Reads the events up to the position `cursor`, and returns the caption that applies there. */
   at(cursor: number): Caption {
     const { model, captions } = this;
     for (; this.next <= Math.min(cursor, model.events.length - 1); this.next++) {
@@ -58,36 +73,61 @@ export class CaptionScan {
     return captions.findLast(({ at }) => at <= cursor) ?? captions[0]!;
   }
 
-  private add(at: number, { text, kind, nodes, topic, explains, isDecisive }: Draft): void {
-    const { model, captions, counts, seen } = this;
+  private add(at: number, draft: Draft): void {
+    const { kind, nodes, topic, isDecisive, once } = draft;
+    const { captions, counts, seen } = this;
     if (kind === 'fault') counts.clear();
-    const count = typeof topic === 'string' ? (counts.get(topic) ?? 0) + 1 : Infinity;
-    if (typeof topic === 'string') counts.set(topic, count);
+    const count = typeof topic === 'string' ? this.countOf(topic) : Infinity;
     const isMajor = topic === undefined || count <= (MAJOR_PER_TOPIC[kind] ?? 1);
-    const sentence = shorten(text, TEXT_MAX).replace(/(?<![.…?!])$/, '.');
-    const last = captions.at(-1)!;
-    // Routine captions leave the previous caption in place for as long as a message takes to arrive.
-    const isTooSoon = !isMajor && explains !== true && model.timeOf(at) - model.timeOf(last.at) < model.flightUs;
-    const isAfterViolation = last.kind === 'violation' && kind !== 'violation' && kind !== 'fault' && !isMajor;
-    if (sentence === last.text || isTooSoon || isAfterViolation) return;
+    if (this.isLeftOut(at, draft, isMajor) || (once !== undefined && this.countOf(once) > 1)) return;
+    this.lastDraft = draft.text;
     const isFirst = topic === undefined || count === 1;
+    const stop = this.stops.choose(draft, isFirst);
     captions.push({
       at,
-      text: sentence,
+      ...stop,
+      text: sentenceOf(stop?.text ?? draft.text),
       kind,
       nodes,
       isMajor,
+      isStop: stop !== null,
       isRepeat: seen.has(topic),
       isDecisive: isDecisive === true && isFirst,
     });
     if (topic !== undefined) seen.add(topic);
   }
+
+  /** Counts one more draft with this topic since the latest fault. */
+  private countOf(topic: string): number {
+    const count = (this.counts.get(topic) ?? 0) + 1;
+    this.counts.set(topic, count);
+    return count;
+  }
+
+  private isLeftOut(at: number, { text, explains }: Draft, isMajor: boolean): boolean {
+    const { model } = this;
+    const last = this.captions.at(-1)!;
+    if (text === this.lastDraft || sentenceOf(text) === last.text) return true;
+    if (isMajor) return false;
+    // Routine captions leave the previous caption in place for as long as a message takes to arrive.
+    const isTooSoon = explains !== true && model.timeOf(at) - model.timeOf(last.at) < model.flightUs;
+    return isTooSoon || last.kind === 'violation';
+  }
+}
+
+function sentenceOf(text: string): string {
+  return shorten(text, TEXT_MAX).replace(/(?<![.…?!])$/, '.');
+}
+
+/** True for a run of a scenario that introduces its protocol to an audience. */
+export function isIntroduction({ record }: RunModel): boolean {
+  return record.header.scenario.endsWith('/intro');
 }
 
 const scanOf = perRun((model) => new CaptionScan(model));
 
 /** Returns the scan for playback from a position. It is complete, unless the run is long. */
-export function scanFrom(model: RunModel, cursor: number): CaptionScan {
+export function scanFrom(model: RunModel, cursor: number): CaptionSequence {
   if (previewLength(model) < model.events.length) return new CaptionScan(model, cursor + 1, captionAt(model, cursor));
   captionsOf(model);
   return scanOf(model);
@@ -114,7 +154,7 @@ export function captionAt(model: RunModel, cursor: number): Caption {
 }
 
 function plainCaption(kind: Caption['kind'], text: string): Caption {
-  return { at: -1, text: `${text}.`, kind, nodes: [], isMajor: false };
+  return { at: -1, text: `${text}.`, kind, nodes: [], isMajor: false, isStop: false };
 }
 
 /** The position at which the set-up phase has succeeded, or -1. */

@@ -2,8 +2,9 @@ import { isRecord } from '../../../collections/objects.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import type { Draft } from './caption.js';
 import { messageText } from '../message-label.js';
+import type { MessageLeg } from '../messages.js';
 import { describeOperation, knownAt, type OperationSpan } from '../operations.js';
-import { contentOf, perRun } from '../protocol-views.js';
+import { contentOf, narrationOf, perRun } from '../protocol-views.js';
 import type { RunModel } from '../run-model.js';
 import { hasLostCommit } from '../lost-commits.js';
 
@@ -37,6 +38,7 @@ export function operationCaption(model: RunModel, at: number): Draft | null {
   const isSent = leg?.from === client && leg.type === `request:${f}`;
   const request = isSent ? messageText(model, leg) : `“${describeOperation(knownAt(operation, beginsAt))}”`;
   if (at === beginsAt) return draft(`${client} sends the request ${request}${isSent ? ` to ${leg.to}` : ''}`, null);
+  if (outcome === 'ok' && narrationOf(model, '').triggers?.includes(f) === true) return null;
   if (hasLostCommit(model, operation, at))
     return draft(`${client} is told that ${request} has succeeded, but its commit is lost`, 'lost commit');
   return outcome === 'fail'
@@ -49,8 +51,25 @@ export function retryCaption(model: RunModel, at: number): Draft | null {
   const leg = model.messages.begunBy.get(at);
   if (leg === undefined || !leg.type.startsWith('request:') || !model.clients.includes(leg.from)) return null;
   if (model.events[at - 1]?.kind === 'invoke') return null;
-  const text = `${leg.from} tries again, and sends ${messageText(model, leg)} to ${leg.to}`;
-  return { kind: 'client', text, nodes: [leg.from], topic: null };
+  const draft = { kind: 'client', nodes: [leg.from] } as const;
+  const request = messageText(model, leg);
+  const silent = silentNode(model, leg);
+  if (silent === undefined)
+    return { ...draft, text: `${leg.from} tries again, and sends ${request} to ${leg.to}`, topic: null };
+  const text = `${leg.from} has had no answer from ${silent}, so it sends ${request} again, to ${leg.to}`;
+  return { ...draft, text, topic: 'no answer' };
+}
+
+/** Returns the node to which a client sent its previous attempt, unless a reply has reached the client since. */
+function silentNode({ messages }: RunModel, retry: MessageLeg): string | undefined {
+  for (let at = retry.sentAt - 1; at >= 0; at--) {
+    const received = messages.endedBy.get(at);
+    if (received?.to === retry.from && received.outcome === 'delivered') return undefined;
+    const sent = messages.begunBy.get(at);
+    // A client that asks all nodes at once sends several requests in each attempt.
+    if (sent?.from === retry.from) return at === retry.sentAt - 1 ? undefined : sent.to;
+  }
+  return undefined;
 }
 
 function failureText(client: string, request: string, { error }: OperationSpan): string {

@@ -1,7 +1,7 @@
 import type { StepCaption, TraceEvent } from '../../../engine/index.js';
 import { listed } from '../../../protocols/parts/narration.js';
 import { hasFields } from '../../../diagnosis/explain/words.js';
-import type { Draft } from './caption.js';
+import { topicOf, type Draft } from './caption.js';
 import { messageLabel, messageText, valuesOf } from '../message-label.js';
 import type { MessageLeg } from '../messages.js';
 import { marksOf, narratedStep, sendsOf } from './narration-input.js';
@@ -89,16 +89,6 @@ function ownCaption(model: RunModel, node: string, at: number): StepCaption {
   return step ? attempt(() => caption(step)) : undefined;
 }
 
-/** The first two long words of a sentence identify its topic, whatever its names, keys and numbers. */
-function topicOf(sentence: string): string {
-  return (
-    sentence
-      .match(/(?<![\p{L}-])\p{L}{4,}(?![\p{L}-])/gu)
-      ?.slice(0, 2)
-      .join(' ') ?? sentence.replaceAll(/\d/g, '')
-  );
-}
-
 /** Adds the article that a role needs: `the leader`, `a follower`, but `blocked` and `waiting`. */
 function roleText(role: string, isLeader: boolean): string {
   if (/(ed|ing|ive|ain|idle|outside|down)$/.test(role)) return role;
@@ -176,5 +166,6 @@ export function lossCaption(model: RunModel, at: number): Draft | null {
   const reason = { 'receiver is down': ', which is down', partition: ' across the partition' }[why] ?? ` (${why})`;
   const text = `${message.replace(/^a /, 'A ')} from ${from} does not reach ${to}${reason}`;
   // A loss at a crashed node only repeats what the caption of the crash has said.
-  return { ...draft, text, topic: why === 'partition' ? why : null };
+  if (why !== 'partition') return { ...draft, text, topic: null, once: `${to} is unreachable` };
+  return { ...draft, text, topic: why, once: `${from} is cut off from ${to}` };
 }

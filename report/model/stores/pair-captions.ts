@@ -2,7 +2,8 @@ import { groupBy } from '../../../collections/maps.js';
 import type { Micros, Plain } from '../../../engine/index.js';
 import { listed } from '../../../protocols/parts/narration.js';
 import { showValue } from '../../../protocols/parts/values.js';
-import { captionsOf, type Caption } from '../captions/captions.js';
+import type { Caption } from '../captions/captions.js';
+import { faultCaption, lifecycleCaption } from '../captions/fault-captions.js';
 import type { OperationSpan } from '../operations.js';
 import type { RunModel } from '../run-model.js';
 import { partitionsOf, requestState, requestText, sideScores, verdictAt, writeFates } from './store-score.js';
@@ -22,6 +23,8 @@ type StoreCaption = Pick<Caption, 'at' | 'text' | 'kind'>;
 /** The conclusion follows the last other caption after this many message latencies. */
 const CONCLUSION_FLIGHTS = 2;
 
+const LIFECYCLE_KINDS: ReadonlySet<string> = new Set(['start', 'crash', 'halt', 'pause', 'resume']);
+
 /** Narrates two stores in one sequence. A sentence names its store, unless it holds for both. */
 export function pairCaptions(stores: readonly TitledRun[]): TimedCaption[] {
   const all = stores.flatMap(({ title, model }) =>
@@ -40,7 +43,6 @@ export function pairCaptions(stores: readonly TitledRun[]): TimedCaption[] {
 }
 
 function storeCaptions(model: RunModel): StoreCaption[] {
-  const faults = captionsOf(model).filter(({ kind }) => kind === 'fault');
   const elections = model.marksAt
     .filter((at) => model.events[at]!.name === 'became-leader')
     .map((at): StoreCaption => ({
@@ -50,17 +52,26 @@ function storeCaptions(model: RunModel): StoreCaption[] {
     }));
   const requests = model.operations.flatMap((operation) => requestCaptions(model, operation));
   return [
-    ...faults,
+    ...faultCaptions(model),
     ...elections,
     ...requests,
     ...partitionsOf(model).flatMap(({ endsAt }) => fateCaption(model, endsAt)),
   ];
 }
 
+/** The first picture waits for these, so they are not picked from all captions, which would narrate every step. */
+function faultCaptions(model: RunModel): StoreCaption[] {
+  return model.events.flatMap(({ kind }, at): StoreCaption[] => {
+    const describe = kind === 'fault' ? faultCaption : LIFECYCLE_KINDS.has(kind) ? lifecycleCaption : undefined;
+    const draft = describe?.(model, at);
+    return draft ? [{ at, kind: 'fault', text: `${draft.text}.` }] : [];
+  });
+}
+
 function requestCaptions(model: RunModel, operation: OperationSpan): StoreCaption[] {
   const { client, f, beginsAt, endsAt, abandonedAt = endsAt } = operation;
   const request = requestText(operation);
-  const start = { at: beginsAt, kind: 'client', text: `${client} asks to ${request}.` } as const;
+  const start = { at: beginsAt, kind: 'client', text: invocationText(model, operation) } as const;
   const state = requestState(model, operation, model.events.length - 1);
   if (state === 'waiting') return [start];
   const read = `${client} reads ${showValue(operation.key as Plain)}=${showValue(operation.answered as Plain)}`;
@@ -73,6 +84,16 @@ function requestCaptions(model: RunModel, operation: OperationSpan): StoreCaptio
   return [start, { at: abandonedAt, kind: state === 'stale' ? 'violation' : 'protocol', text: results[state] }];
 }
 
+/** A client asks the node with its own index first, so any other node needs an explanation. */
+function invocationText(model: RunModel, operation: OperationSpan): string {
+  const { client, beginsAt } = operation;
+  const home = model.nodes[model.clients.indexOf(client ?? '')];
+  const asked = model.messages.begunBy.get(beginsAt + 1)?.to ?? home;
+  const request = requestText(operation);
+  if (asked === home) return `${client} asks to ${request}.`;
+  return `${client} cannot reach ${home}, so it asks ${asked} to ${request}.`;
+}
+
 /** Reports the writes of a partition once the replicas have settled, which is before any further write or partition. */
 function fateCaption(model: RunModel, healedAt: number): StoreCaption[] {
   const disturbances = [...model.operations.filter(({ f }) => f === 'write'), ...partitionsOf(model)];
@@ -82,6 +103,9 @@ function fateCaption(model: RunModel, healedAt: number): StoreCaption[] {
   );
   let settled = { at: healedAt, text: '' };
   for (let at = healedAt; at < end; at++) {
+    const { changes, kind } = model.events[at]!;
+    // Most events are heartbeats, and only a change of state or the end of a request can change a write's fate.
+    if (at > healedAt && changes === undefined && ['send', 'deliver', 'timer'].includes(kind)) continue;
     const text = writeFates(model, at)
       .map((fate) => `${fate.text}.`)
       .join(' ');

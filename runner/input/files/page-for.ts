@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import type { Settings } from '../../../harness/index.js';
 import type { Executor } from '../../workers/pool/executor.js';
-import { extensionOf, formatExtensionOf, readText } from './files.js';
+import { extensionOf, formatExtensionOf, shown } from './files.js';
 import { TextPieces } from './text-pieces.js';
 import { pageHtml } from './page-html.js';
 
@@ -32,7 +32,7 @@ export async function pageFor(
 ): Promise<() => string> {
   if (target === undefined) return pageHtml;
   if (target === CAP_LESSON) {
-    if (options.set !== undefined || options.bug !== undefined || options.seed !== '1')
+    if (hasRunOptions(options))
       throw new UsageError(
         'lesson',
         'cap is a lesson, so --set, --seed and --bug do not apply',
@@ -41,17 +41,31 @@ export async function pageFor(
     const { embedLesson } = await import('../../../report/embed/embed-run.js');
     return () => embedLesson(pageHtml(), { file: CAP_LESSON });
   }
-  if (extensionOf(target) !== '.md') {
-    const { withPlayground } = await import('../../../report/embed/embed-run.js');
-    const html = withPlayground(await pageOf(target, options, executor), pageHtml());
-    return () => html;
-  }
-  const { readLesson } = await import('../../../teaching/reader/read-lesson.js');
-  const { checkRuns } = await import('../../../teaching/reader/check-runs.js');
-  const { embedLesson } = await import('../../../report/embed/embed-run.js');
-  const text = (): string => readText(target);
-  checkRuns(readLesson(text(), target), target);
-  return () => embedLesson(pageHtml(), { file: basename(target), text: text() });
+  if (isLesson(target)) return (await import('./teaching-pages.js')).lessonPage(target, options.onNote);
+  const { withPlayground } = await import('../../../report/embed/embed-run.js');
+  const html = await pageOf(target, options, executor).then(
+    (page) => withPlayground(page, pageHtml()),
+    (error: unknown) => exercisePageInstead(target, options, error),
+  );
+  return () => html;
+}
+
+export function isLesson(file: string): boolean {
+  return extensionOf(file) === '.md';
+}
+
+/** A file that exports no scenario may export an exercise. Otherwise `error` is thrown again. */
+async function exercisePageInstead(file: string, options: PageOptions, error: unknown): Promise<string> {
+  if (!(error instanceof UsageError) || error.code !== 'scenario-code') throw error;
+  const html = await (await import('./teaching-pages.js')).exercisePage(file, options.onNote);
+  if (html === undefined) throw error;
+  if (hasRunOptions(options))
+    throw new UsageError('exercise', `${shown(file)} is an exercise, so --set, --seed and --bug do not apply`);
+  return html;
+}
+
+function hasRunOptions({ set, bug, seed }: PageOptions): boolean {
+  return set !== undefined || bug !== undefined || seed !== '1';
 }
 
 /** True if the file is the trace of a run that cannot be repeated, so that its own events have to be shown. */

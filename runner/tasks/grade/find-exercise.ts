@@ -3,7 +3,7 @@ import { exercises, type Exercise, type Goal } from '../../../teaching/exercises
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { UsageError } from '../../../engine/errors.js';
 import { nearest } from '../../../harness/nearest.js';
-import { shown } from '../../input/files/files.js';
+import { isCodeFile, shown, textIfReadable } from '../../input/files/files.js';
 import { loadExports } from '../../input/loading/load-code.js';
 import { programIn } from './students.js';
 
@@ -15,21 +15,32 @@ export async function findExercise(asked = DEFAULT_EXERCISE): Promise<Exercise> 
   const names = exercises.map(({ name }) => name);
   const shipped = exercises.find(({ name }) => name === asked);
   if (shipped !== undefined) return shipped;
-  if (!/\.m?[jt]s$/i.test(asked))
+  if (!isCodeFile(asked))
     throw new UsageError(
       'unknown-exercise',
       `unknown exercise ${JSON.stringify(asked)}`,
       nearest(asked, names) ?? `expected one of ${names.join(', ')}, or a file that exports an exercise`,
     );
-  const exported = Object.values(await loadExports(asked));
-  const found = exported.filter((one) => Array.isArray((one as Partial<Exercise> | null)?.goals));
+  const found = await exportedExercises(asked);
   if (found.length !== 1)
     throw new UsageError(
       'exercise',
       `${shown(asked)} exports ${found.length === 0 ? 'no exercise' : `${found.length} exercises`}`,
       'export exactly one: export const mine: Exercise = { name, title, task, start, goals }',
     );
-  return checked(found[0] as Exercise, shown(asked));
+  return checked(found[0]!, shown(asked));
+}
+
+/** Returns the exercise that a file exports, if any. Loading a file runs it, so one that mentions no exercise is not loaded. */
+export async function exerciseIn(file: string): Promise<Exercise | undefined> {
+  const text = isCodeFile(file) ? (textIfReadable(file) ?? '') : '';
+  const mayBeExercise = text.includes('splitbrain/exercises') || (/\bgoals\b/.test(text) && !text.includes('.listen('));
+  return mayBeExercise && (await exportedExercises(file)).length > 0 ? findExercise(file) : undefined;
+}
+
+async function exportedExercises(file: string): Promise<Exercise[]> {
+  const exported = Object.values(await loadExports(file));
+  return exported.filter((value): value is Exercise => Array.isArray((value as Partial<Exercise> | null)?.goals));
 }
 
 /**

@@ -11,7 +11,8 @@ import { nearest } from '../../../harness/nearest.js';
 import { choicesByKey, reproOfTrace } from '../../../diagnosis/repro/repro-of-trace.js';
 import { reproText } from '../../../diagnosis/repro/repro-text.js';
 import { readRepro, type Repro } from '../../../diagnosis/repro/repro.js';
-import { checkOutputs, readText, shown, writeAtomically } from '../../input/files/files.js';
+import { checkOutputs, isCodeFile, readText, shown, writeAtomically } from '../../input/files/files.js';
+import { isLesson } from '../../input/files/page-for.js';
 import { pngOf } from '../../input/files/png.js';
 import { checkTestName, testFileOf, writeTest } from '../../input/files/test-file.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
@@ -39,15 +40,17 @@ const FORMS = [...Object.keys(EXPORTS), ...BITMAPS.keys(), ...WHOLE, 'test'];
 const QUIET_REPLAY = { kind: 'replay', colour: false, columns: 100 } as const;
 
 /**
- * Exports a trace or a repro. A repro is run first if the format needs its events.
+ * Exports a trace, a repro, a lesson or an exercise. A repro is run first if the format needs its events.
  *
  * @param print receives the output if there is no output file
+ * @param onNote receives remarks about the output
  */
 export async function exportRun(
   file: string,
   flags: ExportFlags,
   executor: Executor,
   print: (text: string) => void,
+  onNote: (note: string) => void,
 ): Promise<void> {
   const { to, out } = flags;
   checkFlags(flags);
@@ -56,7 +59,8 @@ export async function exportRun(
     if (out === undefined) for (const piece of [text].flat()) print(piece.trimEnd());
     else writeAtomically(out, [text].flat());
   };
-  if (to === 'html') await writePage(file, out!, executor);
+  if (isLesson(file) || isCodeFile(file)) write(await teachingPage(file, to, onNote));
+  else if (to === 'html') await writePage(file, out!, executor);
   else if (to === 'repro') write(reproText(await reproIn(file, executor)));
   else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
   else if (to === 'test') write(await testFileOf(await reproIn(file, executor), 'failure.test.ts'));
@@ -81,6 +85,19 @@ function checkFlags({ to, out, from, until, part }: ExportFlags): void {
   if (part !== undefined && !to.startsWith('parts-'))
     throw new UsageError('option', `--to ${to} does not accept --part`, 'use --to parts-svg, parts-png or parts-csv');
   if (out !== undefined && to === 'test') checkTestName(out);
+}
+
+async function teachingPage(file: string, to: string, onNote: (note: string) => void): Promise<string> {
+  const { exercisePage, lessonPage } = await import('../../input/files/teaching-pages.js');
+  const html = isLesson(file) ? lessonPage(file, onNote)() : await exercisePage(file, onNote);
+  if (html === undefined)
+    throw new UsageError(
+      'exercise',
+      `${shown(file)} exports no exercise`,
+      `to export a scenario, record a run: splitbrain run ${shown(file)} --trace run.jsonl, or --html run.html`,
+    );
+  if (to !== 'html') throw new UsageError('option', `--to: expected html for a lesson or an exercise, got ${to}`);
+  return html;
 }
 
 function isRepro(file: string): boolean {

@@ -61,8 +61,9 @@ interface RecordedStage {
 }
 
 /** Returns a read-only copy of the Stage that is shown, with its own clock. */
-async function newStage({ model: { record }, live }: ViewContext): Promise<RecordedStage> {
+async function newStage({ model: { record }, live, player }: ViewContext): Promise<RecordedStage> {
   const view = createView(record, null, false, signal('stage'));
+  view.player.report.value = player.report.peek();
   const pair = storePairOf(record.header);
   const stores = pair && live ? await loadPairView(view, live, pair) : null;
   if (stores !== null) shareClock(stores);

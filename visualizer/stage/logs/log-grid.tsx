@@ -1,7 +1,9 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
+import { groupBy } from '../../../collections/maps.js';
 import type { FigureCell, FigureRow } from '../../../protocols/parts/figure.js';
 import { hasLogGrid, logGridAt, type GridSection } from '../../../report/model/log-grid.js';
+import type { ClusterImage } from '../../../report/model/node-states.js';
 import { useRun } from '../../app/view-context.js';
 import { useSize } from '../../canvas/use-canvas.js';
 import { RoleGlyph } from '../../cluster/shapes.js';
@@ -11,6 +13,8 @@ import { FactTables } from './fact-tables.js';
 
 /** The number of cells shown in a row that is not a log. */
 const CELLS_MAX = 6;
+/** In a section with more lines than this, the nodes with the same role and the same row share a line. */
+const LINES_MAX = 12;
 /** The width of a node's glyph and of one character of its name, in em. */
 const GLYPH_WIDTH = 1.3;
 const LETTER_WIDTH = 0.7;
@@ -25,8 +29,8 @@ function Sections(): JSX.Element {
   const grid = useRef<HTMLDivElement>(null);
   const size = useSize(grid);
   const em = useMemo(() => (grid.current === null ? 16 : parseFloat(getComputedStyle(grid.current).fontSize)), [size]);
-  const sections = logGridAt(model, player.cursor.value);
-  const names = sections.flatMap(({ lines }) => lines.map(({ node }) => node.length));
+  const sections = logGridAt(model, player.cursor.value).map((section) => withSharedLines(section, player.image.value));
+  const names = sections.flatMap(({ lines }) => lines.map(({ label }) => label.length));
   const nameWidth = GLYPH_WIDTH + LETTER_WIDTH * Math.max(...names);
   return (
     <div class="log-grid" ref={grid} style={`--name-width: ${nameWidth}em`}>
@@ -38,8 +42,26 @@ function Sections(): JSX.Element {
   );
 }
 
+type LabelledLine = GridSection['lines'][number] & { readonly label: string };
+
+interface LabelledSection extends GridSection {
+  readonly lines: readonly LabelledLine[];
+}
+
+function withSharedLines(section: GridSection, image: ClusterImage): LabelledSection {
+  const keyOf = ({ node, row }: GridSection['lines'][number]): string => {
+    const { status, role } = image.get(node) ?? {};
+    return section.lines.length > LINES_MAX ? JSON.stringify([status, role?.name, row]) : node;
+  };
+  const lines = Array.from(groupBy(section.lines, keyOf).values(), ([first, ...others]) => ({
+    ...first!,
+    label: others.length === 0 ? first!.node : `${first!.node} +${others.length}`,
+  }));
+  return { ...section, lines };
+}
+
 /** @param props.room the width available for cells, in em */
-function Section({ section, room }: { readonly section: GridSection; readonly room: number }): JSX.Element {
+function Section({ section, room }: { readonly section: LabelledSection; readonly room: number }): JSX.Element {
   const { title, lines } = section;
   const unnamed = lines.map(({ row: { name: _, ...row } }) => row);
   const columns = columnsOf(unnamed, room).get('');
@@ -60,25 +82,21 @@ function Section({ section, room }: { readonly section: GridSection; readonly ro
           </div>
         </div>
       )}
-      {lines.map(({ node, row }) => (
-        <Line key={node} node={node} row={row} columns={columns} />
+      {lines.map((line) => (
+        <Line key={line.node} {...line} columns={columns} />
       ))}
     </section>
   );
 }
 
-function Line(props: {
-  readonly node: string;
-  readonly row: FigureRow;
-  readonly columns: LogColumns | undefined;
-}): JSX.Element {
-  const { node, row, columns } = props;
+function Line(props: LabelledLine & { readonly columns: LogColumns | undefined }): JSX.Element {
+  const { node, label, row, columns } = props;
   const isDown = useRun().player.image.value.get(node)?.status === 'down';
   return (
     <div class={`grid-line${isDown ? ' is-down' : ''}`} data-log={node}>
       <span class="grid-node">
         <RoleGlyph node={node} />
-        {node}
+        {label}
       </span>
       {columns && isNumbered(row) ? <LogCells row={row} columns={columns} /> : <PlainCells row={row} />}
     </div>

@@ -1,10 +1,13 @@
 import type { JSX } from 'preact';
 import { lazy } from '../../app/lazy.js';
 import type { BlockedLink } from './layout/connectivity.js';
-import { between, distance, translate, type Box } from './layout/geometry.js';
+import { offsetFrom, type Divide } from './layout/divide.js';
+import { between, centreOf, distance, translate, type Box, type Size } from './layout/geometry.js';
 import { clip, RING, textWidth } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { CROSS } from './traffic.js';
+
+const DIVIDE_WIDTH = 10;
 
 const PartFrames = lazy(async () => (await import('./part-frames.js')).PartFrames);
 
@@ -31,12 +34,27 @@ export function Backdrop(props: {
           </text>
         </g>
       ))}
+      {layout.divide && <DivideLine divide={layout.divide} size={layout} />}
       {parts.length > 0 ? <PartFrames layout={layout} /> : null}
       {blocked.map((link) => (
         <Blocked key={`${link.from} ${link.to}`} {...link} layout={layout} />
       ))}
     </g>
   );
+}
+
+/** The line is longer than the scene, which clips it. */
+function DivideLine({ divide, size }: { readonly divide: Divide; readonly size: Size }): JSX.Element {
+  const { x, y } = centreOf({ ...size, x: 0, y: 0 });
+  const length = Math.hypot(size.width, size.height);
+  const degrees = (Math.atan2(divide.normal.y, divide.normal.x) * 180) / Math.PI;
+  const strip = {
+    x: -offsetFrom(divide, { x, y }) - DIVIDE_WIDTH / 2,
+    y: -length / 2,
+    width: DIVIDE_WIDTH,
+    height: length,
+  };
+  return <path class="divide" d={zigzagIn(strip)} transform={`${translate({ x, y })} rotate(${degrees.toFixed(1)})`} />;
 }
 
 function zigzagIn({ x, y, width, height }: Box): string {

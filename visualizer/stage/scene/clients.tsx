@@ -11,9 +11,9 @@ import type { RunModel } from '../../../report/model/run-model.js';
 import { hasFields } from '../../../diagnosis/explain/words.js';
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
-import { clip, textWidth, type StagePosition } from './layout/places.js';
+import { clip, legibleSize, textWidth, type StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
-import { selectable } from './selectable.js';
+import { selectable, selectNode } from './selectable.js';
 
 const TEXT_LENGTH_MAX = 17;
 
@@ -50,6 +50,7 @@ export function Clients({ layout }: { readonly layout: SceneLayout }): JSX.Eleme
           <Client
             key={name}
             {...{ name, place, request }}
+            scale={layout.scale}
             {...(result === undefined || isLost ? { state, result: RESULTS[state] } : answer)}
           />
         );
@@ -85,34 +86,43 @@ function stateOf(operation: OperationSpan | undefined, cursor: number, hasGivenU
 
 interface ClientProps extends Readonly<Record<'name' | 'request' | 'result', string>> {
   readonly place: StagePosition;
+  readonly scale: number;
   /** A result may be bad news, such as `abort`, so `answered` does not have the colour of success. */
   readonly state: ClientState | 'answered' | 'stale';
 }
 
-function Client({ name, place, state, request, result }: ClientProps): JSX.Element {
+function Client({ name, place, scale, state, request, result }: ClientProps): JSX.Element {
   const view = useRun();
   const { radius, box } = place;
   const width = Math.min(box.width - 4, Math.max(3 * radius, textWidth(name, radius) + radius));
   const label = `Client ${name}${request === '' ? '' : `, ${request} ${result}`}`;
+  const nameSize = legibleSize(radius, scale);
+  const line = 1.2 * legibleSize(14, scale);
+  const firstY = place.textSide > 0 ? radius + line : -radius - 8 - line;
   // Only the Stage has actions for a client.
   const hasActions = view.viewMode.value === 'stage' && view.live !== null;
   return (
-    <g
-      class={`client is-${state} ${view.pinnedNode.value === name ? 'is-pinned' : ''}`}
-      transform={translate(place)}
-      {...(hasActions ? selectable(view, name, label) : { role: 'img', 'aria-label': label })}
-    >
-      <rect x={-width / 2} y={-radius} width={width} height={2 * radius} rx={0.45 * radius} />
-      <text class="client-name" y={0.35 * radius} font-size={radius}>
+    <g class={`client is-${state} ${view.pinnedNode.value === name ? 'is-pinned' : ''}`} transform={translate(place)}>
+      <rect
+        x={-width / 2}
+        y={-radius}
+        width={width}
+        height={2 * radius}
+        rx={0.45 * radius}
+        {...(hasActions
+          ? selectable<SVGRectElement>(label, () => selectNode(view, name))
+          : { role: 'img', 'aria-label': label })}
+      />
+      <text class="client-name" y={0.35 * nameSize} font-size={nameSize} aria-hidden="true">
         {clip(name, Math.floor(width / textWidth('x', radius)))}
       </text>
       {place.textSide === 0 ? null : (
-        <>
-          <text y={place.textSide > 0 ? 33 : -41}>{clip(request, TEXT_LENGTH_MAX)}</text>
-          <text y={place.textSide > 0 ? 50 : -24} class="client-result">
+        <g aria-hidden="true">
+          <text y={firstY}>{clip(request, TEXT_LENGTH_MAX)}</text>
+          <text y={firstY + line} class="client-result">
             {clip(result, TEXT_LENGTH_MAX)}
           </text>
-        </>
+        </g>
       )}
     </g>
   );

@@ -14,17 +14,18 @@ import {
   clip,
   FACT_LENGTH_MAX,
   FACT_LINE_HEIGHT,
+  legibleSize,
   RADIUS,
   RING,
   textWidth,
   type StagePosition,
 } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
-import { selectable } from './selectable.js';
+import { releaseFocus, selectable, selectNode } from './selectable.js';
 import { identityOf, isTwin } from '../../../engine/byzantine/twin-names.js';
 
 /** A node with a smaller radius, in pixels, shows its name only while selected, and has no timeout ring. */
-const NAMED_RADIUS_MIN = 7;
+const NAMED_RADIUS_MIN = 8;
 /** A larger cluster has no timeout rings, which would fill the scene with motion. */
 const RINGS_MAX = 40;
 /** A node with a smaller radius, in pixels, does not show its term. */
@@ -64,15 +65,28 @@ export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
       class={`node is-${status} ${isPinned ? 'is-pinned' : ''}`}
       style={`color: var(${style.colour})`}
       transform={translate(dragPosition ?? place)}
-      {...selectable(view, name, `${description}. Show its state.`)}
+      // A node that can be dragged captures the pointer, so its events arrive here and not at the button.
+      onClick={() => selectNode(view, name)}
+      onMouseUp={releaseFocus}
       {...(view.live === null ? {} : dragHandlers)}
     >
       {place.textSide === 0 ? <title>{description}</title> : null}
       <g transform={`scale(${(place.radius / RADIUS).toFixed(3)})`}>
-        <Surroundings {...props} isNamed={isNamed} />
-        <Shape shape={style.shape} radius={RADIUS} class="node-body" />
-        {status === 'down' ? <path class="down-cross" d="M-25-25L25 25M25-25L-25 25" /> : null}
-        {isNamed ? <Face {...innerTexts(model, props, place, term)} node={name} emblem={emblem} /> : null}
+        <g {...selectable(`${description}. Show its state.`, () => selectNode(view, name))}>
+          <Surroundings {...props} isNamed={isNamed} />
+          <Shape shape={style.shape} radius={RADIUS} class="node-body" />
+          {status === 'down' ? <path class="down-cross" d="M-25-25L25 25M25-25L-25 25" /> : null}
+        </g>
+        {isNamed ? (
+          <g class="face" aria-hidden="true">
+            <Face
+              {...innerTexts(model, props, place, term)}
+              node={name}
+              emblem={emblem}
+              scale={(layout.scale * place.radius) / RADIUS}
+            />
+          </g>
+        ) : null}
         {status === 'paused' ? <path class="pause-bars" d="M29-42v22M41-42v22" /> : null}
       </g>
       {isPinned && !isNamed ? (
@@ -161,35 +175,40 @@ function Surroundings(props: NodeBadgeProps & { readonly isNamed: boolean }): JS
 
 type NameProps = Readonly<Record<'name' | 'term', string>>;
 
+interface FaceProps extends NameProps {
+  readonly node: string;
+  readonly emblem: Emblem | undefined;
+  /** The number of CSS pixels in one unit of the node. */
+  readonly scale: number;
+}
+
 /** The inside of a node: its name with its emblem, with the value that it stores, or with its term. */
-function Face({
-  node,
-  emblem,
-  name,
-  term,
-}: NameProps & { readonly node: string; readonly emblem: Emblem | undefined }): JSX.Element {
+function Face({ node, emblem, name, term, scale }: FaceProps): JSX.Element {
   const { sideBySide, player } = useRun();
-  if (emblem === undefined) return <Name name={name} term={sideBySide?.valueText(node, player.cursor.value) ?? term} />;
+  if (emblem === undefined)
+    return <Name name={name} term={sideBySide?.valueText(node, player.cursor.value) ?? term} scale={scale} />;
   return (
     <>
       <path class="emblem" d={emblem.path} transform="translate(0 -10)" />
-      <text class="node-name" y="28" font-size="22">
+      <text class="node-name" y="28" font-size={legibleSize(22, scale)}>
         {name}
       </text>
     </>
   );
 }
 
-function Name({ name, term }: NameProps): JSX.Element {
-  const fitted = (text: string, largest: number): number => Math.max(12, Math.min(largest, 64 / textWidth(text, 1)));
+function Name({ name, term, scale }: NameProps & Pick<FaceProps, 'scale'>): JSX.Element {
+  const fitted = (text: string, largest: number): number =>
+    legibleSize(Math.max(12, Math.min(largest, 64 / textWidth(text, 1))), scale);
   const size = fitted(name, term === '' ? 30 : 25);
+  const termSize = fitted(term, term.length < 5 ? 20 : term.length < 6 ? 17 : 14);
   return (
     <>
       <text class="node-name" y={term === '' ? 0.35 * size : 0} font-size={size}>
         {name}
       </text>
       {term === '' ? null : (
-        <text class="node-term" y={term.length < 5 ? 21 : 17} font-size={fitted(term, term.length < 5 ? 20 : 14)}>
+        <text class="node-term" y={Math.max(17, 1.05 * termSize)} font-size={termSize}>
           {clip(term, 14)}
         </text>
       )}

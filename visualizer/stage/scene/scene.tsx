@@ -10,7 +10,9 @@ import { Backdrop } from './backdrop.js';
 import { Clients } from './clients.js';
 import { connectivityOf } from './layout/connectivity.js';
 import type { Size } from './layout/geometry.js';
-import { layOutScene, type SceneLayout } from './layout/scene-layout.js';
+import { layOutPartition } from './layout/partition-layout.js';
+import { legibleSize } from './layout/places.js';
+import type { SceneLayout } from './layout/scene-layout.js';
 import { topologyOf } from './layout/topology.js';
 import { NodeBadge } from './node-badge.js';
 import { PartitionLine } from './partition-line.js';
@@ -44,7 +46,7 @@ function Picture({ width, height }: Size): JSX.Element {
     () => connectivityOf(partitionsAt(player.cursor.peek()), model.nodes, model.clients),
     [model, partitionIds],
   );
-  const target = useMemo(() => layOutScene(topology, sides, { width, height }), [topology, sides, width, height]);
+  const target = useMemo(() => layOutPartition(topology, sides, { width, height }), [topology, sides, width, height]);
   const layout = useGlide(target, JSON.stringify([sides, topology.front]));
   // The nodes of a composed system stay in their tiers, so those outside the largest side are marked instead.
   const cutOff =
@@ -56,7 +58,12 @@ function Picture({ width, height }: Size): JSX.Element {
           .flat();
   return (
     <>
-      <svg viewBox={`0 0 ${layout.width} ${layout.height}`} role="group" aria-label="Nodes and messages in flight">
+      <svg
+        viewBox={`0 0 ${layout.width} ${layout.height}`}
+        style={`--legible: ${legibleSize(0, layout.scale)}px`}
+        role="group"
+        aria-label="Nodes and messages in flight"
+      >
         <Backdrop layout={layout} blocked={blocked} />
         <PartitionLine layout={layout} />
         <Clients layout={layout} />

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { nodeTally } from '../../../report/model/node-summary.js';
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
-import { RING, textWidth, type StagePosition } from './layout/places.js';
+import { legibleSize, RING, textWidth, type StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 
 /** A tally of more nodes than this is shown only as a number. */
@@ -19,25 +19,30 @@ export function Tallies({ layout }: { readonly layout: SceneLayout }): JSX.Eleme
       {model.nodes.map((node) => {
         const tally =
           player.image.value.get(node)?.status === 'down' ? null : nodeTally(model, node, player.cursor.value);
-        return tally === null ? null : <Tally key={node} {...tally} place={layout.places.get(node)!} />;
+        return tally === null ? null : <Tally key={node} {...tally} place={layout.places.get(node)!} layout={layout} />;
       })}
     </>
   );
 }
 
-type TallyProps = NonNullable<ReturnType<typeof nodeTally>> & { readonly place: StagePosition };
+type TallyProps = NonNullable<ReturnType<typeof nodeTally>> & {
+  readonly place: StagePosition;
+  readonly layout: SceneLayout;
+};
 
 /** One pip for each voter, with a line after the number that is needed. */
-function Tally({ name, granted, refused, needed, total, place }: TallyProps): JSX.Element {
+function Tally({ name, granted, refused, needed, total, place, layout }: TallyProps): JSX.Element {
   const pips = total <= PIPS_MAX ? total : 0;
   const count = `${granted.length}/${total}`;
   const widthWith = (text: string): number => 14 * pips + textWidth(text, 13) + 16;
   const text = widthWith(`${count} ${name}`) <= Math.max(NAMED_WIDTH, place.box.width) ? `${count} ${name}` : count;
   const width = widthWith(text);
+  const zoom = legibleSize(13, layout.scale) / 13;
+  const left = Math.max(1, Math.min(place.x - (zoom * width) / 2, layout.width - zoom * width - 1));
   return (
     <g
       class={`tally ${granted.length >= needed ? 'is-reached' : ''}`}
-      transform={translate({ x: place.x - width / 2, y: place.y + place.textSide * RING * place.radius })}
+      transform={`${translate({ x: left, y: place.y + place.textSide * RING * place.radius })} scale(${zoom.toFixed(3)})`}
     >
       <rect y="-12" width={width} height="24" rx="12" />
       {Array.from({ length: pips }, (_, i) =>

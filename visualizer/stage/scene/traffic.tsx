@@ -2,14 +2,15 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { messageColour } from '../../../report/model/message-groups.js';
 import { messageLabel } from '../../../report/model/message-label.js';
-import type { MessageLeg } from '../../../report/model/messages.js';
-import { useRun, type ViewContext } from '../../app/view-context.js';
+import { useRun } from '../../app/view-context.js';
+import { canSelectMessages, selectMessage } from '../../interactive/manual-actions.js';
 import { flightsAt, fractionOf, type Flight } from './layout/flights.js';
 import { centreOf, inset, isInside, nearestIn, translate, type Point } from './layout/geometry.js';
-import { placeLabels, type Label } from './layout/labels.js';
+import { labelZoom, placeLabels, type Label } from './layout/labels.js';
 import { RADIUS, textBoxOf } from './layout/places.js';
 import { routeBetween } from './layout/routes.js';
 import type { SceneLayout } from './layout/scene-layout.js';
+import { selectable } from './selectable.js';
 
 /** With more messages than this, all are drawn as dots. */
 const ENVELOPES_MAX = 60;
@@ -29,12 +30,12 @@ export function Traffic({
   memory.labels = isMoving ? [] : placeLabels(model, layout, flights, memory.labels);
   const isBusy = flights.length > ENVELOPES_MAX || layout.radius < 12;
   return (
-    <g class="traffic" aria-hidden="true">
+    <g class="traffic">
       {flights.map((flight, index) => (
         <Trail key={index} {...flight} layout={layout} isBusy={isBusy} />
       ))}
       {memory.labels.map((label) => (
-        <MessageLabel key={label.key} label={label} />
+        <MessageLabel key={label.key} label={label} zoom={labelZoom(layout)} />
       ))}
       {flights.map((flight, index) => (
         <Message key={index} {...flight} layout={layout} isBusy={isBusy} />
@@ -46,18 +47,6 @@ export function Traffic({
       ) : null}
     </g>
   );
-}
-
-/** Two runs side by side get the same actions, but a message exists in only one of them. */
-function canSelectMessages({ live, sideBySide }: ViewContext): boolean {
-  return live !== null && sideBySide === undefined;
-}
-
-function pin({ model, pinnedMessage, pinnedNode, player, viewMode }: ViewContext, leg: MessageLeg): void {
-  // The Stage holds playback by itself while something is selected.
-  if (viewMode.value === 'stage') pinnedNode.value = null;
-  else player.playing.value = false;
-  pinnedMessage.value = model.events[leg.sentAt]!.id;
 }
 
 type MessageProps = Flight & { readonly layout: SceneLayout; readonly isBusy: boolean };
@@ -88,6 +77,7 @@ function Message(props: MessageProps): JSX.Element | null {
   const isQuiet = props.isBusy || model.background.has(leg);
   const isPinned = model.events[leg.sentAt]!.id === pinnedMessage.value;
   const point = route.at(fractionOf(props, route));
+  const select = (): void => selectMessage(view, leg);
   return (
     <g
       class={`message ${isOnText(layout, point) ? 'is-on-text' : ''} ${isQuiet ? 'is-quiet' : ''} ${isLost ? 'is-lost' : ''}`}
@@ -109,7 +99,12 @@ function Message(props: MessageProps): JSX.Element | null {
             r={isQuiet ? 12 : 21}
             class={`dot-target ${isPinned ? 'is-chosen' : ''}`}
             // A moving message may be gone from under the pointer before a click is complete.
-            onPointerDown={() => pin(view, leg)}
+            onPointerDown={select}
+            onFocus={select}
+            {...selectable<SVGCircleElement>(
+              `Message ${messageLabel(model, leg).name} from ${leg.from} to ${leg.to}`,
+              select,
+            )}
           />
         )}
       </g>
@@ -123,24 +118,26 @@ function isOnText({ places, detail, isCompact }: SceneLayout, point: Point): boo
   return [...places.values()].map(textBoxOf).some((text) => text !== null && isInside(text, point));
 }
 
-function MessageLabel({ label: { leg, name, values, isLost, box, anchor } }: { readonly label: Label }): JSX.Element {
+function MessageLabel({ label, zoom }: { readonly label: Label; readonly zoom: number }): JSX.Element {
+  const { leg, name, values, isLost, box, anchor } = label;
   const view = useRun();
   const { x } = centreOf(box);
   const edge = nearestIn(inset(box, 4), anchor);
   return (
     <g
+      aria-hidden="true"
       class={`message-label ${isLost ? 'is-lost' : ''}`}
       style={`color: var(${messageColour(view.model, leg.type)})`}
-      {...(!canSelectMessages(view) || isLost ? {} : { onClick: () => pin(view, leg) })}
+      {...(!canSelectMessages(view) || isLost ? {} : { onClick: () => selectMessage(view, leg) })}
     >
       <line x1={anchor.x} y1={anchor.y} x2={edge.x} y2={edge.y} />
       <rect {...box} rx="9" />
-      <text class="message-name" x={x} y={box.y + 19.5}>
-        {name}
-      </text>
-      <text x={x} y={box.y + 36}>
-        {values}
-      </text>
+      <g transform={`${translate({ x, y: box.y })} scale(${zoom.toFixed(3)})`}>
+        <text class="message-name" y="19.5">
+          {name}
+        </text>
+        <text y="36">{values}</text>
+      </g>
     </g>
   );
 }

@@ -13,6 +13,7 @@ import type { DeclaredRequest } from '../../live/run-setup.js';
 import { clearSelection, isHeld } from '../../playback/keep-playing.js';
 import { loadProtocolViews } from '../../source/protocol-views.js';
 import { PairPacer } from './pair-pacer.js';
+import { pairStops } from './pair-stops.js';
 
 export type StoreView = ViewContext & TitledRun;
 
@@ -58,6 +59,7 @@ export function unusedValue({ model }: ViewContext): number {
 export function shareClock({ main, other, captions }: PairView): () => void {
   const { model, player } = main;
   player.ownPacer.value = () => new PairPacer(model, player, captions, () => isHeld(other));
+  player.ownStops.value = pairStops(model, captions);
   return effect(() => {
     const now = player.now.value;
     if (player.playing.value && !other.player.playing.peek()) clearSelection(other);
@@ -79,19 +81,22 @@ function sharedControls(live: LiveRun, view: ViewContext, { key }: StorePair): L
 }
 
 function sideBySideOf({ model }: ViewContext, { sites, homes, key }: StorePair, replicas: number): SideBySide {
+  const holds = (test: 'isUncommitted' | 'isStandIn', node: string, cursor: number): boolean => {
+    const pictured = picturedNode<AnyShape>(node, model.states.at(cursor).get(node));
+    return pictured !== null && attempt(() => narrationOf(model, node)[test]?.(pictured, key, replicas)) === true;
+  };
   return {
     sites: new Map(
       Object.entries(sites).flatMap(([site, members]) => members.map((member) => [member, site] as const)),
     ),
     homes,
     staleReads: staleReadsOf(model),
+    isUncommitted: (node, cursor) => holds('isUncommitted', node, cursor),
     valueText(node, cursor) {
       const value = storedValue(model, node, key, cursor);
       const text = value === undefined ? '' : `${key}=${showValue(value)}`;
-      const pictured = picturedNode<AnyShape>(node, model.states.at(cursor).get(node));
-      const isStandIn =
-        pictured !== null && attempt(() => narrationOf(model, node).isStandIn?.(pictured, key, replicas));
-      if (isStandIn !== true) return text;
+      if (holds('isUncommitted', node, cursor)) return `${text}?`;
+      if (!holds('isStandIn', node, cursor)) return text;
       return text === '' ? 'spare' : `(${text})`;
     },
   };

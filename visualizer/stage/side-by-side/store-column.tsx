@@ -58,10 +58,18 @@ function Leaders(): JSX.Element {
   );
 }
 
+/** Explains the question mark after a value, for as long as a node shows one. */
+function Uncommitted(): JSX.Element | null {
+  const { model, player, sideBySide } = useRun();
+  const isShown = model.nodes.some((node) => sideBySide?.isUncommitted(node, player.cursor.value));
+  return isShown ? <p class="store-key">? = stored, but not known to be committed</p> : null;
+}
+
 function Score(): JSX.Element {
   const { model, player } = useRun();
   const cursor = player.cursor.value;
   const verdict = verdictAt(model, cursor);
+  const fates = writeFates(model, cursor);
   return (
     <>
       <div class="store-sides">
@@ -83,13 +91,12 @@ function Score(): JSX.Element {
       <div class="store-result">
         <p class={`store-verdict ${verdict.isViolated ? 'is-bad' : ''}`}>{verdict.text}</p>
         <div class="store-fates">
-          {writeFates(model, cursor)
-            .slice(-LISTED_MAX)
-            .map(({ text, isGone }, i) => (
-              <p key={i} class={isGone ? 'is-bad' : ''}>
-                {text}
-              </p>
-            ))}
+          {fates.slice(-LISTED_MAX).map(({ text, isGone }, i) => (
+            <p key={i} class={isGone ? 'is-bad' : ''}>
+              {text}
+            </p>
+          ))}
+          {fates.length === 0 ? <Uncommitted /> : null}
         </div>
       </div>
     </>

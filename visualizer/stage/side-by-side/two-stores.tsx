@@ -23,6 +23,7 @@ export function TwoStores(props: {
     let isCurrent = true;
     // Playback waits for the second run.
     view.player.ownPacer.value = () => ({ advance: (_seconds, _cursor, now) => now });
+    view.player.ownStops.value = { after: (_, time) => ({ time }), before: (_, time) => ({ time }) };
     const show = (result: PairView | Error): void => {
       if (isCurrent) setLoaded(result);
     };
@@ -30,6 +31,7 @@ export function TwoStores(props: {
     return () => {
       isCurrent = false;
       view.player.ownPacer.value = null;
+      view.player.ownStops.value = null;
     };
   }, [view]);
   const stores = loaded instanceof Error ? null : loaded;

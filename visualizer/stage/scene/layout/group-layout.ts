@@ -2,7 +2,7 @@ import { boxAround, cells, centreOf, grid, overlaps, split, type Box } from './g
 import { nodeIn, nodeSize, type StagePosition, type Placed, type Sizing } from './places.js';
 
 /** Larger groups fill a grid, because a ring would leave most of the space unused. */
-const ON_RING_MAX = 24;
+const ON_RING_MAX = 50;
 /** The most that a ring is stretched to fill its box. */
 const STRETCH_MAX = 2.6;
 /** The free space that messages need between two nodes that face each other, in node radii. */

@@ -3,7 +3,7 @@ import type { MessageLeg } from '../../../../report/model/messages.js';
 import type { RunModel } from '../../../../report/model/run-model.js';
 import { fractionOf, type Flight } from './flights.js';
 import { boxAround, contains, distanceTo, inset, overlaps, type Box, type Point, type Size } from './geometry.js';
-import { clip, textWidth } from './places.js';
+import { clip, legibleSize, textWidth } from './places.js';
 import { ENVELOPE_SIZE, routeBetween } from './routes.js';
 import { obstaclesOf, type SceneLayout } from './scene-layout.js';
 
@@ -88,7 +88,7 @@ export function placeLabels(
       if (labels.size >= LABELS_MAX || labels.has(message.key)) continue;
       const roomAhead = (box: Box): number =>
         message.ahead.filter((point) => hasRoom(shifted(box, message.anchor, point))).length;
-      const boxes = boxesAround(message, gap).filter((box) => suits(message, box));
+      const boxes = boxesAround(message, gap, labelZoom(layout)).filter((box) => suits(message, box));
       add(message, boxes.sort((a, b) => roomAhead(b) - roomAhead(a))[0]);
     }
   return [...labels.values()];
@@ -101,7 +101,8 @@ function unplacedLabel(model: RunModel, layout: SceneLayout, flight: Flight): Un
   const { name, values } = messageLabel(model, leg);
   const after = (rest: number): Point =>
     route.at(fractionOf({ ...flight, progress: progress + rest * (1 - progress) }, route));
-  const key = `${name} ${values}`;
+  // A struck-out label must not be tied to a message that is delivered.
+  const key = `${name} ${values} ${isLost}`;
   return {
     key,
     leg,
@@ -123,9 +124,15 @@ function shifted(box: Box, from: Point, to: Point): Box {
   return { ...box, x: box.x + to.x - from.x, y: box.y + to.y - from.y };
 }
 
-function boxesAround(message: Unplaced, gap: number): Box[] {
+/** Returns the factor by which labels are enlarged, so that their smaller line stays legible. */
+export function labelZoom({ scale }: SceneLayout): number {
+  return legibleSize(14, scale) / 14;
+}
+
+function boxesAround(message: Unplaced, gap: number, zoom: number): Box[] {
   const { anchor } = message;
-  const size = sizeOf(message);
+  const { width, height } = sizeOf(message);
+  const size = { width: zoom * width, height: zoom * height };
   const reachX = (size.width + ENVELOPE_SIZE.width) / 2 + gap;
   const reachY = (size.height + ENVELOPE_SIZE.height) / 2 + gap;
   return DIRECTIONS.map(({ x, y }) => boxAround({ x: anchor.x + x * reachX, y: anchor.y + y * reachY }, size));

@@ -94,6 +94,14 @@ export function textBoxOf({ y, radius, box, textSide }: StagePosition): Box | nu
   return { ...box, y: top, height: bottom - top };
 }
 
+/** The smallest text, in CSS pixels. */
+const TEXT_PX_MIN = 11.1;
+
+/** Returns a font size, raised if necessary to be legible where one unit is `scale` CSS pixels. */
+export function legibleSize(fontSize: number, scale: number): number {
+  return Math.max(fontSize, TEXT_PX_MIN / scale);
+}
+
 /** Estimates the width of a text, generously enough for wide fallback fonts. */
 export function textWidth(text: string, fontSize: number): number {
   return 0.6 * fontSize * text.length;

@@ -1,4 +1,5 @@
 import { getOrInsert } from '../../../../collections/maps.js';
+import { offsetFrom, type Divide } from './divide.js';
 import {
   between,
   boxAround,
@@ -56,18 +57,36 @@ export function routeBetween(layout: SceneLayout, sender: string, receiver: stri
 }
 
 function findRoute(layout: SceneLayout, from: StagePosition, to: StagePosition): Route {
-  const { islands } = layout;
+  const { islands, divide } = layout;
+  if (divide !== undefined) return routeBeside(divide, layout, from, to);
   const cracks = layout.cracks.map((crack) => inset(crack, -CRACK_CLEARANCE));
   const own = islands.filter((island) => isInside(island, from) || isInside(island, to));
-  if (own.length > 1) return along(upToCrack(bestArc(layout, from, to, [])!, cracks), true);
+  if (own.length > 1) return along(upToCrack(bestArc(layout, from, to)!, cracks), true);
   const [island] = own;
-  if (island === undefined || cracks.length === 0) return along(bestArc(layout, from, to, [])!);
+  if (island === undefined || cracks.length === 0) return along(bestArc(layout, from, to)!);
   const walls = [...cracks, ...islands.filter((other) => other !== island)];
-  return along(bestArc(layout, from, to, walls) ?? aroundCracks(layout, from, to, island));
+  const arc = bestArc(layout, from, to, (points) => firstContact(points, walls) < 0);
+  return along(arc ?? aroundCracks(layout, from, to, island));
 }
 
-/** Returns the arc that covers the fewest nodes and texts, or null if every arc touches a wall. */
-function bestArc(layout: SceneLayout, from: StagePosition, to: StagePosition, walls: readonly Box[]): Point[] | null {
+/** Returns a route that stays on the sender's side of the line, and ends at the line if the receiver is beyond it. */
+function routeBeside(divide: Divide, layout: SceneLayout, from: StagePosition, to: StagePosition): Route {
+  const depthOf = (point: Point): number => Math.sign(offsetFrom(divide, from)) * offsetFrom(divide, point);
+  if (depthOf(to) > 0)
+    return along(bestArc(layout, from, to, (points) => points.every((point) => depthOf(point) > 0)) ?? [from, to]);
+  const points = bestArc(layout, from, to)!;
+  const contact = points.findIndex((point) => depthOf(point) < CRACK_CLEARANCE);
+  if (contact === 0) return along([from], true);
+  return along(contact < 0 ? points : points.slice(0, contact), true);
+}
+
+/** Returns the arc that covers the fewest nodes and texts, or null if no arc is allowed. */
+function bestArc(
+  layout: SceneLayout,
+  from: StagePosition,
+  to: StagePosition,
+  isAllowed: (points: readonly Point[]) => boolean = () => true,
+): Point[] | null {
   const places = layout.places.size > AVOIDED_MAX ? [] : [...layout.places.values()];
   const others = places.filter((place) => place !== from && place !== to);
   const texts = places.flatMap((place) => textBoxOf(place) ?? []).map((box) => inset(box, TEXT_MARGIN));
@@ -81,7 +100,7 @@ function bestArc(layout: SceneLayout, from: StagePosition, to: StagePosition, wa
   let bestCost = Infinity;
   for (const control of controlPoints(from, to)) {
     const points = curve(edgeOf(from, control), control, edgeOf(to, control));
-    const cost = firstContact(points, walls) < 0 ? sum(points.map(costAt)) : Infinity;
+    const cost = isAllowed(points) ? sum(points.map(costAt)) : Infinity;
     if (cost === 0) return points;
     if (cost >= bestCost) continue;
     best = points;
@@ -114,7 +133,6 @@ function aroundCracks({ islands }: SceneLayout, from: StagePosition, to: StagePo
 
 /** Returns the index of the first point from which a path runs into a wall, or -1. */
 function firstContact(points: readonly Point[], walls: readonly Box[]): number {
-  if (walls.length === 0) return -1;
   return points.slice(1).findIndex((next, i) => walls.some((wall) => overlaps(wall, boxBetween(points[i]!, next))));
 }
 

@@ -1,5 +1,6 @@
 import { groupBy } from '../../../../collections/maps.js';
 import type { TracePart } from '../../../../engine/index.js';
+import type { Divide } from './divide.js';
 import { boxAround, boxBetween, centreOf, grid, inset, split, type Box, type Size } from './geometry.js';
 import { placeGroup, type Figure } from './group-layout.js';
 import {
@@ -37,6 +38,8 @@ export interface SceneLayout extends Size, Sizing {
   readonly islands: readonly Box[];
   /** The area of the line between each two neighbouring islands. */
   readonly cracks: readonly Box[];
+  /** The line of a partition whose sides have stayed in place. */
+  readonly divide?: Divide;
 }
 
 type Arrangement = Pick<SceneLayout, 'parts' | 'wires' | 'sites' | 'islands' | 'cracks'> & { readonly placed: Placed };
@@ -80,7 +83,7 @@ const NO_FRAMES = { parts: [], wires: [], sites: [], islands: [], cracks: [] };
 /** Yields the sizes to try, largest first. Text is left out before it becomes too small to read. */
 function* sizings({ width, height }: Size, { facts, isCompact = false }: Topology): Generator<Sizing> {
   if (isCompact)
-    for (let scale = Math.max(1, width / 480); scale > 0.4; scale *= 0.96)
+    for (let scale = Math.max(1, width / 320); scale > 0.4; scale *= 0.96)
       yield { scale, detail: 'none', radius: COMPACT_RADIUS, hasLoad: false, isCompact };
   const largest = Math.max(0.95, Math.min(width / 620, height / 400));
   for (let scale = largest; scale > 0.68; scale *= 0.96)

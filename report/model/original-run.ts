@@ -1,0 +1,12 @@
+import type { Repro } from '../../diagnosis/index.js';
+import type { PageRecord } from '../embed/embed-run.js';
+import { isBugScenario } from '../planted-bug.js';
+
+/** True if a run is its scenario as written, apart from the seed. Only then does the scenario's summary describe it. */
+export function isOriginalRun({ header, repro = '{}' }: PageRecord): boolean {
+  const { scenario, settings, plan, added = {}, bug } = header;
+  const { interventions = [], overrides = {} } = JSON.parse(repro) as Partial<Repro>;
+  const hasOwnBug = (bug !== undefined) === isBugScenario(scenario);
+  const changes = [settings, added, interventions, overrides].flatMap((part) => Object.keys(part));
+  return hasOwnBug && plan === undefined && changes.length === 0;
+}

@@ -1,0 +1,36 @@
+import { batch } from '@preact/signals';
+import type { ViewContext } from '../app/view-context.js';
+import { captionStops, type Stops } from './caption-stops.js';
+import { lastInitialStart } from './initial-view.js';
+import { clearSelection, prefersStillness } from './keep-playing.js';
+
+/** Plays to the next stop, and waits there. A press during that animation first completes it. */
+export function nextCaption(view: ViewContext): void {
+  const { player } = view;
+  batch(() => {
+    clearSelection(view);
+    const pending = player.approach.value;
+    if (pending !== null) player.waitAt(pending.stop);
+    const stop = stopsOf(view).after(player.cursor.value, player.now.value);
+    if (prefersStillness()) player.waitAt(stop);
+    else player.playTo(stop);
+  });
+  reveal(view);
+}
+
+/** Returns to the previous stop at once. A press during an animation undoes the press that started it. */
+export function previousCaption(view: ViewContext): void {
+  const { player } = view;
+  const { at = player.cursor.value, time = player.now.value } = player.approach.value?.stop ?? {};
+  clearSelection(view);
+  player.waitAt(stopsOf(view).before(at, time));
+  reveal(view);
+}
+
+function stopsOf({ model, player }: ViewContext): Stops {
+  return player.ownStops.value ?? captionStops(model, player.scanFrom, lastInitialStart(model));
+}
+
+function reveal({ axis, player }: ViewContext): void {
+  axis.reveal(axis.ofTime(player.now.peek()));
+}

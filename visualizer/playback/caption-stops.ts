@@ -1,0 +1,61 @@
+/*
+ * Finds the positions between which a presenter's two keys move.
+ */
+import type { Caption, CaptionSequence } from '../../report/model/captions/captions.js';
+import type { RunModel } from '../../report/model/run-model.js';
+
+/** A position at which playback waits. Without `at`, it is after every event up to `time`. */
+export interface Stop {
+  readonly time: number;
+  readonly at?: number;
+}
+
+export interface Stops {
+  /** Returns the first stop after a position, or else the end. */
+  after(cursor: number, now: number): Stop;
+  /** Returns the stop before the one whose caption applies at a position, or else the beginning. */
+  before(cursor: number, now: number): Stop;
+}
+
+/** At a stop, the messages that its step has sent have covered this fraction of their flight, so that they can be seen. */
+export const HEAD_START = 0.4;
+/** In a long run, a key moves at most this many events. */
+const SEARCH_EVENTS = 2_048;
+const SCAN_EVENTS = 64;
+
+/**
+ * @param scanFrom returns the captions from a position on
+ * @param first the position at which the Stage opens
+ */
+export function captionStops(model: RunModel, scanFrom: (cursor: number) => CaptionSequence, first: number): Stops {
+  const last = model.events.length - 1;
+  const stopAt = (at: number): Stop => ({ at, time: at === last ? model.endTime : model.timeOf(at) });
+  return {
+    after(cursor) {
+      const scan = scanFrom(cursor);
+      const find = (): Caption | undefined => scan.captions.find(({ at, isStop }) => isStop && at > cursor);
+      while (find() === undefined && scan.next <= Math.min(last, cursor + SEARCH_EVENTS))
+        scan.at(scan.next + SCAN_EVENTS);
+      const next = find();
+      return next === undefined ? stopAt(scan.next - 1) : restAfter(model, scan, next);
+    },
+    before(cursor) {
+      const scan = scanFrom(Math.max(-1, cursor - SEARCH_EVENTS));
+      const shown = scan.at(cursor);
+      const previous = scan.captions.findLast(({ at, isStop }) => isStop && at < shown.at);
+      if (previous !== undefined) return restAfter(model, scan, previous);
+      return stopAt(Math.max(Math.min(first, cursor), scan.captions[0]!.at));
+    },
+  };
+}
+
+/** Returns the position after everything else that happens at a caption's instant, up to the next caption. */
+function restAfter(model: RunModel, scan: CaptionSequence, caption: Caption): Stop {
+  const { events, timeOf, flightUs } = model;
+  const time = timeOf(caption.at);
+  const belongs = (at: number): boolean => at < events.length && timeOf(at) === time && scan.at(at) === caption;
+  let at = caption.at;
+  while (belongs(at + 1)) at++;
+  if (at === events.length - 1) return { at, time: model.endTime };
+  return { at, time: time + Math.floor(Math.min(HEAD_START * flightUs, 0.8 * (timeOf(at + 1) - time))) };
+}

@@ -1,0 +1,3 @@
+import { lazy } from '../app/lazy.js';
+
+export const StatePanel = lazy(async () => (await import('./state-panel.js')).StatePanel);

@@ -27,6 +27,7 @@ interface TargetingState {
 
 /** Chooses the node to which a client sends a request, according to the workload's target policy. */
 export class ClientTargets {
+  private readonly policy: NonNullable<ClientsConfig['target']>;
   private readonly context: TargetContext;
   /** The nodes that a client may contact, indexed by group. */
   private readonly everyNode: readonly (readonly number[])[];
@@ -36,17 +37,19 @@ export class ClientTargets {
 
   constructor(
     private readonly kernel: Kernel,
-    private readonly policy: NonNullable<ClientsConfig['target']>,
+    policy: NonNullable<ClientsConfig['target']>,
     zones: Readonly<Record<string, readonly string[]>>,
   ) {
     const { nodes, clientNames, choices } = kernel;
+    const rules = rulesOf(kernel.config.runtimeVersion);
+    this.policy = policy === 'failover' && !rules.clientFailover ? 'pinned' : policy;
     this.context = { nodes, clients: clientNames, zones, choices, scope: 'clients' };
     const { groups } = nodes;
     this.everyNode = Array.from({ length: groups.count }, (_, group) => {
       const [from, to] = groups.range(group);
       const all = nodes.withoutServices(Array.from({ length: to - from }, (__, i) => from + i));
       const { isService } = nodeKindOf(nodes.runtimes[from]!.protocol);
-      if (isService === undefined || !rulesOf(kernel.config.runtimeVersion).clientsSkipServices) return all;
+      if (isService === undefined || !rules.clientsSkipServices) return all;
       const programs = all.filter((node) => !isService(nodes.ids[node]!));
       return programs.length > 0 ? programs : all;
     });
@@ -65,7 +68,7 @@ export class ClientTargets {
     if (policy === 'failover') return this.nextReachable({ ...state, leader }, own);
     const isPinned = typeof policy === 'object' ? policy.isPinned === true : policy === 'pinned';
     if (leader !== NONE && (policy === 'leader' || (isPinned && attempt > 1))) return leader;
-    if (policy === 'nearest') return this.nearest({ client, group, attempt, asked, leader }, own);
+    if (policy === 'nearest') return this.nearest({ ...state, leader }, own);
     const among = typeof policy === 'object' ? this.among(policy.nodes, own) : own;
     if (isPinned || policy === 'sticky') return among[Math.floor(client / groups.clientGroups) % among.length]!;
     // Exclude the node that received the previous attempt.

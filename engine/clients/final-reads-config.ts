@@ -18,7 +18,14 @@ export interface FinalRead {
 export interface FinalReads {
   readonly operations: readonly FinalRead[];
   /** The nodes to read from, as in the workload's `target`. */
-  readonly target: 'leader' | 'random' | 'sticky' | 'pinned' | 'nearest' | 'failover' | { readonly nodes: NodeSelector };
+  readonly target:
+    | 'leader'
+    | 'random'
+    | 'sticky'
+    | 'pinned'
+    | 'nearest'
+    | 'failover'
+    | { readonly nodes: NodeSelector };
 }
 
 /** The last phase of a run, which begins at `until`: the workload stops, the faults end, and clients read everything. */

@@ -108,6 +108,8 @@ const INTRODUCED_IN = {
   goEnvironment: 7,
   /** The partition `constrained` isolates the leader, on every kind of node. Otherwise, it is the shape `pendant`. */
   constrainedElection: 7,
+  /** The clients' target `failover`, which the CAP scenarios use, passes over nodes. Otherwise, it is `pinned`. */
+  clientFailover: 7,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -7,9 +7,14 @@ import { historyCheckOf } from '../check/history/history-checks.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Added } from './added.js';
 
+type VersionedScenario = Pick<
+  Scenario,
+  'protocol' | 'runtimeVersion' | 'clients' | 'script' | 'check' | 'parts' | 'faults' | 'finalReads'
+>;
+
 /** Returns the field with which a run, a repro or a trace records its runtime version, if the run depends on it. */
 export function runtimeVersionOf(
-  scenario: Pick<Scenario, 'protocol' | 'runtimeVersion' | 'clients' | 'script' | 'check' | 'parts' | 'faults'>,
+  scenario: VersionedScenario,
   runtimeVersion: RuntimeVersion = scenario.runtimeVersion ?? RUNTIME_VERSION,
   { faults = [], interventions = [] }: Added = {},
 ): { readonly runtimeVersion?: RuntimeVersion } {
@@ -21,10 +26,16 @@ export function runtimeVersionOf(
   const dependsOnIt =
     hasNewDefaults ||
     hasNewShape ||
+    hasClientFailover(scenario) ||
     needsConvergence ||
     nodeKindOf(protocol).boot !== undefined ||
     hasKeylessSeen(scenario);
   return dependsOnIt ? { runtimeVersion } : {};
+}
+
+function hasClientFailover({ clients, finalReads }: VersionedScenario): boolean {
+  const ofFinalReads = typeof finalReads === 'object' ? finalReads.target : undefined;
+  return [clients?.target, clients?.opening?.target, ofFinalReads].includes('failover');
 }
 
 function isConstrainedPartition(action: Fault | Intervention): boolean {

@@ -135,11 +135,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'zoo':
       return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, onProgress);
     case 'generic-bug':
-    case 'generic-control': {
-      const { executeGenericBug, executeGenericControl } = await import('../jobs/generic-zoo-job.js');
-      const services = { host, shared: progress, onSeeds: onProgress };
-      return job.kind === 'generic-bug' ? executeGenericBug(job, services) : executeGenericControl(job, services);
-    }
+    case 'generic-control':
+      return executeGenericZoo(job, { host, progress }, onProgress);
     case 'script-repro':
       return (await import('../jobs/script-repro-job.js')).executeScriptRepro(job, load, host);
     case 'script':
@@ -158,6 +155,16 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'trials':
       return executeMutation(job, { host, underWatch, progress });
   }
+}
+
+async function executeGenericZoo(
+  job: Extract<RunningJob, { kind: 'generic-bug' | 'generic-control' }>,
+  { host, progress }: Pick<JobContext, 'host' | 'progress'>,
+  onSeeds: (done: number) => void,
+): Promise<unknown> {
+  const { executeGenericBug, executeGenericControl } = await import('../jobs/generic-zoo-job.js');
+  const services = { host, shared: progress, onSeeds };
+  return job.kind === 'generic-bug' ? executeGenericBug(job, services) : executeGenericControl(job, services);
 }
 
 async function executeMutation(

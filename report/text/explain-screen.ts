@@ -59,7 +59,10 @@ export function explanationLines(explanation: Explanation, terminal: Terminal, i
     ...section('key steps', [...located(briefSteps(explanation)), ...(isFull || file === '' ? [] : [more])]),
     ...section('suspects', suspectLines(withoutGuesses(suspects), terminal)),
     ...section('guesses', isFull ? suspectLines(guesses, terminal) : []),
-    ...section('faults sufficient to cause the failure', sufficient ? setLines(sufficient, terminal) : []),
+    ...section(
+      'faults sufficient to cause the failure, before shrinking',
+      sufficient ? setLines(sufficient, terminal) : [],
+    ),
     ...section('needed to reproduce', neededLines(needed, terminal)),
     ...section('turning point', turning ? turningLines(turning, turned, terminal) : []),
     ...section('causal chain', isFull ? located(chain) : []),

@@ -214,7 +214,9 @@ it('tells the README’s stale read with its partition, one line for each electi
   );
   const says = keySteps.map((link) => link.says);
   expect(says).toContainEqual(expect.stringContaining('partition {n1} | {n2 n3} until 0.800 s'));
-  expect(says).toContainEqual(expect.stringMatching(/^n2 → n1 .*lost \(partition\); it would have changed role$/));
+  expect(says).toContainEqual(
+    expect.stringMatching(/^n2 → n1 .*lost \(partition\); at 0\.\d+ s it would have changed role$/),
+  );
   expect(says[0]).toMatch(/^n1: timer election fires; after \d routine messages, became leader \(term 1\)$/);
   expect(says.join()).not.toContain('timerResetAt');
   expect(says.at(-1)).toBe('c2 → n1  read x; n1: replies to c2 with null');

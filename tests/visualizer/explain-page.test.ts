@@ -53,7 +53,7 @@ describe.skipIf(browserMissing)('the explain --html page', () => {
     expect(await page.evaluate('window.broken')).toBeUndefined();
     expect(await page.locator('h2').allTextContents()).toEqual([
       'Key steps',
-      'Faults sufficient to cause the failure',
+      'Faults sufficient to cause the failure, before shrinking',
       'Needed to reproduce',
       'Turning point',
       'Effect of the planted bug',

@@ -29,6 +29,11 @@ export const OF_STEPS: readonly Claim[] = [
       [event, ...reader.caused(event, 'drop')].some(({ why }) => why?.startsWith(reason)),
   },
   {
+    // The trace cannot show the change, but it has the step that the message would have preceded.
+    pattern: /; at ([\d.]+ s) it would have changed/g,
+    holds: (reader, send, time) => reader.stepsAt(send.peer ?? null, time).some(({ id }) => id > send.id),
+  },
+  {
     pattern: /, still in flight/g,
     holds: (reader, send) => reader.caused(send, 'deliver').length + reader.caused(send, 'drop').length === 0,
   },

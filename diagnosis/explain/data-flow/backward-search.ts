@@ -115,7 +115,7 @@ function candidatesOf(
 }
 
 /** One of the messages on a link that would have changed the same fields is enough. */
-function missedKey({ send, paths }: MissedMessage): string {
-  const fields = paths.filter((path) => !isTimestamp(path)).map((path) => path[1]);
+function missedKey({ send, effect }: MissedMessage): string {
+  const fields = (effect?.paths ?? []).filter((path) => !isTimestamp(path)).map((path) => path[1]);
   return [send.node, send.peer, ...(fields.length > 0 ? new Set(fields) : [send.name])].join();
 }

@@ -1,6 +1,6 @@
 import { append } from '../../../collections/maps.js';
 import { partitionPoint } from '../../../checkers/partition-point.js';
-import type { TraceEvent } from '../../../engine/index.js';
+import type { Micros, TraceEvent } from '../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../engine/protocol/runtime.js';
 import { changesBetween } from '../../../engine/trace/changes.js';
 import { CallCauses } from './call-causes.js';
@@ -14,8 +14,11 @@ import { identityOf } from '../../../engine/byzantine/twin-names.js';
 /** A message that had been sent but had not arrived, and whose arrival would have changed a fact. */
 export interface MissedMessage {
   readonly send: TraceEvent;
-  /** The locations that the message would have changed at its receiver. */
-  readonly paths: readonly Path[];
+  /**
+   * The locations that the message would have changed at its receiver, had it arrived at `time`. At its usual time, it may
+   * have had another effect: a heartbeat changes the members only once its sender has been removed.
+   */
+  readonly effect?: { readonly paths: readonly Path[]; readonly time: Micros };
 }
 
 /** A cause with its relevance, from 0 to 1. */
@@ -194,7 +197,7 @@ export class Dependencies {
     const receiver = history.stepAt(history.caused(request.id, 'deliver')[0]?.id ?? 0);
     return reply === undefined && receiver !== undefined
       ? [{ fact: behaviourFact(receiver), weight: WEIGHT.lost }]
-      : [{ missed: { send: reply ?? request, paths: [] }, weight: WEIGHT.lost }];
+      : [{ missed: { send: reply ?? request }, weight: WEIGHT.lost }];
   }
 
   /** The fact that `sender` sent a message. Only differences that change the receiver's fact count. */
@@ -271,7 +274,9 @@ export class Dependencies {
       if (!resetsTimer && (paths.length === 0 || fact.observe(after()) === observed)) return [];
       const isFault =
         this.history.caused(send.id, 'drop').length > 0 || this.history.isLate(send.name!, step.event.time - send.time);
-      return [{ missed: { send, paths }, weight: isFault ? WEIGHT.lost : WEIGHT.inFlight }];
+      return [
+        { missed: { send, effect: { paths, time: step.event.time } }, weight: isFault ? WEIGHT.lost : WEIGHT.inFlight },
+      ];
     });
   }
 

@@ -186,7 +186,7 @@ function deadEnds(first: RecordedStep, history: StepHistory, weight: number): Le
     const send = sends[i]!;
     const step = history.stepAt(history.caused(send.id, 'deliver')[0]?.id ?? 0);
     const next = step === undefined ? [] : history.caused(step.event.id, 'send');
-    if (history.caused(send.id, 'drop').length > 0) leads.push({ missed: { send, paths: [] }, weight });
+    if (history.caused(send.id, 'drop').length > 0) leads.push({ missed: { send }, weight });
     if (step !== undefined && next.length === 0) leads.push({ fact: behaviourFact(step), weight });
     sends.push(...next);
   }

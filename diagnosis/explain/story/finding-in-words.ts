@@ -81,17 +81,21 @@ function deliveryNotes(step: RecordedStep, history: StepHistory): string[] {
 }
 
 /** Describes a message that did not arrive, or not in time, with the locations that it would have changed. */
-export function missedLink({ send, paths }: MissedMessage, history: StepHistory): ChainLink {
+export function missedLink({ send, effect }: MissedMessage, history: StepHistory): ChainLink {
   const [drop] = history.caused(send.id, 'drop');
   const [arrival] = history.caused(send.id, 'deliver');
   const late = arrival === undefined ? 'still in flight' : `arrives ${roughly(arrival.time - send.time)} later`;
   const fate = drop === undefined ? late : lossInWords(drop);
-  const changed = paths.filter((path) => !isTimestamp(path)).map((path) => String(path[1]));
-  const fields = [...new Set(changed)].slice(0, CHANGED_FIELDS_MAX);
-  const effect = fields.length === 0 ? '' : `; it would have changed ${fields.join(' and ')}`;
-  const says = `${messageInWords(send.name!, send.body, { length: FIELDS_LENGTH })}, ${fate}${effect}`;
+  const says = `${messageInWords(send.name!, send.body, { length: FIELDS_LENGTH })}, ${fate}${effectInWords(effect)}`;
   const message = { from: [send.node!], says, ...(drop && { isLost: true }) };
   return linkOf({ event: send.id, time: send.time, at: [send.peer!], message, did: '' });
+}
+
+function effectInWords(effect: MissedMessage['effect']): string {
+  if (effect === undefined) return '';
+  const changed = effect.paths.filter((path) => !isTimestamp(path)).map((path) => String(path[1]));
+  const fields = [...new Set(changed)].slice(0, CHANGED_FIELDS_MAX);
+  return fields.length === 0 ? '' : `; at ${formatSeconds(effect.time)} it would have changed ${fields.join(' and ')}`;
 }
 
 function isLie({ msg }: TraceEvent, { trace }: StepHistory): boolean {

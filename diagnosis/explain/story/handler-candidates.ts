@@ -43,9 +43,7 @@ export function handlerCandidates(traced: TracedFailure, witnesses: readonly Wit
   const startUpEnd = history.steps.find((step) => step.title.startsWith('onRequest.'))?.event.id ?? 0;
   const eventful = new Set([...required, ...stepsAmong(prominent).filter(({ event }) => event.id >= startUpEnd)]);
   const routine = routineLinks(stepsAmong(ranked), eventful, history);
-  const losses = new StoryFaults(history.trace, last)
-    .strayLosses()
-    .map((send): Finding => ({ missed: { send, paths: [] } }));
+  const losses = new StoryFaults(history.trace, last).strayLosses().map((send): Finding => ({ missed: { send } }));
   const describe = (finding: Finding): ChainLink => {
     if ('missed' in finding) return missedLink(finding.missed, history);
     const { step, facts } = finding;
@@ -66,7 +64,7 @@ function leadsOf(witnesses: readonly Witness[], { history, leads }: TracedFailur
   return witnesses.flatMap(({ event, path }): Lead[] => {
     if (event.kind === 'drop') {
       const isTraced = leads.some((lead) => 'missed' in lead && lead.missed.send.id === event.cause);
-      return isTraced ? [] : [{ missed: { send: history.trace.event(event.cause), paths: [] }, weight: DROP_WEIGHT }];
+      return isTraced ? [] : [{ missed: { send: history.trace.event(event.cause) }, weight: DROP_WEIGHT }];
     }
     const step = history.stepAt(event.id);
     return step && path ? [{ fact: writeFact({ step, paths: [path] }, event.id), weight: 1 }] : [];

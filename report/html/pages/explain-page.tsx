@@ -48,7 +48,7 @@ export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (fi
       )}
       {which === undefined ? null : (
         <>
-          <h2>Faults sufficient to cause the failure</h2>
+          <h2>Faults sufficient to cause the failure, before shrinking</h2>
           <p>{which}</p>
           <Texts texts={sets} />
         </>

@@ -22,16 +22,39 @@ export class SliceMeter {
     getOrInsert(this.groups, group, () => new GroupMeter(this.scale, this.successes)).note(event);
   }
 
+  /** Notes an event of a request that says nothing about the service, such as one for a key without a quorum. */
+  noteExcluded(event: HistoryEvent, group: number): void {
+    this.groups.get(group)?.noteExcluded(event);
+  }
+
+  /** Like `outages`, for one group. */
+  outagesIn(group: number, periodUnderLoad: Period): ServiceOutage[] {
+    return this.groups.get(group)?.outages(periodUnderLoad) ?? [];
+  }
+
   /** Returns the periods in which the slice was down, in true times, for each group of nodes that it has used. */
   outages(periodUnderLoad: Period): Map<number, ServiceOutage[]> {
     return new Map(Array.from(this.groups, ([group, meter]) => [group, meter.outages(periodUnderLoad)]));
   }
 }
 
+/** Joins the outages of several slices. Those that overlap become one. */
+export function mergedOutages(outages: readonly ServiceOutage[]): ServiceOutage[] {
+  return clustersOf(outages).map(({ from, to, parts }) => {
+    const count = parts.reduce((least, part) => Math.min(least, part.count), Infinity);
+    const length = (to - from) / count;
+    const hasEnded = parts.every(({ recovery }) => recovery !== null);
+    return { from, to, length, count, recovery: hasEnded ? length : null };
+  });
+}
+
 class GroupMeter {
   private readonly startedAt = new Map<HistoryEvent['process'], Micros>();
   private lastServed: Micros = 0;
   private downSince: Micros | null = null;
+  private lastFailed: Micros = 0;
+  /** True if an excluded request has occupied a client since the last failure, which delays the next served request. */
+  private wasHeldUp = false;
   private readonly downPeriods: Period[] = [];
 
   /** @param successes receives the successful requests */
@@ -47,12 +70,21 @@ class GroupMeter {
     this.startedAt.delete(process);
     if (!period.isServed) {
       this.downSince ??= Math.max(period.from, this.lastServed);
+      this.lastFailed = time;
+      this.wasHeldUp = false;
       return;
     }
-    if (this.downSince !== null) this.downPeriods.push({ from: this.downSince, to: time });
+    const resumedAt = this.wasHeldUp ? this.lastFailed : time;
+    if (this.downSince !== null && resumedAt > this.downSince)
+      this.downPeriods.push({ from: this.downSince, to: resumedAt });
     this.downSince = null;
     this.lastServed = time;
     if (type === 'ok') this.successes.add({ ...period, outcome: type, weight: this.scale.weightOfRequest(period) });
+  }
+
+  noteExcluded({ process }: HistoryEvent): void {
+    this.startedAt.delete(process);
+    this.wasHeldUp = true;
   }
 
   outages({ to: end }: Period): ServiceOutage[] {

@@ -160,3 +160,14 @@ it.runIf(process.platform === 'linux')(
     expect((await place.run(['study', 'full.yaml'])).stdout).toContain('runs reused');
   },
 );
+
+it('clients that wait for keys without a quorum cause no outage of the other keys', async () => {
+  writeTrace('c,0,0', 'd,0,0', 'a,5,25', 'b,5,25', 'e,30,30');
+  const result = await place.study('trace: { file: t.csv, nodes: [a, b, c, d, e] }\nprotocols: [quorum]\nseeds: 2');
+  const means = meansOf(result)[0]!;
+  const counted = means['counted outages']!;
+  const addedByKinds = means['outages of read']! + means['outages of write']! - 2 * counted;
+  expect(means['outages']! - counted).toBeLessThanOrEqual(addedByKinds + 1e-9);
+  expect(means['outages']).toBeLessThan(counted + 1);
+  expect(means['added']).toBeLessThan(1_000);
+});

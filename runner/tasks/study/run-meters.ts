@@ -11,7 +11,7 @@ import {
   type ServiceOutage,
   type ServiceSummary,
 } from '../../../harness/timeline/service-summary.js';
-import { SliceMeter } from '../../../harness/timeline/slice-meter.js';
+import { mergedOutages, SliceMeter } from '../../../harness/timeline/slice-meter.js';
 import { recurringRequests } from '../../../harness/timeline/stall-finder.js';
 import type { TimeScale } from '../../../harness/timeline/time-scale.js';
 import type { Timeline } from '../../../harness/timeline/timeline.js';
@@ -38,11 +38,6 @@ export class RunMeters {
   readonly startUp: StartUp;
   private readonly groups: readonly RequestLog[];
   private readonly quorums: QuorumLookup;
-  /**
-   * Each group's requests for keys that had a quorum, if the count is by key. The other keys hold up the clients, whose
-   * silence would otherwise count against all keys.
-   */
-  private readonly withQuorum: readonly RequestLog[];
   private readonly requests = new Map<string, SliceMeter>();
   private readonly sites = new Map<string, SliceMeter>();
 
@@ -55,14 +50,14 @@ export class RunMeters {
   ) {
     const groups = Math.max(1, Math.ceil(nodesOf(scenario).length / (scenario.groupSize ?? Infinity)));
     const recurring = recurringRequests(scenario);
-    const logs = (length: number): RequestLog[] =>
-      Array.from({ length }, () => new RequestLog(scale, outageAfter, recurring, GROUP_EVENTS_MAX));
     // A scenario may last only a few seconds, so there the start-up ends with the first served request.
     this.startUp = new StartUp(context === undefined ? 0 : (scenario.clients?.timeout ?? DEFAULT_TIMEOUT));
     this.all = new RequestLog(scale, outageAfter, recurring);
-    this.groups = logs(groups > 1 ? groups : 0);
+    this.groups = Array.from(
+      { length: groups > 1 ? groups : 0 },
+      () => new RequestLog(scale, outageAfter, recurring, GROUP_EVENTS_MAX),
+    );
     this.quorums = new QuorumLookup(scenario, context?.counted ?? []);
-    this.withQuorum = logs(this.quorums.isByKey ? groups : 0);
   }
 
   note(event: HistoryEvent, client: number): void {
@@ -76,9 +71,8 @@ export class RunMeters {
       getOrInsert(meters, name, () => new SliceMeter(this.scale));
     const site = this.context?.clientSites[client];
     const meters = [meterOf(this.requests, event.f), ...(site === undefined ? [] : [meterOf(this.sites, site)])];
-    if (this.quorums.isByKey && !hasQuorum) return;
-    this.withQuorum[group]?.note(event);
-    for (const meter of meters) meter.note(event, group);
+    if (hasQuorum || !this.quorums.isByKey) for (const meter of meters) meter.note(event, group);
+    else for (const meter of [...this.requests.values(), ...this.sites.values()]) meter.noteExcluded(event, group);
   }
 
   /**
@@ -91,15 +85,17 @@ export class RunMeters {
     const whole = summarizeService(run, timeline);
     if (whole === null) return {};
     const service = this.startUp.trimmedService(whole, this.groups.length === 0 ? 0 : undefined);
-    const groups = this.servicesOf(this.groups, run, period);
+    const groups = this.groupServices(run, period);
     const { servesWithoutQuorum } = this.quorums;
     const counted = servesWithoutQuorum ? [] : (context?.counted ?? []);
     const measured = context === undefined ? service : { from: 0, to: end };
     const account: Accountant = (outagesByGroup) =>
       accountFor({ outagesByGroup, counted, measured, until, outageAfter });
     const plain = this.groups.length > 0 ? groups : new Map([[0, service]]);
-    const judged = counted.length > 0 && this.quorums.isByKey ? this.servicesOf(this.withQuorum, run, period) : plain;
-    const outages = new Map(Array.from(plain.keys(), (group) => [group, judged.get(group)?.outages ?? []]));
+    const isByKey = counted.length > 0 && this.quorums.isByKey;
+    const outages = new Map(
+      Array.from(plain, ([group, own]) => [group, isByKey ? this.outagesOfAnyRequest(group, period) : own.outages]),
+    );
     const { lengths, ...ofAll } = account(outages);
     return {
       service,
@@ -111,10 +107,19 @@ export class RunMeters {
     };
   }
 
+  /**
+   * Returns the outages of a group whose keys have different quorums. Silences would mislead there: if three of four clients
+   * wait for keys without a quorum, each retry of the fourth is a silence, although the other keys are available.
+   */
+  private outagesOfAnyRequest(group: number, period: Period): ServiceOutage[] {
+    const ofKinds = [...this.requests.values()].flatMap((meter) => meter.outagesIn(group, period));
+    return mergedOutages(this.startUp.trimmed(ofKinds, group));
+  }
+
   /** Returns the service of each group that has clients. */
-  private servicesOf(logs: readonly RequestLog[], run: ScenarioRun, period: Period): Map<number, ServiceSummary> {
-    const services = logs.flatMap((log, group) => {
-      const service = summarizeService(logs.length > 1 ? withQuorumOf(run, group) : run, log.timeline(period.to));
+  private groupServices(run: ScenarioRun, period: Period): Map<number, ServiceSummary> {
+    const services = this.groups.flatMap((log, group) => {
+      const service = summarizeService(withQuorumOf(run, group), log.timeline(period.to));
       return service === null ? [] : [[group, this.startUp.trimmedService(service, group)] as const];
     });
     return new Map(services);

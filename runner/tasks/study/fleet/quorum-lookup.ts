@@ -17,8 +17,8 @@ export class QuorumLookup {
   private readonly byKey = new Map<unknown, CountedSet | undefined>();
   /** The index of each set's first loss that has not ended. */
   private readonly cursors = new Map<CountedSet, number>();
-  /** The open requests that began without a quorum. */
-  private readonly doomed = new Map<HistoryEvent['process'], { readonly startedAt: Micros; readonly loss: Period }>();
+  /** The open requests whose key has no quorum or will lose it, each with that loss. */
+  private readonly atRisk = new Map<HistoryEvent['process'], { readonly startedAt: Micros; readonly loss: Period }>();
 
   constructor(
     scenario: Scenario,
@@ -28,18 +28,19 @@ export class QuorumLookup {
     this.replicaSets = new ReplicaSets(scenario);
   }
 
-  /** Returns true if the event's request began while its key had a quorum. Events must come in order. */
+  /** Returns false if the event's request began without its key's quorum, or failed after losing it. Events must come in order. */
   note(event: HistoryEvent, group: number, trueTime: Micros): boolean {
     const { type, process } = event;
     if (type === 'invoke') {
-      const loss = this.lossAt(this.setOf(event, group), trueTime);
-      if (loss !== undefined) this.doomed.set(process, { startedAt: trueTime, loss });
-      return loss === undefined;
+      const loss = this.nextLoss(this.setOf(event, group), trueTime);
+      if (loss !== undefined) this.atRisk.set(process, { startedAt: trueTime, loss });
+      return loss === undefined || loss.from > trueTime;
     }
-    const request = this.doomed.get(process);
+    const request = this.atRisk.get(process);
     if (request === undefined) return true;
-    this.doomed.delete(process);
+    this.atRisk.delete(process);
     const { from, to } = request.loss;
+    if (request.startedAt < from) return isServed(event) || trueTime < from;
     const isLate = request.startedAt - from > Math.max(STOP_MIN, (to - from) / 2);
     this.servesWithoutQuorum ||= isServed(event) && isLate && trueTime < to;
     return false;
@@ -53,12 +54,12 @@ export class QuorumLookup {
     });
   }
 
-  private lossAt(set: CountedSet | undefined, time: Micros): Period | undefined {
+  /** Returns the first loss that has not ended. */
+  private nextLoss(set: CountedSet | undefined, time: Micros): Period | undefined {
     if (set === undefined) return undefined;
     let index = this.cursors.get(set) ?? 0;
     while ((set.losses[index]?.to ?? Infinity) <= time) index++;
     this.cursors.set(set, index);
-    const loss = set.losses[index];
-    return loss !== undefined && loss.from <= time ? loss : undefined;
+    return set.losses[index];
   }
 }

@@ -110,6 +110,10 @@ const trace = z.object({
     .boolean()
     .optional()
     .describe('True if `nodes` and `faults` describe only the first seed of the configuration with the most nodes'),
+  exampleOf: z
+    .string()
+    .optional()
+    .describe('The configuration that `nodes` and `faults` describe, if they are an example'),
   nodes: strings.describe('The nodes of the trace that n1, n2, … replay'),
   faults: count,
   length: z.number().describe('The length of the replayed window, in microseconds'),

@@ -3,12 +3,17 @@ import type { StudyTrace } from '../json/study-report.js';
 import { counted } from './layout.js';
 
 /** Describes the failure trace of a study: what was replayed, and then the notes on how it was read. */
-export function traceLines({ files, nodes, faults, length, notes, placements = [], isExample }: StudyTrace): string[] {
+export function traceLines(trace: StudyTrace): string[] {
+  const { files, nodes, faults, length, notes, placements = [], exampleOf } = trace;
   const names = nodes.map((name, i) => `n${i + 1} is ${name}`).join(', ');
   const others = files.length > 1 ? ` and ${files.length - 1} more` : '';
   const source = `${files[0]?.path ?? 'none'}${others}`;
-  const replayed = isExample
-    ? [`${source}: ${formatLongDuration(length)}`, `for example, with seed 1: ${names}; ${counted(faults, 'fault')}`]
-    : [`${source}: ${counted(faults, 'fault')} in ${formatLongDuration(length)}`, names];
+  const replayed =
+    exampleOf !== undefined
+      ? [
+          `${source}: ${formatLongDuration(length)}`,
+          `for example, ${exampleOf} with seed 1: ${names}; ${counted(faults, 'fault')}`,
+        ]
+      : [`${source}: ${counted(faults, 'fault')} in ${formatLongDuration(length)}`, names];
   return [...replayed, ...placements.map((placement) => `placement: ${placement}`), ...notes];
 }

@@ -171,3 +171,14 @@ it('clients that wait for keys without a quorum cause no outage of the other key
   expect(means['outages']).toBeLessThan(counted + 1);
   expect(means['added']).toBeLessThan(1_000);
 });
+
+it('the example and the timeline say which configuration has which machines', async () => {
+  writeTrace('m1,5,10', 'm2,5,10', 'm3,5,10', 'm4,19,20');
+  const keys = 'trace: { file: t.csv, fleetSize: 9 }\nprotocols: [raft]\nplacement: { count: 50 }';
+  const { trace } = await place.study(`${keys}\nset: { nodes: [3, 5] }\nseeds: 2`);
+  expect(trace!.exampleOf).toBe('raft nodes=5');
+  expect(place.output('index.html')).toContain(`raft nodes=5 with seed 1: n1 is ${trace!.nodes[0]},`);
+  const text = place.output('figures/timeline.svg').replaceAll(/(<[^>]*>)+/g, ' ');
+  expect(text).toMatch(/trace \(P1\) [^O]+ Outages in the trace \(P2\).*3 \(P1\).*5 \(P2\)/);
+  expect(text).toContain(`(P2) ${trace!.nodes.join(' ')} `);
+});

@@ -13,7 +13,7 @@ function row(scenario: string, mean: number, settings: Record<string, string> = 
 
 function figures(data: Partial<FigureData>): Record<string, string> {
   const metrics = [{ name: 'silence', says: 'longest silence', unit: 'ms' }];
-  const all = studyFigures({ seeds: 3, metrics, rows: [], services: [], trace: [], experiments: [], ...data });
+  const all = studyFigures({ seeds: 3, metrics, rows: [], services: [], experiments: [], ...data });
   return Object.fromEntries(all.map(({ name, svg }) => [name, pictureText(svg)]));
 }
 
@@ -79,10 +79,10 @@ describe('the figures of outages', () => {
         outageLengths,
         latencies: [],
         sites: [],
+        machines: [{ label: 'web1', periods: [{ from: 4 * SECOND, to: 6 * SECOND }] }],
         examples: [example],
       },
     ],
-    trace: [{ label: 'web1', periods: [{ from: 4 * SECOND, to: 6 * SECOND }] }],
   });
 
   it('show the service and the trace on one time axis, and keep short outages visible', () => {

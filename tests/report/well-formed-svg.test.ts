@@ -62,6 +62,7 @@ function study(text: string): string[] {
     services: [
       {
         ...configured,
+        machines: [{ label: text, periods }],
         isPartlyUnmeasured: false,
         outageLengths: samples,
         latencies: samples,
@@ -77,7 +78,6 @@ function study(text: string): string[] {
         examples: [example],
       },
     ],
-    trace: [{ label: text, periods }],
     experiments: [
       {
         name: text,

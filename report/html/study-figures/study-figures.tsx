@@ -16,6 +16,7 @@ import {
   type Configured,
   UNMEASURED_NOTE,
 } from './metric-figure.js';
+import { placementLanes } from './placement-lanes.js';
 import { distributionFigures, type Distribution } from './distribution-figure.js';
 import { TimelinePlot, type Lane, type LaneGroup, type Period } from '../plots/timeline-plot.js';
 
@@ -29,6 +30,8 @@ export interface ServiceOfRuns extends Configured {
     readonly leaderSite: string | undefined;
     readonly distributions: readonly Distribution[];
   }[];
+  /** The outages of the machines in the run that the timeline shows, if the study replays a failure trace. */
+  readonly machines?: readonly Lane[];
   /** The run that the timeline shows, with one entry for each group. */
   readonly examples: readonly {
     readonly seed: number;
@@ -46,8 +49,6 @@ export interface FigureData {
   readonly metrics: readonly StudyMetric[];
   readonly rows: readonly (Configured & Estimates)[];
   readonly services: readonly ServiceOfRuns[];
-  /** The outages of each node, if the study replays a failure trace. */
-  readonly trace: readonly Lane[];
   readonly experiments: readonly FigureTable[];
 }
 
@@ -64,7 +65,7 @@ const LANES_MAX = 16;
 const UNPLOTTED: readonly string[] = ['counted downtime', 'counted mean time to data loss'];
 
 /** Returns the figures of a study: each metric, the distributions, the timeline and each experiment. */
-export function studyFigures({ seeds, metrics, rows, services, trace, experiments }: FigureData): StudyFigure[] {
+export function studyFigures({ seeds, metrics, rows, services, experiments }: FigureData): StudyFigure[] {
   const note = `Means of ${seeds} seeds, with 95% confidence intervals.`;
   const placements = placementsIn(rows);
   const isSample = placements > 1;
@@ -72,7 +73,7 @@ export function studyFigures({ seeds, metrics, rows, services, trace, experiment
     ? `Means over ${placements} placements, from ${seeds} weighted runs, with 95% confidence intervals.`
     : note;
   const figures = [
-    { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, trace, isSample) },
+    { name: 'timeline', caption: 'Timeline of service', svg: timelineFigure(services, isSample) },
     ...distributionsOf(services, isSample ? `Weighted over ${placements} placements.` : 'All seeds.'),
     ...shownMetrics(metrics)
       .filter(({ name, slice }) => slice === undefined && !UNPLOTTED.includes(name))
@@ -151,16 +152,16 @@ function distributionsOf(all: readonly ServiceOfRuns[], source: string): StudyFi
   ];
 }
 
-function timelineFigure(
-  services: readonly ServiceOfRuns[],
-  trace: readonly Lane[],
-  isSample: boolean,
-): JSX.Element | null {
+function timelineFigure(services: readonly ServiceOfRuns[], isSample: boolean): JSX.Element | null {
   if (services.length === 0) return null;
+  const placements = placementLanes(
+    services.map(({ machines = [] }) => machines),
+    LANES_MAX,
+  );
   const all = labelsOf(services).flatMap((label, i) =>
     services[i]!.examples.map((example, group, { length }) => ({
       ...example,
-      label: length > 1 ? `${label}, group ${group + 1}` : label,
+      label: (length > 1 ? `${label}, group ${group + 1}` : label) + placements.suffixes[i]!,
     })),
   );
   const runs = all.slice(0, LANES_MAX);
@@ -175,7 +176,7 @@ function timelineFigure(
     losses.length === runs.length &&
     new Set(losses.map(({ periods, unmeasured }) => JSON.stringify([periods, unmeasured]))).size === 1;
   const groups: LaneGroup[] = [
-    { heading: 'Outages in the trace', lanes: trace.slice(0, LANES_MAX), isService: false },
+    ...placements.groups,
     { heading: 'No quorum', lanes: isShared ? [{ ...losses[0]!, label: 'in each run' }] : losses, isService: false },
     {
       heading: 'No service',
@@ -184,12 +185,14 @@ function timelineFigure(
     },
   ];
   const seeds = [...new Set(runs.map(({ seed }) => seed))].join(' or ');
-  const omitted = omissionNote(LANES_MAX, trace.length, 'nodes') + omissionNote(LANES_MAX, all.length, 'services');
+  const legend = placements.groups.length > 1 ? ' P1, P2, … are the placements.' : '';
+  const omitted =
+    omissionNote(LANES_MAX, placements.machineCount, 'nodes') + omissionNote(LANES_MAX, all.length, 'services');
   return (
     <TimelinePlot
       groups={groups}
       until={Math.max(...runs.map(({ to, unmeasured }) => Math.max(to, unmeasured.at(-1)?.to ?? 0)))}
-      note={`Seed ${seeds}${isSample ? ', whose placement is chosen for its outages and is not typical' : ''}.${omitted}`}
+      note={`Seed ${seeds}${isSample ? ', whose placement is chosen for its outages and is not typical' : ''}.${legend}${omitted}`}
     />
   );
 }

@@ -222,13 +222,12 @@ async function writeResults(
   const { studyFigures } = await import('../../../report/html/study-figures/study-figures.js');
   const { pictureText } = await import('../../../report/html/picture.js');
   const { servicesOfRuns } = await import('./services-of-runs.js');
-  const services = servicesOfRuns(study, measured);
+  const services = servicesOfRuns(study, measured, lanes);
   const plots = studyFigures({
     seeds: study.seeds,
     metrics,
     rows: summed,
     services,
-    trace: lanes,
     experiments: figures,
   });
   const digest = createHash('sha256');

@@ -1,6 +1,7 @@
 import { groupBy } from '../../../collections/maps.js';
 import type { Period } from '../../../harness/check/service-sample.js';
 import { clustersOf } from '../../../harness/timeline/periods.js';
+import type { Lane } from '../../../report/html/plots/timeline-plot.js';
 import type { ServiceOfRuns } from '../../../report/html/study-figures/study-figures.js';
 import { outageLengths, pooledLatencies } from './estimator/distributions.js';
 import { weightsOf } from './estimator/strata.js';
@@ -9,8 +10,16 @@ import { groupsOf, type Measured } from './measured.js';
 import type { Study } from './plan.js';
 import { plannedEnd, servicesOf } from './service-metrics.js';
 
-/** Prepares the service of each configuration for the figures. The timeline shows the first seed that has a history. */
-export function servicesOfRuns(study: Study, measured: readonly Measured[]): ServiceOfRuns[] {
+/**
+ * Prepares the service of each configuration for the figures. The timeline shows the first seed that has a history.
+ *
+ * @param lanes the machines of each configuration's first seed
+ */
+export function servicesOfRuns(
+  study: Study,
+  measured: readonly Measured[],
+  lanes: readonly (readonly Lane[])[],
+): ServiceOfRuns[] {
   return groupsOf(study, measured, 'scenario').flatMap(({ configuration, group }, index) => {
     const first = group.find(({ service }) => service !== undefined);
     if (first === undefined) return [];
@@ -32,6 +41,7 @@ export function servicesOfRuns(study: Study, measured: readonly Measured[]): Ser
           distributions: own.map(({ label }) => ({ label, samples: pooledLatencies(weights, label) })),
         }),
       ),
+      machines: replay?.runs[first.seed - 1]?.placement === replay?.runs[0]?.placement ? (lanes[index] ?? []) : [],
       examples: servicesOf(first).map((service, number) => ({
         ...service,
         seed: first.seed,

@@ -4,6 +4,7 @@ import { UsageError } from '../../../../engine/errors.js';
 import { outagesOf, type Member } from '../../../../failure-logs/fleet/membership.js';
 import { scenarioSchema } from '../../../../harness/schema/schema.js';
 import type { Settings } from '../../../../harness/schema/settings.js';
+import { configurationText } from '../../../../report/html/configuration-text.js';
 import type { Lane } from '../../../../report/html/plots/timeline-plot.js';
 import type { StudyTrace } from '../../../../report/json/study-report.js';
 import type { Task } from '../../task.js';
@@ -27,8 +28,8 @@ const FILES_MAX = 20_000;
 export interface TraceScenarios {
   readonly replays: readonly Replay[];
   readonly summary: StudyTrace;
-  /** The outages of the initial members of the placement of every configuration's first seed. */
-  readonly lanes: readonly Lane[];
+  /** The outages of the initial members of each configuration's placement, with its first seed. */
+  readonly lanes: readonly (readonly Lane[])[];
 }
 
 /**
@@ -38,7 +39,7 @@ export interface TraceScenarios {
  * @throws UsageError if the trace cannot be read, a node or a protocol is unknown, or a protocol cannot replace members
  */
 export async function writeTraceScenarios(
-  { tracePlans, seeds }: Study,
+  { tracePlans, configurations, seeds }: Study,
   studyFile: string,
   folder: string,
   task: Task,
@@ -71,6 +72,7 @@ export async function writeTraceScenarios(
     replays.push({ runs, settings: plan.runSettings, count, isCounted: traits?.whyNotCounted === null });
   }
   const examples = prepared.map(({ deployment }, i) => ({
+    name: configurationText(configurations[i]!),
     deployment,
     members: deployment.membersOf(replays[i]!.runs[0]!.placement),
   }));
@@ -172,27 +174,38 @@ function appliesToOutline(path: string): boolean {
   return field === 'options' || field === 'clients' || !Object.hasOwn(scenarioSchema.shape, field);
 }
 
+/** The placement that a configuration simulates with its first seed. */
+interface Example {
+  readonly name: string;
+  readonly deployment: Deployment;
+  readonly members: readonly Member[];
+}
+
 /** Describes the first seed's placement in the configuration with the most nodes. */
 function describeTrace(
-  examples: readonly { readonly deployment: Deployment; readonly members: readonly Member[] }[],
+  examples: readonly Example[],
   inputs: StudyInputs,
   notes: readonly string[],
 ): Omit<TraceScenarios, 'replays'> {
   const deployments = [...new Set(examples.map(({ deployment }) => deployment))];
-  const { deployment: largest, members } = examples.reduce((most, example) =>
-    example.deployment.nodes > most.deployment.nodes ? example : most,
-  );
+  const {
+    name: exampleOf,
+    deployment: largest,
+    members,
+  } = examples.reduce((most, example) => (example.deployment.nodes > most.deployment.nodes ? example : most));
   const machines = members.slice(0, largest.nodes).map(({ machine }) => machine);
-  const initial = examples.flatMap((example) => example.members.slice(0, example.deployment.nodes));
-  const drawn = new Map(
-    [...machines, ...initial.map(({ machine }) => machine)].map((machine) => [machine.name, machine]),
-  );
+  const isExample = deployments.length > 1 || placementCount(largest.plan) > 1;
   return {
-    lanes: Array.from(drawn.values(), ({ name, outages }) => ({ label: name, periods: outages })),
+    lanes: examples.map((example) =>
+      example.members
+        .slice(0, example.deployment.nodes)
+        .map(({ machine }) => ({ label: machine.name, periods: machine.outages })),
+    ),
     summary: {
       ...inputs.sources,
       placements: [...new Set(deployments.map(({ description }) => description))],
-      isExample: deployments.length > 1 || placementCount(largest.plan) > 1,
+      isExample,
+      ...(isExample && { exampleOf }),
       nodes: machines.map(({ name }) => name),
       faults: members.flatMap(outagesOf).length,
       length: largest.fleet.until,

@@ -182,3 +182,14 @@ it('the example and the timeline say which configuration has which machines', as
   expect(text).toMatch(/trace \(P1\) [^O]+ Outages in the trace \(P2\).*3 \(P1\).*5 \(P2\)/);
   expect(text).toContain(`(P2) ${trace!.nodes.join(' ')} `);
 });
+
+it.each([
+  ['seeds', 'a,5,10\nb,5,10\nc,19,20', 'placement: random'],
+  ['placement.count', 'a,5,10\nc,19,20', 'placement: random'],
+  ['placement: random', 'a,5,10\nc,19,20', ''],
+])('a bound on durability says that it needs `%s`', async (key, outages, placement) => {
+  writeTrace(outages);
+  const trace = 'trace: { file: t.csv, fleetSize: 4, nodes: 3, means: wipe }';
+  const { warnings } = await place.study(`${trace}\nprotocols: [abd]\n${placement}\nseeds: 2`);
+  expect(warnings.find(({ kind }) => kind === 'durability-bound')?.message).toContain(`\`${key}\``);
+});

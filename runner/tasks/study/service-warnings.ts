@@ -7,6 +7,8 @@ import type { ServiceSummary } from '../../../harness/timeline/service-summary.j
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { ServiceWarning } from '../../../report/json/study-report.js';
 import { fractionText, SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';
+import { durabilityLimit } from './durability-limit.js';
+import { MTTDL } from './estimator/durability-estimates.js';
 import { placementOf, strataOf } from './estimator/strata.js';
 import type { Replay } from './fleet/replay.js';
 import { groupsOf, someOf, type Measured } from './measured.js';
@@ -43,6 +45,11 @@ const RULES: readonly WarningRule[] = [
     kind: 'added-loss',
     find: findAddedLoss,
     advice: 'The mean time to data loss includes such losses, and more seeds narrow its interval.',
+  },
+  {
+    kind: 'durability-bound',
+    find: findDurabilityLimit,
+    advice: 'A smaller bound does not show that a configuration is less durable.',
   },
   { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
   { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
@@ -147,6 +154,11 @@ function findAddedLoss(runs: readonly ServiceRun[], { replay }: Configured): str
   if (first === undefined) return null;
   const example = `with seed ${first.seed}, at ${formatLongDuration(first.dataLostAt!)}`;
   return `the protocol lost data in ${added.length} of ${counted(runs.length, 'run')} although a copy survived; ${example}`;
+}
+
+function findDurabilityLimit(_: readonly ServiceRun[], { estimates, replay }: Configured): string | null {
+  const estimate = estimates[MTTDL];
+  return estimate ? durabilityLimit(estimate, replay) : null;
 }
 
 function findExcess(runs: readonly ServiceRun[], { replay }: Configured): string | null {

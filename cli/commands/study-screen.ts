@@ -3,6 +3,7 @@ import type { StudyResult } from '../../runner/tasks/study/run-study.js';
 import { failureGroups } from '../../report/html/failure-groups.js';
 import type { FigureTable } from '../../report/html/figure-table.js';
 import { studyTables, type StudyTable } from '../../report/html/study-tables.js';
+import type { StudyWarning } from '../../report/json/study-report.js';
 import { aligned, dimParagraph, flowed, roundText } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
@@ -28,10 +29,16 @@ export function studyScreen(result: StudyResult, terminal: Terminal): string {
       `    ${first.reproduce}`,
     ]),
     failures.length === 0 ? [] : ['  The means leave out the failed runs. Repeat the command to try those again.'],
-    ...warnings.map(({ message }) => flowed('warning', message, terminal)),
+    ...warnings.map((warning) => warningLines(warning, terminal)),
   ];
   const body = tables.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines]);
   return [`${name}   ${seeds} seeds each${again}`, ...body, '', end].join('\n');
+}
+
+/** A command stays on one line, so that it can be copied. */
+function warningLines(warning: StudyWarning, terminal: Terminal): string[] {
+  const command = 'reproduce' in warning ? [`    ${warning.reproduce}`] : [];
+  return [...flowed('warning', warning.message, terminal), ...command];
 }
 
 function tableLines({ title, columns, rows, legend }: StudyTable, terminal: Terminal): string[] {

@@ -55,12 +55,14 @@ const serviceWarning = z.object({
       'unsampled',
       'added-loss',
       'durability-bound',
+      'violation',
     ])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated; the protocol lost data of which a copy survived; or the size of the study limits the lower end of a mean time to data loss',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; or runs violated a property',
     ),
   message: z.string(),
   configurations: strings,
+  reproduce: z.string().optional().describe('The command that repeats a run with the violation'),
 });
 
 const scenario = z.object({

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
+import type { ServiceWarning } from '../../report/json/study-report.js';
 import { meansOf, StudyPlace } from './study-place.js';
 
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
@@ -192,4 +193,15 @@ it.each([
   const trace = 'trace: { file: t.csv, fleetSize: 4, nodes: 3, means: wipe }';
   const { warnings } = await place.study(`${trace}\nprotocols: [abd]\n${placement}\nseeds: 2`);
   expect(warnings.find(({ kind }) => kind === 'durability-bound')?.message).toContain(`\`${key}\``);
+});
+
+it('a violation is named, with a command that repeats it', async () => {
+  writeTrace('a,0,0', 'a,100,110', 'b,100,110', 'c,100,110', 'c,999,1000');
+  const { warnings } = await place.study('trace: { file: t.csv, means: wipe }\nprotocols: [raft]\nseeds: 2');
+  const { message, reproduce } = warnings.find(({ kind }) => kind === 'violation') as ServiceWarning;
+  const repeated = await place.run([...reproduce!.split(' ').slice(2), '--json']);
+  const { violations } = JSON.parse(repeated.stdout) as { violations: { property: string }[] };
+  expect(message).toContain(`violated ${violations[0]!.property}.`);
+  expect((await place.run(['study', 'x.yaml'])).stdout).toContain(`    ${reproduce}\n`);
+  expect(place.output('index.html')).toContain(`<code>${reproduce}</code>`);
 });

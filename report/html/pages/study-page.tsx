@@ -25,7 +25,7 @@ export interface StudyResults {
   readonly plots: readonly StudyFigure[];
   readonly trace?: StudyTrace | undefined;
   readonly failures?: readonly StudyFailure[];
-  readonly warnings: readonly { readonly message: string }[];
+  readonly warnings: readonly WarningProps[];
 }
 
 /**
@@ -50,8 +50,8 @@ export function studyPage(study: StudyResults): string {
           <strong class="bad-text">{title}.</strong> {first.message} <code>{first.reproduce}</code>
         </p>
       ))}
-      {warnings.map(({ message }) => (
-        <Warning key={message} message={message} />
+      {warnings.map((warning) => (
+        <Warning key={warning.message} {...warning} />
       ))}
       {figures.length === 0 ? null : <FigureSummary tables={figures} />}
       {studyTables(metrics, rows).map((table) => (
@@ -74,12 +74,23 @@ export function studyPage(study: StudyResults): string {
   return pageText({ title: name, style, body });
 }
 
+interface WarningProps {
+  readonly message: string;
+  readonly reproduce?: string | undefined;
+}
+
 /** Shows a warning, with the parts between backticks as code. */
-function Warning({ message }: { readonly message: string }): JSX.Element {
+function Warning({ message, reproduce }: WarningProps): JSX.Element {
   return (
     <p class="study-warning">
       <strong class="bad-text">Warning.</strong>{' '}
       {message.split('`').map((part, i) => (i % 2 === 0 ? part : <code>{part}</code>))}
+      {reproduce === undefined ? null : (
+        <>
+          {' '}
+          <code>{reproduce}</code>
+        </>
+      )}
     </p>
   );
 }

@@ -1,8 +1,7 @@
 import { UsageError } from '../../../engine/errors.js';
 import type { StudyFailure } from '../../../report/json/study-report.js';
-import { commandLine } from '../../../report/reproduce.js';
 import { FatalJob, isWorkerLost, OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
-import { simulationSeedOf, sourceOf, type Study } from './plan.js';
+import { commandOfRun, type Study } from './plan.js';
 
 /** The codes of the errors that concern the executor, rather than one run. */
 const EXECUTOR_ERROR = /^(closed$|pool-|queue-)/;
@@ -27,10 +26,7 @@ export function causeOf(error: Error): StudyFailure['cause'] {
 }
 
 export function failureOf(study: Study, { configuration, seed, error }: FailedRun): StudyFailure {
-  const one = study.configurations[configuration]!;
-  const { scenario, settings } = one;
-  const mode = study.measuring.skipsSteady && one.kind === 'scenario' ? ' --skip-steady' : '';
-  const source = sourceOf(study, configuration, seed);
+  const { scenario, settings } = study.configurations[configuration]!;
   const hint = error instanceof UsageError ? error.hint : undefined;
   return {
     scenario,
@@ -38,6 +34,6 @@ export function failureOf(study: Study, { configuration, seed, error }: FailedRu
     seed,
     cause: causeOf(error),
     message: hint === undefined ? error.message : `${error.message}; ${hint}`,
-    reproduce: commandLine('run', source.target, simulationSeedOf(study, configuration, seed), source.settings) + mode,
+    reproduce: commandOfRun(study, configuration, seed),
   };
 }

@@ -93,6 +93,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
   const leaders = byLeader?.result();
   const measurements = {
     verdict: run.verdict,
+    ...(run.violations[0] && { violated: run.violations[0].property }),
     digest: run.result.digest,
     values: { ...measure(totals, hasHistory ? timeline : null), ...measureParts(run.result.parts ?? []) },
     load,

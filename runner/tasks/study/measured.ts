@@ -11,6 +11,8 @@ import type { Configuration, Study } from './plan.js';
 /** The measurements from one seed of a scenario or an experiment. */
 export interface Measurements {
   readonly verdict: RunReport['verdict'];
+  /** The property of a scenario's first violation. */
+  readonly violated?: string;
   /** Values by metric name; null if a metric could not be measured. Empty for an experiment. */
   readonly values: Readonly<Record<string, number | null>>;
   readonly experiment?: ExperimentFigures;

@@ -6,6 +6,7 @@ import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { parseWith, type Problem } from '../../../harness/schema/problems.js';
 import { eventPattern, type EventPattern } from '../../../harness/schema/property-schema.js';
 import { duration } from '../../../harness/schema/schema-parts.js';
+import { commandLine } from '../../../report/reproduce.js';
 import { grouped } from '../../../report/text/layout.js';
 import type { TimerRule } from './mark-timer.js';
 import { COLUMNS } from './metrics.js';
@@ -126,6 +127,14 @@ export function sourceOf(
 /** Returns the seed with which a run is simulated. */
 export function simulationSeedOf({ replays }: Study, configuration: number, seed: number): string {
   return String(replays?.[configuration]?.runs[seed - 1]?.simulationSeed ?? seed);
+}
+
+/** Returns the command that repeats a run outside the study. */
+export function commandOfRun(study: Study, configuration: number, seed: number): string {
+  const { target, settings } = sourceOf(study, configuration, seed);
+  const skipsSteady = study.measuring.skipsSteady && study.configurations[configuration]!.kind === 'scenario';
+  const command = commandLine('run', target, simulationSeedOf(study, configuration, seed), settings);
+  return skipsSteady ? `${command} --skip-steady` : command;
 }
 
 const SEEDS_DEFAULT = 20;

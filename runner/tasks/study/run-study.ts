@@ -25,6 +25,7 @@ import { SavedRuns, type RunsHeader } from './saved-runs.js';
 import { serviceWarnings } from './service-warnings.js';
 import { StudyProgress } from './study-progress.js';
 import { markWarnings } from './time-until.js';
+import { violationWarnings } from './violation-warnings.js';
 import type { TraceScenarios } from './fleet/trace-scenarios.js';
 
 type Run = Measured | FailedRun;
@@ -105,6 +106,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
       warnings: [
         ...loadWarnings(study, measured),
         ...markWarnings(study, measured),
+        ...violationWarnings(study, measured),
         ...serviceWarnings(study, measured, summed),
       ],
       failures: failed.map((run) => failureOf(study, run)),

@@ -97,7 +97,7 @@ function findCutShort(runs: readonly ServiceRun[]): string | null {
   const cut = runs.filter(({ cutShortAt }) => cutShortAt !== undefined);
   const [first] = cut;
   if (first === undefined) return null;
-  const cause = first.verdict === 'violation' ? 'a violation' : 'a limit';
+  const cause = first.violated === undefined ? 'a limit' : `a violation of ${first.violated}`;
   const example = `with seed ${first.seed}, ${cause} ended it at ${formatLongDuration(first.cutShortAt!)}`;
   return `the simulation ended early in ${cut.length} of ${counted(runs.length, 'run')}; ${example}`;
 }

@@ -81,6 +81,7 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
       .object({ catchUps: count, sampledTime: number, presumedDownTime: number, isLossy: z.boolean() })
       .optional(),
     skippedTime: number.optional(),
+    violated: text.optional(),
     cutShortAt: number.optional(),
     isUnchecked: z.boolean().optional(),
     timings: z

@@ -205,3 +205,14 @@ it('a violation is named, with a command that repeats it', async () => {
   expect((await place.run(['study', 'x.yaml'])).stdout).toContain(`    ${reproduce}\n`);
   expect(place.output('index.html')).toContain(`<code>${reproduce}</code>`);
 });
+
+it.each([
+  ['set: { replicas: [3, 5] }', /x.yaml:4:\d+: set.replicas: unknown key/],
+  ['set: { network.los: 0.1 }', /x.yaml:4:\d+: set.network.los: unknown key/],
+  ['set: { options.pipelinMax: 1 }', /x.yaml:4:\d+: set.options.pipelinMax: /],
+  ['clients: { cout: 2 }', /x.yaml:4:\d+: clients.cout: unknown key/],
+])('the error for `%s` is located in the study', async (line, expected) => {
+  writeTrace('a,0,1', 'b,2,3', 'c,4,5');
+  place.write('x.yaml', `name: x\ntrace: t.csv\nprotocols: [raft]\n${line}\nseeds: 2`);
+  expect(await place.refusal(['study', 'x.yaml'])).toMatch(expected);
+});

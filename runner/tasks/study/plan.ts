@@ -91,6 +91,8 @@ export interface Study {
   readonly partMetrics: readonly PartMetric[];
   readonly timers: readonly Timer[];
   readonly warnAboutLoad: boolean;
+  /** The file, line and column of the keys that go into generated scenarios, by a path such as `set.network.loss`. */
+  readonly positions: ReadonlyMap<string, string>;
   /** The settings that affect the measurements of every scenario. */
   readonly measuring: { readonly outageAfter?: Micros; readonly skipsSteady?: true };
   /** The plans of the configurations that face a failure trace. Those configurations come first. */
@@ -179,10 +181,12 @@ export function readStudy(text: string, file: string): Study {
     ...scenarios.flatMap((scenario) => settings.map((one) => ({ kind: 'scenario' as const, scenario, settings: one }))),
     ...experiments.map((one) => ({ kind: 'experiment' as const, scenario: one.name, settings: one.set })),
   ];
-  const partMetrics = metrics.map((metric, i) => {
-    const { line, column } = document.located({ path: ['metrics', i], message: '' });
-    return { name: metric, position: `${file}:${line}:${column}` };
-  });
+  const positionOf = (path: Problem['path']): string => {
+    const { line, column } = document.located({ path, message: '' });
+    return `${file}:${line}:${column}`;
+  };
+  const partMetrics = metrics.map((metric, i) => ({ name: metric, position: positionOf(['metrics', i]) }));
+  const copied = [['clients'], ['network'], ['protocols'], ...Object.keys(set).map((key) => ['set', key])];
   const tracePlans = tracePlansOf(parsed.data, settings, (found) =>
     fail(found.map((problem) => document.located(problem))),
   );
@@ -193,6 +197,7 @@ export function readStudy(text: string, file: string): Study {
     partMetrics,
     timers,
     warnAboutLoad,
+    positions: new Map(copied.map((path) => [path.join('.'), positionOf(path)])),
     tracePlans,
     measuring: measuringOf(parsed.data),
   };

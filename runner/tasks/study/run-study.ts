@@ -16,6 +16,7 @@ import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '
 import { causeOf, failureOf, isRunError, type FailedRun } from './failed-runs.js';
 import { figureFiles, FIGURES_FOLDER } from './figure-files.js';
 import { figuresCsv, sumUpFigures } from './figures.js';
+import { locatedInStudy } from './fleet/study-error.js';
 import { loadWarnings } from './load-warnings.js';
 import type { Measured } from './measured.js';
 import { checkPartsExist } from './part-metrics.js';
@@ -178,7 +179,7 @@ function runMissing(study: Study, earlier: readonly Measured[], saved: SavedRuns
       })
       .catch((error: unknown) => {
         if (signal.aborted) return undefined;
-        if (isRunError(error)) return { error };
+        if (isRunError(error)) return { error: locatedInStudy(error, study, configuration, seed) };
         throw error;
       });
     if (outcome === undefined) return undefined;

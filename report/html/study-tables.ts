@@ -124,8 +124,10 @@ function unmeasuredLines(row: StudyRow): string[] {
 function sliceTables(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): StudyTable[] {
   const sliced = metrics.flatMap((metric) => (metric.slice === undefined ? [] : { ...metric, ...metric.slice }));
   const byLeader = sliced.filter(({ by }) => by === 'leader');
-  const isGivenByLeader = (row: StudyRow, { by, unit }: (typeof sliced)[number]): boolean =>
-    by === 'site' && unit === 'ms' && byLeader.some(({ name }) => row.estimates[name]);
+  // A site has one slice for each site of the leader. With only one, its latency does not mix different cases.
+  const isGivenByLeader = (row: StudyRow, { by, name }: (typeof sliced)[number]): boolean =>
+    by === 'site' &&
+    byLeader.filter((part) => part.name.startsWith(`${name} with `) && row.estimates[part.name]).length > 1;
   return Array.from(
     groupBy(sliced, ({ by }) => by),
     ([by, own]) => {

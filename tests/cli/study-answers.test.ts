@@ -216,3 +216,13 @@ it.each([
   place.write('x.yaml', `name: x\ntrace: t.csv\nprotocols: [raft]\n${line}\nseeds: 2`);
   expect(await place.refusal(['study', 'x.yaml'])).toMatch(expected);
 });
+
+it('the interval of the longest silence ends near the longest outage of the trace', async () => {
+  writeTrace('m1,1000,4600', 'm2,1000,4600', 'm3,863999,864000');
+  const result = await place.study(
+    'trace: { file: t.csv, fleetSize: 8, nodes: 3 }\nprotocols: [raft]\nplacement: random\nseeds: 3',
+  );
+  const { mean, high } = result.scenarios[0]!.estimates['silence']!;
+  expect(high).toBeGreaterThan(mean!);
+  expect(high).toBeLessThan(3_610_000);
+});

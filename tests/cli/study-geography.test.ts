@@ -27,6 +27,7 @@ it("without a trace, a sweep of the leader's site gives the analytic latencies",
       expect(means[`p50 at ${site}`]).toEqual(withinTwoPercent(ROUND_TRIPS[site][leader] + TO_QUORUM[leader]));
   }
   expect(result.trace!.notes).toContainEqual(expect.stringContaining('jitter: none'));
+  expect(place.output('index.html')).not.toContain('by leader');
 });
 
 it("otherwise, latencies are given by the leader's site, and no median is a mean of medians", async () => {
@@ -37,6 +38,7 @@ it("otherwise, latencies are given by the leader's site, and no median is a mean
   const leaders = SITES.filter((leader) => `p50 at east with the leader at ${leader}` in means);
   const expected = leaders.map((leader) => ROUND_TRIPS.east[leader] + TO_QUORUM[leader]);
   expect(leaders.length).toBeGreaterThan(1);
+  expect(place.output('index.html')).toContain('by leader');
   expect(leaders.map((leader) => means[`p50 at east with the leader at ${leader}`])).toEqual(
     expected.map(withinTwoPercent),
   );

@@ -4,9 +4,9 @@ import type { Estimate } from '../../../../report/html/estimate.js';
 import type { DirectCount, PlacementCount, QuorumCount, Replay } from '../fleet/replay.js';
 import type { Measured } from '../measured.js';
 import { plannedEnd } from '../service-metrics.js';
-import { exactly, mapEstimate, sumOfEstimates } from './intervals.js';
+import { exactly, mapEstimate, sumOfEstimates, weightedEstimate } from './intervals.js';
 import type { OutageAccount, Tally } from './outage-account.js';
-import { strataOf } from './strata.js';
+import { strataOf, weightsOf } from './strata.js';
 import { countedMean, stratifiedSum } from './stratified-sum.js';
 
 /*
@@ -42,6 +42,22 @@ export function countedOutages({ placements, possibleLoss }: DirectCount, countO
   return countedMean(outages, Number(possibleLoss > 0));
 }
 
+/**
+ * Estimates the mean of the longest silence. Its interval ends at the longest loss that the trace can cause or the longest
+ * silence of a run, plus the longest time that the protocol was seen to add to an outage.
+ */
+function silenceEstimate(replay: Replay, runs: readonly Measured[]): Estimate | null {
+  const { possibleLoss, until } = replay.count;
+  const samples = [...weightsOf(replay, runs)].flatMap(([{ values }, weight]) => {
+    const silenceMs = values['silence'] ?? null;
+    return silenceMs === null ? [] : { value: silenceMs * US_PER_MS, weight };
+  });
+  const longest = samples.reduce((most, { value }) => Math.max(most, value), possibleLoss);
+  const added = runs.reduce((most, { account }) => Math.max(most, account?.added.largest ?? 0), UNSEEN_OUTAGE);
+  const estimate = weightedEstimate(samples, Math.min(until, longest + added));
+  return estimate && inMs(estimate);
+}
+
 /** Converts a time that is lost to the percentage of the trace that is left. */
 export function percentageLeft(lost: Estimate, until: Micros): Estimate {
   return mapEstimate(lost, (time) => 100 * (1 - time / until));
@@ -66,7 +82,7 @@ export function uptimeEstimates(replay: Replay, runs: readonly Measured[]): Esti
     const own = Object.entries(estimatesIn(scope, replay, runs) ?? {});
     return own.filter(([name]) => name in values).map(([name, estimate]) => [`${name} ${label}`, estimate] as const);
   });
-  return { ...whole, ...Object.fromEntries(ofSlices) };
+  return { ...whole, silence: silenceEstimate(replay, runs), ...Object.fromEntries(ofSlices) };
 }
 
 function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): EstimatesByName | undefined {

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import type { SkipLimits } from '../../../harness/timeline/pilot-run.js';
 import { count, verdict } from '../../../report/json/fields.js';
 import { bugMeasurementShape, genericControlShape } from '../../../report/json/generic-zoo-report.js';
 import { serviceShape } from '../../../report/json/service-report.js';
@@ -78,7 +79,14 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     dataLostAt: number.nullable().optional(),
     replacements: z.object({ begun: count, completed: count }).optional(),
     skipLimits: z
-      .object({ catchUps: count, sampledTime: number, presumedDownTime: number, isLossy: z.boolean() })
+      .object({
+        catchUps: count,
+        sampledTime: number,
+        presumedDownTime: number,
+        undecidedTime: number,
+        undecidedPeriods: z.array(z.object({ from: number, to: number })),
+        isLossy: z.boolean(),
+      } satisfies Record<keyof SkipLimits, z.ZodType>)
       .optional(),
     skippedTime: number.optional(),
     violated: text.optional(),

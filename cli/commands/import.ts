@@ -1,7 +1,8 @@
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { checkOutputs } from '../../runner/input/files/files.js';
-import type { ImportLine, ImportOptions } from '../../runner/tasks/import/imported.js';
+import type { ImportOptions } from '../../runner/tasks/import/import-options.js';
+import type { ImportLine } from '../../runner/tasks/import/imported.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { COMMON_OPTIONS, countOption, instantOption, seedOption } from '../options.js';

@@ -9,7 +9,8 @@ import type { Terminal } from '../../../report/text/terminal.js';
 import { writeAtomically } from '../../input/files/files.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import { DEFAULT_BASE } from './base-scenario.js';
-import type { Compared, ImportOptions } from './imported.js';
+import type { ImportOptions } from './import-options.js';
+import type { Compared } from './imported.js';
 
 /** A longer replay takes more than some seconds, so it runs only on request. */
 const UNASKED_LENGTH_MAX = 2 * 3_600 * US_PER_SECOND;

@@ -4,7 +4,8 @@ import { RecordReader } from '../../../failure-logs/read-record.js';
 import { availabilityOf, type RecordSummary } from '../../../failure-logs/summary.js';
 import { many, roundText, spanText } from '../../../report/text/layout.js';
 import { withLineEnds, writeAtomically } from '../../input/files/files.js';
-import type { ImportLine, ImportOptions } from './imported.js';
+import type { ImportOptions } from './import-options.js';
+import type { ImportLine } from './imported.js';
 
 const YEAR_SECONDS = 365 * 86_400;
 /** A larger ratio between the two logs gets a warning. */

@@ -23,7 +23,8 @@ import { readRecordStreams } from '../../input/files/record-file.js';
 import { adapted, fixedNodes, protocolFields, scenarioText } from './base-scenario.js';
 import { writeGeneratedLog } from './generated-log.js';
 import { importHistory, isHistory } from './import-history.js';
-import { DEFAULT_NODES, type Imported, type ImportLine, type ImportOptions } from './imported.js';
+import { DEFAULT_NODES, type ImportOptions } from './import-options.js';
+import type { Imported, ImportLine } from './imported.js';
 import type { InputFiles } from './input-files.js';
 import { readOptions } from './read-flags.js';
 

@@ -12,7 +12,8 @@ import type { Scenario } from '../../../harness/index.js';
 import { compareReplay } from './compare-replay.js';
 import { historyScreen } from './history-screen.js';
 import type { HistoryReport } from './import-report.js';
-import type { Imported, ImportOptions } from './imported.js';
+import type { ImportOptions } from './import-options.js';
+import type { Imported } from './imported.js';
 import { replayChanges } from './replay-changes.js';
 
 /** Matches the start of a Jepsen history in EDN, JSON or log format. */

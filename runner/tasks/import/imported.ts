@@ -3,45 +3,6 @@ import type { ScenarioInput } from '../../../harness/index.js';
 import type { Executor } from '../../workers/pool/executor.js';
 import type { ComparisonReport, ImportReport } from './import-report.js';
 
-/** The number of nodes in the scenario, unless `--nodes` is given. */
-export const DEFAULT_NODES = '5';
-
-/** The options of `splitbrain import`. Times are in microseconds. */
-export interface ImportOptions {
-  readonly as?: string;
-  readonly columns?: readonly string[];
-  readonly records?: string;
-  readonly where?: readonly string[];
-  readonly skipBadRows?: boolean;
-  readonly down?: string;
-  readonly severity?: string;
-  readonly unsorted?: boolean;
-  readonly every?: number;
-  readonly unit?: string;
-  readonly durationUnit?: string;
-  readonly dayFirst?: boolean;
-  readonly monthFirst?: boolean;
-  readonly timeZone?: string;
-  readonly lasts?: number;
-  readonly zone?: string;
-  readonly fleetSize?: number;
-  readonly scenario?: string;
-  readonly nodes?: string;
-  readonly fill?: string;
-  readonly from?: number;
-  readonly for?: number;
-  readonly speed?: number;
-  readonly means?: string;
-  readonly partial?: string;
-  readonly slowness?: number;
-  readonly roundTrip?: boolean;
-  readonly generate?: number;
-  readonly compare?: boolean;
-  readonly figure?: string;
-  readonly seed?: string;
-  readonly outageAfter?: number;
-}
-
 /** The result of reading a log, a history or a latency matrix. */
 export interface Imported {
   readonly kind: 'failure log' | 'latency table' | 'history';

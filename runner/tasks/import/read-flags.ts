@@ -5,7 +5,7 @@ import type { ReadOptions } from '../../../failure-logs/read-options.js';
 import { numberIn, quoted } from '../../../failure-logs/table/cells.js';
 import type { NamedColumns } from '../../../failure-logs/table/table.js';
 import { unitNamed } from '../../../failure-logs/time/units.js';
-import type { ImportOptions } from './imported.js';
+import type { ImportOptions } from './import-options.js';
 
 /** Other words that users may try for a role. */
 const ROLE_ALIASES: Readonly<Record<string, string>> = {

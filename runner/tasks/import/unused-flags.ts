@@ -1,4 +1,5 @@
-import type { Imported, ImportOptions } from './imported.js';
+import type { ImportOptions } from './import-options.js';
+import type { Imported } from './imported.js';
 
 type Flag = keyof ImportOptions;
 

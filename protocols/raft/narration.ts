@@ -242,7 +242,7 @@ function forgottenEntriesCaption({ id, after: { durable }, nodes }: RaftStep, le
   const matchIndex = sender?.role === 'leader' ? (sender.progress[id as NodeId]?.matchIndex ?? 0) : 0;
   const lastIndex = durable.log.at(-1)?.index ?? durable.snapshot?.lastIncludedIndex ?? 0;
   if (lastIndex >= matchIndex) return undefined;
-  return `${id} has lost entries that it acknowledged. ${leader} never goes back below matchIndex ${matchIndex}, so only a new term or a snapshot can refill the log`;
+  return `${id} lacks entries that it acknowledged. In the paper, a leader never goes back below matchIndex, here ${matchIndex}, so only a new term or a snapshot refills the log`;
 }
 
 /** True for the marks of snapshots, damaged logs, membership changes and transfers, which get generic captions. */

@@ -99,7 +99,7 @@ describe('a Raft follower that restarts', () => {
       run.goTo({ time: ms(1_200) });
       if (hasElection) run.intervene({ do: 'crash', target: 'n1' });
     });
-    const explanations = captionsOf(model).filter(({ text }) => text.includes('has lost entries that it acknowledged'));
+    const explanations = captionsOf(model).filter(({ text }) => text.includes('lacks entries that it acknowledged'));
     return { explanations, durable: simulation.world.nodes[1]!.durable };
   };
 

@@ -22,20 +22,22 @@ export function runtimeVersionOf(
   const hasNewDefaults = protocolsOf(protocol).some(({ formerOptions }) => formerOptions !== undefined);
   const owners = [scenario, ...Object.values(scenario.parts ?? {})];
   const needsConvergence = owners.some((owner) => historyCheckOf(owner)?.divergence !== undefined);
-  const hasNewShape = [...(scenario.faults ?? []), ...faults, ...interventions].some(isConstrainedPartition);
+  const addsNewShape = [...faults, ...interventions].some(isConstrainedPartition);
   const dependsOnIt =
     hasNewDefaults ||
-    hasNewShape ||
-    hasClientFailover(scenario) ||
+    addsNewShape ||
+    hasVersionedKeys(scenario) ||
     needsConvergence ||
     nodeKindOf(protocol).boot !== undefined ||
     hasKeylessSeen(scenario);
   return dependsOnIt ? { runtimeVersion } : {};
 }
 
-function hasClientFailover({ clients, finalReads }: VersionedScenario): boolean {
+/** True if the scenario has the partition `constrained` or the target `failover`, which differ in earlier versions. */
+export function hasVersionedKeys({ clients, finalReads, faults = [] }: VersionedScenario): boolean {
   const ofFinalReads = typeof finalReads === 'object' ? finalReads.target : undefined;
-  return [clients?.target, clients?.opening?.target, ofFinalReads].includes('failover');
+  const targets = [clients?.target, clients?.opening?.target, ofFinalReads];
+  return targets.includes('failover') || faults.some(isConstrainedPartition);
 }
 
 function isConstrainedPartition(action: Fault | Intervention): boolean {

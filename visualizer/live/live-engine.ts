@@ -6,6 +6,7 @@ import {
   type RunPosition,
   type TraceFile,
 } from '../../engine/index.js';
+import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../diagnosis/index.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
@@ -32,6 +33,7 @@ import {
 import { scenarioNamed } from '../../scenarios/index.js';
 import { notesOf } from '../../harness/run/notes.js';
 import { planNotes } from '../../harness/run/plan-notes.js';
+import { hasVersionedKeys } from '../../harness/run/runtime-version.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import type { PageRecord } from '../../report/embed/embed-run.js';
 import { bugFlagValue } from '../../report/planted-bug.js';
@@ -269,7 +271,10 @@ export class LiveEngine {
     const repro = readRepro(text, 'the run');
     const known = this.own.get(repro.scenario) ?? scenarioNamed(repro.scenario);
     if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
-    return { scenario: scenarioOf(withSettings(known, repro.settings ?? {}), repro), repro };
+    const scenario = scenarioOf(withSettings(known, repro.settings ?? {}), repro);
+    // A stored run without a version is an old one. A link or a lesson has no digest, and means the scenario as it is now.
+    const isCurrent = repro.digest === undefined && hasVersionedKeys(scenario);
+    return { scenario, repro: isCurrent ? { runtimeVersion: RUNTIME_VERSION, ...repro } : repro };
   }
 
   /** @throws Error if the repro no longer gives the run from which it was made */

@@ -67,6 +67,23 @@ describe.each(['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-generals', 'two-p
   },
 );
 
+it('stops before a step of the same instant that would contradict the caption', () => {
+  const interventions = [{ do: 'crash', target: 'n2', afterTime: ms(48) }];
+  const view = stageOf(runModelOf('two-phase-commit/intro', {}, { interventions }));
+  const { model, player } = view;
+  while (!player.isAtEnd() && !player.caption.value.text.startsWith('n3 has heard no decision')) press(view);
+  const abortsAt = model.marksAt.find((at) => model.events[at].node === 'n3' && model.events[at].name === 'abort');
+  expect(model.timeOf(abortsAt)).toBe(player.now.value);
+  expect(player.cursor.value).toBeLessThan(abortsAt);
+});
+
+it('ignores a press while a changed run is being computed', () => {
+  const view = { ...stageOf(runModelOf('raft/intro', { until: '400ms' })), live: { isBusy: signal(true) } };
+  const before = view.player.cursor.value;
+  press(view);
+  expect(view.player.cursor.value).toBe(before);
+});
+
 it('counts each press, also during an animation', () => {
   const model = runModelOf('raft/intro', { until: '400ms' });
   const stops = captionsOf(model).filter(({ isStop }) => isStop);

@@ -6,7 +6,9 @@ import { clearSelection, prefersStillness } from './keep-playing.js';
 
 /** Plays to the next stop, and waits there. A press during that animation first completes it. */
 export function nextCaption(view: ViewContext): void {
-  const { player } = view;
+  const { player, live } = view;
+  // Until the changed run is ready, the next caption would be that of the former run.
+  if (live?.isBusy.value === true) return;
   batch(() => {
     clearSelection(view);
     const pending = player.approach.value;

@@ -56,7 +56,7 @@ function storeCaptions(model: RunModel): StoreCaption[] {
     ...elections,
     ...requests,
     ...partitionsOf(model).flatMap(({ endsAt }) => fateCaption(model, endsAt)),
-  ];
+  ].sort((a, b) => a.at - b.at);
 }
 
 /** The first picture waits for these, so they are not picked from all captions, which would narrate every step. */

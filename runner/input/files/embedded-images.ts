@@ -46,6 +46,6 @@ function readImage(folder: string, address: string): ImageReading {
     if (statSync(path).size > IMAGE_MB_MAX * 1_000_000) return { problem: `it is larger than ${IMAGE_MB_MAX} MB` };
     return { url: `data:${type};base64,${readFileSync(path).toString('base64')}` };
   } catch {
-    return { problem: `there is no such file that can be read in ${shown(resolve(folder))}` };
+    return { problem: `there is no such file that can be read in ${resolve(folder)}` };
   }
 }

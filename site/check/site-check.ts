@@ -70,7 +70,7 @@ void test('no link is dead', () => {
 void test('every protocol has three starter scenarios and a picture with messages', () => {
   const incomplete = names.filter((name) => {
     const [html, picture] = ['index.html', 'run.svg'].map((file) => readFile(`site/dist/protocols/${name}/${file}`));
-    return html!.split('<strong>▶').length !== 4 || !picture!.includes('<circle');
+    return html!.split('<strong>▶').length !== 4 || !picture!.includes('class="delivered"');
   });
   assert.deepEqual(incomplete, []);
 });

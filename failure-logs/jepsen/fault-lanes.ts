@@ -2,6 +2,7 @@ import { kindOf } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../engine/index.js';
 import type { Period } from '../../harness/check/service-sample.js';
+import { clustersOf } from '../../harness/timeline/periods.js';
 import type { TimedFault } from './nemesis/fault-schedule.js';
 
 /** The periods of one kind of fault, in order and without overlap. Crashes and pauses have a lane for each node. */
@@ -24,11 +25,8 @@ export function faultLanes(faults: readonly TimedFault[], nodes: readonly string
       ({ action }) => node === null || (hasTarget(action) && [targetOf(action)].flat().includes(node)),
     );
     const own = relevant.filter(({ action }) => action.do === kind);
-    return {
-      kind,
-      node,
-      periods: merged(own.map((fault) => ({ from: fault.from, to: fault.to ?? endOf(fault, relevant, until) }))),
-    };
+    const periods = own.map((fault) => ({ from: fault.from, to: fault.to ?? endOf(fault, relevant, until) }));
+    return { kind, node, periods: clustersOf(periods).map(({ from, to }) => ({ from, to })) };
   };
   const otherKinds = [...new Set(faults.map(({ action }) => action.do))].filter(
     (kind) => !KINDS_BY_NODE.includes(kind),
@@ -46,14 +44,4 @@ function endOf({ from, action }: TimedFault, faults: readonly TimedFault[], unti
   if (kindOf(fault).lasts?.(fault) !== true) return from;
   const undoes = (later: Fault): boolean => kindOf(later).undoes?.(later, fault) === true;
   return faults.find((later) => later.from >= from && undoes(later.action as Fault))?.from ?? until;
-}
-
-function merged(periods: readonly Period[]): Period[] {
-  const joined: { readonly from: number; to: number }[] = [];
-  for (const { from, to } of periods) {
-    const last = joined.at(-1);
-    if (last !== undefined && from <= last.to) last.to = Math.max(last.to, to);
-    else joined.push({ from, to });
-  }
-  return joined;
 }

@@ -21,7 +21,7 @@ const REQUESTS: readonly RequestFor[] = [
 /** The options with which protocols list their first members. */
 const MEMBERS_OPTIONS = ['voters', 'configuration', 'ring'];
 
-/** How one protocol is told about its members. */
+/** The requests and the option that set one protocol's members. */
 export interface MembershipInterface {
   readonly requestFor: RequestFor;
   readonly membersOption: string | undefined;

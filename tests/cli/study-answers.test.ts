@@ -27,7 +27,7 @@ it('uptime includes a loss of the quorum that few placements have, in every outp
     'uptime of write': ofWrite,
     'counted downtime': counted,
   } = result.scenarios[0]!.estimates;
-  // Of the 1,140 groups, 18 hold both m1 and m2, and have no quorum for half of the time.
+  // 18 of the 1,140 groups hold both m1 and m2, and have no quorum for half of the time.
   const truth = 100 * (1 - 18 / 1_140 / 2);
   for (const { low, high } of [uptime!, quorum!, ofWrite!])
     expect([low! < truth, truth < high!, high! - low! < 1]).toEqual([true, true, true]);

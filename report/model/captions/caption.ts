@@ -27,7 +27,7 @@ export interface Draft extends Pick<Caption, 'text' | 'kind' | 'nodes' | 'isDeci
   readonly topic?: string | null;
   /** True if the text gives the reason for a decision. It is kept even if it is routine and closely follows another. */
   readonly explains?: boolean;
-  /** Of the drafts with the same value, only the first after each fault becomes a caption. */
+  /** Only the first draft with a given value becomes a caption after each fault. */
   readonly once?: string;
 }
 

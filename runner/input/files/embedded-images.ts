@@ -18,7 +18,7 @@ type ImageReading = { readonly url: string } | { readonly problem: string };
 /**
  * Reads the images that a file refers to, and returns them as `data:` URLs by address.
  *
- * @param onNote is told of each image that cannot be shown
+ * @param onNote is called for each image that cannot be shown
  */
 export function embeddedImages(
   file: string,

@@ -9,6 +9,7 @@ import type { NodeSelector } from './faults/node-selector.js';
 import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';
+import type { DocumentObserver } from './programs/documents.js';
 import type { RuntimeVersion } from './programs/runtime-version.js';
 import type { AnyProtocol } from './protocol/protocol.js';
 import type { Plain } from './protocol/shape.js';
@@ -276,6 +277,8 @@ export interface HostServices {
    * @internal
    */
   readonly onLine?: (event: number, line: ProbedLine) => void;
+  /** @internal */
+  readonly documentObserver?: DocumentObserver;
   /**
    * Like `codeReporter`, for the stack at the `throw` that ends a process in the step of this event.
    *

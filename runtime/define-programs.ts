@@ -12,6 +12,7 @@ import { ANY_MESSAGE, ANY_PORT, type Machine, type Packet } from '../engine/prog
 import type { RuntimeRules } from '../engine/programs/runtime-version.js';
 import type { NodeKind } from '../engine/protocol/node-kind.js';
 import { consensusChecks } from './consensus-checks.js';
+import { convergenceChecks } from './convergence/convergence-checks.js';
 import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
@@ -42,6 +43,11 @@ const PROGRAMS: NodeKind = {
   onTerminate: (node) => ProgramSystem.entered.terminate(node as AnyNode),
 };
 
+const ON_CONNECTION = {
+  open: (node: AnyNode, peer: string) => ProgramSystem.entered.notice(node, 'open', peer),
+  reset: (node: AnyNode, peer: string) => ProgramSystem.entered.notice(node, 'reset', peer),
+};
+
 /** Equal peers that get their members and their transport from the hooks behave much like handlers. */
 function libraryKind({ library }: ProgramsDefinition, table: ProgramTable): Partial<NodeKind> {
   const arePeers = library === true && table.all.length === 1;
@@ -66,7 +72,8 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   const { client, env } = table;
   const logMarks = table.logRules.map(({ mark }) => mark);
   const ofPrograms = new Set(table.all.flatMap((program) => program.invariants ?? []));
-  const invariants = [...consensusChecks(definition.consensus), ...(definition.invariants ?? []), ...ofPrograms];
+  const readyMade = [...consensusChecks(definition.consensus), ...convergenceChecks(definition.convergence)];
+  const invariants = [...readyMade, ...(definition.invariants ?? []), ...ofPrograms];
   // The application's own roles keep the default name, because all nodes share one.
   const hasOwnRoles = table.logRules.some(({ role }) => role !== undefined);
   const termName = hasOwnRoles ? undefined : table.all.find((program) => program.termName)?.termName;
@@ -108,6 +115,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
     onMessage: handlers([ANY_MESSAGE, ...messages], (node: AnyNode, packet: Packet, from: string) =>
       ProgramSystem.entered.deliver(node, packet, from),
     ),
+    ...(definition.library === true && { onConnection: ON_CONNECTION }),
     onTimer: handlers(TIMER_NAMES, (node: AnyNode, _: unknown, key: string) => ProgramSystem.entered.wake(node, key)),
     onRequest: handlers(table.requests, (node: AnyNode, request: AnyRequest) =>
       ProgramSystem.entered.serve(node, request),

@@ -2,6 +2,7 @@ export type { Decoder, DecoderBytes, DecoderContext, DecoderResult } from './dec
 export { definePrograms } from './define-programs.js';
 export type {
   CallError,
+  ConnectionHandlers,
   PeerRequestOptions,
   ProgramCallOptions,
   ProgramHooks,
@@ -10,6 +11,6 @@ export type {
 } from './javascript/program-hooks.js';
 export { inMacrotask } from './javascript/process/macrotask.js';
 export type { BuiltInProgram, ClientContext, Program } from './program.js';
-export type { ConsensusCheck, ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+export type { ConsensusCheck, ConvergenceOptions, ProgramsDefinition, ProgramsShape } from './programs-definition.js';
 export type { LogPatterns } from './system/log-rules.js';
 export * from './services/index.js';

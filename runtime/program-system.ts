@@ -17,6 +17,7 @@ import type {
 } from '../engine/programs/operating-system.js';
 import type { StateAccess } from '../engine/programs/stored-state.js';
 import type { ProgramTrouble } from '../engine/programs/wait.js';
+import { observeDocument } from './convergence/replicas.js';
 import { WIRE_FORMATS } from './services/all-services.js';
 import { asServiceLimit } from './services/service-limit.js';
 import { ClusterState } from './state/cluster-state.js';
@@ -35,6 +36,7 @@ import { callClient, watchCall } from './javascript/process/client-calls.js';
 import { createCodeTracker } from './javascript/process/code-tracker.js';
 import { expose } from './javascript/process/exposed-state.js';
 import { messengerOf } from './javascript/library/messenger.js';
+import { connectionsOf, type ConnectionEvent } from './javascript/library/peer-connections.js';
 import { replicatedLogOf, type ReplicatedLog } from './javascript/library/replicated-log.js';
 import { endIfIdle } from './javascript/process/natural-end.js';
 import { portsOf } from './javascript/process/ports.js';
@@ -135,6 +137,11 @@ export class ProgramSystem implements OperatingSystem {
     return replicatedLogOf(this.hostOf(this.cluster.machine(node)!));
   }
 
+  runningProcess(node: string): SimulatedProcess | undefined {
+    const process = this.processes[this.cluster.machine(node)!.index];
+    return process?.end === null ? process : undefined;
+  }
+
   // The steps of nodes.
 
   start(node: AnyNode, table: ProgramTable): void {
@@ -164,6 +171,13 @@ export class ProgramSystem implements OperatingSystem {
     if (isBetweenPeers && ('data' in packet || isHookMessage(packet)))
       inference.count(from, node.id, this.cluster.now());
     this.nodeStep(node, (process) => this.handOver(process, packet, sender));
+  }
+
+  notice(node: AnyNode, event: ConnectionEvent, peer: string): void {
+    this.nodeStep(node, (process) => {
+      process.beginCallback('poll');
+      process.local(connectionsOf).notice(event, peer);
+    });
   }
 
   wake(node: AnyNode, key: string): void {
@@ -315,6 +329,7 @@ export class ProgramSystem implements OperatingSystem {
     // The new state, or the end of the process, shows in the step that follows the stall.
     if (process.host.machine.isStalled() && process.end?.kind !== 'refusal') return void this.stalled.add(process);
     expose(node.volatile, process, this.inferences[index]);
+    observeDocument(process);
     const end = process.end as ProcessEnd | null;
     if (end === null || end.kind === 'killed') return;
     const { isRequested } = process.local(termination);
@@ -356,12 +371,13 @@ export class ProgramSystem implements OperatingSystem {
   private readyEvent(process: SimulatedProcess, event: WaitingEvent): ReadyEvent {
     const { id } = event;
     if (event.kind === 'other') return { id, phase: 'poll', source: 'calls' };
+    if (event.kind === 'connection') return fromPeer(id, event.peer);
     if (event.kind === 'timer') {
       const { phase, delay } = processTable(process).timerOf(event.key);
       return { id, phase, source: phase === 'timers' ? String(delay) : 'thread pool' };
     }
     const { packet, from } = event;
-    if (isHookMessage(packet)) return { id, phase: 'poll', source: `messages of ${from.name}` };
+    if (isHookMessage(packet)) return fromPeer(id, from);
     const device = this.deviceFor(packet, process.host);
     const arrival = device.arrive?.(packet, this.hostOf(from));
     const source = device.socketOf?.(packet) ?? (packet['via'] as string);
@@ -380,6 +396,11 @@ export class ProgramSystem implements OperatingSystem {
 /** True for a message from `splitbrain.send` or `request`, which passes through no device. */
 function isHookMessage(packet: Packet): boolean {
   return packet['via'] === undefined;
+}
+
+/** The messages of a peer and the events of its connection keep their order, as they would on one socket. */
+function fromPeer(id: number, peer: Machine): ReadyEvent {
+  return { id, phase: 'poll', source: `messages of ${peer.name}` };
 }
 
 /** The exports of the programs that a client has loaded. It needs one for each part that it calls. */

@@ -46,6 +46,8 @@ const oneOf = (...values: unknown[]): Rule => [values.join(' or '), (value) => v
 const isPatterns = (value: unknown): boolean =>
   isRecord(value) && Object.values(value).every((one) => isString(one) || types.isRegExp(one));
 const STRINGS: Rule = ['a list of strings', (value) => Array.isArray(value) && value.every(isString)];
+const isConvergenceOption = ([name, value]: [string, unknown]): boolean =>
+  name === 'withinMs' ? Number.isFinite(value) && (value as number) > 0 : name === 'keeps' && STRINGS[1](value);
 
 const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
   name: ['a string', isString],
@@ -61,6 +63,10 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
   consensus: [
     `true, or a list of ${CONSENSUS_CHECKS.join(', ')}`,
     (value) => typeof value === 'boolean' || (Array.isArray(value) && value.every(oneOf(...CONSENSUS_CHECKS)[1])),
+  ],
+  convergence: [
+    'true, or an object with withinMs (a number > 0) and keeps (a list of requests)',
+    (value) => typeof value === 'boolean' || (isRecord(value) && Object.entries(value).every(isConvergenceOption)),
   ],
   env: [
     'an object of strings, numbers and booleans',
@@ -306,4 +312,9 @@ function checkFields(definition: ProgramsDefinition): void {
     if ((value !== undefined || field === 'programs') && !test(value))
       fail(`${field}: expected ${expected}, got ${formatValue(value)}`);
   }
+  const { convergence, requests } = definition;
+  const kept = typeof convergence === 'object' ? convergence.keeps : undefined;
+  const unknown = requests && kept?.find((request) => !requests.includes(request));
+  if (unknown !== undefined)
+    fail(`convergence.keeps: unknown request ${formatValue(unknown)}`, `the requests are ${requests!.join(', ')}`);
 }

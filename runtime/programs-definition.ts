@@ -16,6 +16,17 @@ export const CONSENSUS_CHECKS = ['election', 'agreement', 'order', 'durability']
 /** A ready-made check: one leader per term, one command per index, increasing indexes, or no lost acknowledged write. */
 export type ConsensusCheck = 'election' | 'agreement' | 'order' | 'durability';
 
+/** The settings of the check of convergence. */
+export interface ConvergenceOptions {
+  /** The time that replicas get to agree after the last fault and request. Default: 30,000, or `until` if that is longer. */
+  readonly withinMs?: number;
+  /**
+   * The requests whose argument `value` must be in the final document if they were acknowledged. Default: `add` and
+   * `append`, if the only other requests are `read` and `get`.
+   */
+  readonly keeps?: readonly string[];
+}
+
 /** The argument of `definePrograms`. */
 export interface ProgramsDefinition<State extends object = Record<string, Plain>> {
   /** The name that reports use for the system. Default `programs`. */
@@ -50,6 +61,8 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
   readonly library?: boolean;
   /** The ready-made checks of exposed roles and of the commands passed to `splitbrain.applied`. True selects all. */
   readonly consensus?: boolean | readonly ConsensusCheck[];
+  /** Ends every run with a recovery period, after which the nodes' `splitbrain.document` must be equal. */
+  readonly convergence?: boolean | ConvergenceOptions;
   /**
    * Environment variables. They are also the protocol's options, so a scenario can change them with `options` and
    * `nodeOptions`. Each process also gets `HOSTNAME`, and `NODES` with the names of all nodes, separated by commas.

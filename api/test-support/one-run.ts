@@ -1,6 +1,7 @@
 import { UsageError } from '../../engine/index.js';
 import type { Repro } from '../../diagnosis/index.js';
 import { outcomeOf } from '../../diagnosis/shrink/outcome.js';
+import { followsRecovery } from '../../harness/check/liveness.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { parseWith } from '../../harness/schema/problems.js';
@@ -31,12 +32,12 @@ export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
 /**
  * True if the run is undecided or has a violation. A liveness violation counts only if the repro names that property,
  * because a run with few operations or with permanent faults can fail to make progress even if the protocol is correct.
- * A violation in a history that ends with final reads always counts, because all faults had healed.
+ * A violation that final reads or a recovery period have confirmed always counts, because all faults had healed.
  */
 export function fails(run: ScenarioRun, repro: Repro): boolean {
   if (run.verdict === 'undecided') return true;
   const [first] = run.violations;
-  if (first?.evidence !== undefined && run.result.finalPhase?.isOver === true) return true;
+  if (first !== undefined && followsRecovery(run, first)) return true;
   if (warningKindOf(first?.property) !== undefined) return true;
   return first !== undefined && (first.property === repro.property || !outcomeOf(run).isLiveness);
 }

@@ -3,6 +3,7 @@ import { brokenInvariants } from './facts/broken-invariant.js';
 import { contrasts } from './facts/contrast.js';
 import { exceptions } from './facts/exception.js';
 import { lostCommands } from './facts/lost-command.js';
+import { lostUpdates } from './facts/lost-update.js';
 import { lostValues } from './facts/lost-value.js';
 import { missingMessages } from './facts/missing-message.js';
 import { missteps } from './facts/missteps.js';
@@ -31,6 +32,7 @@ const FINDERS: readonly FactFinder[] = [
   races,
   interruptedWrites,
   preemptions,
+  lostUpdates,
   missteps,
   lostCommands,
   unconfirmedReplies,

@@ -1,7 +1,7 @@
 import type { Violation } from '../../engine/index.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
 import { optional } from '../../harness/check/coverage.js';
-import { isLivenessViolation } from '../../harness/check/liveness.js';
+import { followsRecovery, isLivenessViolation } from '../../harness/check/liveness.js';
 import type { ScenarioRun } from '../../harness/index.js';
 import { asExpected } from '../../harness/run/scenario-run.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
@@ -20,8 +20,7 @@ export function mayBeDueToShrinking(violation: Violation, run: ScenarioRun, { pl
   if (!isStall && !isLivenessViolation(run, violation)) return false;
   if (others === DEFAULT) return true;
   if (isStall || violation.property === 'progress') return !hasRandomWorkload(plan);
-  const isSeenByFinalReads = violation.evidence !== undefined && run.result.finalPhase?.isOver === true;
-  return !isSeenByFinalReads;
+  return !followsRecovery(run, violation);
 }
 
 /**

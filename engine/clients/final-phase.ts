@@ -1,4 +1,5 @@
 import { hasReachableMajority } from '../faults/reachable-majority.js';
+import type { History } from '../history.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, EventId } from '../kernel/numbers.js';
@@ -23,10 +24,10 @@ const PAUSE_MIN: Micros = 20 * US_PER_MS;
 interface Parts {
   readonly clients: Clients;
   readonly faults: { readonly quietSince: Micros; readonly isActive: boolean; heal(): void };
-  readonly invariants: { atEnd(): void };
+  readonly invariants: { atEnd(): void; afterRecovery(history: History, isLast: boolean): boolean };
 }
 
-/** Ends a run with final reads. See `FinalPhaseConfig`. */
+/** Ends a run with a recovery period and final reads. See `FinalPhaseConfig`. */
 export class FinalPhase {
   /** Null until the phase begins. */
   result: Writable<FinalPhaseResult> | null = null;
@@ -78,13 +79,24 @@ export class FinalPhase {
 
   private awaitQuiescence(): void {
     const { clients, faults } = this.parts;
-    const { now } = this.kernel;
     if (faults.isActive || clients.isBusy)
       this.later(this.nextAttempt(this.result!.from), 0, () => this.awaitQuiescence());
-    else {
-      const settled = Math.max(faults.quietSince, this.lastCompletion) + this.config.pauses[0]!;
-      this.later(Math.max(now, settled), 0, () => this.beginRound());
-    }
+    else this.awaitRecovery(this.config.recoveryPauses ?? []);
+  }
+
+  private awaitRecovery([pause, ...remaining]: readonly Micros[]): void {
+    if (pause === undefined) return this.beginReads();
+    const { clients, invariants } = this.parts;
+    this.later(this.kernel.now + pause, 0, () => {
+      const hasRecovered = invariants.afterRecovery(clients.history, remaining.length === 0);
+      if (!this.kernel.recorder.stopping) this.awaitRecovery(hasRecovered ? [] : remaining);
+    });
+  }
+
+  private beginReads(): void {
+    if (this.config.operations.length === 0) return this.end();
+    const settled = Math.max(this.parts.faults.quietSince, this.lastCompletion) + this.config.pauses[0]!;
+    this.later(Math.max(this.kernel.now, settled), 0, () => this.beginRound());
   }
 
   private beginRound(): void {

@@ -30,6 +30,8 @@ export interface FinalReads {
 
 /** The last phase of a run, which begins at `until`: the workload stops, the faults end, and clients read everything. */
 export interface FinalPhaseConfig extends FinalReads {
+  /** The pause before each call of the invariants' `afterRecovery`. These calls precede the reads, which are optional. */
+  readonly recoveryPauses?: readonly Micros[];
   /** The pause before each round of reads. The first begins when the last fault and the last operation have ended. */
   readonly pauses: readonly Micros[];
   /** True if every client must read. Otherwise, it is enough that each node is read. */

@@ -194,17 +194,20 @@ export class Kernel {
     return true;
   }
 
-  /** Runs `action` now, or queues it if the node is paused or busy. A queued action is dropped if the node crashes. */
-  inTurn(node: Endpoint, cause: EventId, action: (cause: EventId) => void): void {
+  /**
+   * Runs `action` now, or queues it if the node is paused or busy. A queued action is dropped if the node crashes.
+   * @param peer for the notice of a connection, its other end
+   */
+  inTurn(node: Endpoint, cause: EventId, action: (cause: EventId) => void, peer = NONE): void {
     if (this.nodes.paused[node] === 0) {
       action(cause);
       return;
     }
     const incarnation = this.nodes.incarnation[node];
     const late = (at: number): void => {
-      if (this.nodes.incarnation[node] === incarnation) this.inTurn(node, at, action);
+      if (this.nodes.incarnation[node] === incarnation) this.inTurn(node, at, action, peer);
     };
-    this.defer(node, this.pending.add(PENDING.call, node, NONE, CALL.turnComes, NONE, cause, 0, late));
+    this.defer(node, this.pending.add(PENDING.call, node, NONE, CALL.turnComes, peer, cause, 0, late));
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { Plain } from '../protocol/shape.js';
+import type { Micros } from '../time.js';
 
 const FIRST_EPOCH = 1;
 /** The result of `sendingEpoch` for an end that cannot send. */
@@ -12,8 +13,8 @@ export interface Connection {
   /** Incremented on each reset. Messages from an earlier epoch are lost. */
   epoch: number;
   open: boolean;
-  /** True while the connection is being re-established. */
-  opening: boolean;
+  /** While the connection is being re-established, the time at which that attempt ends. */
+  opensAt: Micros | undefined;
   /**
    * The latest epoch that each end knows about. An end that has not yet handled a reset still sends on the old
    * connection.
@@ -75,7 +76,7 @@ export class Connections {
     if (known !== undefined) return known;
     const [a, b] = from < to ? [from, to] : [to, from];
     const epoch = FIRST_EPOCH;
-    const connection = { a, b, epoch, open: true, opening: false, knownToA: epoch, knownToB: epoch };
+    const connection = { a, b, epoch, open: true, opensAt: undefined, knownToA: epoch, knownToB: epoch };
     this.all.set(key, connection);
     const { supervisor } = this;
     if (supervisor !== null && !this.possible(connection)) {
@@ -88,19 +89,18 @@ export class Connections {
   /**
    * Closes the connections that a partition or a crash has broken, and finds the closed connections that can be
    * re-established.
-   * @param opening called for each connection that can be re-established; it must call `open` once both ends have had
-   *   time to notice the reset
+   * @param opening called for each connection that can be re-established; it returns the time at which it will call
+   *   `open`, once both ends have had time to notice the reset
    */
-  update(broke: (c: Connection) => void, opening: (c: Connection) => void): void {
+  update(broke: (c: Connection) => void, opening: (c: Connection) => Micros): void {
     for (const connection of this.all.values()) {
       this.skipResetForDownEnds(connection);
       const possible = this.possible(connection);
       if (connection.open && !possible) {
         this.break(connection);
         broke(connection);
-      } else if (!connection.open && possible && !connection.opening) {
-        connection.opening = true;
-        opening(connection);
+      } else if (!connection.open && possible && connection.opensAt === undefined) {
+        connection.opensAt = opening(connection);
       }
     }
   }
@@ -110,7 +110,7 @@ export class Connections {
    * @returns true if the connection is now open
    */
   open(connection: Connection): boolean {
-    connection.opening = false;
+    connection.opensAt = undefined;
     return (connection.open = this.possible(connection));
   }
 

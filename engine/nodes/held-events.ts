@@ -13,7 +13,7 @@ interface Scheduler {
   readonly pending: PendingEvents;
   readonly nodes: { isUp(node: Endpoint): boolean };
   call(at: Micros, cause: EventId, what: number, node: Endpoint, action: Action, operation: number, peer: number): void;
-  inTurn(node: Endpoint, cause: EventId, action: Action): void;
+  inTurn(node: Endpoint, cause: EventId, action: Action, peer: Endpoint): void;
 }
 
 /**
@@ -39,7 +39,7 @@ export class HeldEvents {
     const { kernel } = this;
     const what = peer === NONE ? CALL.diskAnswers : CALL.connectionIsNoticed;
     const unlessCrashed = (at: EventId): void => {
-      if (kernel.nodes.isUp(node)) kernel.inTurn(node, at, action);
+      if (kernel.nodes.isUp(node)) kernel.inTurn(node, at, action, peer);
     };
     kernel.call(this.until, cause, what, node, unlessCrashed, NONE, peer);
   }

@@ -1,6 +1,7 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import { takeMemento, type Depth, type Restorable } from '../control/memento.js';
 import { asProtocolFault, ProtocolFault } from '../errors.js';
+import type { History } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { NodeView, World } from '../protocol/node.js';
@@ -336,6 +337,19 @@ export class Invariants implements Restorable {
   atEnd(): void {
     for (const group of this.groups)
       group.checked.forEach((checked, i) => this.checkAtEnd(checked, group.memories[i], group));
+  }
+
+  /** Returns true if every `afterRecovery` holds. Otherwise, the last call of a run records the violations. */
+  afterRecovery(history: History, isLast: boolean): boolean {
+    const results = this.groups.flatMap(({ checked: all, memories, world, part }) =>
+      all.map((checked, i) => {
+        if (checked.broken || checked.disabled !== null) return true;
+        const message = this.callAtEnd(checked, () => checked.invariant.afterRecovery?.(memories[i], world, history));
+        if (message !== null && isLast) this.broke(checked, NONE, this.kernel.events, message, part);
+        return message === null;
+      }),
+    );
+    return !results.includes(false);
   }
 
   /**

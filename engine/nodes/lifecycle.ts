@@ -314,9 +314,9 @@ export class Lifecycle {
       (connection) => this.notifyReset(connection, cause),
       (connection) => {
         // Wait until both ends have noticed the reset, so that neither confuses the new connection with the old one.
-        this.kernel.call(this.kernel.now + this.notice, cause, CALL.connectionOpens, connection.a, () =>
-          this.open(connection, cause),
-        );
+        const time = this.kernel.now + this.notice;
+        this.kernel.call(time, cause, CALL.connectionOpens, connection.a, () => this.open(connection, cause));
+        return time;
       },
     );
   }
@@ -355,7 +355,9 @@ export class Lifecycle {
   /** @param first called just before the node handles the notice */
   private notifyEnd(node: Endpoint, peer: Endpoint, what: 'reset' | 'open', cause: EventId, first = nothing): void {
     const { kernel, nodes } = this;
-    const handler = nodes.runtimes[node]!.protocol.onConnection?.[what] as AnyHandler | undefined;
+    const hasHandlers = this.osOn(node)?.rules.libraryConnections ?? true;
+    const handlers = hasHandlers ? nodes.runtimes[node]!.protocol.onConnection : undefined;
+    const handler = handlers?.[what] as AnyHandler | undefined;
     const notify = (at: EventId): void => {
       first();
       if (!nodes.isUp(node)) return;
@@ -371,7 +373,7 @@ export class Lifecycle {
       );
     };
     if (handler !== undefined && kernel.held.isHolding && nodes.isUp(node)) kernel.held.add(node, peer, cause, notify);
-    else kernel.inTurn(node, cause, notify);
+    else kernel.inTurn(node, cause, notify, peer);
   }
 
   /** Handles the events in the node's inbox, until the node is paused or busy again. */

@@ -124,6 +124,14 @@ export class EngineMachine implements Machine {
       : this.kernel.network.links.loss(this.index, to.index);
   }
 
+  connectionTo(to: Machine): ReturnType<Machine['connectionTo']> {
+    const { network, now } = this.kernel;
+    const connection = to === this ? null : network.links.link(this.index, to.index).connection;
+    if (connection === null) return null;
+    const opensAfter = connection.opensAt === undefined ? undefined : connection.opensAt - now;
+    return { isOpen: network.links.connections.canSend(connection, this.index), opensAfter };
+  }
+
   after(delay: Micros, action: () => void): void {
     this.later(delay, (cause) => this.context.causedBy(cause, action));
   }

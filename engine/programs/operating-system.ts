@@ -4,6 +4,7 @@ import type { CodeUse, ProbedLine, StackFrame } from '../stack-frames.js';
 import type { Micros } from '../time.js';
 import type { DecodedMessage } from '../trace/decoded-message.js';
 import type { ProgramEffects } from '../trace/program-effects.js';
+import type { DocumentObserver } from './documents.js';
 import type { SystemCall } from './system-calls.js';
 import type { ProgramTrouble } from './wait.js';
 import type { StateAccess } from './stored-state.js';
@@ -49,10 +50,11 @@ export function isPacket(body: Plain): body is Packet {
   return 'type' in (body as object);
 }
 
-/** An event that waits for a paused or busy node. Besides packets and timers, there are requests, results and signals. */
+/** An event that waits for a paused or busy node. The other events are requests, results and signals. */
 export type WaitingEvent = { readonly id: number } & (
   | { readonly kind: 'packet'; readonly packet: Packet; readonly from: Machine }
   | { readonly kind: 'timer'; readonly key: string }
+  | { readonly kind: 'connection'; readonly peer: Machine }
   | { readonly kind: 'other' }
 );
 
@@ -105,6 +107,11 @@ export interface Machine {
    * message types do not count.
    */
   lossTo(to: Machine): number;
+  /**
+   * Returns the state of the engine's own connection to a peer, and creates it on first use. Returns null if the two
+   * exchange datagrams. `opensAfter` is the true time that an attempt to connect still takes.
+   */
+  connectionTo(to: Machine): { readonly isOpen: boolean; readonly opensAfter: Micros | undefined } | null;
   /** Calls `action` after this much true time, outside any step. Pauses and crashes do not affect it. */
   after(delay: Micros, action: () => void): void;
   /** Starts or restarts a timer on the machine's clock. The name must be a key of the protocol's `onTimer`. */
@@ -176,6 +183,7 @@ export interface Cluster {
   codeReporter(): ((frame: StackFrame, use?: CodeUse) => void) | undefined;
   /** Receives the lines of the current step. Programs run with probes only if it is defined. */
   readonly reportLine?: ((line: ProbedLine) => void) | undefined;
+  readonly documentObserver: DocumentObserver | undefined;
   /** Returns the function that receives the stack at an uncaught `throw` in the current step, if there is one. */
   throwReporter(): ((frames: readonly StackFrame[]) => void) | undefined;
   /** Reports, for explanations, that one read in the current step has returned the data of several packets. */

@@ -249,6 +249,10 @@ export class ProgramBridge implements OsHooks, MachineContext {
     const [kind, from, body] = [pending.kindOf(id), pending.peerOf(id), pending.body[id] as Plain];
     if (kind === PENDING.timer)
       return timers.isDueBy(id, now) ? { id, kind: 'timer', key: timers.look(id)!.key! } : null;
+    const isNotice =
+      kind === PENDING.call && pending.subjectOf(id) === CALL.turnComes && pending.messageOf(id) !== NONE;
+    if (isNotice && this.rules.libraryConnections)
+      return { id, kind: 'connection', peer: this.machineAt(pending.messageOf(id)) };
     if (kind !== PENDING.deliver || !this.carries(body, from)) return { id, kind: 'other' };
     return { id, kind: 'packet', packet: body as Packet, from: this.machineAt(from) };
   }
@@ -282,6 +286,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
       throwReporter: () => kernel.config.host?.throwReporter?.(this.cause),
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       reportLine: onLine && ((line) => onLine(this.cause, line)),
+      documentObserver: kernel.config.host?.documentObserver,
       reportJoinedRead: (packets) => kernel.config.host?.onJoinedRead?.(this.cause, packets),
       traceEffects:
         kernel.config.trace === 'states' ? (effects) => kernel.trace!.addEffects(this.cause, effects) : undefined,

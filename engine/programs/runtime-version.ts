@@ -110,6 +110,8 @@ const INTRODUCED_IN = {
   constrainedElection: 7,
   /** The clients' target `failover`, which the CAP scenarios use, passes over nodes. Otherwise, it is `pinned`. */
   clientFailover: 7,
+  /** A library has steps for the events of its connections, and its first messages wait until it has tried to connect. */
+  libraryConnections: 7,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -1,4 +1,6 @@
 import type { FaultModel } from '../faults/fault-model.js';
+import type { History } from '../history.js';
+import type { Micros } from '../time.js';
 import type { Exploration } from './exploration.js';
 import type { Guarantee } from './guarantee.js';
 import type { ProtocolNarration } from './narration.js';
@@ -84,6 +86,15 @@ export interface Invariant<P, Memory = unknown> {
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;
   /** True if `atEnd` is the whole check. Fuzzing then lets runs reach their end, instead of stopping after recovery. */
   readonly needsFullRun?: boolean;
+  /**
+   * Checks a condition that must come to hold once the workload has stopped and all faults have healed. It is called
+   * after doubling pauses, and only a message that it still returns after `recoveryMax` is a violation.
+   *
+   * @internal
+   */
+  afterRecovery?(memory: Memory, world: World<P>, history: History): string | null | undefined;
+  /** @internal */
+  readonly recoveryMax?: Micros;
   /** True if a run that does not check the invariant is undecided. A campaign then needs one run that checks it. */
   readonly isRequired?: boolean;
   /**

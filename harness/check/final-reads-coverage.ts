@@ -22,7 +22,8 @@ export function finalReadsCoverage(scenario: Scenario, result: RunResult): Final
   if (busy !== undefined)
     return [{ check: 'final reads', reason: `the CPU of ${busy} was still busy when they gave up`, isRequired: true }];
   const isRequired = scenario.finalReads !== undefined && scenario.finalReads !== false;
-  const reason = result.finalPhase === undefined ? whyAbsent(scenario, result) : whyIncomplete(scenario, result);
+  const hasRead = typeof result.finalPhase?.readsFrom === 'number';
+  const reason = hasRead ? whyIncomplete(scenario, result) : whyAbsent(scenario, result);
   return reason === undefined ? [] : [{ check: 'final reads', reason, isRequired }];
 }
 

@@ -7,6 +7,12 @@ import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
 import { isAboutService } from './progress.js';
 
+/** True if the violation outlasted a period without faults and requests, which the run itself has added to its plan. */
+export function followsRecovery({ scenario, result }: JudgedRun, { property, evidence }: Violation): boolean {
+  if (evidence !== undefined) return result.finalPhase?.isOver === true;
+  return scenario.protocol.invariants?.find(({ name }) => name === property)?.afterRecovery !== undefined;
+}
+
 /** True if the violation is that something had not happened by the end of the run. */
 export function isLivenessViolation(
   { scenario, weaker, added, result }: JudgedRun,
@@ -16,7 +22,7 @@ export function isLivenessViolation(
   const invariant = protocol.invariants?.find(({ name }) => name === property);
   // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
   // run counts as a liveness failure.
-  if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
+  if (invariant !== undefined) return (invariant.atEnd ?? invariant.afterRecovery) !== undefined && node === undefined;
   if (added.explored !== undefined && exploredProperties(protocol).includes(property)) return true;
   const own = properties.filter((one) => (one.name ?? one.property) === property);
   // A property that can be violated by a single event is a safety property. Any other property might still be satisfied

@@ -72,24 +72,33 @@ function targetOf({ clients, script = [] }: Scenario): FinalReads['target'] {
   return clients?.target ?? (nodes.length === 0 || (clients?.operations.length ?? 0) > 0 ? 'leader' : { nodes });
 }
 
-/** Returns the engine's settings for the final reads. */
-export function finalPhaseOf(scenario: Scenario, finalReads: FinalReads): FinalPhaseConfig {
+/** Returns the engine's settings for the end of a run, or undefined if neither reads nor invariants need that phase. */
+export function finalPhaseOf(scenario: Scenario, finalReads: FinalReads | undefined): FinalPhaseConfig | undefined {
+  // After an outage, TCP may wait about as long again before it retransmits, and no outage is longer than the run.
+  const patience = Math.max(CONVERGENCE_MIN, scenario.until);
+  const waiting = (scenario.protocol.invariants ?? []).filter((invariant) => invariant.afterRecovery !== undefined);
+  if (finalReads === undefined && waiting.length === 0) return undefined;
+  const recoveryMax = Math.max(0, ...waiting.map((invariant) => invariant.recoveryMax ?? patience));
   const check = historyCheckOf(scenario);
   // A transaction both reads and writes.
   const reads = (check?.reads.names ?? []).filter((name) => !/^(txn|transaction)$/.test(name));
-  const pauses = [check?.settle ?? 0];
-  if (check !== undefined && waitsForConvergence(check)) {
-    // After an outage, TCP may wait about as long again before it retransmits, and no outage is longer than the run.
-    for (let total = 0; total < Math.max(CONVERGENCE_MIN, scenario.until); total += pauses.at(-1)!)
-      pauses.push(total + FIRST_PAUSE);
-  }
+  const rereads = check !== undefined && waitsForConvergence(check) ? doublingPauses(patience) : [];
   return {
-    ...finalReads,
-    pauses,
+    ...(finalReads ?? { operations: [], target: 'leader' }),
+    pauses: [check?.settle ?? 0, ...rereads],
+    recoveryPauses: doublingPauses(recoveryMax, recoveryMax),
     needsEveryClient: check?.reads.needsEveryClient === true,
     isUpdate: (request) => !reads.includes(request) && !check?.leaveOut.includes(request),
     hasConverged: (history, since) => hasConverged(check!, history, since),
   };
+}
+
+/** Returns pauses that together last at least `totalMin`, and at most `totalMax`. */
+function doublingPauses(totalMin: Micros, totalMax = Infinity): Micros[] {
+  const pauses: Micros[] = [];
+  for (let total = 0; total < totalMin; total += pauses.at(-1)!)
+    pauses.push(Math.min(total + FIRST_PAUSE, totalMax - total));
+  return pauses;
 }
 
 /** Returns a run's result as it was when the workload ended. The checks of liveness and availability use this. */

@@ -39,7 +39,10 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
   const network = options.network === undefined ? scenario.network : { ...scenario.network, ...options.network };
   const disk = options.disk === undefined ? scenario.disk : { ...scenario.disk, ...options.disk };
   const script = options.script === undefined ? scenario.script : [...(scenario.script ?? []), ...options.script];
-  const finalReads = options.explored === undefined ? finalReadsOf(scenario, options.runtimeVersion) : undefined;
+  const finalPhase =
+    options.explored === undefined
+      ? finalPhaseOf(environment, finalReadsOf(scenario, options.runtimeVersion))
+      : undefined;
   return {
     protocol: options.explored === undefined ? protocol : withoutUnchecked(protocol),
     versions: scenario.versions,
@@ -52,7 +55,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     ...definedFields(environment, ['survivable', 'budget', 'history', 'latencyWindow', 'runtimeVersion']),
     // The operations only say which requests there are.
     ...(scenario.selfCheck && { clients: { ...environment.clients!, stop: 0 }, keepsReplies: true }),
-    ...definedFields({ network, disk, script, bug, finalPhase: finalReads && finalPhaseOf(environment, finalReads) }),
+    ...definedFields({ network, disk, script, bug, finalPhase }),
     ...definedFields(options, [
       'bugUntil',
       'runtimeVersion',

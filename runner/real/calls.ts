@@ -61,6 +61,10 @@ export interface HostCalls {
   storage(method: string, args: readonly unknown[]): unknown;
   /** Asks for the node's messages. */
   onMessage(): void;
+  /** Asks for the events of the node's connections. */
+  onConnection(): void;
+  /** Says that the child answers `readDocument`. */
+  document(): void;
   /** Names the functions that a node serves, or that a client's file exports. */
   serve(names: readonly string[]): void;
   /** Reports the exception of which the process is about to die. */
@@ -94,6 +98,8 @@ export interface ChildCalls {
   run(name: string, args: unknown, context: ClientContext): Promise<unknown>;
   /** Runs the handler of `onMessage`. */
   message(message: unknown, from: string): Promise<unknown>;
+  connection(event: 'open' | 'reset', peer: string): void;
+  readDocument(): Promise<unknown>;
   setClock(offsetMs: number): void;
   /** Asks the child to call `settled` once it has handled all its input, and all timers that are due. */
   probe(): void;

@@ -158,7 +158,8 @@ export class NodeProcess extends RealProcess {
 
   private processCalls(): Partial<HostCalls> {
     const { standIn, run } = this;
-    const { mark, call, backends, expose, storage, onMessage, ...others } = programHooks(standIn);
+    const { mark, call, backends, expose, storage, onMessage, onConnection, document, ...others } =
+      programHooks(standIn);
     const { name } = standIn.host;
     let exposed = {};
     expose(() => exposed);
@@ -169,6 +170,12 @@ export class NodeProcess extends RealProcess {
       library: (hook, args) => (others as unknown as Callable)[hook]!(...args),
       storage: (method, args) => (storage as unknown as Callable)[method]!(...args),
       onMessage: () => onMessage((message, from) => this.channel.request('message', message, from)),
+      onConnection: () =>
+        onConnection({
+          open: (peer) => this.channel.notify('connection', 'open', peer),
+          reset: (peer) => this.channel.notify('connection', 'reset', peer),
+        }),
+      document: () => document(() => this.channel.request('readDocument')),
       settled: (nextTimerMs) => {
         this.nextTimer = Math.round(nextTimerMs * US_PER_MS);
         this.settled();

@@ -29,6 +29,14 @@ export interface PeerRequestOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The argument of `splitbrain.onConnection`. For each peer, the two events alternate, starting with `open`. */
+export interface ConnectionHandlers {
+  /** Called before the first message of a connection arrives. Messages then arrive in order, and without gaps. */
+  open?(peer: string): void;
+  /** Called when the connection is lost, together with any number of its last messages. */
+  reset?(peer: string): void;
+}
+
 /** The result of `splitbrain.redirect`. */
 export interface Redirect {
   /** The node at which the client retries, or null for any other. */
@@ -107,8 +115,18 @@ export interface ProgramHooks {
   request<Reply = unknown>(to: string, message: unknown, options?: PeerRequestOptions): Promise<Reply>;
   /** Registers the handler of all messages. Its result, which may be a promise, is the reply to a `request`. */
   onMessage<Message = never>(handler: (message: Message, from: string) => unknown): void;
+  /**
+   * Registers the handlers of the connections to the peers, which open again by themselves after a reset. It needs
+   * `network: { transport: connection }` in the scenario.
+   */
+  onConnection(handlers: ConnectionHandlers): void;
   /** The node's durable values and log. */
   readonly storage: ProgramStorage;
+  /**
+   * Registers a function that returns this replica's document, or a promise of it, for the check `convergence`. Unlike
+   * that of `expose`, it is called only at the end of a run, and to explain a failure. It must not change anything.
+   */
+  document(read: () => unknown): void;
   /** Reports that the state machine has applied a command, for the checks of `consensus`. Indexes may have gaps. */
   applied(index: number | bigint, command: unknown): void;
   /** Reports that the state machine has been replaced by a snapshot that ends at this index. */

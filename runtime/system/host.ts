@@ -69,6 +69,8 @@ export class Host {
   /** These two are true if the scenario of the host's program has `library` and `consensus`. */
   runsLibrary = false;
   checksConsensus = false;
+  /** True once one of the host's processes has called `splitbrain.document`. */
+  exposesDocument = false;
   /** True if the host's program really encrypts, and so cannot use the plaintext stand-in for TLS. */
   hasRealTls = false;
   /** The number of processes that have been started on this host. */

@@ -22,7 +22,7 @@ export interface Commit {
 
 /** The steps of a run as a library sees them: the completion of a file call belongs to the step that made the call. */
 export class LibrarySteps {
-  /** The starts, deliveries and timers, without the folded completions. */
+  /** The steps, without the folded completions. */
   readonly all: readonly TraceEvent[];
   readonly nodeCount: number;
   readonly roleChanges: TraceEvent[] = [];
@@ -38,7 +38,7 @@ export class LibrarySteps {
     readonly trace: TraceLog,
     readonly last: number,
   ) {
-    const steps = [...trace.events(['start', 'deliver', 'timer'])].filter(({ id }) => id <= last);
+    const steps = [...trace.events(['start', 'deliver', 'timer', 'connection'])].filter(({ id }) => id <= last);
     for (const step of steps) {
       const owner = isCompletion(step) ? this.ownerOf(step.cause) : step;
       this.owners.set(step.id, owner);

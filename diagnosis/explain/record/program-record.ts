@@ -8,6 +8,7 @@ import { operationStory } from '../programs/operation-story.js';
 import { rankedLinks, type RankedLinks } from '../programs/ranked-links.js';
 import { stuckStep } from '../programs/stuck-step.js';
 import type { FailingRepro } from '../suspect.js';
+import { documentHistoryOf } from './document-history.js';
 import { recordLibrary } from './library-record.js';
 import { stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
 
@@ -57,8 +58,9 @@ function recordOf(failing: FailingRepro, { last, ranked, stops, statements, code
       ...told.slice(0, STEPS.max).map((link, i) => ({ isEssential: i < STEPS.essential, describe: () => [link] })),
     ];
   };
+  const documents = documentHistoryOf(failing);
   const lineOf: RunRecord['lineOf'] = (event) => code.positions.get(event)?.statement;
-  return { ...failing, trace, last, steps, causes, candidates, lineOf, code, statements };
+  return { ...failing, trace, last, steps, causes, candidates, lineOf, code, statements, documents };
 }
 
 function witnessLinks(witnesses: readonly Witness[], known: readonly ChainLink[], trace: TraceLog): ChainLink[] {

@@ -9,10 +9,11 @@ import type { ChainLink } from '../narrator.js';
 import type { CodePositions } from '../programs/code-positions.js';
 import type { Statements } from '../programs/statements.js';
 import type { FailingRepro } from '../suspect.js';
+import type { DocumentHistory } from './document-history.js';
 
 /** One step of any kind of node. */
 export interface Step {
-  /** The start, delivery or timer that triggered the step. */
+  /** The start, delivery, timer or event of a connection that triggered the step. */
   readonly event: TraceEvent;
   /** The `send` event of a delivered message. */
   readonly received: TraceEvent | undefined;
@@ -81,6 +82,8 @@ export interface RunRecord extends FailingRepro {
   readonly otherRuns?: OtherRuns | undefined;
   /** The elections and commits of a replicated log. */
   readonly log?: LibrarySteps | undefined;
+  /** The documents of replicas that have failed a check of convergence. */
+  readonly documents?: DocumentHistory | undefined;
   /** The lines behind file operations and queries. */
   readonly code?: CodePositions;
   readonly statements?: Statements;
@@ -103,7 +106,7 @@ export interface Recording {
 export function stepsIn(trace: TraceLog, last = trace.length): Step[] {
   const stepOf = stepReader(trace);
   const states = new Map<string | null, Plain>();
-  const events = [...trace.events(['start', 'deliver', 'timer'])].filter(({ id }) => id <= last);
+  const events = [...trace.events(['start', 'deliver', 'timer', 'connection'])].filter(({ id }) => id <= last);
   return events.map((event) => {
     const before = states.get(event.node);
     const after = applyChanges(before, event.changes ?? []);

@@ -52,6 +52,25 @@ export const programsSchema = z.strictObject({
     .union([z.boolean(), z.array(z.enum(CONSENSUS_CHECKS))])
     .optional()
     .describe('The ready-made checks of exposed roles and applied commands. true selects all'),
+  convergence: z
+    .union([
+      z.boolean(),
+      z.strictObject({
+        withinMs: z
+          .number()
+          .positive()
+          .optional()
+          .describe('The time that replicas get to agree. Default: 30,000, or until if that is longer'),
+        keeps: z
+          .array(z.string())
+          .optional()
+          .describe('The requests whose value must be in the final document if they were acknowledged'),
+      }),
+    ])
+    .optional()
+    .describe(
+      'Checks that, after the faults and a quiet period, the nodes pass equal documents to splitbrain.document',
+    ),
   env: z
     .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
     .optional()

@@ -35,6 +35,14 @@ export function realHooks(link: HostLink, id: string, members: string[]): Progra
       link.handle({ message: async (message, from) => serialize(await handler(message as never, from)) });
       link.notify('onMessage');
     },
+    onConnection(handlers) {
+      link.handle({ connection: (event, peer) => handlers[event]?.(peer) });
+      link.notify('onConnection');
+    },
+    document(read) {
+      link.handle({ readDocument: async () => serialize(await read()) });
+      link.notify('document');
+    },
     storage: remoteStorage(link),
     applied: (index, command) => link.notify('library', 'applied', [index, serialize(command)]),
     installedSnapshot: (index) => link.notify('library', 'installedSnapshot', [index]),

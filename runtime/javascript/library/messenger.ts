@@ -9,6 +9,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import { Timeout } from '../process/timers.js';
 import type { PeerRequestOptions } from '../program-hooks.js';
 import { isLabel, labelOf, messageIn, toPacket, type Envelope, type MessagePacket } from './message-packets.js';
+import { connectionsOf } from './peer-connections.js';
 
 const TIMEOUT_MS = 1_000;
 const UNNAMED = 'message';
@@ -94,6 +95,7 @@ class Messenger {
   receive(packet: MessagePacket, from: Machine): void {
     const { handler, process } = this;
     const { request, reply } = packet.$envelope ?? {};
+    process.local(connectionsOf).announce(from.name);
     if (reply !== undefined) this.settle(reply, packet);
     else if (handler === undefined) this.early.push({ packet, from, since: process.host.cluster.now() });
     else if (request === undefined) handler(messageIn(packet), from.name);
@@ -128,7 +130,7 @@ class Messenger {
   private transmit(to: Machine, message: unknown, label: string, envelope?: Envelope): void {
     const { process } = this;
     const packet = toPacket(serializedArgument(process, 'the message', message), label, envelope);
-    if (process.beginCall('send', `${label} to ${to.name}`)) process.host.machine.send(to, packet);
+    if (process.beginCall('send', `${label} to ${to.name}`)) process.local(connectionsOf).send(to, packet);
   }
 
   private peer(hook: string, name: unknown): Machine {

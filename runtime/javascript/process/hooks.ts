@@ -1,5 +1,7 @@
 import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
+import { documentOf } from '../library/document.js';
 import { messengerOf } from '../library/messenger.js';
+import { connectionsOf } from '../library/peer-connections.js';
 import { redirect } from '../library/redirect.js';
 import { replicaOf } from '../library/replica.js';
 import { storageOf } from '../library/storage.js';
@@ -21,14 +23,15 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
     if (process.root === process && !host.machine.isClient) return process;
     throw hookMistake(process, `splitbrain.${hook} works only in the main thread of a node's own process`);
   };
-  const messenger = (hook: string): ReturnType<typeof messengerOf> => {
-    if (ownProcess(hook).host.runsLibrary) return process.local(messengerOf);
+  const library = (hook: string): SimulatedProcess => {
+    if (ownProcess(hook).host.runsLibrary) return process;
     throw hookMistake(
       process,
       `splitbrain.${hook} needs a scenario for a library`,
       'add library: true next to programs',
     );
   };
+  const messenger = (hook: string): ReturnType<typeof messengerOf> => library(hook).local(messengerOf);
   const members = [...host.machine.members()];
   return {
     id: host.name,
@@ -37,7 +40,9 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
     send: (to, message, options) => messenger('send').send(to, message, options),
     request: (to, message, options) => messenger('request').request(to, message, options) as Promise<never>,
     onMessage: (handler) => messenger('onMessage').listen(handler as never),
+    onConnection: (handlers) => library('onConnection').local(connectionsOf).listen(handlers),
     storage: storageOf(process, () => ownProcess('storage')),
+    document: (read) => ownProcess('document').local(documentOf).register(read),
     applied: (index, command) => ownProcess('applied').local(exposedReplica).applied(index, command),
     installedSnapshot: (index) => ownProcess('installedSnapshot').local(exposedReplica).installedSnapshot(index),
     // A shared function would carry the properties that a program adds to it into later runs.

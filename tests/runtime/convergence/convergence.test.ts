@@ -1,0 +1,98 @@
+import { expect, test } from 'vitest';
+import { runScenario } from '../../../harness/index.js';
+import { inMacrotask } from '../../../runtime/index.js';
+import { fuzzSeed } from '../../../search/index.js';
+import { printed } from '../programs.js';
+import { adds, replicatedSet, type SetOptions } from './replicated-set.js';
+
+function runSet(options: SetOptions = {}) {
+  const scenario = replicatedSet(options);
+  return inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events' }));
+}
+
+const failuresOf = ({ violations }) => violations.map(({ property, message }) => `${property}: ${message}`);
+const reasonOf = ({ coverage }, name) => coverage.find(({ check }) => check === name).reason;
+const N3_STAYS_DOWN = [{ do: 'crash', target: 'n3', at: '250ms' }] as const;
+const ALL_RESTART = [{ do: 'crash', target: 'all', at: '150ms', for: '10ms' }] as const;
+
+test('correct replicas pass both checks, even if a node is still down at until', async () => {
+  const run = await runSet({ faults: N3_STAYS_DOWN });
+  expect([run.verdict, reasonOf(run, 'Convergence'), reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', null, null]);
+});
+
+test('a replica that never catches up fails at the time limit', async () => {
+  const run = await runSet({
+    bug: 'no-handshake',
+    faults: N3_STAYS_DOWN,
+    define: { convergence: { withinMs: 2_000 } },
+  });
+  expect(failuresOf(run)).toEqual(['Convergence: n1 has 3 in document.items, which n3 lacks']);
+  expect(Math.round(run.violations[0].time / 1_000)).toBe(3_000);
+});
+
+test('replicas that can never reach each other are not compared', async () => {
+  const network = { transport: 'connection', links: [{ from: 'n2', to: 'n1', loss: 1 }] } as const;
+  const run = await runSet({ nodes: 2, network });
+  expect([run.verdict, reasonOf(run, 'Convergence')]).toEqual([
+    'undecided',
+    'no two replicas could reach each other at the end',
+  ]);
+});
+
+test('a passing run reads each document once', async () => {
+  const run = await runSet({ document: '() => (console.log("read"), set)' });
+  expect(printed(run)).toEqual(['read', 'read', 'read']);
+});
+
+test.each([
+  ['resolves at once', 'async () => set'],
+  ['waits for a timer', '() => new Promise((resolve) => setTimeout(resolve, 50, set))'],
+])('a promise of a document that %s is compared', async (_, document) => {
+  expect((await runSet({ document })).verdict).toBe('ok');
+  expect(failuresOf(await runSet({ document, bug: 'ignores-even' }))).toEqual([
+    'Convergence: n1 has 2 in document, which n2 lacks',
+  ]);
+});
+
+test('a function that throws is a violation, and one that returns no document an error with its line', async () => {
+  expect(failuresOf(await runSet({ document: '() => set.all.length' }))[0]).toMatch(/^no-exceptions: .*TypeError/);
+  await expect(runSet({ document: '() => {}' })).rejects.toThrow(/replica\.js:15: the document is undefined/);
+});
+
+test('replicas that agree because all have lost an acknowledged edit fail', async () => {
+  expect(failuresOf(await runSet({ bug: 'volatile', faults: ALL_RESTART }))[0]).toMatch(
+    /^Acknowledged Edits: n1 acknowledged add 1, but the replicas agree on a document without that value/,
+  );
+});
+
+test('with a request that may remove values, lost edits are checked only if keeps names the others', async () => {
+  const script = [...adds(1), { at: '500ms', client: 'c1', request: 'remove', args: { value: 9 } }];
+  const options = { bug: 'volatile', faults: ALL_RESTART, script } as const;
+  expect(reasonOf(await runSet(options), 'Acknowledged Edits')).toContain('the request remove may remove or replace');
+  const declared = await runSet({ ...options, define: { convergence: { keeps: ['add'] } } });
+  expect(declared.violations[0].property).toBe('Acknowledged Edits');
+});
+
+test('a counter is not blamed for lacking the values that it has added', async () => {
+  const run = await runSet({ document: '() => [...set].reduce((sum, value) => sum + value, 0)' });
+  expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', expect.stringContaining('as a sum would')]);
+});
+
+test('keeps must name declared requests', () => {
+  expect(() => replicatedSet({ define: { convergence: { keeps: ['ad'] } } })).toThrow('unknown request "ad"');
+});
+
+test.each(['dense', 'walk', 'phases'])('every seed of the strategy %s is judged', async (strategy) => {
+  const clients = {
+    count: 2,
+    think: '100ms',
+    target: 'random',
+    operations: [{ request: 'add', args: { value: '$unique' } }],
+  };
+  const scenario = replicatedSet({ script: [], clients, swarm: { strategies: [strategy] } });
+  for (let seed = 1; seed <= 8; seed++) {
+    const { property, checks } = await inMacrotask(() => fuzzSeed(scenario, String(seed), { settings: {} }));
+    const { runs } = checks.find(({ check }) => check === 'Convergence');
+    expect({ seed, property, runs }).toEqual({ seed, property: undefined, runs: 1 });
+  }
+});

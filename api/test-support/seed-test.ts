@@ -18,6 +18,7 @@ import { SeedsFile } from './seeds-file.js';
 import { simulate } from './simulate.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { warnOfDoubts, warnOfLimits } from './warn-of-limits.js';
+import { rareFinalChecks } from '../../search/fuzz/skipped-final-checks.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
@@ -74,6 +75,8 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
     const checked = totals.flatMap((total) => (total.runs > 0 ? total.check : []));
     if (first === undefined && scenario.expects === undefined && checksNothing(checked))
       testConsole().warn(`! ${scenario.name}: no run failed, but nothing was checked`);
+    for (const { check, reason } of typeof options.seeds === 'object' ? [] : rareFinalChecks(totals, runs.length))
+      testConsole().warn(`! ${scenario.name}: ${check}: ${reason}`);
     if (typeof options.seeds !== 'object') await warnOfDoubts(scenario, { bug, runs: runs.length }, checked);
     warnOfLimits(scenario, notCheckedIn(totals.filter((total) => total.runs === 0)));
     return;

@@ -20,6 +20,9 @@ const ABANDONED_MAX = 3;
 /** Repeating the checks of every node after every step would take quadratic time in a large cluster. */
 const READERS_MAX = 9;
 
+/** The reason why a run that ended early has not checked an invariant with `atEnd`. */
+export const STOPPED_BEFORE_FINAL_CHECK = 'the run stopped before its final check';
+
 /** A group of nodes with its own invariants: an independent system, or one copy of a part. */
 interface Group {
   readonly world: World<object>;
@@ -362,8 +365,7 @@ export class Invariants implements Restorable {
     return this.all.flatMap((checked) => {
       if (checked.broken) return [];
       const isCutOff = !isFinished && checked.invariant.atEnd !== undefined;
-      const reason =
-        checked.disabled ?? noneHonest ?? (isCutOff ? 'the run stopped before its final check' : this.vacuity(checked));
+      const reason = checked.disabled ?? noneHonest ?? (isCutOff ? STOPPED_BEFORE_FINAL_CHECK : this.vacuity(checked));
       return reason === null ? [] : [{ check: checked.invariant.name, reason }];
     });
   }

@@ -84,8 +84,10 @@ export interface Invariant<P, Memory = unknown> {
    * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
    */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;
-  /** True if `atEnd` is the whole check. Fuzzing then lets runs reach their end, instead of stopping after recovery. */
+  /** True if `atEnd` is the whole check. Planners up to 6 then let runs reach their end too, as later ones do anyway. */
   readonly needsFullRun?: boolean;
+  /** True if fuzzing may end runs after their recovery. That is faster, but only a few runs then call `atEnd`. */
+  readonly allowsEarlyEnd?: boolean;
   /**
    * Checks a condition that must come to hold once the workload has stopped and all faults have healed. It is called
    * after doubling pauses, and only a message that it still returns after `recoveryMax` is a violation.

@@ -11,6 +11,7 @@ import { allowedEverywhere, needsMajority, type AllowedFaults } from './allowed-
 import { drawClocks, drawDisk } from './conditions.js';
 import { clusterFaults } from './fault-episodes.js';
 import { withFewerRestarts } from './fewer-restarts.js';
+import { needsFullRuns } from './final-invariants.js';
 import { drawFocus, type Focus } from './focus.js';
 import { withInterruptingCrashes } from './interrupting-crashes.js';
 import { loneFailover } from './lone-failover.js';
@@ -164,13 +165,14 @@ function mayEndEarly(scenario: Scenario, { window, isPermanent }: PlanOutline): 
 }
 
 /** True if the scenario itself asks for a check that may need the end of the run. */
-export function checksFinalState({ properties = [], check, protocol, recovery }: Scenario): boolean {
+export function checksFinalState(scenario: Scenario): boolean {
+  const { properties = [], check, protocol, recovery } = scenario;
   if (recovery !== undefined) return true;
-  if (hasFinalInvariant(protocol)) return true;
+  if (hasFinalInvariant(protocol) || needsFullRuns(scenario)) return true;
   return properties.length > 0 || historyCheckOf({ check })?.needsFullRun === true;
 }
 
-/** True if one of the invariants is checked only at the end of the run. */
+/** True if one of the invariants explicitly asks for full runs. */
 export function hasFinalInvariant({ invariants = [] }: Scenario['protocol']): boolean {
   return invariants.some(({ needsFullRun }) => needsFullRun);
 }

@@ -72,6 +72,8 @@ const INTRODUCED_IN = {
   clusterWeights: 7,
   /** Every strategy draws the conditions of its runs. Otherwise, most have only their own faults. */
   sharedConditions: 7,
+  /** An invariant with `atEnd` gets full runs from every strategy. Otherwise, it must ask, and only some comply. */
+  fullRunsForFinalChecks: 7,
 } satisfies Record<string, PlannerVersion>;
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */

@@ -92,6 +92,7 @@ function atRest(name: string, { says, source, broken }: AtRest): Invariant<Bully
     disabled: ({ repairedAfterMs }) => (repairedAfterMs === null ? 'options.repairedAfterMs is not set' : null),
     vacuous: (_, world) => whyNotAtRest(world),
     afterStep: () => null,
+    allowsEarlyEnd: true,
     atEnd(_, world) {
       if (whyNotAtRest(world) !== null) return null;
       const up = world.nodes.filter((node) => node.up);

@@ -45,6 +45,7 @@ export const convergence: Invariant<Gossip> = invariant({
     }
     return null;
   },
+  allowsEarlyEnd: true,
   atEnd(newest, world) {
     const [first, ...others] = world.nodes.filter(({ up }) => up);
     for (const key of settledKeys(newest, world)) {

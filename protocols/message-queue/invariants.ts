@@ -119,6 +119,7 @@ const noMessageIsLost: Invariant<MessageQueue> = invariant({
   note,
   disabled: disabledBy('at-most-once'),
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd({ left }) {
     const lost = [...left].filter(({ sent, effects, removed }) => effects < Math.min(sent, removed.size));
     if (lost[0] === undefined) return null;
@@ -135,6 +136,7 @@ const deliveredInTheEnd: Invariant<MessageQueue> = invariant({
   note,
   disabled: ({ settles }) => (settles ? null : 'options.settles is false'),
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(_, { nodes }) {
     const { messages } = nodes[0]!.durable.queue;
     if (messages[0] === undefined) return null;

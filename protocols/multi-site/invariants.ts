@@ -118,6 +118,7 @@ const eventualDelivery: Invariant<MultiSite> = invariant({
   disabled: ({ settleMs }) => (settleMs === null ? 'options.settleMs is null' : null),
   vacuous: whyUnsettled,
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(memory, world) {
     if (whyUnsettled(memory, world) !== null) return null;
     const running = world.nodes.filter(({ up }) => up);

@@ -146,6 +146,7 @@ export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
   note,
   disabled: ({ stallMsMax }) => (stallMsMax === 0 ? 'options.stallMsMax is 0' : null),
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd({ partitions }, world) {
     const { now, nodes } = world;
     for (const [partition, one] of partitions.entries()) {

@@ -226,6 +226,7 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
         of.patience(options).repairedAfterMs === null ? 'options.repairedAfterMs is not set' : null,
       vacuous: ({ histories }, world) => whyTerminationUnchecked(of, histories, world),
       afterStep: () => null,
+      allowsEarlyEnd: true,
       atEnd: ({ histories }, world) => undecided(of, histories, world),
     }),
   ];

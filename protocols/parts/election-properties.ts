@@ -61,6 +61,7 @@ export function electionProperties<P>(source: string): readonly Invariant<P>[] {
     memory: () => null,
     vacuous: (_, { nodes }) => (nodes.some(({ up }) => up) ? null : 'all nodes were down at the end'),
     afterStep: () => null,
+    allowsEarlyEnd: true,
     atEnd(_, world) {
       const ignorant = world.nodes
         .filter((node) => node.up && participant(node).volatile.leader === null)

@@ -82,6 +82,7 @@ export function viewsConverge<P extends { options: { repairedAfterMs: number | n
       repairedAfterMs(options) === null ? 'options.repairedAfterMs is not set' : detector.disabled?.(options),
     vacuous: (_, world) => whyNotDue(world),
     afterStep: () => null,
+    allowsEarlyEnd: true,
     atEnd(_, world) {
       if (whyNotDue(world) !== null) return null;
       const { nodes } = world;

@@ -183,6 +183,7 @@ export const noLostWrite: Invariant<Quorum> = invariant({
     memory.acknowledged.set(answered.key, [...known.filter((one) => !makesSuperfluous(written, one)), written]);
     return null;
   },
+  allowsEarlyEnd: true,
   atEnd({ acknowledged, deletes, writes }, world) {
     for (const [key, written] of acknowledged) {
       const left = [...heldAnywhere(world, key), ...deletes.of(key)];
@@ -262,6 +263,7 @@ export const convergence: Invariant<Quorum> = invariant({
     return keysAnywhere(world).size > 0 ? null : 'no node held a key at the end';
   },
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(_, world) {
     const up = world.nodes.filter((node) => node.up);
     const first = up[0];

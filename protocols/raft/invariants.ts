@@ -149,6 +149,7 @@ export const logMatching: Invariant<Raft> = invariant({
     }
     return;
   },
+  allowsEarlyEnd: true,
   atEnd({ seen }, world) {
     // Compare all entries again, in case a step changed the middle of a log, which `firstNewIndex` would miss.
     for (const node of world.nodes) {

@@ -161,6 +161,7 @@ export const machinesAgree: Invariant<Raft> = invariant({
     return hasPair ? null : 'no two servers ended with the same applied entries';
   },
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(_, { nodes }) {
     const first = new Map<number, View>();
     for (const node of nodes) {

@@ -39,6 +39,7 @@ const allOrNothing: Invariant<Sagas> = invariant({
     }
     return null;
   },
+  allowsEarlyEnd: true,
   atEnd: (_, { nodes }) => ledgerMismatch(nodes),
 });
 
@@ -91,6 +92,7 @@ const noneIsHalfDone: Invariant<Sagas> = invariant({
   disabled: ({ settles }) => (settles ? null : 'options.settles is false'),
   vacuous: withoutOrders,
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(_, { nodes }) {
     const [open] = openSagas(nodes);
     if (open !== undefined) return `order ${open.saga} is still open at ${open.at} at the end of the run`;
@@ -124,6 +126,7 @@ const noneIsStuck: Invariant<Sagas> = invariant({
   memory: () => null,
   vacuous: withoutOrders,
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(_, { nodes }) {
     // If `settles` is set, the invariant `No Saga Is Half Done` already reports every open saga, whether or not it is
     // stuck.

@@ -322,6 +322,7 @@ export const followersDeliver: Invariant<Zab> = invariant({
     }
     return null;
   },
+  allowsEarlyEnd: true,
   atEnd({ committedBefore }, { nodes }) {
     for (const node of nodes) {
       const due = dueAt(committedBefore, node);

@@ -84,6 +84,9 @@ export const fuzzShape = z.object({
     check: z.string(),
     runs: count.describe('The number of runs in which the check had data to examine'),
   }),
+  rarelyChecked: objects({ check: z.string(), reason: z.string() })
+    .optional()
+    .describe('The invariants whose final check was made in fewer than half of the runs, and how to change that'),
   stalled: stalledRuns,
   warnings: warnedRuns,
   matrix: requestMatrix,

@@ -90,7 +90,8 @@ function verdictMark(report: Summary, { paint }: Terminal): string {
   const { stalled = [], warnings = [] } = report;
   if (report.failures.length > 0) return paint('red', '✗');
   if (report.verdict === 'undecided' || report.interrupted) return paint('magenta', '?');
-  const needsAttention = stalled.length + warnings.length > 0 || isIdle(report) || report.setAside !== undefined;
+  const isIncomplete = isIdle(report) || report.setAside !== undefined || report.rarelyChecked !== undefined;
+  const needsAttention = stalled.length + warnings.length > 0 || isIncomplete;
   return needsAttention ? paint('yellow', '!') : paint('green', '✓');
 }
 
@@ -103,11 +104,12 @@ function outcomes(report: Summary): string[] {
   if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
   if (isUnchecked(report)) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check could not have failed'}`);
   if (isIdle(report) && report.verdict === 'ok') parts.push('nothing was checked');
+  else if (report.rarelyChecked !== undefined) parts.push('most runs skipped a final check');
   if (report.interrupted) parts.push('interrupted');
   return parts;
 }
 
-/** Lists the repros that could not be written, the reasons for undecided runs, and the warnings. */
+/** Lists the repros that could not be written, the reasons for undecided runs, skipped checks and the warnings. */
 function problemLines(report: Summary, terminal: Terminal): string[] {
   const lines: string[] = [];
   const unwritten = report.failures.filter((failure) => failure.unwritten !== undefined);
@@ -119,6 +121,8 @@ function problemLines(report: Summary, terminal: Terminal): string[] {
     lines.push(
       ...prose('undecided', `${many(some, 'run')} (first seed: ${first}): ${shorten(reason, MESSAGE_MAX)}`, terminal),
     );
+  for (const { check, reason } of report.rarelyChecked ?? [])
+    lines.push(...prose('skipped', `${check}: ${reason}`, terminal));
   for (const { kind, message, runs: some, first } of campaignWarnings(report).slice(0, CAUSES_SHOWN_MAX))
     lines.push(...prose(kind, `${many(some, 'run')} (first seed: ${first}): ${message}`, terminal));
   return lines;

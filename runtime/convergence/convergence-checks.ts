@@ -37,7 +37,6 @@ export function convergenceChecks(selected: ProgramsDefinition['convergence'] = 
     name: 'Convergence',
     says: 'After the faults and a quiet period, all running replicas have equal documents.',
     isRequired: true,
-    needsFullRun: true,
     afterRecovery(memory: Memory, world) {
       const comparison = (memory.comparison = compareReplicas(processesIn(world)));
       return comparison.kind === 'different' ? comparison.message : null;

@@ -12,6 +12,8 @@ export interface CheckTotal {
   readonly isRequired: boolean;
   /** The runs in which the check was applied to corrupted copies. Absent if there were none. */
   readonly corrupted?: CorruptedRuns | undefined;
+  /** For a final check that needs full runs, the runs that stopped before it, and a way to prevent that. */
+  readonly skipped?: { readonly runs: number; readonly advice: string } | undefined;
 }
 
 interface CorruptedRuns {
@@ -50,6 +52,7 @@ export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTot
     const { runs = 0, reason = null, isRequired = false, corrupted: before } = sum.get(total.check) ?? {};
     const corrupted =
       before && total.corrupted ? addedCorruptions(before, total.corrupted) : (before ?? total.corrupted);
+    const skipped = addedSkips(sum.get(total.check)?.skipped, total.skipped);
     const isFirst = total.reason === null || (reason !== null && reason < total.reason);
     sum.set(total.check, {
       check: total.check,
@@ -57,9 +60,14 @@ export function addedTotals(one: readonly CheckTotal[], other: readonly CheckTot
       runs: runs + total.runs,
       reason: isFirst ? reason : total.reason,
       ...(corrupted && { corrupted }),
+      ...(skipped && { skipped }),
     });
   }
   return [...sum.values()];
+}
+
+function addedSkips(one: CheckTotal['skipped'], other: CheckTotal['skipped']): CheckTotal['skipped'] {
+  return one && other ? { ...one, runs: one.runs + other.runs } : (one ?? other);
 }
 
 function addedCorruptions(one: CorruptedRuns, other: CorruptedRuns): CorruptedRuns {

@@ -17,6 +17,7 @@ import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
+import { withSkippedFinalChecks } from './skipped-final-checks.js';
 import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
 import { definedFields } from '../../collections/maps.js';
@@ -144,7 +145,9 @@ type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & AttemptOptions & { re
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
   const reach = new ReachRecord(scenario);
-  const found = { ...runSeed(scenario, seed, options, reach), reach: reach.reach() };
+  const own = runSeed(scenario, seed, options, reach);
+  const checks = own.checks && withSkippedFinalChecks(scenario, own.checks);
+  const found = { ...own, ...definedFields({ checks }), reach: reach.reach() };
   return omitsTwins(scenario) ? { ...found, checks: addedTotals(found.checks ?? [], totalsOfRun([NO_TWINS])) } : found;
 }
 

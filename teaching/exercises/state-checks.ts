@@ -99,6 +99,7 @@ const replicasCatchUp: Invariant<Replica> = invariant({
   says: 'At the end, the stores of all running nodes have the same version.',
   memory: () => null,
   afterStep: () => null,
+  allowsEarlyEnd: true,
   atEnd(_, { nodes }) {
     const running = nodes.filter(({ up }) => up).sort((a, b) => versionOf(a) - versionOf(b));
     const [behind, ahead] = [running[0], running.at(-1)!];

@@ -83,6 +83,7 @@ export function updatesCheck(versionOf: VersionOf, isReplicated: boolean): Invar
       }
       return null;
     },
+    allowsEarlyEnd: true,
     ...(isReplicated && { atEnd: (memory: UpdateMemory, { nodes }) => lostCommit(memory, nodes, versionOf) }),
     vacuous: ({ first }) => (first.size > 0 ? null : "no update went through the starter code's execute"),
   });

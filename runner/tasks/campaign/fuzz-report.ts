@@ -3,6 +3,7 @@ import { counted } from '../../../checkers/values.js';
 import { campaignGaps } from '../../../search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../search/fuzz/causes.js';
 import { checkedRunsOf, concludedTotals, whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
+import { rareFinalChecks } from '../../../search/fuzz/skipped-final-checks.js';
 import type { CampaignState } from '../../../search/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
 import { isRequestCoverage } from '../../../harness/check/request-coverage.js';
@@ -29,6 +30,7 @@ export function fuzzReport(
   const checkedRuns = Math.min(runs - undecided, checkedRunsOf(checks));
   const isUnchecked = runs === 0 || whyCampaignUndecided(checks) !== null;
   const idle = notCheckedIn(checks.filter((one) => one.runs === 0));
+  const rarelyChecked = failures.length > 0 ? [] : rareFinalChecks(checks, runs);
   return {
     scenario,
     ...(bug === undefined ? {} : { bug }),
@@ -54,6 +56,7 @@ export function fuzzReport(
     checked: checks
       .filter((one) => one.runs > 0 && !isRequestCoverage(one))
       .map(({ check, runs }) => ({ check, runs })),
+    ...(rarelyChecked.length > 0 && { rarelyChecked }),
     // Gaps matter only if the campaign found no failure.
     notChecked: [...idle, ...setAsideGap(tally), ...(failures.length > 0 ? [] : campaignGaps(tally, idle))],
     ...(tally.reach && { reach: tally.reach }),

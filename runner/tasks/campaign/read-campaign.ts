@@ -29,6 +29,7 @@ const checks = z.array(
     reason: z.string().nullable(),
     isRequired: z.boolean(),
     corrupted: z.object({ runs: count, whyUnnoticed: z.string().nullable() }).optional(),
+    skipped: z.object({ runs: count, advice: z.string() }).optional(),
   }),
 );
 

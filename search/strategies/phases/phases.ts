@@ -8,6 +8,7 @@ import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/i
 import { withPlan } from '../../../harness/run/plan.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
 import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
+import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
@@ -65,6 +66,8 @@ export const phases: Strategy = {
       }
       passed.push(schedule);
     }
+    // A schedule has no end at which final checks could be made, so `dense` gives the seed a full run as well.
+    if (needsFullRuns(scenario) && scenario.prefix === undefined) return null;
     const omitted = (scenario.prefix?.omitted ?? []).map((limit) => ({ ...limit, isRequired: false }));
     const coverage = bestCoverage(passed.flatMap((schedule) => schedule.coverage()));
     return { plan, run: undefined, coverage: [...coverage, ...omitted], totals: totalsOf(passed) };

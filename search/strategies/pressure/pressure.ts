@@ -6,6 +6,7 @@ import type { Scenario } from '../../../harness/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
+import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
 import { faultPeriodOf, hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
@@ -52,7 +53,8 @@ export const pressure: Strategy = {
       ...(disk && random.chance(0.2) && { disk: { syncLatency, ...(torn && { torn: 0.5 }) } }),
       ...(mayVary && { clients: { opening: drawLoad(frame) } }),
     };
-    return runLoaded(run, planOf(scenario, withConditions(scenario, seed, added, frame.end), clients && frame.end + 1));
+    const endOnRecoveryFrom = clients === undefined || needsFullRuns(scenario) ? undefined : frame.end + 1;
+    return runLoaded(run, planOf(scenario, withConditions(scenario, seed, added, frame.end), endOnRecoveryFrom));
   },
 };
 

@@ -66,14 +66,28 @@ export function runAimed(
       isFree && !checksFinalState(scenario) ? quiet + 1 : undefined,
     );
   };
-  const kept = withinFaultsMax(scenario, faults);
-  const attempt = runLoaded(run, planFor(kept, end));
+  return runWithRecovery(run, planFor, withinFaultsMax(scenario, faults), end);
+}
+
+/**
+ * Runs faults that have all ended at `end`. A system that merely recovers late from a longer run than its scenario's
+ * passes.
+ *
+ * @param planFor returns the plan of faults that last until `quiet`
+ */
+export function runWithRecovery(
+  run: SearchContext['run'],
+  planFor: (faults: readonly Fault[], quiet: Micros) => SwarmPlan,
+  faults: readonly Fault[],
+  end: Micros,
+): Attempt {
+  const attempt = runLoaded(run, planFor(faults, end));
   const [violation] = attempt.run.violations;
   if (violation === undefined || attempt.plan.added.until === undefined) return attempt;
   if (!isLivenessViolation(attempt.run, violation)) return attempt;
   // The scenario's time limits were chosen for shorter runs, and an exponential back-off can last as long again as the
   // outage. A `heal` that finds nothing to end restarts those limits, so that only a system that is stuck fails.
-  const patient = run(planFor([...kept, { do: 'heal', at: 2 * end }], 2 * end));
+  const patient = run(planFor([...faults, { do: 'heal', at: 2 * end }], 2 * end));
   const { allowed, families, drawn } = attempt.plan;
   if (patient.run.verdict === 'violation') return attempt;
   return withLimits({ ...patient, plan: { ...patient.plan, allowed, families, drawn } }, [

@@ -1,0 +1,16 @@
+import type { AnyProtocol, Invariant } from '../../engine/index.js';
+import type { Scenario } from '../schema/scenario.js';
+import { plannerRulesOf } from './planner-version.js';
+
+/** Returns the invariants whose final check a campaign should make in most of its runs. */
+export function finalInvariantsOf({ invariants = [] }: AnyProtocol): Invariant<object>[] {
+  const all = invariants as readonly Invariant<object>[];
+  return all.filter(
+    (invariant) => (invariant.atEnd ?? invariant.afterRecovery) !== undefined && invariant.allowsEarlyEnd !== true,
+  );
+}
+
+/** True if every strategy must give each of its seeds a run that reaches `until`. */
+export function needsFullRuns(scenario: Scenario): boolean {
+  return plannerRulesOf(scenario).fullRunsForFinalChecks && finalInvariantsOf(scenario.protocol).length > 0;
+}

@@ -18,7 +18,10 @@ test('the story of a dropped update has its write and its loss', async () => {
 });
 
 test('an update that arrives and is not merged points at the deciding line', async () => {
-  const { story, suspects } = await explain({ bug: 'ignores-even' });
+  const { story, suspects } = await explain({
+    bug: 'ignores-even',
+    document: '() => { if (set.size > 0) return { items: set }; return { items: [] }; }',
+  });
   expect(story).toMatch(/now has 2 in document\.items[^]*n1 → n2 +Added .*still lacks 2 in document\.items/);
   expect(suspects[0]).toMatchObject({ line: 12, says: 'n2 gets Added from n1, and still lacks 2 in document.items' });
 });

@@ -11,7 +11,7 @@ describe.each([
   { name: 'redlock', file: 'scenario.js', seed: '38', property: 'mutual exclusion', control: 'CHECK_EXPIRY' },
   { name: 'liferaft', file: 'scenario.js', seed: '2', property: 'one leader a term', control: 'DROP_DUPLICATES' },
   { name: 'tinyraft', file: 'scenario.yaml', seed: '62', property: 'Election Safety', control: 'STORE_FIRST' },
-  { name: 'yjs', file: 'scenario.yaml', seed: '16', property: 'Convergence', control: 'UPGRADED' },
+  { name: 'yjs', file: 'scenario.yaml', seed: '14', property: 'Convergence', control: 'UPGRADED' },
   { name: 'aedes', file: 'scenario.yaml', seed: '6', property: 'at least once', control: 'DISTINCT_PUBRELS' },
 ])('the example $name', ({ name, file, seed, property, control }) => {
   const isMissing = !existsSync(`${examples}${name}/node_modules`) && process.env['CI'] === undefined;

@@ -74,7 +74,7 @@ function missedBy(record: RunRecord, update: Update, gains: readonly TraceEvent[
   const completed = new Set(record.documents!.versions.map(({ event }) => event));
   const later = outcomes.filter(({ id }) => completed.has(id) && id > (direct?.id ?? 0));
   // The next update may have been merged over the gap.
-  const next = later.find(({ name }) => name === direct?.name);
+  const next = later.find(({ name }) => name === direct?.name) ?? later.find(({ statements }) => statements);
   const repair = likelyRepair(record, later);
   const events = [...new Set([direct, repair, next])].filter((event) => event !== undefined);
   const merges = events.filter(({ id }) => completed.has(id));

@@ -17,7 +17,8 @@ export class LibraryLines {
 
   constructor({ scenario, repro, failed, options }: FailingRepro, steps: LibrarySteps) {
     const onLine = (event: number, line: ProbedLine): void => {
-      if (event <= steps.last) this.add(steps.ownerOf(event).id, line);
+      // A document is read outside any step.
+      if (event > 0 && event <= steps.last) this.add(steps.ownerOf(event).id, line);
     };
     const host = { ...options.host, onLine };
     const { result } = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });

@@ -42,9 +42,7 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
     const owners = witnesses.map(({ event }) => log.ownerOf(event.id));
     // Replicas are compared long after the failure, so the last steps and changes of the run have no part in it.
     const isOfDocuments = record.documents !== undefined;
-    const needed = isOfDocuments
-      ? worthTelling([...owners, ...writesBeforeCrashes(log)], log)
-      : neededSteps(failed, log, owners);
+    const needed = isOfDocuments ? worthTelling(owners, log) : neededSteps(failed, log, owners);
     const all = isOfDocuments ? needed : [...needed, ...fillers(log)];
     const ids = new Set(all.flatMap((step) => log.partsOf(step).map(({ id }) => id)));
     const narrator = new Narrator(trace, ids, { ownCode: ids, failingStep: last, isLibrary: true });

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { runScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../runtime/index.js';
 import { fuzzSeed } from '../../../search/index.js';
-import { printed } from '../programs.js';
 import { adds, replicatedSet, type SetOptions } from './replicated-set.js';
 
 function runSet(options: SetOptions = {}) {
@@ -40,8 +39,8 @@ test('replicas that can never reach each other are not compared', async () => {
 });
 
 test('a passing run reads each document once', async () => {
-  const run = await runSet({ document: '() => (console.log("read"), set)' });
-  expect(printed(run)).toEqual(['read', 'read', 'read']);
+  const run = await runSet({ document: '() => (splitbrain.mark("read"), set)' });
+  expect(Array.from(run.result.trace.events(['mark']), ({ node }) => node)).toEqual(['n1', 'n2', 'n3']);
 });
 
 test.each([
@@ -93,6 +92,6 @@ test.each(['dense', 'walk', 'phases'])('every seed of the strategy %s is judged'
   for (let seed = 1; seed <= 8; seed++) {
     const { property, checks } = await inMacrotask(() => fuzzSeed(scenario, String(seed), { settings: {} }));
     const { runs } = checks.find(({ check }) => check === 'Convergence');
-    expect({ seed, property, runs }).toEqual({ seed, property: undefined, runs: 1 });
+    expect({ seed, property, runs }).toEqual({ seed, property: null, runs: 1 });
   }
 });

@@ -16,7 +16,11 @@ test('the first connection opens too, and a restart shows the peer a reset and a
 });
 
 test('a peer that cannot be reached at the start has no event until its connection opens', async () => {
-  const run = await runPrograms(PRINT_EVENTS, { ...PAIR, faults: [{ do: 'crash', target: 'n2', at: 0, for: '1s' }] });
+  const run = await runPrograms(PRINT_EVENTS, {
+    ...PAIR,
+    standby: ['n2'],
+    faults: [{ do: 'start', target: 'n2', at: '1s' }],
+  });
   expect(printed(run, 'n1')).toEqual(['open n2']);
 });
 
@@ -61,7 +65,7 @@ setInterval(() => links.forEach((link, peer) => splitbrain.send(peer, link.sent+
   const scenario = scenarioOf({ 'main.js': main }, { ...PAIR, nodes: 3, until: '1s', swarm: {} });
   for (let seed = 1; seed <= 25; seed++) {
     const { property } = await inMacrotask(() => fuzzSeed(scenario, String(seed), { settings: {} }));
-    expect({ seed, property }).toEqual({ seed, property: undefined });
+    expect({ seed, property }).toEqual({ seed, property: null });
   }
 });
 

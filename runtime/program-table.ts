@@ -27,7 +27,7 @@ import { compileLogRules, LogReader, type LogRule } from './system/log-rules.js'
 import { AddressMap } from './system/net/address-map.js';
 import { commandProgram, goCommandIn, isCommandLine } from './command-program.js';
 import { importedProgram, type GoCommand } from './wasm/go/go-command.js';
-import { goProgram, usesOnlySockets } from './wasm/go/go-program.js';
+import { goProgram, hasOwnTransport } from './wasm/go/go-program.js';
 import { goTestProgram } from './wasm/go/test/go-test-program.js';
 import { loadWasmProgram, type LoadedProgram } from './wasm/wasm-program.js';
 import { posixPath } from './javascript/fs/native-paths.js';
@@ -232,7 +232,7 @@ export class ProgramTable {
     const other = (['client', 'requests'] as const).find((field) => this.definition[field] !== undefined);
     const isOrdinary = other !== undefined || paths.length < written.length;
     const speaksMaelstrom = (source: CompiledSource): boolean =>
-      source.language !== 'go' || !(isOrdinary || usesOnlySockets(this.moduleOf(source)));
+      source.language !== 'go' || !(isOrdinary || hasOwnTransport(this.moduleOf(source)));
     const workload = this.definition.maelstrom ?? (sources.some(speaksMaelstrom) ? 'lin-kv' : undefined);
     if (workload === undefined || other === undefined) return workload;
     const message = `${other} cannot be used with programs that speak Maelstrom's protocol, as Rust programs and .wasm files do`;

@@ -5,6 +5,7 @@ import { writeAtomically } from '../../runner/input/files/files.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { newGoFiles } from '../templates/new-go.js';
+import { newGoLibraryFiles } from '../templates/new-go-library.js';
 import { lessonToStart } from '../templates/new-lesson.js';
 import { newLibraryFiles } from '../templates/new-library.js';
 import { newPostgresFiles } from '../templates/new-postgres.js';
@@ -20,6 +21,7 @@ Example:
   splitbrain new program bank --postgres   two servers and PostgreSQL, with a lost update
   splitbrain new program ids --go          a Go node with a race between goroutines
   splitbrain new library my-raft           a consensus library and its adapter, with a bug to find
+  splitbrain new library my-raft --go      the same in Go
   splitbrain new lesson why-we-wait        a lesson for a class, in why-we-wait.md
   splitbrain new exercise election         a protocol for students to write, in election.ts
   splitbrain new exercise linearizable-store --go    the last lab, as a Go program`;
@@ -28,10 +30,18 @@ const PROGRAMS = {
   http: { files: newProgramFiles, main: 'server.js' },
   postgres: { files: newPostgresFiles, main: 'server.js' },
   go: { files: newGoFiles, main: 'main.go' },
-  library: { files: newLibraryFiles, main: 'raft.js' },
 } as const;
 
-type ProgramTemplate = keyof typeof PROGRAMS;
+const LIBRARIES = {
+  js: { files: newLibraryFiles, main: 'raft.js' },
+  go: { files: newGoLibraryFiles, main: 'raft/raft.go' },
+} as const;
+
+interface ProgramTemplate {
+  readonly files: (name: string) => Readonly<Record<string, string>>;
+  /** The file with the bug. */
+  readonly main: string;
+}
 
 /** The starter file of an exercise's program, by the flag that asks for it. */
 const MAIN_FILES = { go: 'main.go', js: 'server.mjs' } as const;
@@ -52,7 +62,7 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
     .addOption(
       new Option(
         '--go',
-        "after `program`: a Go node that speaks Maelstrom's protocol; after `exercise`: a program in Go",
+        "after `program`: a Go node that speaks Maelstrom's protocol; after `library` or `exercise`: code in Go",
       ).conflicts('postgres'),
     )
     .addOption(new Option('--js', 'after `exercise`: a program in JavaScript').conflicts(['go', 'postgres']))
@@ -64,9 +74,10 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
         return done(EXIT.ok);
       }
       if (template === 'js') throw new UsageError('option', '--js applies only to `new exercise`');
-      if (name === 'program') return newProgram(what ?? 'my-program', template ?? 'http');
-      if (template) throw new UsageError('option', `--${template} applies only to \`new program\``);
-      if (name === 'library') return newProgram(what ?? 'my-library', 'library');
+      if (name === 'program') return newProgram(what ?? 'my-program', PROGRAMS[template ?? 'http']);
+      if (template === 'postgres') throw new UsageError('option', '--postgres applies only to `new program`');
+      if (name === 'library') return newProgram(what ?? 'my-library', LIBRARIES[template ?? 'js']);
+      if (template) throw new UsageError('option', '--go applies only to `new program`, `library` and `exercise`');
       if (name === 'lesson') return newLesson(what ?? 'my-lesson');
       checkName(name, name, 'a protocol');
       if (what !== undefined)
@@ -92,10 +103,10 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
 
   function newProgram(name: string, template: ProgramTemplate): void {
     checkName(name, name, 'a program');
-    writeFolder(name, PROGRAMS[template].files(name));
-    const install = template === 'postgres' ? `\n  npm install --prefix ${name}` : '';
+    writeFolder(name, template.files(name));
+    const install = template === PROGRAMS.postgres ? `\n  npm install --prefix ${name}` : '';
     terminal.out(
-      `\nNext, find, shrink and explain the bug in ${name}/${PROGRAMS[template].main}:${install}\n  npx splitbrain fuzz ${name}/scenario.yaml`,
+      `\nNext, find, shrink and explain the bug in ${name}/${template.main}:${install}\n  npx splitbrain fuzz ${name}/scenario.yaml`,
     );
     done(EXIT.ok);
   }

@@ -5,7 +5,7 @@ export function newLibraryFiles(name: string): Readonly<Record<string, string>> 
   return {
     'raft.js': LIBRARY,
     'adapter.js': ADAPTER,
-    'scenario.yaml': scenarioFile(name),
+    'scenario.yaml': libraryScenario(name, './adapter.js'),
     'README.md': readmeFile(name),
     'package.json': MODULE_PACKAGE,
   };
@@ -165,10 +165,10 @@ const submit = (op) => (args) => (raft.role === 'leader' ? raft.submit({ op, ...
 splitbrain.serve({ read: submit('read'), write: submit('write') });
 `;
 
-function scenarioFile(name: string): string {
+export function libraryScenario(name: string, program: string): string {
   return `name: ${name}
 summary: A key-value store on a Raft library.
-programs: ./adapter.js
+programs: ${program}
 library: true
 consensus: true
 requests: [read, write]

@@ -1,185 +1,181 @@
-// A linearizable key-value store on etcd's raft library, as a node for Maelstrom's lin-kv workload.
+// A linearizable key-value store on etcd's raft library, connected to splitbrain by the hooks for libraries.
 package main
 
 import (
 	"encoding/json"
+	"errors"
+	"math/rand"
 	"os"
 	"slices"
+	"splitbrain"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/raft"
 	"go.etcd.io/etcd/raft/raftpb"
 )
 
-const (
-	tick = 30 * time.Millisecond
-	// A request is proposed again at this interval, because raft drops proposals without telling anyone.
-	retryTicks  = 2
-	giveUpTicks = 10
+const tick, snapshotInterval = 30 * time.Millisecond, 50
+
+type command struct {
+	ID              uint32 // It tells the proposer that an entry is its own.
+	Op, Key         string
+	Value, From, To any `json:",omitempty"`
+}
+
+var (
+	bug     = os.Getenv("BUG")     // The planted mistake, if any. See README.md.
+	members = splitbrain.Members() // The raft id of a member is its index plus 1.
+	log     = raft.NewMemoryStorage()
+	voters  raftpb.ConfState
+	node    *raft.RawNode
+	status  raft.BasicStatus
+	values  = map[string]any{}
+	waiting = map[uint32]chan any{}
+	tasks   = make(chan func(), 256) // Only the main goroutine uses the node.
 )
 
-// The planted mistake, if any. See README.md.
-var bug = os.Getenv("BUG")
-
-type message struct {
-	Src  string `json:"src"`
-	Dest string `json:"dest"`
-	Body body   `json:"body"`
-}
-
-type body struct {
-	Type      string          `json:"type"`
-	MsgID     int             `json:"msg_id,omitempty"`
-	InReplyTo int             `json:"in_reply_to,omitempty"`
-	NodeIDs   []string        `json:"node_ids,omitempty"`
-	Key       json.RawMessage `json:"key,omitempty"`
-	Value     json.RawMessage `json:"value,omitempty"`
-	From      json.RawMessage `json:"from,omitempty"`
-	To        json.RawMessage `json:"to,omitempty"`
-	Code      int             `json:"code,omitempty"`
-	Term      uint64          `json:"term,omitempty"`
-	Index     uint64          `json:"index,omitempty"`
-	Raft      []byte          `json:"raft,omitempty"`
-}
-
-type pending struct {
-	request message
-	ticks   int
-}
-
-type node struct {
-	name    string
-	members []string // The raft id of a member is its index plus 1.
-	raft    *raft.RawNode
-	log     *diskLog
-	store   *store
-	pending map[string]*pending // The open request of each client.
-	out     *json.Encoder
-}
-
 func main() {
-	inbox := make(chan message, 64)
-	go func() {
-		for in := json.NewDecoder(os.Stdin); ; {
-			var m message
-			check(in.Decode(&m))
-			inbox <- m
-		}
-	}()
-	n := start(<-inbox)
-	for ticker := time.NewTicker(tick); ; {
+	for i := range members {
+		voters.Voters = append(voters.Voters, uint64(i+1))
+	}
+	first := raftpb.Snapshot{Data: []byte("{}"), Metadata: raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: voters}}
+	load(raftpb.Message{Term: 1, Commit: 1, Snapshot: first})
+	for _, record := range must(splitbrain.Storage.Records()) {
+		load(decode(record))
+	}
+	id := uint64(slices.Index(members, splitbrain.ID()) + 1)
+	node = must(raft.NewRawNode(&raft.Config{ID: id, Storage: log, ElectionTick: 6, HeartbeatTick: 3, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 64}))
+	splitbrain.ExposeRole(func() (string, uint64) { return strings.TrimPrefix(status.RaftState.String(), "State"), status.Term })
+	splitbrain.OnMessage(func(m splitbrain.Message) { tasks <- func() { node.Step(decode(m.Data)) } })
+	for _, op := range []string{"read", "write", "cas"} {
+		splitbrain.Handle(op, submit(op))
+	}
+	go splitbrain.Serve()
+	for ticker := time.NewTicker(tick); ; status = node.BasicStatus() {
 		select {
 		case <-ticker.C:
-			n.raft.Tick()
-			n.retry()
-		case m := <-inbox:
-			n.receive(m)
+			node.Tick()
+		case task := <-tasks:
+			task()
 		}
-		// Waiting messages come first, so that they share one sync.
-		for len(inbox) == 0 && n.raft.HasReady() {
-			n.handleReady(n.raft.Ready())
-		}
-	}
-}
-
-func start(init message) *node {
-	n := &node{name: init.Dest, members: init.Body.NodeIDs, store: newStore(), pending: map[string]*pending{}}
-	n.out = json.NewEncoder(os.Stdout)
-	n.log = openLog(n.name+".wal", len(n.members))
-	var err error
-	n.raft, err = raft.NewRawNode(&raft.Config{
-		ID:              uint64(slices.Index(n.members, n.name) + 1),
-		ElectionTick:    6,
-		HeartbeatTick:   3,
-		Storage:         n.log,
-		MaxSizePerMsg:   1 << 20,
-		MaxInflightMsgs: 64,
-	})
-	check(err)
-	n.reply(init, body{Type: "init_ok"})
-	return n
-}
-
-func (n *node) receive(m message) {
-	switch {
-	case m.Body.Raft != nil:
-		var decoded raftpb.Message
-		check(decoded.Unmarshal(m.Body.Raft))
-		_ = n.raft.Step(decoded)
-	case bug == "local-read" && m.Body.Type == "read" && n.isSettledLeader():
-		n.reply(m, n.store.execute(m.Body))
-	default:
-		n.pending[m.Src] = &pending{request: m}
-		n.propose(m)
-	}
-}
-
-// A leader that has applied an entry of its own term knows every earlier write, but may have been deposed since.
-func (n *node) isSettledLeader() bool {
-	status := n.raft.BasicStatus()
-	term, _ := n.log.Term(status.Applied)
-	return status.RaftState == raft.StateLeader && term == status.Term
-}
-
-func (n *node) propose(request message) {
-	data, err := json.Marshal(request)
-	check(err)
-	_ = n.raft.Propose(data)
-}
-
-func (n *node) retry() {
-	for client, p := range n.pending {
-		if p.ticks++; p.ticks == giveUpTicks {
-			delete(n.pending, client)
-		} else if p.ticks%retryTicks == 0 {
-			n.propose(p.request)
+		// Waiting tasks come first, so that they share one sync.
+		for node.HasReady() && len(tasks) == 0 {
+			handleReady(node.Ready())
 		}
 	}
 }
 
-func (n *node) handleReady(ready raft.Ready) {
+func submit(op string) func(splitbrain.Call, command) (any, error) {
+	return func(_ splitbrain.Call, c command) (any, error) {
+		c.ID, c.Op = rand.Uint32(), op
+		done := make(chan any, 1)
+		tasks <- func() {
+			if status.RaftState != raft.StateLeader {
+				done <- splitbrain.Redirect(append([]string{""}, members...)[status.Lead])
+			} else if bug == "local-read" && op == "read" {
+				done <- execute(c)
+			} else {
+				waiting[c.ID] = done
+				check(node.Propose(must(json.Marshal(c))))
+			}
+		}
+		result := <-done
+		err, _ := result.(error)
+		return result, err
+	}
+}
+
+func handleReady(ready raft.Ready) {
 	if bug == "send-before-sync" {
-		n.sendAll(ready.Messages)
-		n.log.save(ready)
-	} else {
-		n.log.save(ready)
-		n.sendAll(ready.Messages)
+		send(ready.Messages)
+		ready.Messages = nil
 	}
+	// A Message has a field for everything that must be stored. To holds the vote.
+	state := node.BasicStatus()
+	record := raftpb.Message{Term: state.Term, To: state.Vote, Commit: state.Commit, Entries: ready.Entries, Snapshot: ready.Snapshot}
+	if ready.MustSync || !raft.IsEmptySnap(ready.Snapshot) {
+		check(splitbrain.Storage.Append(encode(record)))
+		load(record)
+	}
+	send(ready.Messages)
 	for _, entry := range ready.CommittedEntries {
-		// A new leader appends an empty entry.
-		if len(entry.Data) > 0 {
-			n.apply(entry.Data)
+		apply(entry)
+	}
+	for id, done := range waiting {
+		if state.RaftState != raft.StateLeader {
+			done <- errors.New("leadership was lost")
+			delete(waiting, id)
 		}
 	}
-	n.raft.Advance(ready)
+	node.Advance(ready)
 }
 
-func (n *node) apply(data []byte) {
-	var request message
-	check(json.Unmarshal(data, &request))
-	if !n.store.isNew(request) && bug != "apply-twice" {
-		return
+func load(record raftpb.Message) {
+	if !raft.IsEmptySnap(record.Snapshot) {
+		check(log.ApplySnapshot(record.Snapshot))
+		if bug != "ignore-snapshot" {
+			check(json.Unmarshal(record.Snapshot.Data, &values))
+		}
+		splitbrain.InstalledSnapshot(record.Snapshot.Metadata.Index)
 	}
-	result := n.store.execute(request.Body)
-	if p := n.pending[request.Src]; p != nil && p.request.Body.MsgID == request.Body.MsgID {
-		delete(n.pending, request.Src)
-		n.reply(request, result)
-	}
+	check(log.Append(record.Entries))
+	check(log.SetHardState(raftpb.HardState{Term: record.Term, Vote: record.To, Commit: record.Commit}))
 }
 
-func (n *node) sendAll(messages []raftpb.Message) {
+func send(messages []raftpb.Message) {
 	for _, m := range messages {
-		data, err := m.Marshal()
-		check(err)
-		// The type, the term and the index are repeated to make traces readable.
-		b := body{Type: m.Type.String(), Term: m.Term, Index: m.Index, Raft: data}
-		check(n.out.Encode(message{n.name, n.members[m.To-1], b}))
+		splitbrain.Send(members[m.To-1], m.Type.String(), encode(m))
+		if m.Type == raftpb.MsgSnap {
+			node.ReportSnapshot(m.To, raft.SnapshotFinish)
+		}
 	}
 }
 
-func (n *node) reply(request message, result body) {
-	result.InReplyTo = request.Body.MsgID
-	check(n.out.Encode(message{n.name, request.Src, result}))
+func apply(entry raftpb.Entry) {
+	// A new leader appends an empty entry.
+	if len(entry.Data) > 0 {
+		var c command
+		check(json.Unmarshal(entry.Data, &c))
+		splitbrain.Applied(entry.Index, c)
+		if result := execute(c); waiting[c.ID] != nil {
+			waiting[c.ID] <- result
+			delete(waiting, c.ID)
+		}
+	}
+	if entry.Index%snapshotInterval == 0 {
+		must(log.CreateSnapshot(entry.Index, &voters, must(json.Marshal(values))))
+		check(log.Compact(entry.Index))
+	}
+}
+
+func execute(c command) any {
+	switch {
+	case c.Op == "read":
+		return values[c.Key]
+	case c.Op == "write":
+		values[c.Key] = c.Value
+	case values[c.Key] != c.From:
+		return false
+	default:
+		values[c.Key] = c.To
+	}
+	return true
+}
+
+func encode(m raftpb.Message) splitbrain.Bytes {
+	fields := struct{ Term, Index, Commit, Entries uint64 }{m.Term, m.Index, m.Commit, uint64(len(m.Entries))}
+	return splitbrain.Bytes{Data: must(m.Marshal()), Fields: fields}
+}
+
+func decode(data []byte) (m raftpb.Message) {
+	check(m.Unmarshal(data))
+	return m
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
 }
 
 func check(err error) {

@@ -2,12 +2,12 @@ name: etcd-raft
 summary: A store on etcd's raft library stays linearizable under crashes and partitions.
 nodes: 3
 programs: .
-maelstrom: lin-kv
-messages: [MsgHeartbeat, MsgApp] # Only a leader sends these, so the fuzzer can aim at it.
+library: true
+consensus: true
+requests: [read, write, cas]
 env: { BUG: none }
 clients:
   count: 4
-  target: random
   think: { exponential: { mean: 100ms } }
   timeout: 300ms
   operations:

@@ -36,6 +36,8 @@ export interface Build {
   ownFile(name: string): string | undefined;
   /** Returns the text of a file in the module, whether it is the user's, a library's or the standard library's. */
   sourceOf?(name: string): string | undefined;
+  /** Like `ownFile`, but also for the files of dependencies. */
+  programFile?(name: string): string | undefined;
   /** True for a file of the standard library. It is known for the modules that have preemption points. */
   isStandard?(name: string): boolean;
   /** The compiler, such as `go`, and its version. Traces and repros record them. */
@@ -57,6 +59,8 @@ export interface GuestModule {
   readonly socketRefusal?: { readonly reason: string; readonly advice: string };
   /** True if the program imports splitbrain's Go package. */
   readonly usesPackage?: boolean;
+  /** True if it also calls one of that package's hooks for libraries. */
+  readonly usesLibraryHooks?: boolean;
   /** True if the program contains code that waits for signals. */
   readonly handlesSignals?: boolean;
   /** Present if a program behaves the same in a used instance, whose memory has been restored but is larger. */
@@ -123,6 +127,8 @@ export interface Guest {
   isScheduling?(): boolean;
   /** Returns the frames of the user's own code, innermost first, during an import or after a trap. */
   frames(trap?: Error): StackFrame[];
+  /** Like `frames`, but also with those of the program's dependencies. */
+  programFrames?(): StackFrame[];
   /** Returns the innermost package outside the standard library that has made the current call. */
   callingPackage?(): string | undefined;
   /** Finds the report of a panic in the last output of a program that has exited or trapped. */

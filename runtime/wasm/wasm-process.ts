@@ -95,7 +95,7 @@ export class WasmProcess implements GuestHost {
     );
     this.files = new FileCalls(this, program.root);
     this.sockets = new SocketCalls(this, this.guest);
-    this.link = new PackageLink(this, this.guest, this.sockets);
+    this.link = new PackageLink(this, this.guest, this.sockets, program);
     const imports = this.guest.link(this.systemCalls());
     const { exports, release } = program.instances.take(imports);
     process.onDispose(release);

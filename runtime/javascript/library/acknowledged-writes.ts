@@ -6,6 +6,8 @@ import { toJson } from '../../../engine/content/plain.js';
 import type { AppliedCommand } from '../../../engine/programs/applied-commands.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 
+const VALUE_FIELDS = ['value', 'Value'];
+
 /** The first request that has had a certain `value`. */
 interface Write {
   readonly request: string;
@@ -77,10 +79,10 @@ function keyOf(value: Plain): string {
   return JSON.stringify(toJson(value));
 }
 
-/** Returns the fields named `value` in a command, at any depth, and also within JSON text. */
+/** Returns the fields named `value`, or `Value` as in Go, in a command, at any depth, and also within JSON text. */
 function valuesIn(command: unknown): Plain[] {
   if (isBytes(command)) return valuesIn(Buffer.from(command).toString());
-  if (typeof command === 'string' && command.includes('"value"')) {
+  if (typeof command === 'string' && /"[vV]alue"/.test(command)) {
     try {
       return valuesIn(JSON.parse(command));
     } catch {
@@ -88,6 +90,6 @@ function valuesIn(command: unknown): Plain[] {
     }
   }
   if (!isObject(command)) return [];
-  const nested = Object.values(command).flatMap(valuesIn);
-  return 'value' in command ? [command.value as Plain, ...nested] : nested;
+  const own = VALUE_FIELDS.filter((field) => field in command).map((field) => Reflect.get(command, field) as Plain);
+  return [...own, ...Object.values(command).flatMap(valuesIn)];
 }

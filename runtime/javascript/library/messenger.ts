@@ -30,6 +30,8 @@ export function messengerOf(process: SimulatedProcess): Messenger {
 
 /** The messages that one process exchanges through `splitbrain.send`, `request` and `onMessage`. */
 class Messenger {
+  /** The packet that has arrived last. The Go package tells its handler the label, and whether it is a request. */
+  latest: MessagePacket | undefined;
   private handler: Handler | undefined;
   /** The messages that have arrived before the handler, as they do while a program loads its state. */
   private readonly early: { readonly packet: MessagePacket; readonly from: Machine; readonly since: Micros }[] = [];
@@ -94,6 +96,7 @@ class Messenger {
   receive(packet: MessagePacket, from: Machine): void {
     const { handler, process } = this;
     const { request, reply } = packet.$envelope ?? {};
+    this.latest = packet;
     if (reply !== undefined) this.settle(reply, packet);
     else if (handler === undefined) this.early.push({ packet, from, since: process.host.cluster.now() });
     else if (request === undefined) handler(messageIn(packet), from.name);

@@ -8,6 +8,9 @@ const FRAMES_MAX = 100;
 /** The files that the module loader has compiled for simulated processes. */
 export const programFiles = new Set<string>();
 
+/** Set while a compiled program calls a hook. Its frames are not on the stack of JavaScript. */
+export const compiledCaller: { frames: (() => StackFrame[]) | null } = { frames: null };
+
 /** Returns a path relative to the working directory, if it is inside that directory. */
 export function shownPath(path: string): string {
   const inside = relativePath(realProcess.cwd(), path);
@@ -38,6 +41,7 @@ export function programFileOf(site: NodeJS.CallSite): string | undefined {
 
 /** Returns the frames of program code on the current stack, innermost first. */
 export function programFrames(includesAwaiting: boolean, sites = stackSites(FRAMES_MAX, programFrames)): StackFrame[] {
+  if (compiledCaller.frames !== null) return compiledCaller.frames();
   return sites.flatMap((site) => {
     const file = programFileOf(site);
     if (file === undefined || (site.isAsync() && !includesAwaiting)) return [];

@@ -17,6 +17,7 @@ import {
 } from '../guest.js';
 import { REAL_TIME_ADVICE } from '../toolchain.js';
 import { STDERR, STDIN } from '../wasi/stream-calls.js';
+import { PACKAGE_FILE } from '../go-package-files.js';
 import { goPanicIn, RUNTIME_ERROR } from './go-panic.js';
 import { GoroutineRoles } from './goroutine-roles.js';
 import { GoroutineScheduler } from './goroutine-scheduler.js';
@@ -62,8 +63,8 @@ const UNKNOWN_RELEASE = {
   reason: 'splitbrain does not recognize the package net of this Go release',
   advice: 'sockets need Go 1.25 or 1.26: put one of them on the PATH, and check with: go version',
 };
-/** The file of splitbrain's Go package, as a module or as a copy. */
-const PACKAGE_FILE = /(^|\/)splitbrain(@[^/]*)?\/splitbrain\.go$/;
+/** The functions of splitbrain's Go package that read the exposed state. */
+const OBSERVER = /splitbrain\.(reportStates|\(\*hookLink\)\.reportRoles)$/;
 
 interface GoExports extends GuestExports {
   readonly sp: { readonly value: number };
@@ -136,6 +137,7 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
     refused,
     socketRefusal,
     usesPackage,
+    usesLibraryHooks: [...bodies.keys()].some((name) => name.endsWith('splitbrain.openHooks')),
     handlesSignals,
     ...reuse,
     attach: (host) => new GoGuest(host, code),
@@ -154,8 +156,8 @@ export class GoGuest implements Guest {
   steps = 0;
   readonly scheduler: GoroutineScheduler;
   private roles: GoroutineRoles | undefined;
-  /** The goroutine that reads the exposed state. If it were preempted, it could see a state that never existed. */
-  private observer = 0;
+  /** The goroutines that read the exposed state. If one were preempted, it could see a state that never existed. */
+  private readonly observers: number[] = [];
   /** The runtime's `g0`, on which it schedules goroutines. It is also the first to read the clock. */
   private systemGoroutine: number | undefined;
 
@@ -283,6 +285,13 @@ export class GoGuest implements Guest {
     return this.own(this.callers(FRAMES_MAX));
   }
 
+  programFrames(): StackFrame[] {
+    return this.callers(FRAMES_MAX).flatMap(({ function: name, file: compiled, line }) => {
+      const file = PACKAGE_FILE.test(compiled) ? undefined : this.code.build.programFile?.(compiled);
+      return file === undefined ? [] : { function: name, file, line, column: 1 };
+    });
+  }
+
   panicIn(stderr: string, end: number | Error): Panic | undefined {
     const panic = end === 2 ? goPanicIn(stderr) : undefined;
     const frames = this.own(panic?.frames ?? []);
@@ -302,10 +311,10 @@ export class GoGuest implements Guest {
     const callee = lines!.callAt(memory.view, calleeFrame);
     const callerFrame = calleeFrame + (callee?.frameBytes ?? 0);
     const caller = callee && lines!.callAt(memory.view, callerFrame);
-    if (caller === null || goroutine === this.observer) return 0;
+    if (caller === null || this.observers.includes(goroutine)) return 0;
     let point = points.get(caller);
     if (point === undefined) points.set(caller, (point = this.pointAt(caller, callee!, isIo)));
-    if (point === null && caller.function.endsWith('splitbrain.reportStates')) this.observer = goroutine;
+    if (point === null && OBSERVER.test(caller.function)) this.observers.push(goroutine);
     this.roles?.onPoint(goroutine);
     return point === null ? callee!.frameBytes : Number(this.scheduler.preempt(goroutine, point, callerFrame));
   }

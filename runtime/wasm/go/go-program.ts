@@ -13,8 +13,9 @@ const START_TIME: Micros = US_PER_MS;
 const NETWORK_IMPORT = /"(net(\/(http|rpc)[\w/]*)?|crypto\/tls|google\.golang\.org\/grpc)"/;
 const STDIN_USE = /stdin|fmt\.Scan|maelstrom/i;
 
-/** True if the user's own code imports a networking package, and shows no sign of Maelstrom's protocol. */
-export function usesOnlySockets({ sources }: LoadedProgram): boolean {
+/** True if the program uses the hooks for libraries, or its own code uses sockets without a sign of Maelstrom's protocol. */
+export function hasOwnTransport({ sources, usesLibraryHooks }: LoadedProgram): boolean {
+  if (usesLibraryHooks === true) return true;
   const texts = sources.filter((file) => file.endsWith('.go')).map((file) => readFileSync(file, 'utf8'));
   return texts.some((text) => NETWORK_IMPORT.test(text)) && !texts.some((text) => STDIN_USE.test(text));
 }

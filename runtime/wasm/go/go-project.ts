@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, posix, sep } from 'node:path';
 import type { CompiledSource, ImportedPackage } from '../compiled-source.js';
+import { gopathWithPackage } from '../go-package-files.js';
 import type { Build } from '../guest.js';
 import { buildError, cachedBuild, hashOf, runTool, type Tool } from '../toolchain.js';
 import { boltPort } from './bolt-port.js';
@@ -26,7 +27,17 @@ const EDITED_PACKAGE_ERROR =
 const NOT_AS_LINUX = `the files for WASI were compiled instead, because this release of Go is unknown: ${KNOWN_VERSIONS}`;
 const INCOMPLETE = `they are missing, and goroutines do not settle after tests, because this release of Go is unknown: ${KNOWN_VERSIONS}`;
 const IMPORT_PATH = /^\w[\w.~+/-]*$/;
-const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
+const SETTINGS = [
+  'GOVERSION',
+  'GOROOT',
+  'GO111MODULE',
+  'GOPATH',
+  'GOMODCACHE',
+  'GOWORK',
+  'GOFLAGS',
+  'GOEXPERIMENT',
+  'GOWASM',
+] as const;
 
 type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>;
 type GoVariant = Pick<CompiledSource, 'imported' | 'isTest'>;
@@ -53,7 +64,7 @@ class GoProject {
     const pattern = (this.pattern = imported?.importPath ?? (isFolder ? '.' : `./${basename(path)}`));
     this.settings = JSON.parse(runTool(go, ['env', '-json', ...SETTINGS], path)) as Settings;
     if ('GOOS' in env) requireWasi(path, this.settings.GOVERSION);
-    this.tool = { ...go, env };
+    this.tool = { ...go, env: { ...env, ...gopathWithPackage(this.settings) } };
     this.packages = listPackages(this.tool, pattern, path, isTest);
     const { Name: name = 'main', ImportPath = '', GoFiles = [] } = this.packages.at(-1) ?? {};
     // Outside modules and GOPATH, a package is named after its absolute path, which would end up in the executable.
@@ -281,6 +292,10 @@ function moduleIn(folder: string, project: GoProject, packages: readonly GoPacka
     ownFile(name) {
       const own = folders.get(posix.dirname(name));
       return own === undefined || !name.endsWith('.go') ? undefined : join(own, posix.basename(name));
+    },
+    programFile(name) {
+      const home = others.get(posix.dirname(name));
+      return home === undefined || !name.endsWith('.go') ? undefined : join(home, posix.basename(name));
     },
     sourceOf(name) {
       const home = posix.dirname(name);

@@ -1,9 +1,13 @@
 import { UsageError } from '../../../engine/errors.js';
 import { programHooks } from '../../javascript/process/hooks.js';
 import type { ClientContext } from '../../program.js';
-import type { Guest, GuestHost } from '../guest.js';
+import type { Guest, GuestHost, GuestModule } from '../guest.js';
 import { HostPipe } from '../sockets/host-pipe.js';
 import type { SocketCalls } from '../sockets/socket-calls.js';
+import { LibraryLink } from './library/library-link.js';
+
+/** The text of the error that `Redirect` returns, which a handler may have wrapped. */
+const REDIRECT = /splitbrain\.Redirect\((.*?)\)/;
 
 type Functions = Record<string, (args: unknown, context: ClientContext) => Promise<unknown>>;
 type Answer = { kind: 'answer'; id: number; result?: unknown; error?: string; definite?: boolean };
@@ -17,11 +21,11 @@ type PackageMessage =
 
 /** The simulator's end of the Go package in `go/`. The two exchange JSON values over a pipe for calls and one for state. */
 export class PackageLink {
-  /** The variable by which the package finds its pipes. */
+  /** The variables by which the package finds its pipes. */
   readonly env: Readonly<Record<string, string>>;
   /** Receives the functions of a client, once it has called `Serve`. A node passes them to its ports instead. */
   onServe: ((functions: Functions) => void) | undefined;
-  private readonly calls = new HostPipe((text) => this.handle(JSON.parse(text) as PackageMessage));
+  private readonly calls = new HostPipe((bytes) => this.handle(JSON.parse(bytes.toString()) as PackageMessage));
   private readonly stateRequests = new HostPipe();
   private readonly open = new Map<number, (answer: Answer) => void>();
   private callCount = 0;
@@ -31,8 +35,12 @@ export class PackageLink {
     private readonly host: GuestHost,
     private readonly guest: Guest,
     sockets: SocketCalls,
+    { usesLibraryHooks = false }: GuestModule,
   ) {
-    this.env = { SPLITBRAIN_FDS: `${sockets.add(this.calls)} ${sockets.add(this.stateRequests)}` };
+    this.env = {
+      SPLITBRAIN_FDS: `${sockets.add(this.calls)} ${sockets.add(this.stateRequests)}`,
+      ...(usesLibraryHooks && { SPLITBRAIN_HOOKS_FD: String(sockets.add(new LibraryLink(host, guest).pipe)) }),
+    };
   }
 
   private handle(message: PackageMessage): void {
@@ -68,8 +76,10 @@ export class PackageLink {
       this.host.run();
     });
     const { result, error, definite } = await answered;
-    if (error !== undefined) throw Object.assign(new Error(error), { definite });
-    return result;
+    if (error === undefined) return result;
+    const [, leader] = REDIRECT.exec(error) ?? [];
+    if (leader !== undefined) return this.host.process.local(programHooks).redirect(leader);
+    throw Object.assign(new Error(error), { definite });
   }
 
   /** If the program's function has to wait for a lock, the last state remains until it has returned. */

@@ -6,8 +6,8 @@ export class HostPipe implements Pollable {
   readonly isWritable = true;
   readonly input = new ByteQueue();
 
-  /** @param onWrite receives each write whole, during the program's call */
-  constructor(private readonly onWrite?: (text: string) => void) {}
+  /** @param onWrite receives each write whole, as a view that is valid during the program's call */
+  constructor(private readonly onWrite?: (bytes: Buffer) => void) {}
 
   get isReadable(): boolean {
     return this.input.length > 0;
@@ -18,7 +18,7 @@ export class HostPipe implements Pollable {
   }
 
   send(bytes: Buffer): SocketResult {
-    this.onWrite?.(bytes.toString());
+    this.onWrite?.(bytes);
     return bytes.length;
   }
 

@@ -1,0 +1,27 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { cachedBuild } from './toolchain.js';
+
+/** Like every bundled file in `dist`, this one is two folders below the root of splitbrain. */
+const FOLDER = new URL('../../go/', import.meta.url);
+
+/** Matches the files of splitbrain's Go package, as a module or as a copy. */
+export const PACKAGE_FILE = /(^|\/)splitbrain(@[^/]*)?\/splitbrain(_library|_link|_storage)?\.go$/;
+
+/** Returns the source of splitbrain's Go package, by file name. */
+export function goPackageFiles(): [name: string, text: string][] {
+  const names = readdirSync(FOLDER).filter((name) => name.endsWith('.go'));
+  return names.sort().map((name) => [name, readFileSync(new URL(name, FOLDER), 'utf8')]);
+}
+
+/** Returns the variable with which a build without modules finds the package, unless the user's GOPATH has a copy. */
+export function gopathWithPackage(settings: Readonly<Record<'GO111MODULE' | 'GOPATH', string>>): { GOPATH?: string } {
+  if (settings.GO111MODULE !== 'off') return {};
+  const files = goPackageFiles();
+  const added = cachedBuild(files.flat(), (partial) => {
+    const folder = join(partial, 'src', 'splitbrain');
+    mkdirSync(folder, { recursive: true });
+    for (const [name, text] of files) writeFileSync(join(folder, name), text);
+  });
+  return { GOPATH: `${settings.GOPATH}${delimiter}${added}` };
+}

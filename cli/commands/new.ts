@@ -4,6 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import { writeAtomically } from '../../runner/input/files/files.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
+import { newDocumentFiles } from '../templates/new-document.js';
 import { newGoFiles } from '../templates/new-go.js';
 import { newGoLibraryFiles } from '../templates/new-go-library.js';
 import { lessonToStart } from '../templates/new-lesson.js';
@@ -22,6 +23,7 @@ Example:
   splitbrain new program ids --go          a Go node with a race between goroutines
   splitbrain new library my-raft           a consensus library and its adapter, with a bug to find
   splitbrain new library my-raft --go      the same in Go
+  splitbrain new library notes --document  a replicated document and its adapter, with a bug to find
   splitbrain new lesson why-we-wait        a lesson for a class, in why-we-wait.md
   splitbrain new exercise election         a protocol for students to write, in election.ts
   splitbrain new exercise linearizable-store --go    the last lab, as a Go program`;
@@ -35,6 +37,7 @@ const PROGRAMS = {
 const LIBRARIES = {
   js: { files: newLibraryFiles, main: 'raft.js' },
   go: { files: newGoLibraryFiles, main: 'raft/raft.go' },
+  document: { files: newDocumentFiles, main: 'replica.js' },
 } as const;
 
 interface ProgramTemplate {
@@ -66,9 +69,19 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
       ).conflicts('postgres'),
     )
     .addOption(new Option('--js', 'after `exercise`: a program in JavaScript').conflicts(['go', 'postgres']))
+    .addOption(
+      new Option('--document', 'after `library`: a replicated document instead of Raft').conflicts([
+        'go',
+        'js',
+        'postgres',
+      ]),
+    )
     .addHelpText('after', EXAMPLES)
     .action(async (name: string, what: string | undefined, flags: object) => {
-      const [template] = Object.keys(flags) as ('postgres' | Language)[];
+      const [template] = Object.keys(flags) as ('postgres' | 'document' | Language)[];
+      if (name === 'library' && template !== 'postgres' && template !== 'js')
+        return newProgram(what ?? 'my-library', LIBRARIES[template ?? 'js']);
+      if (template === 'document') throw new UsageError('option', '--document applies only to `new library`');
       if (name === 'exercise' && template !== 'postgres') {
         terminal.out(await newExercise(what, template));
         return done(EXIT.ok);
@@ -76,7 +89,6 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
       if (template === 'js') throw new UsageError('option', '--js applies only to `new exercise`');
       if (name === 'program') return newProgram(what ?? 'my-program', PROGRAMS[template ?? 'http']);
       if (template === 'postgres') throw new UsageError('option', '--postgres applies only to `new program`');
-      if (name === 'library') return newProgram(what ?? 'my-library', LIBRARIES[template ?? 'js']);
       if (template) throw new UsageError('option', '--go applies only to `new program`, `library` and `exercise`');
       if (name === 'lesson') return newLesson(what ?? 'my-lesson');
       checkName(name, name, 'a protocol');

@@ -72,7 +72,7 @@ function missedBy(record: RunRecord, update: Update, gains: readonly TraceEvent[
   const direct = outcomes.find((outcome) => gains.some(({ id }) => id === ownerOf(record, sendOf(outcome).cause).id));
   // A step that a crash has cut short has no version of the document.
   const completed = new Set(record.documents!.versions.map(({ event }) => event));
-  const later = outcomes.filter(({ id }) => completed.has(id) && id > (direct?.id ?? 0));
+  const later = outcomes.filter(({ id, cause }) => completed.has(id) && cause > (direct?.cause ?? 0));
   // The next update may have been merged over the gap.
   const next = later.find(({ name }) => name === direct?.name) ?? later.find(({ statements }) => statements);
   const repair = likelyRepair(record, later);

@@ -1,5 +1,4 @@
 import { hasReachableMajority } from '../faults/reachable-majority.js';
-import type { History } from '../history.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, EventId } from '../kernel/numbers.js';
@@ -8,7 +7,12 @@ import { US_PER_MS, US_PER_SECOND, type Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import { AccessedKeys } from './accessed-keys.js';
 import type { Clients } from './clients.js';
-import { NOT_IMPLEMENTED, type FinalPhaseConfig, type FinalPhaseResult } from './final-reads-config.js';
+import {
+  NOT_IMPLEMENTED,
+  type EndedOperation,
+  type FinalPhaseConfig,
+  type FinalPhaseResult,
+} from './final-reads-config.js';
 import type { Completion } from './open-operation.js';
 import { ReadRound, type ReadTask } from './read-round.js';
 
@@ -24,7 +28,10 @@ const PAUSE_MIN: Micros = 20 * US_PER_MS;
 interface Parts {
   readonly clients: Clients;
   readonly faults: { readonly quietSince: Micros; readonly isActive: boolean; heal(): void };
-  readonly invariants: { atEnd(): void; afterRecovery(history: History, isLast: boolean): boolean };
+  readonly invariants: {
+    atEnd(): void;
+    afterRecovery(operations: readonly EndedOperation[], isLast: boolean): boolean;
+  };
 }
 
 /** Ends a run with a recovery period and final reads. See `FinalPhaseConfig`. */
@@ -34,6 +41,8 @@ export class FinalPhase {
   isEarly = false;
   /** The keys of each group of nodes. */
   private readonly accessed = new Map<number, AccessedKeys>();
+  /** The workload's operations, if an invariant waits for the recovery. */
+  private readonly operations: EndedOperation[] = [];
   private lastCompletion: Micros = 0;
   private drainedAt: Micros = 0;
   private rounds = 0;
@@ -57,9 +66,12 @@ export class FinalPhase {
 
   private note({ open, type }: Completion): void {
     const { kernel, config, accessed } = this;
+    const { operation, args, result, asked } = open;
     this.lastCompletion = kernel.now;
+    if (config.recoveryPauses !== undefined)
+      this.operations.push({ request: operation.request, args, type, result, node: kernel.nodes.ids[asked]! });
     if (!accessed.has(open.group)) accessed.set(open.group, new AccessedKeys());
-    accessed.get(open.group)!.add(open.args, config.isUpdate(open.operation.request), type === 'ok');
+    accessed.get(open.group)!.add(args, config.isUpdate(operation.request), type === 'ok');
     if (this.result !== null || this.isEarly || config.beginsEarly?.() !== true) return;
     this.isEarly = true;
     this.beginAfter(kernel.now);
@@ -86,9 +98,8 @@ export class FinalPhase {
 
   private awaitRecovery([pause, ...remaining]: readonly Micros[]): void {
     if (pause === undefined) return this.beginReads();
-    const { clients, invariants } = this.parts;
     this.later(this.kernel.now + pause, 0, () => {
-      const hasRecovered = invariants.afterRecovery(clients.history, remaining.length === 0);
+      const hasRecovered = this.parts.invariants.afterRecovery(this.operations, remaining.length === 0);
       if (!this.kernel.recorder.stopping) this.awaitRecovery(hasRecovered ? [] : remaining);
     });
   }

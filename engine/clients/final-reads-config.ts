@@ -28,6 +28,16 @@ export interface FinalReads {
     | { readonly nodes: NodeSelector };
 }
 
+/** An operation of the workload that has ended, with its arguments and result as the node saw them. */
+export interface EndedOperation {
+  readonly request: string;
+  readonly args: Plain;
+  readonly type: 'ok' | 'fail' | 'info';
+  readonly result: Plain;
+  /** The node that was asked last. */
+  readonly node: string;
+}
+
 /** The last phase of a run, which begins at `until`: the workload stops, the faults end, and clients read everything. */
 export interface FinalPhaseConfig extends FinalReads {
   /** The pause before each call of the invariants' `afterRecovery`. These calls precede the reads, which are optional. */

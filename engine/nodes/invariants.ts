@@ -1,7 +1,7 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import { takeMemento, type Depth, type Restorable } from '../control/memento.js';
 import { asProtocolFault, ProtocolFault } from '../errors.js';
-import type { History } from '../history.js';
+import type { EndedOperation } from '../clients/final-reads-config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { NodeView, World } from '../protocol/node.js';
@@ -343,11 +343,13 @@ export class Invariants implements Restorable {
   }
 
   /** Returns true if every `afterRecovery` holds. Otherwise, the last call of a run records the violations. */
-  afterRecovery(history: History, isLast: boolean): boolean {
+  afterRecovery(operations: readonly EndedOperation[], isLast: boolean): boolean {
     const results = this.groups.flatMap(({ checked: all, memories, world, part }) =>
       all.map((checked, i) => {
         if (checked.broken || checked.disabled !== null) return true;
-        const message = this.callAtEnd(checked, () => checked.invariant.afterRecovery?.(memories[i], world, history));
+        const message = this.callAtEnd(checked, () =>
+          checked.invariant.afterRecovery?.(memories[i], world, operations),
+        );
         if (message !== null && isLast) this.broke(checked, NONE, this.kernel.events, message, part);
         return message === null;
       }),

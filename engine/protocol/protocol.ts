@@ -1,5 +1,5 @@
 import type { FaultModel } from '../faults/fault-model.js';
-import type { History } from '../history.js';
+import type { EndedOperation } from '../clients/final-reads-config.js';
 import type { Micros } from '../time.js';
 import type { Exploration } from './exploration.js';
 import type { Guarantee } from './guarantee.js';
@@ -94,7 +94,7 @@ export interface Invariant<P, Memory = unknown> {
    *
    * @internal
    */
-  afterRecovery?(memory: Memory, world: World<P>, history: History): string | null | undefined;
+  afterRecovery?(memory: Memory, world: World<P>, operations: readonly EndedOperation[]): string | null | undefined;
   /** @internal */
   readonly recoveryMax?: Micros;
   /** True if a run that does not check the invariant is undecided. A campaign then needs one run that checks it. */

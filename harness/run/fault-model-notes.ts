@@ -1,5 +1,5 @@
 import { isPermanentCrash } from '../../engine/faults/fault.js';
-import { isLivenessViolation } from '../check/liveness.js';
+import { followsRecovery, isLivenessViolation } from '../check/liveness.js';
 import type { ScenarioRun } from './scenario-run.js';
 
 const PERMANENT_OUTAGE =
@@ -12,6 +12,8 @@ const UNDONE_STEP =
 export function faultModelNotes(run: ScenarioRun): string[] {
   const [violation] = run.violations;
   if (violation === undefined || run.bug !== undefined) return [];
+  // A recovery period restarts every node.
+  if (followsRecovery(run, violation)) return [];
   if (isLivenessViolation(run, violation)) return hasDefaultOutage(run) ? [PERMANENT_OUTAGE] : [];
   const isInvariant = run.scenario.protocol.invariants?.some(({ name }) => name === violation.property) === true;
   return isInvariant && run.result.undoneSteps !== undefined ? [UNDONE_STEP] : [];

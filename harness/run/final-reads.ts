@@ -86,7 +86,7 @@ export function finalPhaseOf(scenario: Scenario, finalReads: FinalReads | undefi
   return {
     ...(finalReads ?? { operations: [], target: 'leader' }),
     pauses: [check?.settle ?? 0, ...rereads],
-    recoveryPauses: doublingPauses(recoveryMax, recoveryMax),
+    ...(waiting.length > 0 && { recoveryPauses: doublingPauses(recoveryMax, recoveryMax) }),
     needsEveryClient: check?.reads.needsEveryClient === true,
     isUpdate: (request) => !reads.includes(request) && !check?.leaveOut.includes(request),
     hasConverged: (history, since) => hasConverged(check!, history, since),

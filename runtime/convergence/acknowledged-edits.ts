@@ -1,6 +1,8 @@
 import { formatValue } from '../../engine/content/format-plain.js';
-import type { History, HistoryEvent, Plain } from '../../engine/index.js';
+import type { EndedOperation } from '../../engine/clients/final-reads-config.js';
+import type { Plain } from '../../engine/index.js';
 import { occurrenceTest } from '../../engine/programs/documents.js';
+import { valueAt } from '../../engine/trace/changes.js';
 
 /** By their usual meaning, a workload of these requests only makes a document grow. */
 const GROWING: readonly string[] = ['add', 'append'];
@@ -15,15 +17,21 @@ export type EditCheck =
 
 /** @param keeps the requests whose values must be in a document. If it is undefined, their names decide. */
 export function checkEdits(
-  history: History,
+  operations: readonly EndedOperation[],
   documents: readonly Plain[],
   keeps: readonly string[] | undefined,
 ): EditCheck {
-  const other = history.find(({ f }) => !GROWING.includes(f) && !READS.includes(f));
+  const other = operations.find(({ request }) => !GROWING.includes(request) && !READS.includes(request));
   if (keeps === undefined && other !== undefined)
-    return { kind: 'impossible', reason: `the request ${other.f} may remove or replace a value; otherwise ${ADVICE}` };
+    return {
+      kind: 'impossible',
+      reason: `the request ${other.request} may remove or replace a value; otherwise ${ADVICE}`,
+    };
   if (keeps?.length === 0) return { kind: 'impossible', reason: 'convergence.keeps is empty' };
-  const edits = acknowledged(history, keeps ?? GROWING);
+  const edits = operations
+    .filter(({ type, result, request }) => type === 'ok' && result !== false && (keeps ?? GROWING).includes(request))
+    .map(({ node, request, args }) => ({ node, request, value: valueAt(args, ['value']) }))
+    .filter(({ value }) => value !== undefined);
   if (edits.length === 0) return { kind: 'impossible', reason: 'no edit with a value was acknowledged' };
   const occurs = occurrenceTest(documents);
   const lost = edits.filter(({ value }) => !occurs(value));
@@ -31,19 +39,8 @@ export function checkEdits(
   // A counter also has a request `add`, and some of its partial sums equal a value by coincidence.
   if (keeps === undefined && 2 * lost.length >= edits.length)
     return { kind: 'impossible', reason: `the document lacks many added values, as a sum would; otherwise ${ADVICE}` };
-  const { node = 'a node', f, value } = lost[0];
+  const { node, request, value } = lost[0];
   const hint = keeps === undefined ? ' (if values may be removed, set convergence: { keeps: [] })' : '';
-  const message = `${node} acknowledged ${f} ${formatValue(value)}, but the replicas agree on a document without that value`;
+  const message = `${node} acknowledged ${request} ${formatValue(value)}, but the replicas agree on a document without that value`;
   return { kind: 'lost', message: message + hint, value };
-}
-
-/** Returns the invocations that succeeded with any result but `false`, each with the node that answered. */
-function acknowledged(history: History, requests: readonly string[]): HistoryEvent[] {
-  const open = new Map<HistoryEvent['process'], HistoryEvent>();
-  return history.flatMap((event) => {
-    if (event.type === 'invoke') open.set(event.process, event);
-    if (event.type !== 'ok' || event.value === false || !requests.includes(event.f)) return [];
-    const { value } = open.get(event.process)!;
-    return value === null ? [] : { ...event, value };
-  });
 }

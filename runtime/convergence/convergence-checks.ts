@@ -49,11 +49,11 @@ export function convergenceChecks(selected: ProgramsDefinition['convergence'] = 
     ...limit,
     name: 'Acknowledged Edits',
     says: 'The document on which the replicas agree has the value of every acknowledged edit.',
-    afterRecovery(memory: Memory, world, history) {
+    afterRecovery(memory: Memory, world, operations) {
       const { comparison } = memory;
       memory.whyEditsUnchecked = 'the replicas did not agree on a document';
       if (comparison?.kind !== 'equal') return null;
-      const result = checkEdits(history, comparison.documents, keeps);
+      const result = checkEdits(operations, comparison.documents, keeps);
       memory.whyEditsUnchecked = result.kind === 'impossible' ? result.reason : null;
       if (result.kind !== 'lost') return null;
       processesIn(world)[0]!.host.cluster.documentObserver?.onFinding({ kind: 'lost', value: result.value });

@@ -3,7 +3,7 @@ import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { makeRepro } from '../../diagnosis/repro/repro.js';
 import { runScenario } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
-import { replicatedSet, type SetOptions } from '../runtime/convergence/replicated-set.js';
+import { adds, replicatedSet, type SetOptions } from '../runtime/convergence/replicated-set.js';
 
 async function explain(options: SetOptions) {
   const scenario = replicatedSet(options);
@@ -34,7 +34,21 @@ test('the story of an edit that all have lost has the restarts that lost it', as
   expect(story).toMatch(/now has the value 1[^]*restarts?.*now lacks the value 1/);
 });
 
-test('documents whose reading changes the run are not followed', async () => {
+test('documents whose reading changes the run are not followed, and the story says so', async () => {
   const document = '() => new Promise((resolve) => setTimeout(resolve, 50, set))';
-  expect((await explain({ bug: 'ignores-even', document })).story).not.toContain('now has');
+  expect((await explain({ bug: 'ignores-even', document })).story).toContain('the update cannot be followed');
+});
+
+test('a read that only changes the content of later messages does not prevent that', async () => {
+  const document = '() => (globalThis.reads++, set)';
+  expect((await explain({ bug: 'ignores-even', document })).story).toContain('still lacks 2');
+});
+
+test('the story has the other requests of the run', async () => {
+  const { story } = await explain({
+    bug: 'no-handshake',
+    faults: [{ do: 'crash', target: 'n3', at: '250ms', for: '1s' }],
+    script: adds(1, 3),
+  });
+  expect(story).toMatch(/add \{value 1\}[^]*add \{value 3\}/);
 });

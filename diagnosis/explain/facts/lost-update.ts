@@ -25,14 +25,21 @@ interface Transition {
  * could have passed it on, and the step that left it out or undid it.
  */
 export function lostUpdates(record: RunRecord): ProvenFact[] {
-  const finding = record.documents?.finding;
-  if (finding === undefined) return [];
+  if (record.documents === undefined) return [];
+  const { finding, versions } = record.documents;
+  if (versions === undefined) return unfollowed(record);
   if (finding.kind === 'lost') return lostEverywhere(record, finding.value);
   const { nodes, difference } = finding;
   return difference.flatMap((own, side) => {
     const update = own === undefined ? removalOf(difference[1 - side]!) : additionOf(own);
     return spreadOf(record, update, nodes[side]!, nodes[1 - side]!);
   });
+}
+
+function unfollowed(record: RunRecord): ProvenFact[] {
+  const note = 'the update cannot be followed from here, because reading the documents changes the run';
+  const request = record.steps.find(({ event }) => event.kind === 'deliver' && !isFromPeer(event));
+  return request === undefined ? [] : [{ witnesses: [{ event: request.event, note }] }];
 }
 
 function additionOf(part: DocumentPart): Update {
@@ -71,7 +78,7 @@ function missedBy(record: RunRecord, update: Update, gains: readonly TraceEvent[
   );
   const direct = outcomes.find((outcome) => gains.some(({ id }) => id === ownerOf(record, sendOf(outcome).cause).id));
   // A step that a crash has cut short has no version of the document.
-  const completed = new Set(record.documents!.versions.map(({ event }) => event));
+  const completed = new Set(record.documents!.versions!.map(({ event }) => event));
   const later = outcomes.filter(({ id, cause }) => completed.has(id) && cause > (direct?.cause ?? 0));
   // The next update may have been merged over the gap.
   const next = later.find(({ name }) => name === direct?.name) ?? later.find(({ statements }) => statements);
@@ -132,7 +139,7 @@ function lostEverywhere(record: RunRecord, value: Plain): ProvenFact[] {
 function transitionsOf(record: RunRecord, { holdsIn }: Update): Transition[] {
   const states = new Map<string, boolean>();
   const initial = holdsIn(undefined);
-  return record.documents!.versions.flatMap(({ event, node, document }) => {
+  return record.documents!.versions!.flatMap(({ event, node, document }) => {
     const before = states.get(node) ?? initial;
     const holds = holdsIn(document);
     states.set(node, holds);

@@ -1,6 +1,7 @@
-import type { Plain } from '../../../engine/index.js';
+import { plainEquals, type Plain } from '../../../engine/index.js';
 import type { DocumentFinding, DocumentObserver } from '../../../engine/programs/documents.js';
 import { followsRecovery } from '../../../harness/check/liveness.js';
+import type { ScenarioRun } from '../../../harness/index.js';
 import { runRepro } from '../../repro/run-repro.js';
 import type { FailingRepro } from '../suspect.js';
 
@@ -14,8 +15,8 @@ export interface DocumentVersion {
 /** The documents of a run that has failed a check of convergence. */
 export interface DocumentHistory {
   readonly finding: DocumentFinding;
-  /** In time order. */
-  readonly versions: readonly DocumentVersion[];
+  /** In time order. Undefined if reading them has changed the run. */
+  readonly versions: readonly DocumentVersion[] | undefined;
 }
 
 /** Repeats a run, and reads the documents after every step. Returns undefined for any other failure. */
@@ -29,7 +30,18 @@ export function documentHistoryOf({ scenario, repro, failed, options }: FailingR
     onFinding: (latest) => void (finding = latest),
   };
   const host = { ...options.host, documentObserver };
-  const { result } = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
-  // Reading a document may set a timer or draw a random number, and then these versions belong to another run.
-  return finding !== undefined && result.digest === failed.result.digest ? { finding, versions } : undefined;
+  const observed = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
+  return finding && { finding, versions: hasSameCourse(observed, failed) ? versions : undefined };
+}
+
+/**
+ * Reading a document may change a library's counters or random ids, and thus the digest. That does no harm as long as
+ * the same events lead to the same violation. A read that sets a timer adds events.
+ */
+function hasSameCourse(observed: ScenarioRun, failed: ScenarioRun): boolean {
+  const courseOf = ({ result, violations }: ScenarioRun): Plain => [
+    violations[0]?.message,
+    Array.from(result.trace!.events(), ({ kind, node, name, time }) => [kind, node, name, time]),
+  ];
+  return plainEquals(courseOf(observed), courseOf(failed));
 }

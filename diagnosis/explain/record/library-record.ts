@@ -1,5 +1,5 @@
 import { groupBy } from '../../../collections/maps.js';
-import type { TraceEvent } from '../../../engine/index.js';
+import { plainEquals, type TraceEvent } from '../../../engine/index.js';
 import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatSeconds } from '../../../engine/time.js';
@@ -13,6 +13,7 @@ import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { operationEvents } from '../programs/relevance.js';
 import { LibraryLines } from '../library/library-lines.js';
 import { LibrarySteps, type Election } from '../library/library-steps.js';
+import type { DocumentHistory } from './document-history.js';
 import { stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
 
 /** Two elections and two commits among three nodes take about this many steps. */
@@ -42,8 +43,10 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
     const owners = witnesses.map(({ event }) => log.ownerOf(event.id));
     // Replicas are compared long after the failure, so the last steps and changes of the run have no part in it.
     const isOfDocuments = record.documents !== undefined;
-    const needed = isOfDocuments ? worthTelling(owners, log) : neededSteps(failed, log, owners);
-    const all = isOfDocuments ? needed : [...needed, ...fillers(log)];
+    const needed = isOfDocuments
+      ? worthTelling([...owners, ...writesBeforeCrashes(log)], log)
+      : neededSteps(failed, log, owners);
+    const all = [...needed, ...(isOfDocuments ? editsAndMerges(log, record.documents!) : fillers(log))];
     const ids = new Set(all.flatMap((step) => log.partsOf(step).map(({ id }) => id)));
     const narrator = new Narrator(trace, ids, { ownCode: ids, failingStep: last, isLibrary: true });
     const describe = (step: TraceEvent): ChainLink[] => {
@@ -116,6 +119,17 @@ function neededSteps(run: ScenarioRun, steps: LibrarySteps, witnesses: readonly 
 function fillers(steps: LibrarySteps): TraceEvent[] {
   const changes = steps.all.filter((step) => steps.partsOf(step).some((part) => part.changes !== undefined));
   return worthTelling([...steps.roleChanges.toReversed(), ...changes.reverse()], steps).slice(0, FILLERS_MAX);
+}
+
+/** Returns the clients' requests, the other steps that changed a document, and the handshakes after a reconnection. */
+function editsAndMerges(steps: LibrarySteps, { versions = [] }: DocumentHistory): TraceEvent[] {
+  const requests = steps.all.filter(({ name }) => name?.startsWith('request:'));
+  const changes = [...groupBy(versions, ({ node }) => node).values()].flatMap((own) =>
+    own.filter(({ document }, i) => i > 0 && !plainEquals(document, own[i - 1]!.document)),
+  );
+  const handshakes = steps.all.filter((step) => step.kind === 'connection' && steps.sentBy(step).length > 0);
+  const all = [...requests, ...changes.map(({ event }) => steps.ownerOf(event)), ...handshakes];
+  return worthTelling(all, steps).slice(0, STEPS_MAX);
 }
 
 function worthTelling(all: readonly TraceEvent[], steps: LibrarySteps): TraceEvent[] {

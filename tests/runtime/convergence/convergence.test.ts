@@ -72,6 +72,11 @@ test('with a request that may remove values, lost edits are checked only if keep
   expect(declared.violations[0].property).toBe('Acknowledged Edits');
 });
 
+test('a request that returns false is not acknowledged', async () => {
+  const run = await runSet({ script: adds(1, 7), define: { convergence: { keeps: ['add'] } } });
+  expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', null]);
+});
+
 test('a counter is not blamed for lacking the values that it has added', async () => {
   const run = await runSet({ document: '() => [...set].reduce((sum, value) => sum + value, 0)' });
   expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', expect.stringContaining('as a sum would')]);

@@ -1,8 +1,8 @@
 import { scenarioOf, type Setup } from '../programs.js';
 
-/** A correct set. `BUG` selects a mistake, and `DOCUMENT` is the function that returns the document. */
+/** A correct set, which refuses the value 7. `BUG` selects a mistake, and `DOCUMENT` is the function that returns the document. */
 const REPLICA = `const { peers, storage } = splitbrain;
-const { BUG } = process.env;
+const { BUG } = process.env; globalThis.reads = 0;
 const set = new Set(storage.recordsSync());
 function learn(values) {
   for (const value of values.filter((candidate) => !set.has(candidate))) {
@@ -18,8 +18,9 @@ splitbrain.onMessage(({ values }) => {
 splitbrain.document(DOCUMENT);
 splitbrain.serve({
   add({ value }) {
+    if (value === 7) return false;
     learn([value]);
-    for (const peer of peers) splitbrain.send(peer, { type: 'Added', values: [value] });
+    for (const peer of peers) splitbrain.send(peer, { type: 'Added', values: [value], reads });
   },
   remove() {},
 });`;

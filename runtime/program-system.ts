@@ -168,8 +168,9 @@ export class ProgramSystem implements OperatingSystem {
     const inference = this.inferences[sender.index];
     const isBetweenPeers =
       inference !== undefined && inference === this.inferences[this.cluster.machine(node.id)!.index];
+    const type = isHookMessage(packet) && this.cluster.rules.symmetricReplicas ? packet.type : undefined;
     if (isBetweenPeers && ('data' in packet || isHookMessage(packet)))
-      inference.count(from, node.id, this.cluster.now());
+      inference.count(from, node.id, this.cluster.now(), type);
     this.nodeStep(node, (process) => this.handOver(process, packet, sender));
   }
 

@@ -112,6 +112,8 @@ const INTRODUCED_IN = {
   clientFailover: 7,
   /** A library has steps for the events of its connections, and its first messages wait until it has tried to connect. */
   libraryConnections: 7,
+  /** A node whose peers send the same types of message through the hooks is not inferred to be their leader. */
+  symmetricReplicas: 7,
 } satisfies Record<string, RuntimeVersion>;
 
 /** The rules that apply to a run. All of them are true in a new run. */

@@ -1,4 +1,5 @@
 import { US_PER_SECOND, type Micros } from '../../engine/time.js';
+import { MessageRoles } from './message-roles.js';
 
 /** The counts are compared and halved this often. */
 const PERIOD: Micros = US_PER_SECOND / 2;
@@ -15,9 +16,13 @@ export class LeaderInference {
   /** The decayed numbers of delivered packets, by sender and receiver. */
   private readonly counts = new Map<string, Map<string, number>>();
   private nextComparison: Micros = PERIOD;
+  /** Present once a message with a type has been counted. */
+  private roles: MessageRoles | undefined;
 
-  count(from: string, to: string, now: Micros): void {
+  /** @param type the type of a message of the hooks. A socket's label will not do, because all nodes may share one. */
+  count(from: string, to: string, now: Micros, type?: string): void {
     if (now >= this.nextComparison) this.compare(now);
+    if (type !== undefined) (this.roles ??= new MessageRoles()).count(from, to, type);
     const sent = this.counts.get(from) ?? new Map<string, number>();
     this.counts.set(from, sent.set(to, (sent.get(to) ?? 0) + 1));
   }
@@ -34,8 +39,9 @@ export class LeaderInference {
       score: [...sent.values()].sort((a, b) => b - a)[1] ?? 0,
     }));
     const [best, second] = scores.sort((a, b) => b.score - a.score);
-    if (best !== undefined && best.score >= Math.max(SCORE_MIN, LEAD_MIN * (second?.score ?? 0)))
-      this.leader = best.node;
+    const standsOut = best !== undefined && best.score >= Math.max(SCORE_MIN, LEAD_MIN * (second?.score ?? 0));
+    if (standsOut && (this.roles?.hasOwnRole(best.node) ?? true)) this.leader = best.node;
+    this.roles?.endPeriod();
     for (const sent of this.counts.values()) for (const [to, count] of sent) sent.set(to, count / 2);
   }
 }

@@ -1,6 +1,7 @@
 import { groupBy } from '../../collections/maps.js';
 import { brokenInvariants } from './facts/broken-invariant.js';
 import { contrasts } from './facts/contrast.js';
+import { countedNodes } from './facts/counted-nodes.js';
 import { exceptions } from './facts/exception.js';
 import { lostCommands } from './facts/lost-command.js';
 import { lostUpdates } from './facts/lost-update.js';
@@ -28,6 +29,7 @@ export interface KeyFindings {
 /** The kinds of fact, in the order of their suspects. */
 const FINDERS: readonly FactFinder[] = [
   exceptions,
+  countedNodes,
   hangs,
   races,
   interruptedWrites,

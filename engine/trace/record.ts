@@ -237,6 +237,8 @@ export interface Violation {
   readonly part?: string;
   /** The id of the trace event at which the violation was detected. */
   readonly event?: number;
+  /** For a property with an `inside` condition, the ids of the events by which the nodes in the message entered or left. */
+  readonly witnesses?: readonly number[];
   /** Machine-readable details, such as the operations that cannot be linearized. */
   readonly evidence?: unknown;
   /** If protocol code threw, its stack frames, innermost first. The frames of the engine are omitted. */

@@ -54,6 +54,7 @@ export const violation = z.object({
     .readonly()
     .optional()
     .describe('Further sentences, such as the goroutines in a deadlock'),
+  witnesses: listOf(count).optional().describe('The events by which the nodes of an inside condition entered or left'),
   diagnosis: z.string().optional().describe('For a liveness violation: what is stuck, or when service resumed'),
   cause: z.string().optional().describe('Equal for violations of one property that have the same cause'),
 });

@@ -31,6 +31,7 @@ export class LibrarySteps {
   readonly applications = new Map<number, Commit[]>();
   private readonly owners = new Map<number, TraceEvent>();
   private readonly completions = new Map<number, TraceEvent[]>();
+  private readonly marking = new Set<number>();
   private readonly sends: ReadonlyMap<number, readonly TraceEvent[]>;
 
   /** @param last the id of the event in which the failure showed */
@@ -49,6 +50,7 @@ export class LibrarySteps {
     this.sends = groupBy([...trace.events(['send'])], ({ cause }) => cause);
     this.findElections(steps);
     for (const { name, body, cause } of trace.events(['mark'])) {
+      if (name !== APPLIED_MARK) this.marking.add(this.ownerOf(cause).id);
       if (name !== APPLIED_MARK || cause > last) continue;
       const { index = 0, command } = (body ?? {}) as Partial<AppliedCommand>;
       append(this.applications, index, { step: this.ownerOf(cause), command });
@@ -76,6 +78,11 @@ export class LibrarySteps {
   /** Returns a step, followed by the completions that fold into it. */
   partsOf(step: TraceEvent): readonly TraceEvent[] {
     return [step, ...(this.completions.get(step.id) ?? [])];
+  }
+
+  /** True if a step has recorded a mark, other than that of an applied command. */
+  hasOwnMark({ id }: TraceEvent): boolean {
+    return this.marking.has(id);
   }
 
   sentBy({ id }: TraceEvent): readonly TraceEvent[] {

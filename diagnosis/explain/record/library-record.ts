@@ -139,6 +139,7 @@ function worthTelling(all: readonly TraceEvent[], steps: LibrarySteps): TraceEve
 /** Restarts are listed with the crashes. An operation's outcome stands for its reply, and a heartbeat for its timer. */
 function isWorthTelling(step: TraceEvent, steps: LibrarySteps): boolean {
   const { id, kind, name = '' } = step;
+  if (steps.hasOwnMark(step)) return true;
   if (kind === 'start' || kind === 'invoke' || name.startsWith('reply:')) return false;
   if (id === steps.last) return true;
   if (kind === 'timer') return steps.partsOf(step).some(({ changes, statements }) => changes ?? statements);

@@ -65,6 +65,6 @@ function declaredMarks({ protocol, versions }: Scenario): readonly string[] | un
   return lists.every((marks) => marks !== undefined) ? lists.flat() : undefined;
 }
 
-function asViolation({ property, says, time, cause }: JudgedProperty): Violation {
-  return { property, message: `${property}: ${says ?? 'violated'}`, ...definedFields({ time, cause }) };
+function asViolation({ property, says, time, cause, witnesses }: JudgedProperty): Violation {
+  return { property, message: `${property}: ${says ?? 'violated'}`, ...definedFields({ time, cause, witnesses }) };
 }

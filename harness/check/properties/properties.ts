@@ -17,6 +17,7 @@ import {
 import { definedFields } from '../../../collections/maps.js';
 import { atomicCommitment } from '../../../checkers/properties/atomic-commitment.js';
 import type { Micros, ObservedEvent, Plain } from '../../../engine/index.js';
+import { occupancyAfter } from './occupancy.js';
 import { missingInput } from './property-input.js';
 import type { Condition, Property } from '../../schema/property-schema.js';
 import {
@@ -61,19 +62,21 @@ export interface JudgedProperty {
   readonly time?: Micros;
   /** Equal for violations by marks whose details differ only in names and numbers. */
   readonly cause?: string;
+  /** See `Violation.witnesses`. */
+  readonly witnesses?: readonly number[];
   /** The budget that ran out, if that is why the result is undecided. */
   readonly exhausted?: Exhausted;
 }
 
 /** Checks one of a scenario's `properties`. */
 export function judgeProperty(property: Property, observation: Observation): JudgedProperty {
-  const { found, at, cause } = checkProperty(property, observation);
+  const { found, at, cause, witnesses } = checkProperty(property, observation);
   const name = property.name ?? property.property;
   const reason = whyNotChecked(property, found.verdict, observation);
   if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
   const shown = found.events.map(at).reduce<Micros | undefined>((last, time) => Math.max(last ?? 0, time), undefined);
   const { verdict, says, exhausted } = found;
-  return { property: name, verdict, ...definedFields({ says, time: shown, exhausted, cause }) };
+  return { property: name, verdict, ...definedFields({ says, time: shown, exhausted, cause, witnesses }) };
 }
 
 /** True if nothing in a run contradicts a property, even if the run never exercised it. */
@@ -104,6 +107,7 @@ function whyNotChecked(
 interface Found {
   readonly found: PropertyVerdict;
   readonly cause?: string;
+  readonly witnesses?: readonly number[];
   /** Maps an event index in the verdict to the time of that event. */
   readonly at: (position: number) => Micros;
 }
@@ -114,7 +118,7 @@ function checkProperty(property: Property, observation: Observation): Found {
     case 'eventually':
     case 'eventuallyAlways':
     case 'leadsTo':
-      return temporal(property, observation);
+      return withOccupancy(temporal(property, observation), property, observation);
     case 'one leader a term':
       return traced(observation, (event) => leadershipOf(property, event))(leaderUniqueness);
     case 'short elections': {
@@ -207,6 +211,21 @@ function temporal(property: Temporal, { events, quietSince: from, end }: Observa
   if (detail === undefined) return { found, at };
   const says = `${found.says}: ${culprit!.node} ${detail.what} ${oneLine(formatPlain(detail.value))}`;
   return { found: { ...found, says }, at, cause: `${detail.what} ${sentencesIn(detail.value).map(errorKey).join()}` };
+}
+
+/** Adds to a violation the nodes that its `inside` condition counted when it failed, or at its deadline. */
+function withOccupancy(checked: Found, property: Temporal, { events, quietSince }: Observation): Found {
+  const { found, at } = checked;
+  if (found.verdict !== 'violation') return checked;
+  const [state = 0] = found.events;
+  const hasDeadline = property.property === 'eventually' || property.property === 'leadsTo';
+  const seen = hasDeadline
+    ? events.filter(({ time }) => time <= Math.max(at(state), quietSince) + property.within)
+    : events.slice(0, Math.ceil(state / 2));
+  const occupancy = occupancyAfter(seen, property.property === 'leadsTo' ? property.then : property.holds);
+  if (occupancy === undefined) return checked;
+  const { says, cause, witnesses } = occupancy;
+  return { cause, ...checked, found: { ...found, says: `${found.says}: ${says}` }, witnesses };
 }
 
 function detailOf({ kind, name, body }: ObservedEvent): { readonly what: string; readonly value: Plain } | undefined {

@@ -146,7 +146,10 @@ export class LockHolders {
  * between events too.
  */
 export class ConditionEvaluator {
-  private readonly inside = new Set<string>();
+  /** For an `inside` condition, the nodes that are inside, each with the event by which it entered. */
+  readonly inside = new Map<string, ObservedEvent>();
+  /** The events by which the node that left last has entered and left. */
+  lastStay: Readonly<Record<'entry' | 'exit', ObservedEvent>> | undefined;
   private readonly negated: ConditionEvaluator | undefined;
 
   constructor(private readonly condition: Condition) {
@@ -166,8 +169,13 @@ export class ConditionEvaluator {
     if (this.negated !== undefined) return !this.negated.at(event);
     if (!('inside' in this.condition)) return matches(this.condition as EventPattern, event);
     const { enter, leave } = this.condition.inside;
-    if (matches(enter, event)) this.inside.add(event.node ?? '');
-    else if (isDown(event) || matches(leave, event)) this.inside.delete(event.node ?? '');
+    const node = event.node ?? '';
+    const entry = this.inside.get(node);
+    if (matches(enter, event)) this.inside.set(node, entry ?? event);
+    else if (entry !== undefined && (isDown(event) || matches(leave, event))) {
+      this.inside.delete(node);
+      this.lastStay = { entry, exit: event };
+    }
     return this.now;
   }
 }

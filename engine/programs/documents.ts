@@ -29,9 +29,10 @@ export type DocumentFinding =
   | { readonly kind: 'diverged'; readonly nodes: readonly [string, string]; readonly difference: Difference }
   | { readonly kind: 'lost'; readonly value: Plain };
 
-/** With an observer, the documents of replicas are read after every step, which only explanations can afford. */
+/** Lets an explanation see the documents of replicas. */
 export interface DocumentObserver {
-  onRead(event: number, node: string, document: Plain): void;
+  /** With this function, the documents are read after every step, which an ordinary run cannot afford. */
+  readonly onRead: ((event: number, node: string, document: Plain) => void) | undefined;
   /** Called for every comparison that fails. The last one is the violation. */
   onFinding(finding: DocumentFinding): void;
 }

@@ -49,9 +49,10 @@ export function compareReplicas(running: readonly SimulatedProcess[]): Compariso
 /** Reports a node's document after one of its steps, if the run is being explained. */
 export function observeDocument(process: SimulatedProcess): void {
   const { cluster, machine, name } = process.host;
-  if (cluster.documentObserver === undefined || process.end !== null) return;
+  const onRead = cluster.documentObserver?.onRead;
+  if (onRead === undefined || process.end !== null) return;
   const reading = readingOf(process);
-  if (reading?.kind === 'read') cluster.documentObserver.onRead(machine.currentStep().event, name, reading.document);
+  if (reading?.kind === 'read') onRead(machine.currentStep().event, name, reading.document);
 }
 
 function readingOf(process: SimulatedProcess): Reading | undefined {

@@ -36,7 +36,7 @@ test('the story of an edit that all have lost has the restarts that lost it', as
 
 test('documents whose reading changes the run are not followed, and the story says so', async () => {
   const document = '() => new Promise((resolve) => setTimeout(resolve, 50, set))';
-  expect((await explain({ bug: 'ignores-even', document })).story).toContain('the update cannot be followed');
+  expect((await explain({ bug: 'ignores-even', document })).story).toContain('because reading them changes the run');
 });
 
 test('a read that only changes the content of later messages does not prevent that', async () => {

@@ -1,9 +1,15 @@
 import { formatValue } from '../../../engine/content/format-plain.js';
 import { plainEquals, type Plain, type TraceEvent } from '../../../engine/index.js';
-import { hasPart, occurrenceTest, partInWords, type DocumentPart } from '../../../engine/programs/documents.js';
+import {
+  hasPart,
+  occurrenceTest,
+  partInWords,
+  type DocumentFinding,
+  type DocumentPart,
+} from '../../../engine/programs/documents.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import type { RunRecord, Witness } from '../record/run-record.js';
-import { acknowledgementOf, writtenBy } from './client-writes.js';
+import { acknowledgementOf, firstReceipts, writtenBy } from './client-writes.js';
 import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
 
 /** A condition of documents, such as having a certain element or lacking it, which an update makes true. */
@@ -27,7 +33,7 @@ interface Transition {
 export function lostUpdates(record: RunRecord): ProvenFact[] {
   if (record.documents === undefined) return [];
   const { finding, versions } = record.documents;
-  if (versions === undefined) return unfollowed(record);
+  if (versions === undefined) return unfollowed(record, finding);
   if (finding.kind === 'lost') return lostEverywhere(record, finding.value);
   const { nodes, difference } = finding;
   return difference.flatMap((own, side) => {
@@ -36,10 +42,15 @@ export function lostUpdates(record: RunRecord): ProvenFact[] {
   });
 }
 
-function unfollowed(record: RunRecord): ProvenFact[] {
-  const note = 'the update cannot be followed from here, because reading the documents changes the run';
-  const request = record.steps.find(({ event }) => event.kind === 'deliver' && !isFromPeer(event));
-  return request === undefined ? [] : [{ witnesses: [{ event: request.event, note }] }];
+/** Without the versions of the documents, only the messages that visibly carry the value are known. */
+function unfollowed({ steps }: RunRecord, finding: DocumentFinding): ProvenFact[] {
+  const value = finding.kind === 'lost' ? finding.value : (finding.difference[0] ?? finding.difference[1]!).value;
+  const [first, ...receipts] = firstReceipts(value, steps);
+  const origin = first ?? steps.find(({ event }) => event.kind === 'deliver');
+  if (origin === undefined) return [];
+  const answers = steps.filter(({ received }) => receipts.some(({ event }) => event.id === received?.cause));
+  const note = 'its effect on the documents is unknown, because reading them changes the run';
+  return [{ witnesses: [{ event: origin.event, note }, ...[...receipts, ...answers].map(({ event }) => ({ event }))] }];
 }
 
 function additionOf(part: DocumentPart): Update {

@@ -19,19 +19,26 @@ export interface DocumentHistory {
   readonly versions: readonly DocumentVersion[] | undefined;
 }
 
+interface Observation {
+  readonly run: ScenarioRun;
+  readonly finding: DocumentFinding | undefined;
+}
+
 /** Repeats a run, and reads the documents after every step. Returns undefined for any other failure. */
 export function documentHistoryOf({ scenario, repro, failed, options }: FailingRepro): DocumentHistory | undefined {
   const violation = failed.violations[0]!;
   if (violation.evidence !== undefined || !followsRecovery(failed, violation)) return undefined;
   const versions: DocumentVersion[] = [];
-  let finding: DocumentFinding | undefined;
-  const documentObserver: DocumentObserver = {
-    onRead: (event, node, document) => void versions.push({ event, node, document }),
-    onFinding: (latest) => void (finding = latest),
+  const observe = (onRead?: DocumentObserver['onRead']): Observation => {
+    const findings: DocumentFinding[] = [];
+    const host = { ...options.host, documentObserver: { onRead, onFinding: findings.push.bind(findings) } };
+    const run = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
+    return { run, finding: findings.at(-1) };
   };
-  const host = { ...options.host, documentObserver };
-  const observed = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
-  return finding && { finding, versions: hasSameCourse(observed, failed) ? versions : undefined };
+  const withReads = observe((event, node, document) => versions.push({ event, node, document }));
+  const isFaithful = hasSameCourse(withReads.run, failed);
+  const { finding } = isFaithful ? withReads : observe();
+  return finding && { finding, versions: isFaithful ? versions : undefined };
 }
 
 /**

@@ -98,3 +98,29 @@ it('a study counts a refused compare-and-set as available', async () => {
 it('list shows the valid values of options', async () => {
   expect((await place.run(['list', 'zab'])).stdout).toMatch(/Options of zab[^]*synchronization +paper or zookeeper/);
 });
+
+describe('a campaign that makes a final check in few runs', () => {
+  place.write(
+    'final.js',
+    `import { defineProtocol } from 'splitbrain';
+import { defineScenario } from 'splitbrain/scenarios';
+
+const atEnd = (_, { nodes }) => (nodes.every(({ durable }) => durable.value === 1) ? null : 'a value has changed');
+const protocol = defineProtocol({
+  name: 'echo',
+  durable: () => ({ value: 1 }),
+  onRequest: { ping: (node, { ref }) => node.reply(ref, null) },
+  invariants: [{ name: 'Kept', says: 'The value stays.', memory: () => null, afterStep: () => null, atEnd }],
+});
+const clients = { count: 2, think: '20ms', target: 'random', operations: [{ request: 'ping', args: {} }] };
+const swarm = { permanent: false };
+export const scenario = defineScenario({ name: 'echo', summary: 'Echoes.', protocol, nodes: 3, until: '4s', clients, swarm });`,
+  );
+
+  it('is marked, and says what to change', async () => {
+    const { status, stdout } = await place.run('fuzz final.js --runs 6 --set swarm.planner=6'.split(' '));
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^! .*most runs skipped a final check/)]);
+    expect(stdout).toMatch(/Kept: only \d of 6 runs reached its final check: [^]*remove\s+swarm.planner/);
+    expect((await place.run('fuzz final.js --runs 6'.split(' '))).stdout).toMatch(/^✓/);
+  });
+});

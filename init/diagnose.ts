@@ -128,7 +128,10 @@ function lastLines(output: string): string[] {
   return lines.filter((_, i) => i === heading || i >= start).map((line) => shorten(line, LINE_CHARS_MAX));
 }
 
-function errorObstacle({ stage, output }: TrialStart, { code, message, hint }: TrialStart['errors'][0]): Obstacle {
+export function errorObstacle(
+  { stage, output }: TrialStart,
+  { code, message, hint }: TrialStart['errors'][0],
+): Obstacle {
   if (code === 'build') {
     const [first, ...errors] = message.split('\n');
     return {

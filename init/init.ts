@@ -6,6 +6,7 @@ import type { Executor } from '../runner/workers/pool/executor.js';
 import type { RequestSources } from './client/derive-job.js';
 import { toleratedNotes } from './diagnose.js';
 import { FOLDER } from './draft.js';
+import { fromGoTests, runsGoTests } from './from-go-tests.js';
 import { fromManifests } from './from-manifests.js';
 import { standingObstacles, type InitOutcome } from './init-task.js';
 import { Project } from './project.js';
@@ -25,7 +26,7 @@ export interface InitOptions extends Pick<RequestSources, 'openapi' | 'har'> {
 
 /**
  * Writes a scenario for the application in a folder, unless there is one, and reports the obstacles to its start.
- * @throws UsageError if the folder has no `go.mod` or valid `package.json`, a source is invalid, nothing can be recorded,
+ * @throws UsageError if the folder has no Go module or valid `package.json`, a source is invalid, nothing can be recorded,
  *   or a file cannot be written
  */
 export async function init(path: string, options: InitOptions, executor: Executor): Promise<InitReport> {
@@ -36,6 +37,8 @@ export async function init(path: string, options: InitOptions, executor: Executo
   if (record !== undefined) await recordCommand(record, path, project);
   progress('starting the application in the simulator');
   const start = findStart(project);
+  const wantsRequests = (record ?? sources.openapi ?? sources.har) !== undefined;
+  if (!wantsRequests && runsGoTests(folder, start)) return fromGoTests(folder, executor);
   const latest = folder.latestText;
   const usesRecording = latest !== undefined && editsIn(latest).recording !== undefined;
   const isRecorded = record !== undefined || latest === undefined || usesRecording;
@@ -110,8 +113,9 @@ function noStart(project: Project): Obstacle {
   if (!project.has('package.json'))
     return {
       kind: 'start',
-      message: 'the Go module has no package main',
-      remedy: 'add a command that starts the server, such as cmd/server/main.go',
+      message: 'the folder has no package main of Go',
+      remedy:
+        'add a command that starts the server, such as cmd/server/main.go; for tests, run init without flags on a folder with _test.go files',
     };
   const commands = serversIn(project).map(({ folder }) => `splitbrain init ${shellWord(shown(folder))}`);
   return commands.length > 0

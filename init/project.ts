@@ -6,6 +6,7 @@ import { UsageError } from '../engine/errors.js';
 import { unlessFailed } from '../runtime/javascript/loader/load-failure.js';
 import { optionsIn } from '../runtime/javascript/loader/typescript/tsconfig.js';
 import { isFolder, namesIn, readText, shown } from '../runner/input/files/files.js';
+import { moduleFileOf } from '../runtime/wasm/go/go-program.js';
 import { relativePath } from '../runtime/javascript/fs/native-paths.js';
 
 /** People write comments as `"//": [ … ]`, so entries that are not strings are skipped. */
@@ -32,23 +33,27 @@ const manifestSchema = z.object({
 const DIRECT_REQUIREMENT = /^(?:require)?[ \t]+(\S+?)(?:\/v\d+)? v\d(?!.*\/\/ indirect)/gm;
 const LOCK_FILES = { 'pnpm-lock.yaml': 'pnpm', 'yarn.lock': 'yarn', 'bun.lock': 'bun', 'package-lock.json': 'npm' };
 
-/** A folder with a `package.json`, a `go.mod`, or both. */
+/** A folder with a `package.json`, a `go.mod` or both, or a folder within a Go module. */
 export class Project {
   readonly folder: string;
   readonly manifest: z.output<typeof manifestSchema>;
+  /** The path of `go.mod`. */
+  readonly moduleFile: string | undefined;
   /** The text of `go.mod`, or an empty string. */
   readonly goMod: string;
 
-  /** @throws UsageError if the folder has neither file, or an invalid `package.json` */
+  /** @throws UsageError if the folder is none of these, or has an invalid `package.json` */
   constructor(folder: string) {
     this.folder = resolve(folder);
     const file = shown(this.path('package.json'));
-    this.goMod = this.text('go.mod');
+    const mayBeGo = this.has('go.mod') || (!existsSync(file) && isFolder(this.folder));
+    this.moduleFile = mayBeGo ? moduleFileOf(this.folder) : undefined;
+    this.goMod = this.moduleFile === undefined ? '' : this.text(this.moduleFile);
     if (!existsSync(file) && this.goMod === '')
       throw new UsageError(
         'file',
         `there is no file ${file}`,
-        'name the folder of a Node application, or one with a go.mod',
+        'name the folder of a Node application, or one in a Go module, which go mod init creates',
       );
     const text = existsSync(file) ? readText(file).replace(/^\ufeff/, '') : '{}';
     try {
@@ -124,6 +129,7 @@ export class Project {
 }
 
 function projectAt(folder: string): Project | undefined {
+  if (!['package.json', 'go.mod'].some((name) => existsSync(join(folder, name)))) return undefined;
   try {
     return new Project(folder);
   } catch (error) {

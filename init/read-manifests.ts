@@ -57,7 +57,8 @@ export function readManifests(project: Project, start: Start | undefined): Draft
 export function emptyDraft(project: Project, start: Start | undefined): Draft {
   const draft = new Draft(project);
   const goCommands = start?.otherGoCommands;
-  draft.read.push(project.path(goCommands || !project.has('package.json') ? 'go.mod' : 'package.json'));
+  const isGo = goCommands !== undefined || !project.has('package.json');
+  draft.read.push(isGo ? project.moduleFile! : project.path('package.json'));
   if (goCommands === undefined) {
     checkInstallation(draft, start);
     checkPrisma(draft);

@@ -16,6 +16,7 @@ const mapping = z.record(z.string(), z.unknown()).catch({});
 /** The fields in which a user removes obstacles. The trial reports the errors of an invalid scenario. */
 const editsSchema = z.object({
   nodes: z.array(z.string()).catch([]),
+  programs: z.string().catch(''),
   client: z.string().catch(''),
   env: mapping,
   replace: mapping,

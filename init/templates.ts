@@ -21,18 +21,21 @@ export function parseScenario(text: string): Document {
   return parseDocument(text, { uniqueKeys: false });
 }
 
+/** Returns `my-shop` for a package or a folder such as `@acme/My_Shop`. */
+export function scenarioName(path: string): string {
+  const words = basename(path)
+    .toLowerCase()
+    .match(/[a-z\d]+/g);
+  return words?.join('-') ?? 'application';
+}
+
 /** @param isTrial true for a trial, which runs before the stubs are written */
 export function scenarioText(draft: Draft, isTrial = false): string {
-  const name =
-    basename(draft.project.name)
-      .toLowerCase()
-      .match(/[a-z\d]+/g)
-      ?.join('-') ?? 'application';
   const programs = new Map<string, unknown>(draft.replicas.map((node) => [node, draft.commands.join(' && ')]));
   for (const node of draft.services) programs.set(node.name, { [node.backend.service!.name]: node.options });
   for (const node of draft.stubs.values()) programs.set(node, { http: isTrial ? {} : { handler: `./${node}.mjs` } });
   const document = new Document({
-    name,
+    name: scenarioName(draft.project.name),
     summary: 'Concurrent requests have the outcome of some serial order.',
     nodes: draft.nodes,
     programs,

@@ -19,9 +19,9 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
     .command('init')
     .summary('write a scenario for an existing application, and try to start it')
     .description(
-      'Reads package.json or go.mod, the compose file and the sample .env, and writes a scenario and a client to the folder splitbrain/. Starts the application in the simulator, and lists the obstacles with their remedies. Derives the requests from an OpenAPI document, if it finds one. Existing files are kept, so run it again to check your edits.',
+      'Reads package.json or go.mod, the compose file and the sample .env, and writes a scenario and a client to the folder splitbrain/. Starts the application in the simulator, and lists the obstacles with their remedies. Derives the requests from an OpenAPI document, if it finds one. For Go code without a server, the scenario runs go test. Existing files are kept, so run it again to check your edits.',
     )
-    .argument('[folder]', "the folder with the application's package.json or go.mod", '.')
+    .argument('[folder]', "the folder with the application's package.json or go.mod, or a Go package", '.')
     .option(
       '--openapi <file>',
       'derive the requests from this OpenAPI document, or from a path that the application serves',

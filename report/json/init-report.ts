@@ -14,6 +14,7 @@ const obstacleShape = z.object({
 /** The output of `init --json`. */
 export const initShape = z.object({
   scenario: z.string().nullable().describe('The scenario file; null if no way to start the application was found'),
+  tests: z.string().optional().describe('The command `go test …`, if the scenario runs tests instead of a server'),
   read: strings.describe('The files from which the scenario is derived'),
   written: strings.describe('The files that were created'),
   kept: strings.describe('The files that already existed, and are unchanged'),

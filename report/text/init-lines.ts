@@ -9,10 +9,17 @@ const LOST_SESSIONS =
   'Redis or in files, for example with the option store of express-session, and record again.';
 
 export function initLines(report: InitReport, terminal: Terminal): string[] {
-  const { scenario, read, written, kept, listening, served, failed, obstacles, notes, recording } =
+  const { scenario, tests, read, written, kept, listening, served, failed, obstacles, notes, recording } =
     legibleReport(report);
   const { paint } = terminal;
-  const lists = { read, wrote: written, kept, listens: listening.map(({ node, port }) => `${node}:${port}`), served };
+  const lists = {
+    read,
+    wrote: written,
+    kept,
+    runs: tests === undefined ? [] : [tests],
+    listens: listening.map(({ node, port }) => `${node}:${port}`),
+    served,
+  };
   const isReady = obstacles.length === 0;
   return [
     headline(report, terminal),
@@ -28,12 +35,7 @@ export function initLines(report: InitReport, terminal: Terminal): string[] {
     ]),
     '',
     ...(isReady
-      ? [
-          served.some((name) => name !== 'home')
-            ? 'Next, look for bugs:'
-            : 'Next, derive the requests with --record "npm test", --openapi or --har, or write them yourself. Then:',
-          `  npx splitbrain fuzz ${shellWord(scenario!)} --coverage`,
-        ]
+      ? nextSteps(report, shellWord(scenario!))
       : [
           recording === undefined
             ? 'Apply the remedies, and run this command again. It keeps your edits.'
@@ -42,8 +44,24 @@ export function initLines(report: InitReport, terminal: Terminal): string[] {
   ];
 }
 
-function headline({ obstacles, recording }: InitReport, { paint }: Terminal): string {
+function nextSteps({ tests, served }: InitReport, scenario: string): string[] {
+  if (tests !== undefined)
+    return [
+      'Next, run them once, and then under other schedules:',
+      `  npx splitbrain run ${scenario}`,
+      `  npx splitbrain fuzz ${scenario} --time 5m`,
+    ];
+  return [
+    served.some((name) => name !== 'home')
+      ? 'Next, look for bugs:'
+      : 'Next, derive the requests with --record "npm test", --openapi or --har, or write them yourself. Then:',
+    `  npx splitbrain fuzz ${scenario} --coverage`,
+  ];
+}
+
+function headline({ obstacles, recording, tests }: InitReport, { paint }: Terminal): string {
   if (obstacles.length > 0) return `${paint('red', '✗')} ${many(obstacles.length, 'obstacle')}`;
+  if (tests !== undefined) return `${paint('green', '✓')} the tests start in the simulator`;
   const started = 'the application starts in the simulator';
   if (recording?.lostSessions === undefined) return `${paint('green', '✓')} ${started}`;
   return `${paint('yellow', '!')} ${started}, but refuses the login of ${many(recording.lostSessions.length, 'request')}`;

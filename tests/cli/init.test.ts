@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { initShape, type InitReport } from '../../report/json/init-report.js';
 import { harOf } from '../init/har-of.js';
+import { BUILD_MS, lacksGo } from '../runtime/wasm/probes.js';
 import { Workplace } from './workplace.js';
 
 const SCENARIO = 'splitbrain/scenario.yaml';
@@ -107,6 +108,27 @@ it('reports a server that never listens, in the only application of a workspace'
   });
   expect(await place.refusal(['init', 'apps'])).toContain('there is no file apps/package.json');
 });
+
+it.skipIf(lacksGo)(
+  'writes a scenario for the tests of a Go package, as fuzz advises',
+  { timeout: BUILD_MS },
+  async () => {
+    const place = new Workplace();
+    onTestFinished(() => place.remove());
+    const header = 'package lab\nimport ("testing"; "time")\n';
+    place.write('go.mod', 'module course\ngo 1.25');
+    place.write('lab/lab_test.go', `${header}func TestLong(*testing.T) { time.Sleep(9 * time.Minute) }`);
+    expect(await place.refusal(['fuzz', './lab'])).toContain('splitbrain init ./lab');
+    expect(await init(place, './lab')).toMatchObject({
+      scenario: `lab/${SCENARIO}`,
+      tests: 'go test ..',
+      obstacles: [],
+    });
+    expect(await place.run(['fuzz', './lab', '--runs', '1'])).toMatchObject({ status: 0 });
+    place.write('lab/lab_test.go', header);
+    expect(await init(place)).toMatchObject({ obstacles: [{ kind: 'start' }] });
+  },
+);
 
 it('names every new host of an edited scenario, and writes its stub', async () => {
   const place = application({

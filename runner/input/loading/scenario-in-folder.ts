@@ -26,7 +26,7 @@ export function scenarioInFolder(target: string, { mayBeEmpty = false } = {}): s
     throw new UsageError(
       'scenario-file',
       `the folder ${target} has no scenario file`,
-      `to write one for an application, run: splitbrain init ${target}`,
+      `to write one for an application or for Go tests, run: splitbrain init ${target}`,
     );
   throw new UsageError(
     'scenario-file',

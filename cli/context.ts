@@ -34,8 +34,8 @@ export function taskOptions(
     executor: remote ?? pool,
     signal,
     onProgress(progress) {
-      const { stage, text } = progress;
-      terminal.progress(text, stage === 'shrink' || stage === 'explain');
+      const { stage, text, namesTest = false } = progress;
+      terminal.progress(text, namesTest || stage === 'shrink' || stage === 'explain');
       showKeySteps(progress);
     },
     onLog: (text) => terminal.err(text),

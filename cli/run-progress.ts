@@ -9,17 +9,22 @@ const LINE_EVERY_MS = 10_000;
 
 /**
  * Shows the progress of a run: as a status line on a terminal and, with `--json`, as a JSON line on stderr every ten
- * seconds.
+ * seconds. A program's tests can take minutes, so their names also go to a file or a pipe.
  */
 export class RunProgress {
   private readonly begun = performance.now();
   private lineAt = this.begun + LINE_EVERY_MS;
+  private test: string | undefined;
 
   constructor(
     private readonly target: string,
     private readonly terminal: Terminal,
     private readonly json: boolean,
   ) {}
+
+  noteTest(test: string): void {
+    this.test = test;
+  }
 
   /** @param done the fraction completed, from 0 to 1; null if unknown */
   update(done: number | null, steps: number, time?: Micros): void {
@@ -36,9 +41,13 @@ export class RunProgress {
         virtualTimeUs: time ?? null,
         virtualSecondsPerSecond: perSecond,
         secondsLeft: left,
+        test: this.test,
       };
       this.terminal.err(JSON.stringify({ progress }));
     }
+    // Tests usually end long before `until`, so the fraction says little about them.
+    if (this.test !== undefined)
+      return this.terminal.progress([this.target, this.test, spanText(seconds)].join('   '), !this.json);
     const soFar = steps === 0 ? 'starting' : `${grouped(steps)} steps`;
     const parts = [
       done === null ? soFar : `${Math.round(done * 100)} %`,

@@ -155,7 +155,7 @@ async function runOne(
   };
   const progress = new RunProgress(target, terminal, json === true);
   const ended = await pool
-    .submit(job, { onProgress: (...soFar) => progress.update(...soFar) })
+    .submit(job, { onProgress: (...soFar) => progress.update(...soFar), onTest: (test) => progress.noteTest(test) })
     .catch((error: unknown) =>
       runawayReport(
         error,

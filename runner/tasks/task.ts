@@ -38,6 +38,12 @@ export interface Progress {
    * @internal
    */
   readonly repro?: Repro;
+  /**
+   * True if `text` names the test that a slow seed is in.
+   *
+   * @internal
+   */
+  readonly namesTest?: boolean;
 }
 
 /** `TaskOptions` with the defaults filled in. */

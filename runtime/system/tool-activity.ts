@@ -12,6 +12,9 @@ export const hashActivity = channel('splitbrain:hash');
 /** Publishes a message when the loader first reads a file of the real disk, which an endless loop cannot keep doing. */
 export const loadActivity = channel('splitbrain:load');
 
+/** Publishes a string such as `TestElection (2 of 5)` when a program begins one of its own tests. */
+export const testActivity = channel('splitbrain:test');
+
 /** Publishes a `CompiledScript` for each file that a loader passes to V8. Only `--coverage` subscribes. */
 export const compileActivity = channel('splitbrain:compile');
 

@@ -41,6 +41,18 @@ it('--json prints a progress line every ten seconds', () => {
   ]);
 });
 
+it("names a program's test, also in a pipe", () => {
+  const lines: string[] = [];
+  const stream = { write: (text: string) => void lines.push(text) };
+  const progress = new RunProgress('lab.yaml', terminalOf({ stdout: stream, stderr: stream, env: {} }), false);
+  progress.noteTest('TestElection (2 of 5)');
+  for (let second = 1; second <= 4; second++) {
+    vi.advanceTimersByTime(1_000);
+    progress.update(0.01, 100);
+  }
+  expect(lines).toEqual(['lab.yaml   TestElection (2 of 5)   4 s\n']);
+});
+
 it('logs progress to a pipe at growing intervals, if it is asked to', () => {
   const lines: string[] = [];
   const stream = { write: (text: string) => void lines.push(text) };

@@ -20,6 +20,7 @@ import { fuzzReport } from './fuzz-report.js';
 import { ReportBudget } from './report-budget.js';
 import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
+import { TestProgress } from './test-progress.js';
 import { seedSeries, type SeedSeries } from './seeds.js';
 import { shrinkFailures } from './shrink-failures.js';
 import type { Repro } from '../../../diagnosis/repro/repro.js';
@@ -280,7 +281,9 @@ async function search(
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
   return withTimeLimit(task.signal, timeMs - 1_000 * (from?.seconds ?? 0), (signal, stop) => {
     const coverageId = options.coverage === true ? randomUUID() : undefined;
-    const seeds = new SeedRunner(key, { ...task, signal }, { readLog: file.readLog, coverageId });
+    const total = runs === Infinity ? null : runs;
+    const progress = new TestProgress(task, { stage: 'fuzz', done: from?.tally.runs ?? 0, total, text: key.scenario });
+    const seeds = new SeedRunner(key, { ...task, signal }, { readLog: file.readLog, coverageId, progress });
 
     return runCampaign(
       {
@@ -308,7 +311,7 @@ async function search(
           report(state);
           file.saveAtTimes(state);
           const text = fuzzProgress(key.scenario, state, { runs, timeMs });
-          task.progress({ stage: 'fuzz', done: state.runs, total: runs === Infinity ? null : runs, text });
+          progress.report({ stage: 'fuzz', done: state.runs, total, text });
         },
       },
     );

@@ -1,6 +1,7 @@
 import type { SeedOutcome } from '../../../search/index.js';
 import type { Job } from '../../workers/pool/jobs.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
+import { TestProgress } from './test-progress.js';
 
 const BATCH = 4;
 
@@ -15,10 +16,14 @@ export function runSeeds(
   );
   return runTask(options, {}, async (task) => {
     let done = 0;
+    const progress = new TestProgress(task, { stage: 'run', done, total, text: job.target });
     const outcomes = await mapInParallel(batches, task, async (seeds) => {
-      const batch = await task.executor.submit({ ...job, kind: 'seeds', seeds, swarm: false });
+      const batch = await task.executor.submit(
+        { ...job, kind: 'seeds', seeds, swarm: false },
+        { onTest: progress.watch(seeds) },
+      );
       done += batch.length;
-      task.progress({ stage: 'run', done, total, text: `${job.target}   ${done} of ${total} seeds` });
+      progress.report({ stage: 'run', done, total, text: `${job.target}   ${done} of ${total} seeds` });
       return batch;
     });
     return outcomes.flat();

@@ -14,6 +14,7 @@ import {
 import type { Task } from '../task.js';
 import type { CampaignKey } from './campaign-key.js';
 import { pastKnownCauses } from './examine-failures.js';
+import type { TestProgress } from './test-progress.js';
 
 /**
  * The campaign stops once this many seeds have crashed their worker, because the problem is then unlikely to be
@@ -27,6 +28,7 @@ const REMOTE_BATCH_SEEDS_MAX = 2_000;
 
 interface SeedRunnerOptions extends Pick<FuzzOptions, 'both' | 'warnings'> {
   readonly readLog?: ReadLog;
+  readonly progress?: TestProgress;
   /** Repros of earlier failures of the seeds. */
   readonly stored?: readonly Repro[];
   readonly coverageId?: string | undefined;
@@ -108,10 +110,17 @@ export class SeedRunner {
     };
     let elapsedMs = 0;
     const reads: FileReads = {};
+    const onTest = this.options.progress?.watch(seeds);
     const outcomes = await executor
       .submit(
         { kind: 'seeds', target, seeds, swarm: true, settings, ...optional },
-        { signal, isolated, onElapsed: (ms) => (elapsedMs = ms), onReads: (more) => Object.assign(reads, more) },
+        {
+          signal,
+          isolated,
+          onTest,
+          onElapsed: (ms) => (elapsedMs = ms),
+          onReads: (more) => Object.assign(reads, more),
+        },
       )
       .finally(() => this.options.readLog?.add(reads, this.task.log));
     if (elapsedMs > 0)

@@ -57,6 +57,12 @@ export interface SubmitOptions {
    */
   readonly onProgress?: (done: number | null, steps: number, time?: Micros) => void;
   /**
+   * Called a few times per second while a program runs its own tests, with a name such as `TestElection (2 of 5)`.
+   *
+   * @internal
+   */
+  readonly onTest?: ((test: string, seedIndex: number) => void) | undefined;
+  /**
    * Called before the job resolves, with the time that its worker spent on it. Campaigns use it to size their batches.
    * Supporting it is optional.
    */

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { hashActivity, loadActivity } from '../../../runtime/system/tool-activity.js';
+import { hashActivity, loadActivity, testActivity } from '../../../runtime/system/tool-activity.js';
 import { ReadRecorder } from '../../input/loading/read-recorder.js';
 import { activeLoader } from '../code-cache/active-loader.js';
 import { watchAmbientCalls } from './ambient-calls.js';
@@ -35,6 +35,7 @@ const context = jobContext(progress, post, { now: performance.now.bind(performan
 Atomics.store(progress, SHARED.thread, threadId());
 hashActivity.subscribe(() => void Atomics.store(progress, SHARED.hashing, Atomics.load(progress, SHARED.steps) + 1));
 loadActivity.subscribe(() => void Atomics.add(progress, SHARED.files, 1));
+testActivity.subscribe((test) => post({ type: 'test', test: String(test) }));
 restrictProcess(() => Atomics.load(progress, SHARED.handler) !== 0, print);
 watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
 listenForLateHandlers();

@@ -401,6 +401,8 @@ export type WorkerMessage =
   | { readonly type: 'announce'; readonly key: number; readonly handler: string }
   /** `done` is the fraction completed, from 0 to 1. `time` is the virtual time that a single run has reached. */
   | { readonly type: 'progress'; readonly done: number; readonly time?: Micros }
+  /** The test that a program has begun. */
+  | { readonly type: 'test'; readonly test: string }
   /** The run that a seed is about to make. */
   | { readonly type: 'planned'; readonly seedIndex: number; readonly run: PlannedRun }
   /** Output from protocol code. */

@@ -86,13 +86,15 @@ class WatchedWorker {
   /** Sends a job to the thread, and listens until the job ends or has to be abandoned. */
   private follow(worker: Worker, job: Job, options: SubmitOptions, resolve: Settle, reject: Settle): void {
     const { pool } = this;
-    const { signal, onProgress, onReads } = options;
+    const { signal, onProgress, onTest, onReads } = options;
     const watchdog = new JobWatchdog(job, this.shared, this.handlers);
     let progress: { readonly done: number | null; readonly time?: Micros } = { done: null };
+    let test: string | undefined;
     let planned: Extract<WorkerMessage, { type: 'planned' }> | undefined;
     const seed = (): number => Atomics.load(this.shared, SHARED.seed);
     const timer = setInterval(() => {
       try {
+        if (test !== undefined) onTest?.(test, seed());
         onProgress?.(progress.done, Atomics.load(this.shared, SHARED.steps), progress.time);
         watchdog.check(pool.busy);
       } catch (error) {
@@ -104,6 +106,7 @@ class WatchedWorker {
         this.handlers.set(message.key, message.handler);
         pool.observer?.announced(job, message.handler);
       } else if (message.type === 'progress') progress = message;
+      else if (message.type === 'test') test = message.test;
       else if (message.type === 'planned') planned = message;
       else if (message.type === 'printed') pool.log(message.text);
       else if (message.type === 'warning') pool.warn(message.text);

@@ -12,7 +12,7 @@ import type { LinkRule } from './network/links.js';
 import type { RuntimeVersion } from './programs/runtime-version.js';
 import type { AnyProtocol } from './protocol/protocol.js';
 import type { Plain } from './protocol/shape.js';
-import type { CodeUse, ProbedLine, StackFrame } from './stack-frames.js';
+import type { CodeUse, ProbedLine, StackFrame, StuckLine } from './stack-frames.js';
 import type { Micros } from './time.js';
 import type { HostEnvironment, TraceEvent, TraceLevel } from './trace/record.js';
 import type { SystemCall } from './programs/system-calls.js';
@@ -276,6 +276,12 @@ export interface HostServices {
    * @internal
    */
   readonly onLine?: (event: number, line: ProbedLine) => void;
+  /**
+   * For explanations of a program's own tests.
+   *
+   * @internal
+   */
+  readonly onStuckLine?: (line: StuckLine) => void;
   /**
    * Like `codeReporter`, for the stack at the `throw` that ends a process in the step of this event.
    *

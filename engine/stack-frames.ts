@@ -10,6 +10,11 @@ export interface StackFrame {
 /** The reason for which a program's line is reported, other than that it ran. A `statement` is one of SQLite. */
 export type CodeUse = 'query' | 'statement' | 'file' | 'mark';
 
+/** A line at which a goroutine has long been `blocked` when a test fails, or has taken a `lock` that others await. */
+export interface StuckLine extends StackFrame {
+  readonly kind: 'blocked' | 'lock';
+}
+
 /** A condition or an assignment that a program has run. */
 export interface ProbedLine {
   readonly file: string;

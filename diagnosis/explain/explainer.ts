@@ -1,4 +1,5 @@
 import { groupBy } from '../../collections/maps.js';
+import { isInTestHarness } from '../../engine/programs/test-properties.js';
 import { brokenInvariants } from './facts/broken-invariant.js';
 import { contrasts } from './facts/contrast.js';
 import { exceptions } from './facts/exception.js';
@@ -7,7 +8,7 @@ import { lostValues } from './facts/lost-value.js';
 import { missingMessages } from './facts/missing-message.js';
 import { missteps } from './facts/missteps.js';
 import { outdatedMessages } from './facts/outdated-message.js';
-import { hangs, interruptedWrites, preemptions, races } from './facts/program-rules.js';
+import { hangs, interruptedWrites, preemptions, races, stuckGoroutines } from './facts/program-rules.js';
 import { occasionOf, suspectAt, type FactFinder } from './facts/proven-fact.js';
 import { repeatedMessages } from './facts/repeated-message.js';
 import { stallGuards } from './facts/stall-guard.js';
@@ -17,7 +18,7 @@ import type { ChainLink } from './narrator.js';
 import { otherRunsOf, type CampaignFailure } from './record/other-runs.js';
 import type { Recording, RunRecord } from './record/run-record.js';
 import { tellKeySteps } from './story/key-steps.js';
-import { isInTestHarness, SUSPECTS_MAX, type Suspect } from './suspect.js';
+import { SUSPECTS_MAX, type Suspect } from './suspect.js';
 
 export interface KeyFindings {
   readonly keySteps: readonly ChainLink[];
@@ -30,6 +31,7 @@ const FINDERS: readonly FactFinder[] = [
   hangs,
   races,
   interruptedWrites,
+  stuckGoroutines,
   preemptions,
   missteps,
   lostCommands,

@@ -29,11 +29,6 @@ export function isSamePlace(a: SourcePosition, b: SourcePosition): boolean {
   return a.file === b.file && Math.abs(a.line - b.line) <= PLACE_LINES;
 }
 
-/** True for a line of a Go test, or of the network and the cluster that a course's lab provides for its tests. */
-export function isInTestHarness({ file }: SourcePosition): boolean {
-  return /_test\.go$|(^|[\\/])(labrpc|labgob|tester\d*|testutils?)[\\/]/.test(file);
-}
-
 /** Returns the suspects that rest on a fact. */
 export function withoutGuesses(suspects: readonly Suspect[] = []): Suspect[] {
   return suspects.filter(({ isWeak }) => isWeak !== true);

@@ -1,6 +1,6 @@
 import type { DiskConfig } from '../nodes/disk.js';
 import type { Plain, Session } from '../protocol/shape.js';
-import type { CodeUse, ProbedLine, StackFrame } from '../stack-frames.js';
+import type { CodeUse, ProbedLine, StackFrame, StuckLine } from '../stack-frames.js';
 import type { Micros } from '../time.js';
 import type { DecodedMessage } from '../trace/decoded-message.js';
 import type { ProgramEffects } from '../trace/program-effects.js';
@@ -176,6 +176,8 @@ export interface Cluster {
   codeReporter(): ((frame: StackFrame, use?: CodeUse) => void) | undefined;
   /** Receives the lines of the current step. Programs run with probes only if it is defined. */
   readonly reportLine?: ((line: ProbedLine) => void) | undefined;
+  /** It is defined only in a run that is being explained. */
+  readonly reportStuckLine?: ((line: StuckLine) => void) | undefined;
   /** Returns the function that receives the stack at an uncaught `throw` in the current step, if there is one. */
   throwReporter(): ((frames: readonly StackFrame[]) => void) | undefined;
   /** Reports, for explanations, that one read in the current step has returned the data of several packets. */

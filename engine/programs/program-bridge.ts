@@ -282,6 +282,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
       throwReporter: () => kernel.config.host?.throwReporter?.(this.cause),
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       reportLine: onLine && ((line) => onLine(this.cause, line)),
+      reportStuckLine: kernel.config.host?.onStuckLine,
       reportJoinedRead: (packets) => kernel.config.host?.onJoinedRead?.(this.cause, packets),
       traceEffects:
         kernel.config.trace === 'states' ? (effects) => kernel.trace!.addEffects(this.cause, effects) : undefined,

@@ -37,6 +37,10 @@ export const OF_PROGRAM_SUSPECTS: readonly Claim[] = [
     holds: (_, { node, name }, owner) => node === owner && name === 'preempted',
   },
   {
+    pattern: /^(?:takes a lock|blocks a goroutine) that is still \w+ when the test fails/g,
+    holds: (reader, { id }) => [...reader.trace.events(['violation'])].some((event) => event.id >= id),
+  },
+  {
     pattern: /^(?:calls the code that )?(?:throws|fails the test|never returns)(?: at (\S+))?$/g,
     holds: (reader, { id }, node) =>
       [...reader.trace.events(['violation'])].some(

@@ -1,17 +1,31 @@
 import { groupBy } from '../../../collections/maps.js';
 import type { TraceEvent } from '../../../engine/index.js';
+import { isInTestHarness } from '../../../engine/programs/test-properties.js';
 import { positionOf } from '../data-flow/call-site.js';
 import type { LibrarySteps } from '../library/library-steps.js';
 import type { CodePositions } from '../programs/code-positions.js';
 import { throwingStep } from '../programs/exception-source.js';
 import { stuckStep } from '../programs/stuck-step.js';
 import type { RunRecord } from '../record/run-record.js';
-import { isInTestHarness, SUSPECTS_MAX } from '../suspect.js';
+import { SUSPECTS_MAX } from '../suspect.js';
 import { factOfLine, type ProvenFact } from './proven-fact.js';
+
+const STUCK_LINES = [
+  ['lock', 'takes a lock that is still held when the test fails, and for which a goroutine waits'],
+  ['blocked', 'blocks a goroutine that is still waiting when the test fails'],
+] as const;
 
 export function hangs({ failed }: RunRecord): ProvenFact[] {
   return stuckStep(failed).flatMap(({ source, at }) =>
     source === undefined ? [] : factOfLine({ ...positionOf(source), says: `waits for ever at ${at.join()}` }),
+  );
+}
+
+/** Returns the lines of the code under test that hold up goroutines when a Go test fails. */
+export function stuckGoroutines({ code, last }: RunRecord): ProvenFact[] {
+  const byKind = groupBy(code?.stuckLines ?? [], ({ kind }) => kind);
+  return STUCK_LINES.flatMap(([kind, says]) =>
+    (byKind.get(kind) ?? []).map((line) => factOfLine({ ...positionOf(line), says, event: last })),
   );
 }
 

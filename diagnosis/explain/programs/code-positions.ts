@@ -1,9 +1,9 @@
 import { append } from '../../../collections/maps.js';
 import type { HostServices } from '../../../engine/index.js';
-import type { CodeUse } from '../../../engine/stack-frames.js';
+import { isInTestHarness } from '../../../engine/programs/test-properties.js';
+import type { CodeUse, StuckLine } from '../../../engine/stack-frames.js';
 import { positionOf } from '../data-flow/call-site.js';
 import type { SourcePosition, StepSource } from '../data-flow/source-position.js';
-import { isInTestHarness } from '../suspect.js';
 
 /** Sampling stacks is slow, so one run examines only this many events. */
 const EVENTS_MAX = 5_000;
@@ -20,6 +20,8 @@ export class CodePositions {
   readonly firstLines = new Map<number, SourcePosition>();
   /** The lines behind the queries, file operations and marks of each step. */
   readonly uses = new Map<number, (SourcePosition & { readonly use: CodeUse })[]>();
+  /** The lines that hold up goroutines when a test fails. */
+  readonly stuckLines: StuckLine[] = [];
   /** The number of packets that a step has read at once, if there were several. */
   readonly joinedReads = new Map<number, number>();
 
@@ -28,6 +30,7 @@ export class CodePositions {
 
   readonly host: HostServices = {
     onJoinedRead: (event, packets) => void this.joinedReads.set(event, packets),
+    onStuckLine: (line) => void this.stuckLines.push(line),
     codeReporter: (event) => {
       if (event > this.last || event <= this.last - EVENTS_MAX) return undefined;
       return (frame, use) => {

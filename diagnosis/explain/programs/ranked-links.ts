@@ -1,6 +1,7 @@
 import { setupEnd } from '../../../engine/config.js';
 import type { Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { partOfNode } from '../../../engine/parts/parts-of.js';
+import { isInTestHarness } from '../../../engine/programs/test-properties.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
@@ -10,7 +11,6 @@ import { collapseRepeats, countIdentical, mergeParallel } from '../fewer-links.j
 import { failingStep } from '../last-causes.js';
 import { Narrator, type ChainLink } from '../narrator.js';
 import { isCrashFault } from '../story/story-faults.js';
-import { isInTestHarness } from '../suspect.js';
 import type { CodePositions } from './code-positions.js';
 import { withExceptionSource } from './exception-source.js';
 import { missingEffect } from './missing-effect.js';

@@ -242,8 +242,8 @@ export class GoGuest implements Guest {
     return this.roles?.table.idAt(this.running) ?? 0;
   }
 
-  isAlive(id: number): boolean {
-    return this.roles?.table.isAlive(id) === true;
+  aliveIds(): Set<number> {
+    return new Set(this.roles?.table.aliveIds());
   }
 
   /** Returns the parked goroutines that have a frame outside the standard library. */

@@ -75,6 +75,11 @@ export class GoroutineScheduler {
     return this.parked === 0 && !this.spinners.hasWaiting;
   }
 
+  /** True if a goroutine spins, and none is preempted or syncing. */
+  get onlySpins(): boolean {
+    return this.parked === 0 && this.spinners.hasWaiting;
+  }
+
   get hasWork(): boolean {
     return this.ready.length > 0 || this.spinners.hasPolling;
   }

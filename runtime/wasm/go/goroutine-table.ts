@@ -98,9 +98,9 @@ export class GoroutineTable {
     return this.withStatus(STATUS.runnable).length > 0;
   }
 
-  isAlive(id: number): boolean {
+  aliveIds(): number[] {
     const { runnable, running, waiting, leaked } = STATUS;
-    return this.withStatus(runnable, running, waiting, leaked).some((address) => this.idAt(address) === id);
+    return this.withStatus(runnable, running, waiting, leaked).map((address) => this.idAt(address));
   }
 
   private statusAt(address: number): number {

@@ -17,6 +17,10 @@ export class ClockReadings {
   /** The uptime that the last reading has shown. */
   private lastNs = -Infinity;
 
+  get lastUptime(): Micros {
+    return this.lastNs / NS_PER_US;
+  }
+
   /** Makes a reading, and returns the nanoseconds by which it is ahead of the uptime. */
   take(uptime: Micros): number {
     this.count++;

@@ -1,21 +1,37 @@
 import { expect, it } from 'vitest';
 import { enclosingBlocks } from '../../../runtime/wasm/go/test/enclosing-blocks.js';
 
+const SELECT = ['select {', 'case <-jobs:', 'case <-stop:', '\treturn', '}'];
+
+/** Returns the innermost block around a wait that follows other lines in an endless loop. */
+function blockAfter(earlier: readonly string[], wait: readonly string[] = ['<-reply']): string | undefined {
+  const body = [...earlier, ...wait].map((line) => `\t\t${line}`);
+  const source = ['func serve() {', '\t<-started', '\tfor {', ...body, '\t}', '}'].join('\n');
+  return enclosingBlocks(source, 4 + earlier.length)[0];
+}
+
 it.each([
-  ['an endless loop', 'for {\nHERE\n}', ['loop']],
-  ['a loop with a label and no condition', 'retry: for i := 0; ; i++ {\nHERE\n}', ['loop']],
-  ['a counted loop', 'for i := 0; i < n; i++ {\nHERE\n}', []],
-  ['the head of a range', 'for job := range HERE {\n}', ['loop']],
-  ['the body of a range', 'for job := range jobs {\nHERE\n}', []],
-  ['a loop that has ended', 'for {\n}\nHERE', []],
-  ['a function within a loop', 'for {\ngo func() {\nHERE\n}()\n}', []],
-  ['the body of a case', 'for {\nselect {\ncase <-a:\nHERE\n}\n}', ['case', 'loop']],
-  ['the head of a case', 'for {\nselect {\ncase <-HERE:\n}\n}', ['loop']],
-  ['the default of a select', 'for {\nselect {\ncase <-a:\ndefault:\nHERE\n}\n}', ['loop']],
-  ['the case of a switch', 'for {\nswitch x {\ncase 1:\nHERE\n}\n}', ['loop']],
-  ['braces in comments and literals', 'for {\n// }\nf("}", \'}\', `\n}`)\nHERE\n}', ['loop']],
-])('reads %s', (_, body, blocks) => {
-  const source = `func work() {\n${body}\n}`;
-  const line = source.split('\n').findIndex((text) => text.includes('HERE')) + 1;
-  expect(enclosingBlocks(source, line)).toEqual(blocks);
+  ['a select', SELECT],
+  ['a receive', ['job := <-jobs']],
+  ['a receive in a condition', ['if _, ok := <-jobs; !ok {', '\treturn', '}']],
+  ['a wait for a condition', ['for len(queue) == 0 {', '\tcond.Wait()', '}']],
+])('takes a wait after %s for the middle of some work', (_, earlier) => {
+  expect(blockAfter(earlier)).toBe('work');
+});
+
+it.each([
+  ['nothing', []],
+  ['a select with a default', ['select {', 'case <-stop:', '\treturn', 'default:', '}']],
+  ['a tick', ['<-limiter.C']],
+  ['a send', ['pool <- reply']],
+  ['a receive that is not always made', ['if isPaused {', '\t<-resume', '}']],
+  ['a receive in another goroutine', ['go func() { <-done }()']],
+  ["a channel's type", ['reply := (<-chan int)(replies)']],
+])("takes a wait after %s for the loop's own", (_, earlier) => {
+  expect(blockAfter(earlier)).toBe('loop');
+});
+
+it('lets a loop alternate between selects that share a case', () => {
+  expect(blockAfter(SELECT, ['select {', 'case <-reply:', 'case <-stop:', '}'])).toBe('loop');
+  expect(blockAfter(SELECT, ['select {', 'case <-reply:', 'case <-failure:', '}'])).toBe('work');
 });

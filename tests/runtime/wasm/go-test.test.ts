@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { failuresInRun } from '../../../diagnosis/causes/failures-in-run.js';
 import { haveSameCause } from '../../../diagnosis/causes/signature.js';
 import { chainOf } from '../../../diagnosis/explain/chain.js';
@@ -8,7 +8,8 @@ import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from
 import { rankedGaps, scaleGaps } from '../../../harness/reach/gaps.js';
 import { whyNoCommand } from '../../../runtime/command-program.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
-import { testArguments } from '../../../runtime/wasm/go/test/test-arguments.js';
+import { testActivity } from '../../../runtime/system/tool-activity.js';
+import { testArguments, timeoutIn } from '../../../runtime/wasm/go/test/test-arguments.js';
 import { confirmFix } from '../../../search/fixes/confirm-fix.js';
 import { localFixHost } from '../../../search/fixes/local-fix-host.js';
 import { fuzzSeed } from '../../../search/index.js';
@@ -34,6 +35,15 @@ it('reads flags before and after the package, in every spelling', () => {
   const { target, args } = testArguments('-v --count=2 ./lab -test.run A=B -short=false -args -update x'.split(' '));
   expect(target).toBe('./lab');
   expect(args.slice(-6).join(' ')).toBe('-test.v=true -test.count=2 -test.run=A=B -test.short=false -update x');
+});
+
+it.each([
+  ['', 600],
+  ['-timeout 1h1m1.5s', 3_661.5],
+  ['-timeout=500ms', 0.5],
+  ['-timeout 0', Infinity],
+])('takes "%s" for a limit of %d seconds', (flags, seconds) => {
+  expect(timeoutIn(testArguments(`./lab ${flags}`.trim().split(' ')).args)).toBe(seconds * 1e6);
 });
 
 describe.skipIf(lacksGo)('go test as a program', () => {
@@ -142,6 +152,64 @@ describe.skipIf(lacksGo)('go test as a program', () => {
     expect(keySteps!.at(-1)!.says).toContain('TestEarlyFailure failed');
   });
 
+  describe('at the end of the run', () => {
+    const unfinished = (name: string, until = '40s') => run(`-run Unfinished/^${name}$ -timeout 2m`, {}, { until });
+
+    it.each(['sleep', 'worker', 'clock'])('is undecided about the test "%s", which needs more time', async (name) => {
+      const { verdict, undecided, warnings } = await unfinished(name);
+      expect({ verdict, warnings }).toEqual({ verdict: 'undecided', warnings: [] });
+      expect(undecided).toMatch(/during TestUnfinished \(1 of 1\).* raise until above -timeout \(120 s\)$/);
+    });
+
+    it.each(['spin', 'socket', 'deadlock'])('reports the test "%s", which cannot go on', async (name) => {
+      expect((await unfinished(name)).violations).toMatchObject([{ property: 'tests-end' }]);
+    });
+
+    it.each([
+      ['poll', 'polls for ever'],
+      ['receive', 'waits beside a ticker'],
+    ])('follows the test "%s" up to -timeout', async (name, comment) => {
+      const message = expect.stringContaining(`TestUnfinished/${name} has not ended within -timeout`);
+      const short = await unfinished(name);
+      expect(short).toMatchObject({ verdict: 'undecided', warnings: [{ message }] });
+      expect(short.warnings[0]!.stack![0]).toMatchObject(lineThat(comment, join(FOLDER, 'lab/unfinished_test.go')));
+      expect((await unfinished(name, '3m')).violations).toMatchObject([{ message }]);
+    });
+  });
+
+  describe('in the code under test', () => {
+    const inFeed = (comment: string) => lineThat(comment, join(FOLDER, 'lab/feed.go'));
+
+    it('lists the goroutines beside a failed assertion', async () => {
+      const [closes, locks, sends] = ['locks to close', 'locks to publish', 'sends its event'].map(
+        (comment) => `feed.go:${inFeed(comment).line}`,
+      );
+      expect((await run('-run Feed/fails')).violations[0]!.details).toEqual([
+        expect.stringContaining(`at ${closes}, blocked in sync.Mutex.Lock, held by lab.(*Feed).Publish since ${locks}`),
+        `lab.(*Feed).Publish is at ${sends}, blocked in a channel send (last active at 0.000 s)`,
+      ]);
+    });
+
+    it.each(['fails', 'hangs'])('suspects the lines that hold up a test that %s', async (name) => {
+      const scenario = scenarioWith(`-run Feed/${name}`);
+      const { repro } = await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }));
+      const { suspects } = await inMacrotask(() => chainOf(scenario, repro!));
+      expect(suspects!.slice(1)).toMatchObject([
+        { ...inFeed('locks to publish'), says: expect.stringContaining('takes a lock') },
+        { ...inFeed('sends its event'), says: expect.stringContaining('blocks a goroutine') },
+      ]);
+    });
+  });
+
+  it('announces each test, without its subtests', async () => {
+    const tests: unknown[] = [];
+    const note = (test: unknown): void => void tests.push(test);
+    testActivity.subscribe(note);
+    onTestFinished(() => void testActivity.unsubscribe(note));
+    await run('-run TwoAdds|Parallel');
+    expect(tests).toEqual(['TestTwoAdds (1 of 2)', 'TestParallel (2 of 2)']);
+  });
+
   describe('after the tests', () => {
     const leave = (names: string, until = '60s') => run(`-run Leaves/^(${names})$`, {}, { until });
     const warnings = async (names: string, until?: string) =>
@@ -153,7 +221,8 @@ describe.skipIf(lacksGo)('go test as a program', () => {
       ['receiver', 'hang', 'gets no answer', 'a channel receive'],
       ['senders', 'leak', 'has no receiver', '5 goroutines'],
       ['halfway', 'hang', 'stops halfway', 'a channel receive'],
-      ['shared-channel', 'hang', 'waits on a global', 'a channel receive'],
+      ['after-select', 'hang', 'stops after its select', 'a channel receive'],
+      ['shared-sender', 'hang', 'sends on a global', 'a channel send'],
       ['shared-mutex|ticker', 'hang', 'locks a global', 'held by itself'],
     ])('warns of %s', async (names, kind, comment, text) => {
       expect(await warnings(names)).toMatchObject([
@@ -169,11 +238,21 @@ describe.skipIf(lacksGo)('go test as a program', () => {
       },
     );
 
+    it.skipIf(!findsLeaks).each([
+      ['shared-channel', 'waits on a global'],
+      ['generator', 'generates'],
+    ])('does not warn of %s, which other code can still wake', async (name, comment) => {
+      const settled = await leave(name);
+      expect(settled.warnings).toEqual([]);
+      expect(notChecked(settled)).toContain(`the goroutine at ${at(comment)}`);
+    });
+
     it.each([
       ['ticker', []],
       ['stopped', []],
       ['worker', [`the goroutine at ${at('waits for work')}`]],
       ['shared-channel|ticker', [`the goroutine at ${at('waits on a global')}`]],
+      ['context', [`the goroutine at ${at('can be cancelled')}`]],
       ['panic', ['goroutines after the tests']],
     ])('does not warn of %s, and lists what it cannot decide', async (names, undecided) => {
       const settled = await leave(names);

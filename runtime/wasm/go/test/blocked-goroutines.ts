@@ -14,6 +14,7 @@ const GROUPS_SHOWN_MAX = 12;
 const PRIMITIVE = /^(runtime|sync|internal\/\w+)\./;
 /** The goroutines of package testing wait for a test, or for their turn. */
 const TEST_RUNNER = /^testing\./;
+const CONTEXT_WAIT = /<-.*\.Done\(\)/;
 
 /** The sources do not change while their module is loaded, and each module has its own call sites. */
 const blocksOfSites = new WeakMap<CallSite, readonly EnclosingBlock[] | undefined>();
@@ -38,43 +39,78 @@ export class BlockedGoroutines {
     });
   }
 
-  /** True if goroutines wait for one another's locks in a cycle, or for the lock of a goroutine that has returned. */
-  hasDeadlock(): boolean {
+  /** Returns the ids of those that wait for one another's locks in a cycle, or for the lock of one that has returned. */
+  deadlocked(): number[] {
     const waiters = this.list().filter(({ lock }) => lock !== undefined);
     const holdersOf = new Map(waiters.map((waiter) => [waiter.id, this.holdsBefore(waiter)]));
-    const isStuck = ({ goroutine }: LockHold): boolean => holdersOf.has(goroutine) || !this.guest.isAlive(goroutine);
+    const alive = this.guest.aliveIds();
+    const isStuck = ({ goroutine }: LockHold): boolean => holdersOf.has(goroutine) || !alive.has(goroutine);
     // A waiter whose holders can all continue can do so too, and that may free further waiters.
     for (;;) {
-      const [free] = [...holdersOf].find(([, holds]) => !holds.some(isStuck)) ?? [];
-      if (free === undefined) return holdersOf.size > 0;
-      holdersOf.delete(free);
+      const free = [...holdersOf].filter(([, holds]) => !holds.some(isStuck));
+      if (free.length === 0) return [...holdersOf.keys()];
+      for (const [id] of free) holdersOf.delete(id);
     }
   }
 
-  /** Completes "it is …", and names the holders of a lock. */
-  stateOf(goroutine: LocatedGoroutine, all: readonly LocatedGoroutine[]): string {
-    const { id, description, lock } = goroutine;
-    if (lock === undefined) return description;
+  /**
+   * Returns a function that completes "it is …", and names the holders of a lock. It shares its lookups, because
+   * thousands of goroutines may have piled up at a lock.
+   */
+  stateReader(all: readonly LocatedGoroutine[]): (goroutine: LocatedGoroutine) => string {
+    const byId = new Map(all.map((one) => [one.id, one]));
+    const alive = this.guest.aliveIds();
     // A writer that is still waiting for the readers of a RWMutex already keeps later goroutines out.
-    const writer = all.find((other) => other.lock?.awaitsReaders === true && other.lock.address === lock.address);
-    if (writer !== undefined && writer.id !== id)
-      return `${description}, behind the writer ${nameOf(writer)}, which waits at ${positionOf(writer.stack)}`;
-    const holders = new Set(this.holdsBefore(goroutine).map((hold) => this.holderText(hold, id, all)));
-    return holders.size === 0 ? description : `${description}, held by ${[...holders].join(' and by ')}`;
+    const writers = groupBy(all, ({ lock }) => (lock?.awaitsReaders === true ? lock.address : undefined));
+    const holderText = ({ goroutine, calls }: LockHold, waiter: number): string => {
+      const frames = this.guest.ownOrLibrary(calls);
+      const since = frames.length === 0 ? '' : ` since ${positionOf(frames)}`;
+      if (goroutine === waiter) return `itself${since}`;
+      const holder = byId.get(goroutine);
+      if (holder !== undefined) return `${nameOf(holder)}${since}, which waits at ${positionOf(holder.stack)}`;
+      return `a goroutine${since}${alive.has(goroutine) ? '' : ', which has returned'}`;
+    };
+    return (goroutine) => {
+      const { id, description, lock } = goroutine;
+      if (lock === undefined) return description;
+      const writer = writers.get(lock.address)?.[0];
+      if (writer !== undefined && writer.id !== id)
+        return `${description}, behind the writer ${nameOf(writer)}, which waits at ${positionOf(writer.stack)}`;
+      const holders = new Set(this.holdsBefore(goroutine).map((hold) => holderText(hold, id)));
+      return holders.size === 0 ? description : `${description}, held by ${[...holders].join(' and by ')}`;
+    };
   }
 
   /**
    * True if the goroutine waits as an idle worker does: to receive, or in a select or for a condition, within an endless
-   * loop, and not in the middle of a case that it has selected. Without its source, any such wait counts.
+   * loop, and not in the middle of work that it has received. Without its source, any such wait counts.
    */
-  mayBeIdle({ kind, calls }: LocatedGoroutine): boolean {
-    const awaits = (name: string): boolean => calls.some((call) => call.function === name);
-    if (kind !== 'signal' || awaits('sync.(*WaitGroup).Wait')) return false;
+  mayBeIdle(goroutine: LocatedGoroutine): boolean {
+    return goroutine.kind === 'signal' && !awaits(goroutine, 'sync.(*WaitGroup).Wait') && this.beginsRound(goroutine);
+  }
+
+  /**
+   * True if the goroutine waits for an ordinary event, which the code that holds its channel or context can still bring
+   * about. A send counts only in a generator: closing the channel would not help a sender.
+   */
+  mayBeReleased(goroutine: LocatedGoroutine): boolean {
+    return goroutine.kind === 'signal' || (goroutine.kind === 'send' && this.beginsRound(goroutine));
+  }
+
+  /** True if the goroutine's line is one such as `<-ctx.Done()`. */
+  awaitsContext({ calls }: LocatedGoroutine): boolean {
+    const { file = '', line = 0 } = calls.find((call) => !PRIMITIVE.test(call.function)) ?? {};
+    return CONTEXT_WAIT.test(this.guest.build.sourceOf?.(file)?.split('\n')[line - 1] ?? '');
+  }
+
+  /** True if the goroutine is at the first wait in a round of an endless loop, or if its source is missing. */
+  private beginsRound(goroutine: LocatedGoroutine): boolean {
+    const { calls } = goroutine;
     const ofCalls = calls.filter((call) => !PRIMITIVE.test(call.function)).map((call) => this.blocksAround(call));
     if (ofCalls.includes(undefined)) return true;
     const blocks = ofCalls.flat();
     // The innermost loop around `Wait` only tests the condition again.
-    if (awaits('sync.(*Cond).Wait') && ofCalls[0]?.[0] === 'loop') blocks.shift();
+    if (awaits(goroutine, 'sync.(*Cond).Wait') && ofCalls[0]?.[0] === 'loop') blocks.shift();
     return blocks[0] === 'loop';
   }
 
@@ -88,26 +124,16 @@ export class BlockedGoroutines {
     const shown = this.list(all)
       .filter(({ address, kind }) => address !== known || kind === 'lock')
       .sort((a, b) => rankOf(a) - rankOf(b));
-    const states = groupBy(shown, (one) => `at ${positionOf(one.stack)}, ${this.stateOf(one, all)}`);
-    const sentences = Array.from(states, ([state, members]) => {
-      const name = nameOf(members[0]!);
-      return members.length === 1 ? `${name} is ${state}` : `${members.length} goroutines such as ${name} are ${state}`;
-    });
+    const stateOf = this.stateReader(all);
+    const states = groupBy(shown, (one) => `at ${positionOf(one.stack)}, ${stateOf(one)}`);
+    const sentences = Array.from(states, ([state, members]) => `${subjectOf(members)} ${state}`);
     const omitted = sentences.splice(GROUPS_SHOWN_MAX).length;
     return omitted === 0 ? sentences : [...sentences, `goroutines are blocked at ${omitted} more lines`];
   }
 
-  private holdsBefore({ lock }: LocatedGoroutine): readonly LockHold[] {
+  /** Returns the holds that keep a goroutine from the lock for which it waits. */
+  holdsBefore({ lock }: LocatedGoroutine): readonly LockHold[] {
     return lock === undefined ? [] : this.locks.blocking(lock.address, lock.awaitsReaders);
-  }
-
-  private holderText({ goroutine, calls }: LockHold, waiter: number, all: readonly LocatedGoroutine[]): string {
-    const frames = this.guest.ownOrLibrary(calls);
-    const since = frames.length === 0 ? '' : ` since ${positionOf(frames)}`;
-    if (goroutine === waiter) return `itself${since}`;
-    const holder = all.find(({ id }) => id === goroutine);
-    if (holder !== undefined) return `${nameOf(holder)}${since}, which waits at ${positionOf(holder.stack)}`;
-    return `a goroutine${since}${this.guest.isAlive(goroutine) ? '' : ', which has returned'}`;
   }
 
   /** Returns undefined if the source is missing. The compiler's wrappers have none, and no loops either. */
@@ -121,9 +147,19 @@ export class BlockedGoroutines {
   }
 }
 
+function awaits({ calls }: LocatedGoroutine, name: string): boolean {
+  return calls.some((call) => call.function === name);
+}
+
 /** A goroutine is named after its outermost function, without the path of the package. */
 export function nameOf({ stack }: LocatedGoroutine): string {
   return stack.at(-1)!.function!.replace(/^[^[(]*\//, '');
+}
+
+/** Returns the start of a sentence about goroutines at one line, such as `3 goroutines such as raft.apply are`. */
+export function subjectOf(members: readonly LocatedGoroutine[]): string {
+  const name = nameOf(members[0]!);
+  return members.length === 1 ? `${name} is` : `${members.length} goroutines such as ${name} are`;
 }
 
 export function positionOf([frame]: readonly StackFrame[]): string {

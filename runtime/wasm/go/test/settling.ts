@@ -14,18 +14,23 @@ const LEAK_MIN = 3;
 const UNDECIDED_SHOWN_MAX = 5;
 const MAY_BE_IDLE = 'in a loop, so it may be an idle worker or may have missed its signal to stop';
 const MAY_CONTINUE = 'but a timer, a socket or a running goroutine may still wake it';
+const MAY_BE_RELEASED = 'but other code may still wake it, for example by closing a channel or cancelling a context';
+/** The releases whose garbage collector cannot find leaked goroutines. */
+const WITHOUT_LEAK_DETECTION = /^1\.2[0-5]\b/;
 
 /**
  * Lets the goroutines of a test binary run on after its tests have passed, and finds those that can never continue.
  *
- * There are two proofs. If no goroutine can run and no timer or socket is awaited, nothing will ever happen again.
- * Otherwise, Go's garbage collector finds the goroutines that wait on objects which no running goroutine can reach.
+ * Go's garbage collector finds the goroutines that wait on objects which no running goroutine or global variable can
+ * reach. The process is dormant if no goroutine can run and no timer or socket is awaited. Then the others are stuck
+ * too, except for those that wait as a service does until it is stopped.
  */
 export class Settling {
   private phase: 'pausing' | 'collecting' | 'watching locks' | 'over' = 'pausing';
   private readonly start: { readonly time: Micros; readonly steps: number };
   /** The goroutines that were blocked before the last pause, by `blockId`. */
   private blockedBefore: ReadonlySet<string> | undefined;
+  private isDormant = false;
   private found: readonly Wait[] = [];
 
   /** @param firstId the id of the first test's goroutine. Older goroutines belong to the package, not to a test. */
@@ -42,7 +47,8 @@ export class Settling {
   next(hasTimers: boolean): number {
     const blocked = this.candidates();
     const isFirst = this.blockedBefore === undefined;
-    if (!isFirst && !hasTimers && this.guest.isDormant()) return this.finish(blocked, () => true);
+    this.isDormant ||= !isFirst && !hasTimers && this.guest.isDormant();
+    if (this.isDormant) return this.nextIfDormant(blocked);
     const unmoved = blocked.filter(({ blockId }) => this.blockedBefore?.has(blockId) === true);
     if (this.phase === 'pausing' && this.hasReachedLimit()) {
       if (unmoved.length === 0) return this.finish([], () => false);
@@ -79,6 +85,17 @@ export class Settling {
     this.phase = 'over';
   }
 
+  private nextIfDormant(blocked: readonly LocatedGoroutine[]): number {
+    if (!this.host.cluster.rules.reachableGoroutines || WITHOUT_LEAK_DETECTION.test(this.guest.build.compiler![1]))
+      return this.finish(blocked, (one) => !this.blocked.awaitsContext(one));
+    const isDoubtful = (one: LocatedGoroutine): boolean =>
+      this.blocked.mayBeReleased(one) && !this.blocked.mayBeIdle(one);
+    if (this.phase !== 'pausing' || !blocked.some(isDoubtful))
+      return this.finish(blocked, (one) => one.isUnreachable || !this.blocked.mayBeReleased(one));
+    this.phase = 'collecting';
+    return SETTLING_ACTIONS.collect;
+  }
+
   private candidates(): LocatedGoroutine[] {
     return this.blocked.list().filter(({ id, kind }) => id >= this.firstId || kind === 'lock');
   }
@@ -103,8 +120,9 @@ export class Settling {
   private noteUndecided(goroutines: readonly LocatedGoroutine[]): void {
     const { machine } = this.host;
     const lines = [...groupBy(goroutines, ({ stack }) => positionOf(stack))];
+    const whyNotStuck = this.isDormant ? MAY_BE_RELEASED : MAY_CONTINUE;
     for (const [position, [first]] of lines.slice(0, UNDECIDED_SHOWN_MAX)) {
-      const why = this.blocked.mayBeIdle(first!) ? MAY_BE_IDLE : MAY_CONTINUE;
+      const why = this.blocked.mayBeIdle(first!) ? MAY_BE_IDLE : whyNotStuck;
       machine.reportNotChecked(`the goroutine at ${position}`, `after the tests, it is ${first!.description}, ${why}`);
     }
     const others = lines.slice(UNDECIDED_SHOWN_MAX).map(([position]) => position);
@@ -112,7 +130,7 @@ export class Settling {
   }
 
   private waitsOf(goroutines: readonly LocatedGoroutine[]): Wait[] {
-    const all = this.guest.goroutines();
+    const stateOf = this.blocked.stateReader(this.guest.goroutines());
     const { name: node } = this.host;
     const groups = groupBy(goroutines, ({ origin, stack }) => `${origin} ${positionOf(stack)}`);
     const mayBeLeak = (members: readonly LocatedGoroutine[]): boolean =>
@@ -122,7 +140,7 @@ export class Settling {
     return [...groups.values()].flatMap((members) =>
       members.slice(0, isLeak ? 1 : undefined).map((goroutine): Wait => {
         const { blockId, stack, lastRun: since } = goroutine;
-        const state = this.blocked.stateOf(goroutine, all);
+        const state = stateOf(goroutine);
         const common = { id: `${node} goroutine ${blockId}`, node, since, stack };
         if (isLeak)
           return { ...common, kind: 'leak', subject: `${members.length} goroutines`, reason: `each is ${state}` };

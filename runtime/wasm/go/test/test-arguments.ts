@@ -1,3 +1,4 @@
+import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../../engine/time.js';
 import { CommandError } from '../../../shell/command-error.js';
 
 /** The flags that `go test` passes on to the test binary, and whether each needs a value. */
@@ -16,6 +17,10 @@ const NEEDS_VALUE = new Map([
 /** The first two are what `go test` passes. On one thread, the default of `-parallel` would be 1. Later flags win. */
 const DEFAULTS = ['-test.paniconexit0', '-test.timeout=10m', '-test.parallel=8'];
 const FLAG = /^--?(?:test\.)?([^=]*)(?:=([^]*))?$/;
+const TIMEOUT_FLAG = /^--?test\.timeout=(.*)/;
+/** A part of a Go duration, such as the `1h` or the `30m` of `1h30m`. */
+const DURATION_PART = /([\d.]+)(h|ms|m|s)/g;
+const US_PER_UNIT = { h: 3_600 * US_PER_SECOND, m: 60 * US_PER_SECOND, s: US_PER_SECOND, ms: US_PER_MS };
 const ADVICE = new Map([['race', 'remove it: goroutines run on one thread, where the race detector does not work']]);
 
 export interface TestArguments {
@@ -46,6 +51,15 @@ export function testArguments(words: readonly string[], isPending?: (word: strin
       'name its folder, and give each further package a node or a scenario of its own',
     );
   return { target, args };
+}
+
+/** Returns the `-timeout` among the arguments of a test binary, or `Infinity` if it is switched off. */
+export function timeoutIn(args: readonly string[]): Micros {
+  const text = args.flatMap((arg) => TIMEOUT_FLAG.exec(arg)?.[1] ?? []).at(-1) ?? '';
+  let timeout = 0;
+  for (const [, count, unit] of text.matchAll(DURATION_PART))
+    timeout += Number(count) * US_PER_UNIT[unit as keyof typeof US_PER_UNIT];
+  return timeout > 0 && !text.startsWith('-') ? Math.round(timeout) : Infinity;
 }
 
 function binaryFlag(name: string, value: string | undefined): string {

@@ -2,22 +2,32 @@ import { shorten } from '../../../../engine/content/format-plain.js';
 import { assert, ProtocolFault, UsageError } from '../../../../engine/errors.js';
 import type { Invariant } from '../../../../engine/index.js';
 import { TESTS_END, TESTS_PASS } from '../../../../engine/programs/test-properties.js';
+import type { Wait } from '../../../../engine/programs/wait.js';
 import { FRAMES_MAX, type StackFrame } from '../../../../engine/stack-frames.js';
+import { formatLongDuration, US_PER_SECOND, type Micros } from '../../../../engine/time.js';
 import { outputOf } from '../../../javascript/globals/standard-streams.js';
 import type { SimulatedProcess } from '../../../javascript/process/simulated-process.js';
+import { testActivity } from '../../../system/tool-activity.js';
 import { STDOUT } from '../../wasi/stream-calls.js';
 import type { LoadedProgram } from '../../wasm-program.js';
 import { WasmProcess, type WasmEnding, type WasmLaunch } from '../../wasm-process.js';
 import { GoGuest } from '../go-module.js';
 import { RUNTIME_ERROR } from '../go-panic.js';
+import { isBlocked, type LocatedGoroutine } from '../goroutine-waits.js';
 import { BlockedGoroutines, positionOf } from './blocked-goroutines.js';
+import { CodeUnderTest } from './code-under-test.js';
 import { ComputingTime } from './computing-time.js';
+import { RunningTests, type RunningTest } from './running-tests.js';
 import { Settling } from './settling.js';
+import { isAtStandstill } from './standstill.js';
+import { timeoutIn } from './test-arguments.js';
 import { TestVerdicts } from './test-verdicts.js';
 import { SETTLING_ACTIONS, type TestEvent } from './testing-overlay.js';
 
 const MESSAGE_CHARS_MAX = 500;
 const NAMES_SHOWN_MAX = 5;
+/** If a test has taken this long at the end of the run, the continuation shows whether it ends. */
+const FOLLOWED_TIME_MIN: Micros = 30 * US_PER_SECOND;
 /** The errors with which a test binary rejects its arguments. */
 const BAD_ARGUMENT =
   /^(invalid (boolean )?value|flag provided but not defined|testing: (invalid|-\w+ (can|should))).*/m;
@@ -30,6 +40,8 @@ export class TestProcess {
   passed = 0;
   /** True once all tests have ended. */
   isFinished = false;
+  /** Set if the run has ended while the tests could still advance. */
+  whyCutShort: string | undefined;
   /** With `onFailure: restart`, the end of a process is no violation, so the invariant reports this. */
   private failure: ProtocolFault | undefined;
   readonly verdicts = new TestVerdicts();
@@ -37,8 +49,10 @@ export class TestProcess {
   private readonly guest: GoGuest;
   private readonly blocked: BlockedGoroutines;
   private settling: Settling | undefined;
-  /** The tests that are running and not waiting for their turn, in the order in which they began, with their goroutines. */
-  private readonly running = new Map<string, number>();
+  private readonly running = new RunningTests();
+  private readonly timeout: Micros;
+  /** The uptime at which `-timeout` expires. It is set when the tests begin. */
+  private alarm: Micros | undefined;
   /** The last message that each goroutine has logged, and for which test. */
   private readonly logs = new Map<number, { readonly test: string; readonly text: string }>();
   /** The time charged since the start of the process, and since that of each test. */
@@ -71,6 +85,7 @@ export class TestProcess {
     });
     assert(this.instance.guest instanceof GoGuest, 'a test binary must be a Go module');
     this.guest = this.instance.guest;
+    this.timeout = timeoutIn(launch.args);
     this.blocked = new BlockedGoroutines(this.guest);
     this.totalTime = new ComputingTime(process.host, this.guest.scheduler);
     this.instance.onEnd = (ending) => this.end(ending);
@@ -92,23 +107,63 @@ export class TestProcess {
     return !this.isFinished && !this.isGone && this.process.end === null && this.process.host.starts === 1;
   }
 
-  /** The test that began last. A subtest begins after its parent, which only waits for it. */
   private get currentTest(): string | undefined {
-    return this.panicking ?? [...this.running.keys()].at(-1);
+    return this.panicking ?? this.running.latest?.name;
   }
 
   /** Called at the end of the run. Returns the violation, if there is one. */
   conclude(): ProtocolFault | undefined {
     this.settling?.noteInterruption('the run ended; raise until');
-    return this.failure ?? this.violation(this.isOverdue ? this.overdue('by the end of the run') : undefined);
+    return this.failure ?? this.violation(this.isOverdue ? this.hangAtEnd() : undefined);
+  }
+
+  /** Only `-timeout` limits the time of tests, so a test that outlasts `until` has failed only if it cannot go on. */
+  private hangAtEnd(): ProtocolFault | undefined {
+    const deadlocked = this.running.innermost().find((test) => this.awaitsDeadlock(test));
+    const fault = this.overdue(deadlocked ?? this.running.latest, 'by the end of the run');
+    if (fault === undefined) return undefined;
+    if (deadlocked !== undefined || isAtStandstill(this.instance, this.guest, this.alarm ?? Infinity)) return fault;
+    const limit = this.timeout === Infinity ? '' : ` above -timeout (${formatLongDuration(this.timeout)})`;
+    const test = this.currentTest === undefined ? 'TestMain' : this.verdicts.withPosition(this.currentTest);
+    this.whyCutShort = `the run ended during ${test}, which may only need more time; raise until${limit}`;
+    this.followLongTests();
+    return undefined;
+  }
+
+  /** True if the test is blocked, and its own goroutine or a younger one is in a deadlock of locks. */
+  private awaitsDeadlock(test: RunningTest): boolean {
+    const goroutine = this.goroutineOf(test);
+    if (goroutine === undefined || !isBlocked(goroutine)) return false;
+    return this.blocked.deadlocked().some((id) => id >= test.id);
+  }
+
+  /** Lets the continuation warn of a test that polls for ever, or that is blocked while timers keep the others busy. */
+  private followLongTests(): void {
+    const { host } = this.process;
+    const end = host.cluster.now();
+    const waitOf = (test: RunningTest): Wait => {
+      const { description = 'still running', stack = [] } = this.goroutineOf(test) ?? {};
+      const { name: subject, since } = test;
+      const id = `${host.name} ${subject} ${since}`;
+      return { id, kind: 'hang', node: host.name, subject, since, reason: `it is ${description}`, stack };
+    };
+    const isLong = ({ since }: RunningTest): boolean => end - since >= FOLLOWED_TIME_MIN;
+    // The rules for servers would take the goroutines of a test in progress for a leak.
+    this.instance.listsWaits = false;
+    host.trouble.waitSources.push(() => (this.isOverdue ? this.running.innermost().filter(isLong).map(waitOf) : []));
+  }
+
+  private goroutineOf(test: RunningTest | undefined): LocatedGoroutine | undefined {
+    return this.guest.goroutines().find(({ address }) => address === test?.address);
   }
 
   /** Returns undefined if the test is undecided. */
-  private overdue(limit: string): ProtocolFault | undefined {
-    const [name, address] = [...this.running].at(-1) ?? [];
-    const goroutine = this.guest.goroutines().find((one) => one.address === address);
+  private overdue(test: RunningTest | undefined, limit: string): ProtocolFault | undefined {
+    const { name, address } = test ?? {};
+    const goroutine = this.goroutineOf(test);
     const state = goroutine === undefined ? '' : `: it is ${goroutine.description}`;
     const message = `${name ?? 'TestMain'} has not ended ${limit}${state}`;
+    this.snapshot()?.reportLines();
     const fault = this.fault(TESTS_END, message, goroutine?.stack, this.blocked.describe(address));
     return this.unlessSlowed(name, fault, this.totalTime, this.guest.scheduler.isComputing);
   }
@@ -124,7 +179,7 @@ export class TestProcess {
     frames: readonly StackFrame[],
   ): ProtocolFault | undefined {
     const time = this.testTimes.get(name ?? '') ?? this.totalTime;
-    return this.unlessSlowed(name, this.fault(TESTS_PASS, message, frames), time, time.isMissedDeadline(text));
+    return this.unlessSlowed(name, this.failureAt(message, frames), time, time.isMissedDeadline(text));
   }
 
   /** Records the test as undecided, and returns undefined, if the time charged for computation can explain the fault. */
@@ -134,7 +189,7 @@ export class TestProcess {
     time: ComputingTime,
     isMissedDeadline: boolean,
   ): ProtocolFault | undefined {
-    if (!isMissedDeadline || !time.isSignificant || this.blocked.hasDeadlock()) return fault;
+    if (!isMissedDeadline || !time.isSignificant || this.blocked.deadlocked().length > 0) return fault;
     const { message, frames = [] } = fault;
     const position = frames.length === 0 ? '' : `, at ${positionOf(frames)}`;
     this.verdicts.noteUndecided(name ?? 'TestMain', `${message}${position}, but ${time.describe()}`);
@@ -189,15 +244,12 @@ export class TestProcess {
 
   private handle(event: TestEvent, name: string, text: string): void {
     const { guest, verdicts } = this;
+    this.alarm ??= this.process.uptime() + this.timeout;
     switch (event) {
       case 'planned':
         return verdicts.note(name, 'not run');
       case 'start':
-        this.firstId ??= guest.runningId();
-        guest.scheduler.beginTest();
-        this.testTimes.set(name, new ComputingTime(this.process.host, guest.scheduler));
-        verdicts.note(name, 'unfinished');
-        return void this.running.set(name, guest.running);
+        return this.beginTest(name);
       case 'log':
       case 'printed':
         if (event === 'log') outputOf(this.process, STDOUT).write(`${name}: ${text.trimEnd()}\n`);
@@ -208,21 +260,32 @@ export class TestProcess {
         // The runtime prints a panic only after the test has been marked as failed.
         return this.panicking === undefined ? this.failTest(name) : undefined;
       case 'timeout':
-        throw this.stop(this.overdue('within -timeout'));
+        throw this.stop(this.overdue(this.running.latest, 'within -timeout'));
       case 'pass':
         this.passed++;
         verdicts.note(name, 'passed');
-        return void this.running.delete(name);
+        return this.running.remove(name);
       case 'skip':
         this.noteSkipped(name);
         verdicts.note(name, 'skipped');
-        return void this.running.delete(name);
+        return this.running.remove(name);
       case 'group':
         verdicts.note(name, 'passed');
-        return void this.running.delete(name);
+        return this.running.remove(name);
       case 'pause':
-        return void this.running.delete(name);
+        return this.running.remove(name);
     }
+  }
+
+  private beginTest(name: string): void {
+    const { guest, verdicts } = this;
+    const { host } = this.process;
+    this.firstId ??= guest.runningId();
+    guest.scheduler.beginTest();
+    this.testTimes.set(name, new ComputingTime(host, guest.scheduler));
+    verdicts.note(name, 'unfinished');
+    this.running.add({ name, id: guest.runningId(), address: guest.running, since: host.cluster.now() });
+    if (!name.includes('/')) testActivity.publish(verdicts.withPosition(name));
   }
 
   private failTest(name: string): void {
@@ -267,8 +330,20 @@ export class TestProcess {
       const when = name === undefined ? 'outside any test' : `during ${name}`;
       const lastLine = stderr.trimEnd().split('\n').at(-1);
       const message = `the test binary exited with status ${status} ${when}${lastLine ? `, after printing: ${lastLine}` : ''}`;
-      this.stop(this.fault(TESTS_PASS, message, this.guest.frames()));
+      this.stop(this.failureAt(message, this.guest.frames()));
     }
+  }
+
+  private failureAt(message: string, frames: readonly StackFrame[]): ProtocolFault {
+    const snapshot = this.snapshot();
+    snapshot?.reportLines();
+    return this.fault(TESTS_PASS, message, frames, snapshot?.describe());
+  }
+
+  /** Returns undefined after the first failure, which is the only one that is explained. */
+  private snapshot(): CodeUnderTest | undefined {
+    if (this.verdicts.firstFailure !== undefined) return undefined;
+    return new CodeUnderTest(this.process.host, this.guest, this.blocked, this.running.firstId ?? 0);
   }
 
   private fault(
@@ -323,6 +398,7 @@ export const TESTS_INVARIANT: Invariant<object, TestProcess[]> = {
     const failure = processes.find(({ verdicts }) => verdicts.firstFailure !== undefined)?.verdicts.firstFailure;
     if (failure !== undefined) return `the run was cut short after ${failure.message}`;
     for (const { verdicts } of processes) if (verdicts.whyUndecided !== undefined) return verdicts.whyUndecided;
+    for (const { whyCutShort } of processes) if (whyCutShort !== undefined) return whyCutShort;
     for (const { host, title } of processes.map(({ process }) => process)) {
       const finished = processes.find((one) => one.process.host === host && one.isFinished);
       if (finished === undefined) return `${host.name} did not finish its tests after a fault`;

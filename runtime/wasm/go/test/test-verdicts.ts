@@ -31,6 +31,13 @@ export class TestVerdicts {
     return [...this.undecided.values(), ...this.outcomeLines(['unfinished', 'not run'])].join('; ');
   }
 
+  /** Returns `TestB (2 of 5)`, also for its subtests. Stored runs have no plan, so their total grows. */
+  withPosition(name: string): string {
+    const test = name.split('/')[0]!;
+    const tests = [...this.outcomes.keys()];
+    return `${test} (${tests.indexOf(test) + 1} of ${tests.length})`;
+  }
+
   note(test: string, outcome: TestOutcome): void {
     if (!test.includes('/')) this.outcomes.set(test, outcome);
   }

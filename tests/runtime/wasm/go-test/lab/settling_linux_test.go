@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"context"
 	"os"
 	"sync"
 	"syscall"
@@ -13,6 +14,8 @@ var (
 	globalChannel = make(chan bool)
 	tearDown      = func() {}
 )
+
+var globalContext, cancelAll = context.WithCancel(context.Background())
 
 func TestMain(m *testing.M) {
 	status := m.Run()
@@ -73,6 +76,26 @@ func TestLeaves(t *testing.T) {
 	})
 	leave("shared-channel", func() {
 		<-globalChannel // waits on a global
+	})
+	leave("shared-sender", func() {
+		globalChannel <- true // sends on a global
+	})
+	leave("generator", func() {
+		for {
+			globalChannel <- true // generates
+		}
+	})
+	leave("context", func() {
+		<-globalContext.Done() // can be cancelled
+	})
+	leave("after-select", func() {
+		for {
+			select {
+			case <-time.After(time.Millisecond):
+			case <-globalChannel:
+			}
+			<-make(chan bool) // stops after its select
+		}
 	})
 	leave("stopped", func() {
 		tearDown = func() { close(globalChannel) }

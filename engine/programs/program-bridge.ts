@@ -287,6 +287,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       reportLine: onLine && ((line) => onLine(this.cause, line)),
       documentObserver: kernel.config.host?.documentObserver,
+      reportStuckLine: kernel.config.host?.onStuckLine,
       reportJoinedRead: (packets) => kernel.config.host?.onJoinedRead?.(this.cause, packets),
       traceEffects:
         kernel.config.trace === 'states' ? (effects) => kernel.trace!.addEffects(this.cause, effects) : undefined,

@@ -238,6 +238,7 @@ const LONG_RUNNING = [
   'tests/runner/workers/distributed/connection.test.ts',
   'tests/runner/workers/distributed/data-files.test.ts',
   'tests/runner/workers/distributed/faults.test.ts',
+  'tests/runner/workers/distributed/known-hangs.test.ts',
   'tests/runner/workers/distributed/lost-connections.test.ts',
   'tests/runner/workers/distributed/pool.test.ts',
   'tests/runner/workers/distributed/shard-files.test.ts',

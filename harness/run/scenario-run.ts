@@ -140,11 +140,12 @@ export interface ScenarioRun {
   /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */
   readonly stalls: readonly Stall[];
   /**
-   * In a run with `shortcuts`, whether each symptom of `SteadyState` has outlasted the continuation.
+   * In a run with `shortcuts`, the number of cases of each symptom of `SteadyState` that have outlasted the
+   * continuation. It is 0 if any case has ended.
    *
    * @internal
    */
-  readonly symptoms?: ReadonlyMap<string, boolean>;
+  readonly symptoms?: ReadonlyMap<string, number>;
   /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */
   readonly coverage: readonly CheckCoverage[];
   /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */

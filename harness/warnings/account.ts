@@ -83,10 +83,10 @@ function isConfirmed({ steady }: Findings, shortcuts: ContinuationShortcuts | un
 }
 
 /** A continuation that ends in a violation must not be shortened, so none of its symptoms counts as lasting. */
-function symptomsIn({ steady, trouble, probes, violation, obstacle }: Findings): ReadonlyMap<string, boolean> {
+function symptomsIn({ steady, trouble, probes, violation, obstacle }: Findings): ReadonlyMap<string, number> {
   const isWhole = (violation ?? obstacle) === undefined;
   const outcomes = steady?.outcomes(trouble, probes) ?? [];
-  return new Map(Array.from(outcomes, ([symptom, hasLasted]) => [symptom, hasLasted && isWhole]));
+  return new Map(Array.from(outcomes, ([symptom, cases]) => [symptom, isWhole ? cases : 0]));
 }
 
 /** Repeats the run to find the lines of its waits. A program that does not repeat its run keeps them without lines. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../../collections/maps.js';
 import type { Aftermath, RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
 import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
@@ -56,13 +57,17 @@ export class SteadyState {
     return this.suspectedHangs && Math.max(RESTING_TIME_MIN, TIMER_PERIODS_MIN * this.longestWait);
   }
 
-  /** Returns, for each symptom, whether all its cases were still present when the continuation ended. */
-  outcomes(trouble: Trouble, probes: RecoveryResults): Map<string, boolean> {
+  /**
+   * Returns the number of cases of each symptom, or 0 unless all were still present when the continuation ended. A
+   * stalled request is one case, and so is each call that hangs.
+   */
+  outcomes(trouble: Trouble, probes: RecoveryResults): Map<string, number> {
     const { outstanding, suspectedHangs = [] } = this;
-    const outcomes = new Map(outstanding.stalledRequests().map((request) => [request, !probes.servedAt.has(request)]));
+    const outcomes = new Map<string, number>();
+    for (const request of outstanding.stalledRequests()) outcomes.set(request, probes.servedAt.has(request) ? 0 : 1);
     const remaining = new Set(outstanding.waits(trouble).map(({ id }) => id));
-    for (const hang of suspectedHangs)
-      outcomes.set(symptomOf(hang), remaining.has(hang.id) && outcomes.get(symptomOf(hang)) !== false);
+    for (const [symptom, hangs] of groupBy(suspectedHangs, symptomOf))
+      outcomes.set(symptom, hangs.every(({ id }) => remaining.has(id)) ? hangs.length : 0);
     return outcomes;
   }
 }

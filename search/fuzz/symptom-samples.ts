@@ -5,14 +5,17 @@ import { seedIndex } from './seed-index.js';
 
 /** Another worker may have to repeat the samples, so the first seeds of a campaign do without them. */
 const FIRST_SEEDS = 12;
-/** A symptom is lasting if it has outlasted the continuations of this many samples, and has ended in none. */
+/** A symptom is lasting if this many of its cases have outlasted the continuations of samples, and none has ended. */
 const CONFIRMATIONS = 5;
-/** After this many samples in a row without any lasting symptom, continuations are too rare to be worth a shortcut. */
-const MISSES_MAX = 8;
+/**
+ * This many samples are examined, and as many again for each one that has a lasting symptom. If such samples are rarer
+ * than that, a shortcut saves too little to repay their repetition on every worker.
+ */
+const SAMPLES_PER_FIND = 16;
 const SAMPLES_MAX = 40;
 
-/** For each stalled request or kind of hang in the runs of a seed, true if it has outlasted every continuation. */
-type Sample = ReadonlyMap<string | undefined, boolean>;
+/** For each stalled request or kind of hang, the most cases that one run of a seed has had, or 0 if any has ended. */
+type Sample = ReadonlyMap<string | undefined, number>;
 
 /** The samples of each scenario and bug, by the index of their seed. The array has holes for the seeds of other workers. */
 const samples = new WeakMap<Scenario, Map<string | undefined, Sample[]>>();
@@ -27,7 +30,7 @@ export type LastingSymptoms = Omit<ContinuationShortcuts, 'isSuperseded'>;
 export class SymptomSamples {
   private readonly known: Sample[];
   private readonly index: number;
-  private readonly own = new Map<string | undefined, boolean>();
+  private readonly own = new Map<string | undefined, number>();
 
   constructor(
     scenario: Scenario,
@@ -54,8 +57,10 @@ export class SymptomSamples {
   add({ verdict, symptoms, stalls }: ScenarioRun): void {
     if (verdict !== 'ok') return;
     // A run that could not be continued reports no symptoms, and its stalls speak against a shortcut.
-    for (const [symptom, hasLasted] of symptoms ?? stalls.map(({ request }) => [request, false] as const))
-      this.own.set(symptom, hasLasted && this.own.get(symptom) !== false);
+    for (const [symptom, cases] of symptoms ?? stalls.map(({ request }) => [request, 0] as const)) {
+      const earlier = this.own.get(symptom) ?? cases;
+      this.own.set(symptom, earlier === 0 || cases === 0 ? 0 : Math.max(earlier, cases));
+    }
   }
 
   /** Keeps the runs of this seed as a sample, if it is one. */
@@ -73,14 +78,14 @@ export class SymptomSamples {
   private verdictOn(symptom: string): boolean | undefined {
     if (this.index < FIRST_SEEDS) return false;
     let confirmations = 0;
-    let misses = 0;
-    for (let index = 0; index < Math.min(this.index, SAMPLES_MAX); index++) {
+    let budget = SAMPLES_PER_FIND;
+    for (let index = 0; index < Math.min(this.index, budget, SAMPLES_MAX); index++) {
       const sample = this.known[index];
       if (sample === undefined) return undefined;
-      const hasLasted = sample.get(symptom);
-      misses = [...sample.values()].includes(true) ? 0 : misses + 1;
-      if (hasLasted === false || misses === MISSES_MAX) return false;
-      if (hasLasted === true && ++confirmations === CONFIRMATIONS) return true;
+      if (sample.get(symptom) === 0) return false;
+      confirmations += sample.get(symptom) ?? 0;
+      if (confirmations >= CONFIRMATIONS) return true;
+      if ([...sample.values()].some((cases) => cases > 0)) budget += SAMPLES_PER_FIND;
     }
     return false;
   }

@@ -32,3 +32,27 @@ test('a wait that ends after a minute is no hang, even in the seed that makes th
 test('a strict scenario follows a hang to the limit', async () => {
   expect((await outcome(waitingFor(Infinity, { strict: true }), FIRST_SHORTENED_SEED)).message).toContain('20 minutes');
 });
+
+/** The first five calls never settle, except that `late` of them do after a minute. */
+function withFiveWaits(late: number) {
+  const main = `const waiters = []; let ticks = 0;
+setInterval(() => ++ticks === 60 && waiters.slice(0, ${late}).forEach((wake) => wake()), 1000);
+splitbrain.serve({ get: () => (waiters.length < 5 ? new Promise((resolve) => waiters.push(resolve)) : null) });`;
+  const clients = { count: 5, think: '200ms', operations: [{ request: 'get', args: {} }] };
+  return scenarioOf({ 'main.js': main }, { define: { requests: ['get'] }, until: '4s', clients });
+}
+
+test('five calls that hang in one sample are enough for the shortcut, which keeps the warning', async () => {
+  const scenario = withFiveWaits(0);
+  const seeds = new Set<string>();
+  const { warnings } = await inMacrotask(() =>
+    fuzzSeed(scenario, `${FIRST_SHORTENED_SEED}`, { settings: {}, onRun: ({ seed }) => void seeds.add(seed) }),
+  );
+  expect([...seeds]).toEqual(['1', `${FIRST_SHORTENED_SEED}`]);
+  expect(warnings![0]!.message).toMatch(/at main.js:3: .*and 4 more like it.*never ended in sample runs/);
+});
+
+test('one call that ends late prevents the shortcut for the others', async () => {
+  const { warnings } = await outcome(withFiveWaits(1), FIRST_SHORTENED_SEED);
+  expect(warnings![0]!.message).toMatch(/after 20 minutes, at main.js:3: .*\(and 3 more like it\)$/);
+});

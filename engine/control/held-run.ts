@@ -35,7 +35,7 @@ export class HeldRun {
    */
   constructor(
     config: SimulationConfig,
-    start: Micros,
+    private readonly start: Micros,
     private readonly onStep?: (interventions: readonly Intervention[]) => void,
   ) {
     this.interventions = [...(config.interventions ?? [])];
@@ -48,7 +48,6 @@ export class HeldRun {
       const [from, to, type] = [pending.peerOf(entry), pending.nodeOf(entry), types.text(pending.subjectOf(entry))];
       this.sent.push({ from, to, type, ordinal: pending.ordinalOf(entry), sentAt: kernel.now, entry });
     });
-    this.driver.advance(afterTime((this.now = start)), this.interventions);
   }
 
   get isOver(): boolean {
@@ -101,11 +100,14 @@ export class HeldRun {
     this.wait(0);
   }
 
-  /** Takes all remaining steps, and then releases any programs. Their globals are replaced once, not for each step. */
+  /** Runs up to the start, takes all steps, and then releases any programs. Their globals are replaced only once. */
   complete(takeSteps: () => void): void {
     this.driver.keepsProcesses = true;
     try {
-      this.within(takeSteps);
+      this.within(() => {
+        this.driver.advance(afterTime((this.now = this.start)), this.interventions);
+        takeSteps();
+      });
     } finally {
       this.system.os?.close();
     }

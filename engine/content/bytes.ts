@@ -19,15 +19,24 @@ export function sameBytes(a: Uint8Array, b: unknown): boolean {
   return true;
 }
 
+/** The digits of each byte. A lookup is several times faster than `toString(16)`. */
+export const HEX_DIGITS: readonly string[] = Array.from({ length: 256 }, (_, byte) =>
+  byte.toString(16).padStart(2, '0'),
+);
+
 /** Returns two lower-case hexadecimal digits per byte. */
 export function toHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const digits: string[] = [];
+  for (const byte of bytes) digits.push(HEX_DIGITS[byte]!);
+  return digits.join('');
 }
 
 /** Reverses `toHex`. Returns null if the string is not a sequence of hexadecimal pairs. */
 export function fromHex(hex: string): Uint8Array | null {
   if (hex.length % 2 !== 0 || /[^0-9a-f]/i.test(hex)) return null;
-  return Uint8Array.from({ length: hex.length / 2 }, (_, i) => parseInt(hex.slice(2 * i, 2 * i + 2), 16));
+  const bytes = new Uint8Array(hex.length / 2);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = parseInt(hex.slice(2 * i, 2 * i + 2), 16);
+  return bytes;
 }
 
 /** Formats a byte array in full: `0x01ff`. */
@@ -39,11 +48,13 @@ export function bytesText(bytes: Uint8Array): string {
 export function mapBytes(value: Plain, change: (bytes: Uint8Array) => Plain): Plain {
   if (typeof value !== 'object' || value === null || value instanceof Set) return value;
   if (isBytes(value)) return change(value);
+  if (Array.isArray(value)) {
+    const items = value.map((item: Plain) => mapBytes(item, change));
+    return items.every((item, i) => item === value[i]) ? value : items;
+  }
   const isMap = value instanceof Map;
   const entries = (isMap ? [...value] : Object.entries(value)) as [string, Plain][];
   const mapped = entries.map(([key, item]) => [key, mapBytes(item, change)] as const);
   if (mapped.every(([, item], i) => item === entries[i]![1])) return value;
-  if (isMap) return new Map(mapped);
-  if (Array.isArray(value)) return mapped.map(([, item]) => item);
-  return Object.fromEntries(mapped);
+  return isMap ? new Map(mapped) : Object.fromEntries(mapped);
 }

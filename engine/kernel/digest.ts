@@ -1,3 +1,5 @@
+import { HEX_DIGITS } from '../content/bytes.js';
+
 /**
  * A running 64-bit hash of everything that happens in a run. It uses two 32-bit lanes with the multiply-rotate steps
  * and the finalizer of MurmurHash3 (Austin Appleby, public domain). Only integer operations are used, so every
@@ -91,5 +93,7 @@ function finish(word: number): number {
 }
 
 function hex(word: number): string {
-  return word.toString(16).padStart(8, '0');
+  let digits = '';
+  for (let shift = 24; shift >= 0; shift -= 8) digits += HEX_DIGITS[(word >>> shift) & 0xff];
+  return digits;
 }

@@ -45,6 +45,8 @@ export function asSaltIfNamed<T extends ArrayBufferView>(
   random: T,
   callee: (...args: never[]) => unknown,
 ): T {
+  // Reading the stack is slow, and generators of ids ask for a few bytes many times.
+  if (random.byteLength < SALT_BYTES_MIN) return random;
   const [site] = stackSites(1, callee);
   const file = site && programFileOf(site);
   if (site === undefined || file === undefined) return random;

@@ -49,8 +49,9 @@ function parseLine(line: string, index: number): Plain {
   const json = line.slice(space + 1);
   if (line.slice(0, space) !== checksumOf(json))
     throw Object.assign(new Error(`EIO: record ${index + 1} of splitbrain.storage is damaged`), { code: 'EIO' });
-  const record = fromJson(JSON.parse(json));
-  return json.includes('#bytes') ? mapBytes(record, (bytes) => Buffer.from(bytes)) : record;
+  const parsed = JSON.parse(json) as Plain;
+  // Only keys such as `#map` and `#bytes` need a conversion, and each start of a node reads all of its records.
+  return json.includes('"#') ? mapBytes(fromJson(parsed), (bytes) => Buffer.from(bytes)) : parsed;
 }
 
 function checksumOf(text: string): string {

@@ -37,10 +37,14 @@ export class HostDisk implements Disk {
     return isOnlyOnHost ? path : realPath(source);
   }
 
+  /** True only if the path shows a real file at its own location, and no program can have changed that file. */
+  isOriginal(path: string): boolean {
+    return this.tree?.usage.isBaseChanged !== true && kindOf(path) === 'file' && this.image.isMounted(path);
+  }
+
   /** Returns the text of a file, if a program has written it. */
   writtenText(path: string): string | undefined {
-    const { tree, image } = this;
-    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(path))) return undefined;
+    if (!this.tree || this.isOriginal(path)) return undefined;
     const { inode } = this.find(path);
     return isWritten(inode)
       ? inode

@@ -1,11 +1,10 @@
-import { builtinModules } from 'node:module';
 import { posix } from 'node:path';
 import { pathOfUrl } from '../fs/native-paths.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { nodeError } from '../globals/node-error.js';
 import { sharedObjects } from '../globals/shared-objects.js';
 import { cachedByPath } from './file-cache.js';
-import { isBuiltIn, isPath } from './resolve-module.js';
+import { isBuiltIn, isPath, UNPREFIXED } from './resolve-module.js';
 import { packageFolders } from './source-files.js';
 
 /** The value of `module` in a CommonJS file. */
@@ -78,7 +77,7 @@ export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): Mod
     wrapper: [...WRAPPER],
     wrap: (text: string) => Module.wrapper[0]! + text + Module.wrapper[1]!,
     // As on Node 20 and 22, the list omits modules such as `node:sqlite` that exist only with the prefix.
-    builtinModules: builtinModules.filter((name) => !name.startsWith('node:')),
+    builtinModules: [...UNPREFIXED],
     isBuiltin: (specifier: string) => isBuiltIn(specifier),
     createRequire: (location: string | URL) => createRequire(loader, moduleAt(Module, fileOf(location))),
     SourceMap: sharedObjects.watch(realModule<{ readonly SourceMap: unknown }>('module').SourceMap),

@@ -12,10 +12,10 @@ import {
 import { probedFiles } from './line-probes.js';
 import { compilerStandIn, hasRegisteredCompiler } from './compiler-stand-ins.js';
 import { HostDisk } from './host-disk.js';
-import { LoadFailure, unlessFailed } from './load-failure.js';
+import { unlessFailed } from './load-failure.js';
 import type { Mode } from './package-maps.js';
 import { EXTENSIONS, resolveModule, searchModule, type ModuleSearch } from './resolve-module.js';
-import { isTypeScript, sourceText } from './source-files.js';
+import { fileUrlOf, isTypeScript, sourceText } from './source-files.js';
 
 /** The text of a module that is not on the real disk in this form. */
 export interface ModuleSource {
@@ -62,13 +62,8 @@ export class ModuleFiles {
   ): string {
     const replacement = this.process.host.replacements.get(specifier);
     if (replacement !== undefined && replacement !== importer) return replacement;
-    try {
-      // The real disk may have a `/data` or a `/tmp/x.js` of its own.
-      if (folders === undefined && !specifier.startsWith('/') && !specifier.startsWith('file:'))
-        return resolveModule(specifier, importer, mode, extensions);
-    } catch (error) {
-      if (!(error instanceof LoadFailure)) throw error;
-    }
+    const real = folders ? undefined : unlessFailed(() => resolveModule(specifier, importer, mode, extensions));
+    if (real !== undefined && this.isValidOnHost(specifier, real)) return real;
     const search = {
       specifier,
       importer: this.idOf(importer),
@@ -84,6 +79,12 @@ export class ModuleFiles {
       if (found === undefined) throw error;
       return found;
     }
+  }
+
+  /** An absolute path need not lead to the same file as on the real disk, which may have a `/data` or a `/tmp/x.js`. */
+  private isValidOnHost(specifier: string, real: string): boolean {
+    if (!specifier.startsWith('/') && !specifier.startsWith('file:')) return true;
+    return (specifier === real || specifier === fileUrlOf(real)) && this.disk.isOriginal(real);
   }
 
   /** Looks for a module that Node would not find, but the project's tools would. */

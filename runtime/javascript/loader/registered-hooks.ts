@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { pathOfUrl, urlOfPath } from '../fs/native-paths.js';
+import { pathOfUrl } from '../fs/native-paths.js';
 import { nodeError } from '../globals/node-error.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { declaredFormat } from './compile-file.js';
@@ -7,7 +7,7 @@ import { attempt, LoadFailure, unlessFailed } from './load-failure.js';
 import type { ModuleFiles, ModuleSource } from './module-files.js';
 import type { Mode } from './package-maps.js';
 import { isBuiltIn } from './resolve-module.js';
-import { isTypeScript, sourceText } from './source-files.js';
+import { fileUrlOf, isTypeScript, sourceText } from './source-files.js';
 
 /** The fields of the contexts and the results of both kinds of hook; see "Customization hooks" in Node's manual. */
 interface Fields {
@@ -46,7 +46,7 @@ export interface Resolution {
 }
 
 export function urlOf(id: string): string {
-  return posix.isAbsolute(id) ? urlOfPath(id).href : isBuiltIn(id) ? id.replace(/^(node:)?/, 'node:') : id;
+  return posix.isAbsolute(id) ? fileUrlOf(id) : isBuiltIn(id) ? id.replace(/^(node:)?/, 'node:') : id;
 }
 
 export function queryOf(specifier: string): string {

@@ -23,7 +23,7 @@ export interface ModuleSearch {
 
 /** The keys of `require.extensions` in a new process, separated by commas. */
 export const EXTENSIONS = '.js,.json,.node';
-const UNPREFIXED = builtinModules.filter((name) => !name.startsWith('node:'));
+export const UNPREFIXED = builtinModules.filter((name) => !name.startsWith('node:'));
 /** The built-in modules that need the prefix. The list is fixed, because Node's depends on its version. */
 const PREFIXED = ['node:sea', 'node:sqlite', 'node:test', 'node:test/reporters'];
 const BUILT_INS = new Set([...PREFIXED, ...UNPREFIXED, ...UNPREFIXED.map((name) => `node:${name}`)]);

@@ -4,7 +4,7 @@ import { shownPath } from '../process/call-site.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, positionAt, syntaxFailure } from './load-failure.js';
 import { hasWrongCase } from '../fs/letter-case.js';
-import { nativePath, pathFunctionsFor, posixPath } from '../fs/native-paths.js';
+import { nativePath, pathFunctionsFor, posixPath, urlOfPath } from '../fs/native-paths.js';
 
 /** The fields of a `package.json` that affect loading. */
 export interface Manifest {
@@ -83,6 +83,8 @@ export const realPath = cachedByPath((path) => {
   const real = realpathSync.native(nativePath(path));
   return path.startsWith('/') ? posixPath(real) : real;
 });
+
+export const fileUrlOf = cachedByPath((path) => urlOfPath(path).href);
 
 /** The real disk as Linux would show it, where letter case matters. */
 export const REAL_DISK: Disk = {

@@ -1,4 +1,5 @@
 import realProcess from 'node:process';
+import { getOrInsert } from '../../../collections/maps.js';
 import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
 import { sourcePosition } from './source-positions.js';
 import { pathOfUrl, relativePath, withSlashes } from '../fs/native-paths.js';
@@ -7,6 +8,9 @@ const FRAMES_MAX = 100;
 
 /** The files that the module loader has compiled for simulated processes. */
 export const programFiles = new Set<string>();
+
+/** Most frames of a stack are in splitbrain's own files, and parsing their URLs takes longer than reading the stack. */
+const pathsByUrl = new Map<string, string>();
 
 /** Returns a path relative to the working directory, if it is inside that directory. */
 export function shownPath(path: string): string {
@@ -56,7 +60,7 @@ export function thrownFrames(error: unknown): StackFrame[] {
 }
 
 function pathOf(name: string): string {
-  return name.startsWith('file:') ? pathOfUrl(name) : name;
+  return name.startsWith('file:') ? getOrInsert(pathsByUrl, name, () => pathOfUrl(name)) : name;
 }
 
 export function isOwn({ file }: StackFrame): boolean {

@@ -1,3 +1,4 @@
+import { put } from '../../../engine/content/content-copier.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 
 export const DEPTH_MAX = 64;
@@ -28,6 +29,10 @@ export function toPlain(value: unknown, what: string, depth = 0): Plain {
   if (value instanceof Set) return new Set([...value].map(copy)) as Plain;
   if (value instanceof Error) return `${value.name}: ${value.message}`;
   if ('toJSON' in value && typeof value.toJSON === 'function') return copy(value.toJSON());
-  const fields = Object.entries(value).map(([key, item]) => [key, copy(item)] as const);
-  return Object.fromEntries(fields.filter(([, item]) => item !== undefined));
+  const fields: Record<string, Plain> = {};
+  for (const [key, item] of Object.entries(value)) {
+    const field = copy(item);
+    if (field !== undefined) put(fields, key, field);
+  }
+  return fields;
 }

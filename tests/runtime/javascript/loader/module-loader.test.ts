@@ -64,6 +64,20 @@ describe('the modules of a program', () => {
     ]);
   });
 
+  test('follow a link with which the program has replaced a file of its project', async () => {
+    const files = {
+      'main.js': `
+        const fs = require('fs'), file = __dirname + '/a.js';
+        console.log(require.resolve(file) === file);
+        fs.writeFileSync('/tmp/other.js', '');
+        fs.unlinkSync(file);
+        fs.symlinkSync('/tmp/other.js', file);
+        console.log(require.resolve(file));`,
+      'a.js': '',
+    };
+    expect(printed(await runPrograms(files))).toEqual(['true', '/tmp/other.js']);
+  });
+
   test('can be replaced with files, which can import the original', async () => {
     const files = {
       'main.mjs': `import p from 'p'; import user from 'user'; import { v } from '@absent/q'; console.log(p, user, v);`,

@@ -1,17 +1,21 @@
 // Measures the CPU time of whole commands: relative to `node -e 0`, or to another built checkout with `--against`.
 //
+// The parts `etcd` and `yjs` need `npm install --ignore-scripts --no-package-lock --prefix bench/library`.
+//
 // In a profile of a short run, the unoptimized simulation and its checks take half, and the main thread a fifth.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '../harness/statistics.js';
 import { exitWithUsage, print, settingsOrUsage } from './terminal/command-line.js';
 import { ROOT } from './contestants.js';
+import { correctedTemplate } from './explanations/library-edits.js';
 import { table, verdict } from './terminal/report.js';
 import { timedCommand, timedNode } from './timing/timed-command.js';
 
-const USAGE = 'usage: npm run bench -- start [--against DIR [--only run|readme|applications] [--rounds N]]';
+const USAGE =
+  'usage: npm run bench -- start [--against DIR [--only run|readme|applications|raft|hangs|etcd|yjs] [--rounds N]]';
 const SHORT_ROUNDS = 10;
 const RUN = ['run', 'raft/leader-crash'];
 /** The planner is pinned, so that both checkouts find the same failure. */
@@ -24,6 +28,9 @@ const APPLICATIONS = [
 ];
 /** The first seeds of a campaign load and compile the code, so their time is subtracted. */
 const [WARM_UP_SEEDS, TIMED_SEEDS] = [2, 12];
+const LIBRARY_SEEDS = 60;
+/** Without this call, a leader that steps down leaves the calls of its clients hanging. */
+const REJECTION = "reject(new Error('leadership was lost'))";
 
 /** Returns CPU seconds. */
 type Measure = () => number;
@@ -38,14 +45,14 @@ function seconds(checkout: string, words: readonly string[]): number {
   }
 }
 
-function campaign(checkout: string, target: string, runs: number): number {
+function campaign(checkout: string, target: string, runs: number, planner = 4): number {
   return seconds(checkout, [
     'fuzz',
     target,
     '--runs',
     `${runs}`,
     '--set',
-    'swarm.planner=4',
+    `swarm.planner=${planner}`,
     '--keep-going',
     '--no-shrink',
   ]);
@@ -54,6 +61,20 @@ function campaign(checkout: string, target: string, runs: number): number {
 function warmSeed(checkout: string, file: string): number {
   const warmUp = campaign(checkout, file, WARM_UP_SEEDS);
   return (campaign(checkout, file, WARM_UP_SEEDS + TIMED_SEEDS) - warmUp) / TIMED_SEEDS;
+}
+
+/** Measures the corrected Raft of `new library`, in a folder that is removed afterwards. */
+function withTemplate<T>(variant: 'correct' | 'hanging', measure: (scenarioFile: string) => T): T {
+  const folder = correctedTemplate(mkdtempSync(join(tmpdir(), 'splitbrain-bench-')));
+  try {
+    const file = join(folder, 'raft.js');
+    const text = readFileSync(file, 'utf8');
+    if (!text.includes(REJECTION)) throw new Error(`${file} does not contain ${REJECTION}`);
+    if (variant === 'hanging') writeFileSync(file, text.replace(REJECTION, 'void reject'));
+    return measure(join(folder, 'scenario.yaml'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
 
 /** Interleaves two measurements, and reports the median of their ratios. */
@@ -89,6 +110,11 @@ function besideCheckout(other: string, names: readonly string[] | undefined, rou
       () => measure(other),
       () => measure(ROOT),
     );
+  const library = (name: string, goal: number, file: string): string[][] => [
+    compared(`${LIBRARY_SEEDS} seeds of ${name}`, goal, rounds, (checkout) =>
+      campaign(checkout, file, LIBRARY_SEEDS, 6),
+    ),
+  ];
   const parts: Readonly<Record<string, () => string[][]>> = {
     run: () => [compared(RUN.join(' '), 0.6, SHORT_ROUNDS, (checkout) => seconds(checkout, RUN))],
     readme: () => [compared("the README's command", 0.75, rounds, (checkout) => seconds(checkout, README))],
@@ -96,6 +122,10 @@ function besideCheckout(other: string, names: readonly string[] | undefined, rou
       APPLICATIONS.map((file) =>
         compared(`a warm seed of ${file}`, 0.75, rounds, (checkout) => warmSeed(checkout, join(ROOT, file))),
       ),
+    raft: () => withTemplate('correct', (file) => library("the template's Raft", 0.6, file)),
+    hangs: () => withTemplate('hanging', (file) => library("the template's Raft, with hangs", 0.6, file)),
+    etcd: () => library("a port of etcd's Raft, with hangs", 0.6, join(ROOT, 'bench/library/etcd.yaml')),
+    yjs: () => library('Yjs', 0.8, join(ROOT, 'bench/library/yjs.yaml')),
   };
   const chosen = (names ?? Object.keys(parts)).map((name) => parts[name] ?? exitWithUsage(USAGE));
   // This fills the caches on disk.

@@ -1,12 +1,11 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { newLibraryFiles } from '../../cli/templates/new-library.js';
 import { runRepro, type Repro } from '../../diagnosis/index.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { loadScenario } from '../../runner/input/loading/load.js';
 import { loadOnce } from '../../runner/input/loading/loaded-scenarios.js';
 import { inMacrotask } from '../../runtime/index.js';
-import { TEMPLATE_EDITS, type LibraryEdit } from './library-edits.js';
+import { correctedTemplate, TEMPLATE_EDITS, type LibraryEdit } from './library-edits.js';
 
 export interface LibraryBug {
   readonly protocol: string;
@@ -37,14 +36,6 @@ export function libraryBugsIn(target: string, scratch: string): LibraryBug[] | u
 
 function bugsOf(folder: string, edits: typeof TEMPLATE_EDITS): LibraryBug[] {
   return Object.entries(edits).map(([bug, edit]) => ({ protocol: basename(folder), bug, folder, edit }));
-}
-
-function correctedTemplate(folder: string): string {
-  const { right, wrong } = TEMPLATE_EDITS['acknowledges-before-storing']!;
-  mkdirSync(folder, { recursive: true });
-  for (const [name, text] of Object.entries(newLibraryFiles('library')))
-    writeFileSync(join(folder, name), text.replace(wrong, right));
-  return folder;
 }
 
 /** Copies a library to `copy`, with `expression` in place of the right one. */

@@ -1,3 +1,7 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { newLibraryFiles } from '../../cli/templates/new-library.js';
+
 /** Replaces the first occurrence of an expression in a library. */
 export interface LibraryEdit {
   readonly file: string;
@@ -29,3 +33,12 @@ export const TEMPLATE_EDITS: Readonly<Record<string, LibraryEdit>> = {
   'votes-twice': inRaft('(this.votedFor ?? from) !== from', 'false'),
   'wins-as-follower': inRaft("this.role !== 'candidate'", '!this.votes'),
 };
+
+/** Writes the project of `splitbrain new library` without its bug, and returns the folder. */
+export function correctedTemplate(folder: string): string {
+  const { right, wrong } = TEMPLATE_EDITS['acknowledges-before-storing']!;
+  mkdirSync(folder, { recursive: true });
+  for (const [name, text] of Object.entries(newLibraryFiles('library')))
+    writeFileSync(join(folder, name), text.replace(wrong, right));
+  return folder;
+}

@@ -1,6 +1,5 @@
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { nodeError } from '../globals/node-error.js';
-import { cachedByPath } from '../loader/file-cache.js';
 import { kindOf, manifestOf } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -16,7 +15,6 @@ const LOCATORS: readonly (readonly [specifier: RegExp, replace: (binding: () => 
   [/^(bindings|node-gyp-build(-optional-packages)?)$/, (binding) => binding],
   [/^(@[^/]+\/)?node-pre-gyp$/, () => ({ find: () => 'addon.node' })],
 ];
-const locatorOf = cachedByPath((specifier) => LOCATORS.find(([pattern]) => pattern.test(specifier))?.[1]);
 /** The functions that only tune an unsupported addon. Applications call them at their start, even if they never use it. */
 const SETTINGS = new Map([['sharp', ['cache', 'concurrency', 'simd', 'block']]]);
 const REPLACED_MODULES = new Set(ADDONS.flatMap(({ modules = {} }) => Object.keys(modules)));
@@ -43,7 +41,7 @@ export class Addons {
   /** Returns the result of a `require` by which a supported package finds its addon, or undefined for any other. */
   substitute(specifier: unknown, importer: string): unknown {
     if (typeof specifier !== 'string') return undefined;
-    const locate = locatorOf(specifier);
+    const locate = LOCATORS.find(([pattern]) => pattern.test(specifier))?.[1];
     if (locate === undefined && !REPLACED_MODULES.has(specifier)) return undefined;
     const { name, folder = '' } = manifestOf(importer) ?? {};
     const addon = ADDONS.find(({ packages }) => packages.test(String(name)));

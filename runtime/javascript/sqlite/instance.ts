@@ -30,6 +30,7 @@ const IDLE_MAX = 8;
 let compiled: object | undefined;
 /** The memory of a new instance, without the zeros at its end. */
 let initialBytes: Buffer | undefined;
+let zeroPage: Buffer | undefined;
 const idle: SqliteInstance[] = [];
 
 /** Lends an instance to a process until the process ends. Resetting one is much faster than creating another. */
@@ -74,7 +75,7 @@ export class SqliteInstance {
     this.exports = exports;
     this.initialStackPointer = exports.emscripten_stack_get_current();
     this.tableLength = this.initialTableLength = exports.__indirect_function_table.length;
-    initialBytes ??= withoutTrailingZeros(this.heap.bytes);
+    initialBytes ??= Buffer.from(this.heap.bytes.subarray(0, usedLength(this.heap.bytes)));
   }
 
   start(process: SimulatedProcess): void {
@@ -86,7 +87,8 @@ export class SqliteInstance {
   reset(user: User): void {
     const { heap, exports } = this;
     this.user = user;
-    heap.bytes.fill(0, initialBytes!.length).set(initialBytes!);
+    // Most pages have never been written, and reading those is much faster than clearing them.
+    heap.bytes.fill(0, initialBytes!.length, usedLength(heap.bytes)).set(initialBytes!);
     exports._emscripten_stack_restore(this.initialStackPointer);
     exports.__wasm_call_ctors();
   }
@@ -116,11 +118,12 @@ function binaryFile(): URL | string {
   return existsSync(copy) ? copy : createRequire(import.meta.url).resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm');
 }
 
-function withoutTrailingZeros(bytes: Buffer): Buffer {
-  const zeros = Buffer.alloc(WASM_PAGE_BYTES);
+/** Returns the length of a memory without the pages of zeros at its end. */
+function usedLength(bytes: Buffer): number {
+  zeroPage ??= Buffer.alloc(WASM_PAGE_BYTES);
   let end = bytes.length;
-  while (zeros.equals(bytes.subarray(end - WASM_PAGE_BYTES, end))) end -= WASM_PAGE_BYTES;
-  return Buffer.from(bytes.subarray(0, end));
+  while (zeroPage.equals(bytes.subarray(end - WASM_PAGE_BYTES, end))) end -= WASM_PAGE_BYTES;
+  return end;
 }
 
 const adapters = new Map<string, object>();

@@ -7,6 +7,7 @@ import { locationText } from '../javascript/process/call-site.js';
 import { outsideProcess, type SimulatedProcess } from '../javascript/process/simulated-process.js';
 import { RuntimeError } from '../system/web-assembly-api.js';
 import type { Guest, GuestExports, GuestHost, GuestRequest, Imports, Panic, PendingSync } from './guest.js';
+import { probedProgram } from './go/library/probed-program.js';
 import { PackageLink } from './go/package-link.js';
 import { signalCalls } from './sockets/signal-calls.js';
 import { SocketCalls } from './sockets/socket-calls.js';
@@ -80,7 +81,7 @@ export class WasmProcess implements GuestHost {
     private readonly launch: WasmLaunch,
   ) {
     const { rules } = process.host.cluster;
-    const program = (this.program = rules.goEnvironment ? loaded : outsideProcess(() => loaded.former(rules)));
+    const program = (this.program = outsideProcess(() => programFor(process, loaded)));
     this.errno = program.build.isLinux === true ? ERROR_NUMBERS : WASI_ERRNO;
     if (program.build.compiler !== undefined) process.host.machine.reportVersion(...program.build.compiler);
     for (const [what, reason] of program.build.limits ?? []) process.host.machine.reportNotChecked(what, reason);
@@ -243,6 +244,13 @@ export class WasmProcess implements GuestHost {
     this.onRefusal?.(refusal);
     return process.end === null ? process.abort(refusal) : ENDED;
   }
+}
+
+/** Returns the module for a run's rules, with probes if the run explains a library. */
+function programFor({ host: { cluster } }: SimulatedProcess, loaded: LoadedProgram): WasmProgram {
+  const { rules, reportLine } = cluster;
+  const program = rules.goEnvironment ? loaded : loaded.former(rules);
+  return reportLine && program.usesLibraryHooks ? probedProgram(program, reportLine) : program;
 }
 
 export function endWithPanic(process: SimulatedProcess, { message, frames }: Panic): void {

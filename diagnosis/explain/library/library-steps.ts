@@ -4,6 +4,9 @@ import { plainEquals } from '../../../engine/content/plain.js';
 import type { Plain, Role, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { APPLIED_MARK, type AppliedCommand } from '../../../engine/programs/applied-commands.js';
 
+/** The timers that continue an earlier step: after a file call, an immediate, or the preemption of a goroutine. */
+const COMPLETIONS: ReadonlySet<string | undefined> = new Set(['io', 'setImmediate', 'preempted']);
+
 /** The step in which a node became the leader, and the steps that led there. */
 export interface Election {
   readonly won: TraceEvent;
@@ -128,5 +131,5 @@ export class LibrarySteps {
 }
 
 function isCompletion({ kind, name, cause }: TraceEvent): boolean {
-  return kind === 'timer' && cause > 0 && (name === 'io' || name === 'setImmediate');
+  return kind === 'timer' && cause > 0 && COMPLETIONS.has(name);
 }

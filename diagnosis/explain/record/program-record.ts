@@ -1,4 +1,5 @@
 import type { TraceLog } from '../../../engine/index.js';
+import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { runRepro } from '../../repro/run-repro.js';
 import { withFirstTime } from '../fewer-links.js';
 import { Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
@@ -32,9 +33,10 @@ export function recordPrograms(given: Omit<FailingRepro, 'failed'>): Recording {
   });
   const { last, code } = story;
   const ofPrograms = recordOf(failing, story);
-  // The probes that explain a library would see only the client of a compiled server.
   const isCompiled = [...code.positions.values()].some(({ file }) => COMPILED_SOURCE.test(file));
-  const ofLibrary = isCompiled ? undefined : recordLibrary(ofPrograms, story.stops);
+  // A compiled server has probes only if it uses the hooks. Otherwise, those of a library would see only its client.
+  const hasProbes = !isCompiled || nodeKindOf(scenario.protocol).canHoldMessages === true;
+  const ofLibrary = hasProbes ? recordLibrary(ofPrograms, story.stops) : undefined;
   const ofOperation = ofLibrary ? undefined : operationStory(failed);
   // Among thousands of steps, a line is not suspect merely because it ran shortly before the failure.
   const record = ofOperation && isCompiled ? { ...ofPrograms, causes: new Map() } : (ofLibrary ?? ofPrograms);

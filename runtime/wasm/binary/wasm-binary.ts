@@ -60,6 +60,13 @@ export class WasmBinary {
     this.bodies.get(index)?.subarray(0, -1).fill(0);
   }
 
+  /** Gives the functions new code for `toBytes`, after which a change to `bodies` has no effect. */
+  replaceBodies(replace: (body: Buffer, index: number) => Buffer): void {
+    const bodies = Array.from(this.bodies, ([index, body]) => replace(body, index));
+    const entries = bodies.flatMap((body) => [Buffer.from(leb128(body.length)), body]);
+    this.section(SECTION.code)!.content = Buffer.concat([Buffer.from(leb128(bodies.length)), ...entries]);
+  }
+
   addExport(name: string, kind: keyof typeof EXTERNAL, index: number): void {
     const section = this.section(SECTION.export)!;
     const reader = new ByteReader(section.content);

@@ -64,6 +64,12 @@ export class LineTable {
     return site === null ? [] : [site, ...this.callers(memory, sp + site.frameBytes - RETURN_ADDRESS_BYTES, count - 1)];
   }
 
+  /** Returns the position of a program counter, given as the number of its function and an offset in that. */
+  lineAt(number: number, offset: number): CallSite | null {
+    // Like a return address, the argument must follow the instruction.
+    return this.lookUp(number * BLOCKS + offset + 1);
+  }
+
   private siteAt(pc: number): CallSite | null {
     // Addresses in a large module exceed 2^31, and a map is slow for keys that are not small integers.
     const key = pc <= ADDRESS_MAX ? pc | 0 : pc;

@@ -1,11 +1,11 @@
 import { ByteReader, leb128 } from './byte-reader.js';
+import { OPCODE } from './instructions.js';
 
 // The layout is that of the WebAssembly Core Specification, chapter 5.
 const HEADER_BYTES = 8;
 const SECTION = { custom: 0, import: 2, memory: 5, export: 7, code: 10, data: 11 } as const;
 const EXTERNAL = { function: 0, global: 3 } as const;
 const FUNCTION_NAMES = 1;
-const [I32_CONST, END] = [0x41, 0x0b];
 const HAS_MAXIMUM = 1;
 
 interface Section {
@@ -88,7 +88,7 @@ export class WasmBinary {
     });
     const image = Buffer.alloc(segments.reduce((end, { address, bytes }) => Math.max(end, address + bytes.length), 0));
     for (const { address, bytes } of segments) image.set(bytes, address);
-    const header = Buffer.from([1, 0, I32_CONST, 0, END, ...leb128(image.length)]);
+    const header = Buffer.from([1, 0, OPCODE.i32Const, 0, OPCODE.end, ...leb128(image.length)]);
     this.section(SECTION.data)!.content = Buffer.concat([header, image]);
   }
 

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { leb128 } from '../binary/byte-reader.js';
+import { OPCODE } from '../binary/instructions.js';
 import type { WasmBinary } from '../binary/wasm-binary.js';
 import {
   BLOCKING_CALLS,
@@ -17,6 +18,7 @@ import {
 } from '../guest.js';
 import { REAL_TIME_ADVICE } from '../toolchain.js';
 import { STDERR, STDIN } from '../wasi/stream-calls.js';
+import { useDirectJumps } from './direct-jumps.js';
 import { goPanicIn, RUNTIME_ERROR } from './go-panic.js';
 import { GoroutineRoles } from './goroutine-roles.js';
 import { GoroutineScheduler } from './goroutine-scheduler.js';
@@ -29,7 +31,6 @@ import { runtimeLayout, type RuntimeLayout } from './runtime-layout.js';
 /** Go's registers, in the order of the module's globals. */
 const REGISTERS = ['sp', 'ctxt', 'g', 'ret0', 'ret1', 'ret2', 'ret3', 'pause'];
 const PAUSE = REGISTERS.indexOf('pause');
-const [CALL, GLOBAL_GET] = [0x10, 0x23];
 const STUB_BYTES_MAX = 100;
 /** The end of the dispatch loop: repeat while PAUSE is 0, and then clear it. */
 const LOOP_END = Buffer.from('1a2307450d000b0b41002407', 'hex');
@@ -100,35 +101,37 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
   if (loop === undefined) return null;
   for (const [index, name] of binary.imports.entries()) {
     if (!BLOCKING_CALLS.includes(name) && name !== 'next') continue;
-    const calls = AFTER_CALL.map((after) => Buffer.from([CALL, ...leb128(index), ...after]));
+    const calls = AFTER_CALL.map((after) => Buffer.from([OPCODE.call, ...leb128(index), ...after]));
     const [, stub] =
       small.find(([, body]) => calls.some((call) => body.includes(call)) && body.includes(NORMAL_RETURN)) ?? [];
     if (stub === undefined) throw new RangeError(`its version of Go calls ${name} in an unknown way`);
-    stub.set([GLOBAL_GET, PAUSE], stub.lastIndexOf(NORMAL_RETURN) + 2);
+    stub.set([OPCODE.globalGet, PAUSE], stub.lastIndexOf(NORMAL_RETURN) + 2);
   }
   for (const [index, name] of REGISTERS.entries()) binary.addExport(name, 'global', index);
   binary.addExport('dispatch', 'function', loop[0]);
   binary.mergeData();
-  const bodies = new Map(Array.from(binary.functionNames(), ([index, name]) => [name, binary.bodies.get(index)]));
+  const functions = new Map(Array.from(binary.functionNames(), ([index, name]) => [name, index]));
+  const deferReturn = functions.get('runtime.deferreturn');
+  if (deferReturn !== undefined) for (const body of binary.bodies.values()) useDirectJumps(body, deferReturn);
   const hasSockets = binary.imports.includes('net_socket');
   const code: GoCode = {
     hasSockets,
     isTest: binary.imports.includes('test_event'),
-    hasBolt: [...bodies.keys()].some((name) => name.endsWith('bolt.mmap')),
+    hasBolt: [...functions.keys()].some((name) => name.endsWith('bolt.mmap')),
     build,
     points: new Map(),
     ownFrames: new Map(),
-    forEachG: bodies.get('runtime.forEachG'),
+    forEachG: binary.bodies.get(functions.get('runtime.forEachG') ?? -1),
   };
   const refused = {
     ...(!hasSockets && { 'a socket': /^net\.socket$/ }),
     'a child process': /^os\.startProcess$|^os_exec\.__Cmd_\.Start$/,
     ...(build.isStandard === undefined && { 'os/signal in a prebuilt module': /^os_signal\.Notify$/ }),
   };
-  const handlesSignals = bodies.has('os_signal.Notify');
+  const handlesSignals = functions.has('os_signal.Notify');
   // Older runtimes place their heap at the end of the memory, so their addresses would depend on earlier runs.
-  const reuse = bodies.has('runtime.currentMemory') && { resetGlobals };
-  const usesPackage = [...bodies.keys()].some((name) => name.endsWith('splitbrain.openPipes'));
+  const reuse = functions.has('runtime.currentMemory') && { resetGlobals };
+  const usesPackage = [...functions.keys()].some((name) => name.endsWith('splitbrain.openPipes'));
   const socketRefusal = build.isStandard === undefined ? PREBUILT : hasSockets ? MAELSTROM_NODE : UNKNOWN_RELEASE;
   return {
     binary,

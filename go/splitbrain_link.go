@@ -155,7 +155,7 @@ func first(results []Data, err error) (Data, error) {
 }
 
 // nextEvent returns the parts of the simulator's next frame, which follows its own length.
-func (l *hookLink) nextEvent() (parts []Data) {
+func (l *hookLink) nextEvent() []Data {
 	event, rest, isComplete := cutPart(l.unread)
 	for !isComplete {
 		size, err := l.file.Read(l.buffer)
@@ -165,7 +165,8 @@ func (l *hookLink) nextEvent() (parts []Data) {
 		event, rest, isComplete = cutPart(append(rest, l.buffer[:size]...))
 	}
 	l.unread = rest
-	for parts = make([]Data, 0, 5); len(event) > 0; {
+	parts := make([]Data, 0, 5)
+	for len(event) > 0 {
 		var part []byte
 		part, event, _ = cutPart(event)
 		parts = append(parts, part)
@@ -177,7 +178,10 @@ func (l *hookLink) dispatchEvents() {
 	for {
 		switch event := l.nextEvent(); string(event[0]) {
 		case "role":
-			l.roleRequests <- struct{}{}
+			// The observer may still be waiting for a lock.
+			if len(l.roleRequests) == 0 {
+				l.roleRequests <- struct{}{}
+			}
 		case "message":
 			l.receive(Message{id: string(event[1]), From: string(event[2]), Type: string(event[3]), Data: event[4]})
 		case "result":
@@ -223,8 +227,12 @@ func (l *hookLink) drainInbox() {
 
 // The simulator never preempts the goroutine that runs this function.
 func (l *hookLink) reportRoles(state func() (string, uint64)) {
+	var lastRole string
+	var lastTerm uint64
 	for range l.roleRequests {
-		role, term := state()
-		l.write(newFrame("role", role, strconv.FormatUint(term, 10)))
+		if role, term := state(); role != lastRole || term != lastTerm {
+			lastRole, lastTerm = role, term
+			l.write(newFrame("role", role, strconv.FormatUint(term, 10)))
+		}
 	}
 }

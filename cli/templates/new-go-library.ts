@@ -159,16 +159,17 @@ func (r *Raft[Command]) askForVote(peer string, args VoteArgs, votes *int) {
 func (r *Raft[Command]) RequestVote(from string, args VoteArgs) Reply {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	lastIndex := len(r.log) - 1
-	lastTerm := r.log[lastIndex].Term
-	isUpToDate := args.LastTerm > lastTerm || args.LastTerm == lastTerm && args.LastIndex >= lastIndex
-	if !r.isCurrent(args.Term) || !isUpToDate || r.votedFor != "" && r.votedFor != from {
+	if !r.isCurrent(args.Term) || r.votedFor != "" && r.votedFor != from {
 		return Reply{r.term, false}
 	}
-	r.votedFor = from
-	r.postponeElection()
-	r.Save(r.record(len(r.log)))
-	return Reply{r.term, true}
+	lastTerm := r.log[len(r.log)-1].Term
+	if args.LastTerm >= lastTerm {
+		r.votedFor = from
+		r.postponeElection()
+		r.Save(r.record(len(r.log)))
+		return Reply{r.term, true}
+	}
+	return Reply{r.term, false}
 }
 
 // Submit returns the result of a command, once it has been applied.
@@ -238,7 +239,7 @@ func (r *Raft[Command]) AppendEntries(from string, args AppendArgs[Command]) Rep
 	for i, entry := range args.Entries {
 		if index := args.PrevIndex + 1 + i; index == len(r.log) || r.log[index].Term != entry.Term {
 			r.log = append(r.log[:index], args.Entries[i:]...)
-			go r.Save(r.record(index))
+			r.Save(r.record(index))
 			break
 		}
 	}
@@ -261,14 +262,16 @@ func (r *Raft[Command]) commit(lastIndex int) {
 const ADAPTER = `package main
 
 import (
+	"math/rand"
 	"time"
 
 	"example/raft"
 	"example/splitbrain"
 )
 
-// A command without a value is a read.
+// A command without a value is a read. The id lets the checks tell two reads apart.
 type command struct {
+	ID    int
 	Key   string
 	Value any \`json:",omitempty"\`
 }
@@ -287,10 +290,11 @@ func main() {
 		},
 		Apply: func(index int, c command) any {
 			splitbrain.Applied(uint64(index), c)
-			if c.Value != nil {
-				data[c.Key] = c.Value
+			if c.Value == nil {
+				return data[c.Key]
 			}
-			return data[c.Key]
+			data[c.Key] = c.Value
+			return nil
 		},
 	})
 	splitbrain.OnMessage(func(m splitbrain.Message) {
@@ -306,6 +310,7 @@ func main() {
 		return role, uint64(term)
 	})
 	submit := func(_ splitbrain.Call, c command) (any, error) {
+		c.ID = rand.Intn(1000)
 		result, err := node.Submit(c)
 		if err == raft.ErrNotLeader {
 			_, _, leader := node.Status()
@@ -355,6 +360,7 @@ A small Raft library in Go with a bug, and the adapter that connects it to split
 | \`scenario.yaml\` | the nodes, the workload and the checks |
 | \`splitbrain/\` | a copy of splitbrain's Go package |
 
-A follower acknowledges entries before they are durable. To fix the bug, remove \`go\` from \`go r.Save(r.record(index))\`.
+A node votes for a candidate whose log is shorter than its own. To fix the bug, let \`RequestVote\` require
+\`args.LastTerm > lastTerm || args.LastTerm == lastTerm && args.LastIndex >= len(r.log)-1\`.
 `;
 }

@@ -250,7 +250,7 @@ export class WasmProcess implements GuestHost {
 function programFor({ host: { cluster } }: SimulatedProcess, loaded: LoadedProgram): WasmProgram {
   const { rules, reportLine } = cluster;
   const program = rules.goEnvironment ? loaded : loaded.former(rules);
-  return reportLine && program.usesLibraryHooks ? probedProgram(program, reportLine) : program;
+  return reportLine && program.usesLibraryHooks ? probedProgram(program.build, reportLine) : program;
 }
 
 export function endWithPanic(process: SimulatedProcess, { message, frames }: Panic): void {

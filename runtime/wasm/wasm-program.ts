@@ -72,7 +72,8 @@ export function nativeExecutable({ language, path }: CompiledSource): string {
   return LANGUAGES[language].buildNative(path);
 }
 
-function prepare(build: Build, path: string): WasmProgram {
+/** @param path names the program in errors */
+export function prepare(build: Build, path: string): WasmProgram {
   try {
     // V8 validates the module before our own parser reads it. It compiles a function only when that is first called.
     checkInterface(new Module(build.bytes), path);

@@ -25,9 +25,14 @@ export function contains(value: unknown, part: Plain): boolean {
   if (plainEquals(value, part)) return true;
   if (!isObject(value) || ArrayBuffer.isView(value)) return false;
   const fields = hasFields(part) ? Object.entries(part) : [];
-  if (fields.length > 0 && fields.every(([key, field]) => plainEquals(Reflect.get(value, key), field))) return true;
+  if (fields.length > 0 && fields.every(([key, field]) => plainEquals(fieldOf(value, key), field))) return true;
   const children = value instanceof Map ? [...value.values()] : Object.values(value);
   return children.some((child) => contains(child, part));
+}
+
+/** A Go struct has the argument `value` in a field `Value`. */
+function fieldOf(record: object, name: string): unknown {
+  return Reflect.get(record, name in record ? name : name.charAt(0).toUpperCase() + name.slice(1));
 }
 
 /** Returns the step of each node that first received a value. */

@@ -8,6 +8,7 @@ export const OPCODE = {
   br: 0x0c,
   brIf: 0x0d,
   call: 0x10,
+  drop: 0x1a,
   localSet: 0x21,
   globalGet: 0x23,
   i32Const: 0x41,

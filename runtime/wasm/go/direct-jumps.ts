@@ -59,7 +59,7 @@ export function useDirectJumps(code: Buffer, deferReturn: number): void {
   }
 }
 
-function jumpTableOf(code: Buffer): JumpTable | undefined {
+export function jumpTableOf(code: Buffer): JumpTable | undefined {
   const reader = new ByteReader(code);
   reader.list(() => [reader.unsigned(), reader.byte()]);
   if (!accept(PROLOGUE, 4)) return undefined;

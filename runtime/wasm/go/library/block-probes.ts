@@ -1,77 +1,51 @@
-// Go compiles a function to a `br_table` that jumps to one of its resume points: the start of each basic block, and the
-// return from each call. Probes at those points change only the module's code, and not its memory, so a probed module
-// repeats a run exactly. Probes in the source would move the heap.
+// Go compiles a function to segments that end at each basic block and after each call (see direct-jumps.ts). Probes in
+// them change only the module's code, and not its memory, so a probed module repeats a run exactly. Probes in the source
+// would move the heap.
 
-import { ByteReader, leb128 } from '../../binary/byte-reader.js';
-
-/** The opcodes of the WebAssembly Core Specification, section 5.4. */
-const OP = { block: 0x02, loop: 0x03, if: 0x04, end: 0x0b, brTable: 0x0e, call: 0x10, drop: 0x1a, i32Const: 0x41 };
-const PREFIX = 0xfc;
-/** The number of LEB128 immediates of `memory.copy` and `memory.fill`. Go's other prefixed opcodes have none. */
-const PREFIXED_IMMEDIATES: Readonly<Record<number, number>> = { 10: 2, 11: 1 };
-const FLOAT_BYTES: Readonly<Record<number, number>> = { 0x43: 4, 0x44: 8 };
-/** The ranges of opcodes that have LEB128 immediates, and the number of those. */
-const IMMEDIATES = [
-  { first: 0x02, last: 0x04, count: 1 }, // block, loop, if
-  { first: 0x0c, last: 0x0d, count: 1 }, // br, br_if
-  { first: 0x10, last: 0x10, count: 1 }, // call
-  { first: 0x11, last: 0x11, count: 2 }, // call_indirect
-  { first: 0x20, last: 0x24, count: 1 }, // locals and globals
-  { first: 0x28, last: 0x3e, count: 2 }, // loads and stores
-  { first: 0x3f, last: 0x42, count: 1 }, // memory.size, memory.grow and integer constants
-];
+import { leb128 } from '../../binary/byte-reader.js';
+import { instructionEnd, OPCODE } from '../../binary/instructions.js';
+import { jumpTableOf } from '../direct-jumps.js';
 
 /**
- * Returns a function's code with a call of `probe(0, id)` at each resume point that has an id.
+ * Returns a function's code with a call of `probe(0, id)` at the start of each segment that has an id.
  *
  * @param probe the index of a function with two 32-bit parameters and a result
- * @param idOf gets the last program counter before the next resume point, relative to the function
+ * @param idOf gets the last program counter of a segment, relative to the function
  */
-export function withBlockProbes(body: Buffer, probe: number, idOf: (pc: number) => number | undefined): Buffer {
-  const { offsets, table } = resumePointsOf(body);
-  const callAt = (point: number): number[] => {
-    const id = idOf(table.lastIndexOf(point));
-    return id === undefined ? [] : [OP.i32Const, 0, OP.i32Const, ...signed(id), OP.call, ...leb128(probe), OP.drop];
+export function withBlockProbes(code: Buffer, probe: number, idOf: (pc: number) => number | undefined): Buffer {
+  const table = jumpTableOf(code);
+  if (table === undefined) return code;
+  // The last entry is the default.
+  const segments = table.segments.slice(0, -1);
+  const starts = segmentStarts(code, table.end, table.segments.at(-1)!);
+  const callIn = (segment: number): number[] => {
+    const pc = segments.lastIndexOf(segment);
+    const id = pc < 0 ? undefined : idOf(pc);
+    if (id === undefined) return [];
+    return [OPCODE.i32Const, 0, OPCODE.i32Const, ...signedLeb128(id), OPCODE.call, ...leb128(probe), OPCODE.drop];
   };
-  const parts = offsets.flatMap((offset, point) => [
-    body.subarray(offsets[point - 1] ?? 0, offset),
-    Buffer.from(callAt(point)),
+  const parts = starts.flatMap((start, segment) => [
+    code.subarray(starts[segment - 1] ?? 0, start),
+    Buffer.from(callIn(segment)),
   ]);
-  return Buffer.concat([...parts, body.subarray(offsets.at(-1) ?? 0)]);
+  return Buffer.concat([...parts, code.subarray(starts.at(-1))]);
 }
 
-/** Returns the offsets of the resume points, and the point of each program counter. */
-function resumePointsOf(body: Buffer): { readonly offsets: number[]; readonly table: number[] } {
-  const reader = new ByteReader(body);
-  reader.list(() => [reader.unsigned(), reader.byte()]);
-  const offsets: number[] = [];
-  let table: number[] = [];
-  /** The number of open blocks that have begun since the first `br_table`. */
+function segmentStarts(code: Buffer, first: number, lastSegment: number): number[] {
+  const starts = [first];
+  /** The number of open blocks within the segment. */
   let depth = 0;
-  while (!reader.isAtEnd && offsets.length <= (table.at(-1) ?? 0)) {
-    const opcode = reader.byte();
-    const targets = skipImmediates(reader, opcode);
-    if (table.length === 0) table = targets;
-    else if (opcode === OP.block || opcode === OP.loop || opcode === OP.if) depth++;
-    else if (opcode === OP.end && depth > 0) depth--;
-    else if (opcode === OP.end) offsets.push(reader.offset);
+  for (let at: number | undefined = first; at !== undefined && starts.length <= lastSegment;) {
+    const opcode = code[at]!;
+    if (opcode >= OPCODE.block && opcode <= OPCODE.if) depth++;
+    else if (opcode === OPCODE.end && depth > 0) depth--;
+    else if (opcode === OPCODE.end) starts.push(at + 1);
+    at = instructionEnd(code, at);
   }
-  return { offsets, table };
+  return starts;
 }
 
-/** Returns the targets if the instruction is a `br_table`. */
-function skipImmediates(reader: ByteReader, opcode: number): number[] {
-  if (opcode === OP.brTable) return [...reader.list(() => reader.unsigned()), reader.unsigned()];
-  const count =
-    opcode === PREFIX
-      ? PREFIXED_IMMEDIATES[reader.unsigned()]
-      : IMMEDIATES.find(({ first, last }) => opcode >= first && opcode <= last)?.count;
-  for (let i = 0; i < (count ?? 0); i++) reader.unsigned();
-  reader.take(FLOAT_BYTES[opcode] ?? 0);
-  return [];
-}
-
-/** Encodes a number ≥ 0 as a signed LEB128, whose last byte must not have the sign bit. */
-function signed(value: number): number[] {
-  return value < 64 ? [value] : [(value & 127) | 128, ...signed(value >>> 7)];
+/** Encodes a number ≥ 0, whose last byte must not have the sign bit. */
+function signedLeb128(value: number): number[] {
+  return value < 64 ? [value] : [(value & 127) | 128, ...signedLeb128(value >>> 7)];
 }

@@ -73,7 +73,8 @@ export function frameOf(...parts: Part[]): Buffer {
 
 /** Reverses `FrameReader.value`, but drops the fields that describe bytes. */
 export function dataOf(value: unknown): Part {
-  const bytes: unknown = isRecord(value) ? value['bytes'] : value;
+  if (isBytes(value)) return value;
+  const bytes = isRecord(value) ? value['bytes'] : undefined;
   return isBytes(bytes) ? bytes : jsonOf(value);
 }
 

@@ -7,6 +7,8 @@ import type { Guest, GuestHost } from '../../guest.js';
 import { HostPipe } from '../../sockets/host-pipe.js';
 import { dataOf, frameOf, FrameReader, type Part } from './frames.js';
 
+const ROLE_REQUEST = frameOf('role');
+
 interface OpenRequest {
   readonly resolve: (reply: unknown) => void;
   readonly reject: (error: Error) => void;
@@ -20,7 +22,6 @@ export class LibraryLink {
   private readonly requests = new Map<string, OpenRequest>();
   private requestCount = 0;
   private role: { readonly role?: string; readonly term?: number } | undefined;
-  private isRoleRequested = false;
 
   constructor(
     private readonly host: GuestHost,
@@ -61,7 +62,6 @@ export class LibraryLink {
         this.role = {};
         return hooks.expose(() => this.readRole());
       case 'role':
-        this.isRoleRequested = false;
         return void (this.role = { role: frame.text(), term: frame.number() });
       case 'mistake':
         throw hookMistake(this.host.process, frame.text());
@@ -133,13 +133,10 @@ export class LibraryLink {
     this.host.process.soon(() => this.host.run());
   }
 
-  /** If the program's function has to wait for a lock, the last role remains until it has returned. */
+  /** The program answers only with a change. If its function has to wait for a lock, the last role remains until then. */
   private readRole(): object {
-    if (!this.isRoleRequested) {
-      this.isRoleRequested = true;
-      this.pipe.input.push(frameOf('role'));
-      this.host.run();
-    }
+    this.pipe.input.push(ROLE_REQUEST);
+    this.host.run();
     return this.role!;
   }
 }

@@ -2,12 +2,10 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { getOrInsert } from '../../../../collections/maps.js';
 import type { ProbedLine } from '../../../../engine/stack-frames.js';
-import { Module } from '../../../system/web-assembly-api.js';
 import { WasmBinary } from '../../binary/wasm-binary.js';
 import { PACKAGE_FILE } from '../../go-package-files.js';
 import type { Build, Imports } from '../../guest.js';
-import { InstancePool } from '../../instance-pool.js';
-import type { WasmProgram } from '../../wasm-program.js';
+import { prepare, type WasmProgram } from '../../wasm-program.js';
 import { LineTable } from '../line-table.js';
 import { withBlockProbes } from './block-probes.js';
 import { sourceLineAt, type SourceLine } from './source-lines.js';
@@ -34,16 +32,15 @@ interface Probe {
 }
 
 interface ProbedModule {
-  readonly instances: InstancePool;
+  readonly program: WasmProgram;
   readonly probes: readonly Probe[];
 }
 
-const modules = new WeakMap<WasmBinary, ProbedModule>();
+const modules = new WeakMap<Build, ProbedModule>();
 
 /** Returns a Go program that behaves the same, and also reports the conditions and assignments that it runs. */
-export function probedProgram(program: WasmProgram, report: (line: ProbedLine) => void): WasmProgram {
-  if (!modules.has(program.binary)) modules.set(program.binary, probedModule(program));
-  const { instances, probes } = modules.get(program.binary)!;
+export function probedProgram(build: Build, report: (line: ProbedLine) => void): WasmProgram {
+  const { program, probes } = getOrInsert(modules, build, () => probedModule(build));
   const visit = visitorOf(report);
   const withProbe = (wasi: Imports): Imports => ({
     ...wasi,
@@ -55,7 +52,6 @@ export function probedProgram(program: WasmProgram, report: (line: ProbedLine) =
   });
   return {
     ...program,
-    instances,
     attach(host) {
       const guest = program.attach(host);
       const link = guest.link.bind(guest);
@@ -84,10 +80,10 @@ function visitorOf(report: (line: ProbedLine) => void): (probe: Probe) => void {
   };
 }
 
-function probedModule({ binary: original, build, resetGlobals }: WasmProgram): ProbedModule {
-  const bytes = original.toBytes();
-  const binary = new WasmBinary(bytes);
-  const table = new LineTable(bytes);
+function probedModule(build: Build): ProbedModule {
+  const binary = new WasmBinary(build.bytes);
+  binary.mergeData();
+  const table = new LineTable(binary.toBytes());
   const fileNamed = probedFilesOf(build);
   const probes: Probe[] = [];
   binary.replaceBodies((body, functionIndex) => {
@@ -100,7 +96,7 @@ function probedModule({ binary: original, build, resetGlobals }: WasmProgram): P
       return file && probes.push({ functionIndex, file, line, source: sourceLineAt(file.lines, line) }) - 1;
     });
   });
-  return { instances: new InstancePool(new Module(binary.toBytes()), resetGlobals), probes };
+  return { program: prepare({ ...build, bytes: binary.toBytes() }, build.sources.at(-1)!), probes };
 }
 
 /** Selects the program's own files, and those of the packages that they import or that are below such a package. */

@@ -135,6 +135,7 @@ const LONG_RUNNING = [
   'tests/docs/handlers.test.ts',
   'tests/docs/lessons.test.ts',
   'tests/docs/readme.test.ts',
+  'tests/docs/go-libraries.test.ts',
   'tests/docs/libraries.test.ts',
   'tests/docs/tutorial.test.ts',
   'tests/engine/control/budgets.test.ts',

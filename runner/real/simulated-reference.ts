@@ -78,6 +78,11 @@ export async function simulateReference(scenario: Scenario, options: RunOptions)
   const tests = launches.find(({ program }) => program.compiled?.source.isTest === true)?.program;
   if (tests !== undefined)
     throw new UsageError('programs', `${tests.name} cannot run as a real process`, 'run that command in your shell');
+  const adapter = launches.find(({ program }) => program.compiled?.usesLibraryHooks === true)?.program;
+  if (adapter !== undefined) {
+    const message = `the Go program ${adapter.name} cannot run as a real process, because it uses the hooks for libraries`;
+    throw new UsageError('programs', message, 'replay it without --real');
+  }
   const sources = launches.filter(isReal).flatMap(({ program }) => program.compiled?.source ?? []);
   const packages = new Map(sources.map((source) => [source.path, source]));
   return {

@@ -23,6 +23,7 @@ export function hasOwnTransport({ sources, usesLibraryHooks }: LoadedProgram): b
 /** Returns a Go package as an ordinary program, for a node or for the clients. */
 export function goProgram({ source, callWith, patterns = [] }: GoCommand, program: LoadedProgram): StartableProgram {
   const { path, imported } = source;
+  const { usesLibraryHooks = false } = program;
   const name = imported?.importPath ?? (shownPath(path) || '.');
   // The configuration of an imported program is beside the scenario.
   const projectFile = imported
@@ -31,7 +32,7 @@ export function goProgram({ source, callWith, patterns = [] }: GoCommand, progra
   return {
     name,
     inputs: program.sources,
-    compiled: { source, projectFile: shownPath(projectFile), callWith },
+    compiled: { source, projectFile: shownPath(projectFile), callWith, usesLibraryHooks },
     start(process) {
       process.title = name;
       process.host.hasRealTls = true;

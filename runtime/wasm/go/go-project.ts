@@ -9,6 +9,7 @@ import { buildHint } from './build-hint.js';
 import { filesOf, isInside, listPackages, trimmedFolder, type GoPackage } from './go-packages.js';
 import { addEnvironmentEdits, ENVIRONMENT_RECIPE } from './environment-overlay.js';
 import { addHostEdits, HOST_RECIPE } from './host-overlay.js';
+import { unusedHookFiles } from './library/unused-hook-files.js';
 import { SELECTION_RECIPE, LINUX, LinuxSelection, WASI, type Selected } from './linux/linux-selection.js';
 import { addLinuxSyscall, addQueryCalls, QUERY_RECIPE, SYSCALL_RECIPE } from './linux/syscall-package.js';
 import { mirrorFolder, type FileChanges } from './mirror-folder.js';
@@ -268,11 +269,12 @@ function compileModule(
     buildError(path, `cannot add preemption points to the package ${name} of ${settings.GOVERSION}`, KNOWN_VERSIONS);
   const hintFor = (errors: string): string | undefined => buildHint(errors, { tool: go, packages, ownPackages });
   const source = join(goRoot, 'src');
-  const files = edit((hasSockets) => {
+  const edited = edit((hasSockets) => {
     const standard = overlayOf(goRoot, unknown, hasSockets);
     if (!project.isTest || addTestingHooks(source, standard)) return standard;
     throw buildError(path, `the package testing of ${settings.GOVERSION} is not as expected`, KNOWN_VERSIONS);
   }, source);
+  const files = new Map([...edited, ...unusedHookFiles(packages).map((file) => [file, null] as const)]);
   const scratch = mkdtempSync(join(folder, 'sources-'));
   const [tool, ...overlay] = withFiles({ ...go, env: { ...go.env, ...WASI }, hintFor }, files, settings, scratch);
   project.compile(folder, tool, ...overlay, ...flags);

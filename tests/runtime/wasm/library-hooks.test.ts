@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -107,7 +106,10 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
   });
 
   it('redirects a client, and notices a lost write', async () => {
-    const lost = await run('lose-write', { protocol: checked, clients: { count: 1, operations: [{ request: 'write' }] } });
+    const lost = await run('lose-write', {
+      protocol: checked,
+      clients: { count: 1, operations: [{ request: 'write' }] },
+    });
     expect(sent(lost).map(({ name }) => name)).toContain('reply:redirect');
     expect(lost.violations).toMatchObject([
       { property: 'Acknowledged Writes', message: expect.stringContaining('n3 acknowledged') },
@@ -127,16 +129,13 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
   );
 
   it('adds nothing to the module of a program that does not call them', () => {
-    const main = readFileSync(new URL('go-sockets/main.go', import.meta.url), 'utf8');
-    const probes = readFileSync(new URL('go-sockets/probes.go', import.meta.url), 'utf8');
+    const main =
+      'package main\nimport "marks/splitbrain"\nfunc main() { splitbrain.Mark("a", nil); splitbrain.Serve() }';
     const moduleWith = (files: [string, string][]): WasmBinary => {
-      const folder = folderWith({
-        'go.mod': 'module sockets\ngo 1.21\n',
-        'main.go': main.replace('"splitbrain"', '"sockets/splitbrain"'),
-        'probes.go': probes,
-        ...Object.fromEntries(files.map(([name, text]) => [`splitbrain/${name}`, text])),
-      });
-      return new WasmBinary(buildGo(folder).bytes);
+      const copy = Object.fromEntries(files.map(([name, text]) => [`splitbrain/${name}`, text]));
+      return new WasmBinary(
+        buildGo(folderWith({ 'go.mod': 'module marks\ngo 1.21\n', 'main.go': main, ...copy })).bytes,
+      );
     };
     const before = moduleWith(goPackageFiles().filter(([name]) => name === 'splitbrain.go'));
     const after = moduleWith(goPackageFiles());

@@ -23,7 +23,7 @@ export interface StartableProgram extends BuiltInProgram {
     dryRunWith(env: Readonly<Record<string, string>>): DryRun;
   };
   /** Set for a Go package. `projectFile` is a file of the project that the host shows. */
-  readonly compiled?: GoCommand & { readonly projectFile: string; readonly usesLibraryHooks: boolean };
+  readonly compiled?: GoCommand & { readonly projectFile: string; readonly usesLibraryHooks?: boolean };
   /** The real server that a service imitates. */
   readonly realServer?: RealServer | undefined;
   /** The devices that the program needs in addition to TCP and UDP, by the `via` field of their packets. */

@@ -12,10 +12,10 @@ const place = new Workplace();
 afterAll(() => place.remove());
 
 const BUG = 'args.LastTerm >= lastTerm';
-/** A follower misses some commands, and returns as the leader crashes. The swarm takes several times as long to find that. */
+/** n3 misses some commands, and returns as the leader crashes. The swarm takes several times as long to find that. */
 const FAULTS = `faults:
-  - { do: partition, shape: { isolate: follower }, at: 600ms, for: 400ms }
-  - { do: crash, target: leader, at: 1s, for: 1s }
+  - { do: partition, shape: { isolate: n3 }, at: 900ms, for: 500ms }
+  - { do: crash, target: leader, at: 1400ms, for: 700ms }
 `;
 
 it("shows the template's adapter, and the RPC layer that is tested", () => {
@@ -29,8 +29,8 @@ it.skipIf(lacksGo)("explains the template's bug, and confirms the fix", { timeou
     place.write(file, readFileSync(place.path(file), 'utf8').replace(before, after));
   await output('new library go-raft --go');
   edit('go-raft/scenario.yaml', 'swarm: {}\n', FAULTS);
-  edit('go-raft/scenario.yaml', 'count: 3', 'count: 1');
-  edit('go-raft/scenario.yaml', 'until: 6s', 'until: 3s');
+  edit('go-raft/scenario.yaml', 'count: 3', 'count: 1, timeout: 200ms');
+  edit('go-raft/scenario.yaml', 'until: 6s', 'until: 4s');
 
   const report = await output('fuzz go-raft/scenario.yaml --runs 30');
   expect(report).toContain('violation: State Machine Safety');

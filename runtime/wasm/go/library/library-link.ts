@@ -79,7 +79,7 @@ export class LibraryLink {
     this.answer(reply.then(Array.of), frame.text());
   }
 
-  /** Returns the values that a call has read, or a promise if it is a change. */
+  /** The result has the values that a call has read, and is empty for a change. */
   private useStorage(hook: string, frame: FrameReader): Promise<unknown[] | void> {
     const { storage } = this.hooks;
     switch (hook) {
@@ -107,7 +107,7 @@ export class LibraryLink {
   /** Wakes the goroutine that waits for a call. */
   private answer(results: Promise<unknown[] | void>, id: string): void {
     results.then(
-      (values = []) => this.notify('result', id, ...values.map(dataOf)),
+      (values) => this.notify('result', id, ...(values ?? []).map(dataOf)),
       ({ code, message }: NodeJS.ErrnoException) =>
         this.notify(code === 'ETIMEDOUT' ? 'timeout' : 'error', id, message),
     );

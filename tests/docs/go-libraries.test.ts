@@ -40,5 +40,6 @@ it.skipIf(lacksGo)("explains the template's bug, and confirms the fix", { timeou
   expect(await place.refusal(['replay', '--real'])).toContain('uses the hooks for libraries');
 
   edit('go-raft/raft/raft.go', BUG, fix!.trim());
-  expect(await output('replay --runs 10')).toContain('no violation of State Machine Safety');
+  // The workers that the tests share may still have the module with the bug.
+  expect(place.spawn(['replay', '--runs', '10']).stdout).toContain('no violation of State Machine Safety');
 });

@@ -112,7 +112,7 @@ function explain(): Row[] {
 
 function etcd(): Row[] {
   const fuzz = ['fuzz', join(ROOT, 'examples/etcd-raft/scenario.yaml'), '--runs', String(WASM_GOALS.longRuns)];
-  return ['none', 'local-read', 'send-before-sync', 'ignore-snapshot'].map((bug) => {
+  return ['none', 'local-read', 'send-before-sync', 'apply-twice', 'ignore-snapshot'].map((bug) => {
     const seconds = secondsOf(bug === 'none' ? ' 0 failures' : 'key steps', ...fuzz, '--set', `options.BUG=${bug}`);
     const work = bug === 'none' ? `pass ${WASM_GOALS.longRuns} runs` : `find, shrink and explain ${bug}`;
     return [`etcd's raft: ${work}`, `${whole(seconds)} s of CPU`, ''];

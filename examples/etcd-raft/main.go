@@ -103,10 +103,14 @@ func handleReady(ready raft.Ready) {
 		apply(entry)
 	}
 	for id, done := range waiting {
-		if state.RaftState != raft.StateLeader {
+		if state.RaftState == raft.StateLeader {
+			break
+		} else if bug == "apply-twice" {
+			done <- splitbrain.Redirect("")
+		} else {
 			done <- errors.New("leadership was lost")
-			delete(waiting, id)
 		}
+		delete(waiting, id)
 	}
 	node.Advance(ready)
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { newDocumentFiles } from '../../cli/templates/new-document.js';
 import { newLibraryFiles } from '../../cli/templates/new-library.js';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf } from '../tidy/repository.js';
@@ -11,18 +12,23 @@ const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
 const place = new Workplace();
 afterAll(() => place.remove());
 
-it.each(['adapter.js', 'scenario.yaml'])("shows the template's %s", (name) =>
-  expect(text).toContain(newLibraryFiles('my-raft')[name]),
-);
+it.each(['adapter.js', 'scenario.yaml'])("shows the templates' %s", (name) => {
+  expect(text).toContain(newLibraryFiles('my-raft')[name]);
+  expect(text).toContain(newDocumentFiles('notes')[name]);
+});
+
+/** The files that the page's diffs change, in their order. */
+const fixedFiles = ['my-raft/raft.js', 'notes/replica.js'];
 
 for (const fence of fencesOf(page, text)) {
   if (fence.info !== 'diff') itMatchesShownOutput(fence, place);
   else
     it('applies the fix', () => {
+      const file = fixedFiles.shift()!;
       const [before, after] = fence.text.split('\n').map((line) => line.slice(1));
-      const library = readFileSync(join(place.folder, 'my-raft/raft.js'), 'utf8');
+      const library = readFileSync(join(place.folder, file), 'utf8');
       expect(library).toContain(before);
-      place.write('my-raft/raft.js', library.replace(before!, after!));
+      place.write(file, library.replace(before!, after!));
     });
 }
 

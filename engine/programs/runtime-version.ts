@@ -106,6 +106,8 @@ const INTRODUCED_IN = {
   freedSpace: 7,
   /** Go has `os.Executable`, `os.Chown`, `user.Current` and time zones. Otherwise, they return errors. */
   goEnvironment: 7,
+  /** Go's runtime omits the work that serves only several threads, and keeps the stacks of finished goroutines. */
+  leanGoRuntime: 7,
   /** The partition `constrained` isolates the leader, on every kind of node. Otherwise, it is the shape `pendant`. */
   constrainedElection: 7,
   /** The clients' target `failover`, which the CAP scenarios use, passes over nodes. Otherwise, it is `pinned`. */

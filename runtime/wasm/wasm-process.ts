@@ -80,7 +80,8 @@ export class WasmProcess implements GuestHost {
     private readonly launch: WasmLaunch,
   ) {
     const { rules } = process.host.cluster;
-    const program = (this.program = rules.goEnvironment ? loaded : outsideProcess(() => loaded.former(rules)));
+    const isLatest = rules.goEnvironment && rules.leanGoRuntime;
+    const program = (this.program = isLatest ? loaded : outsideProcess(() => loaded.former(rules)));
     this.errno = program.build.isLinux === true ? ERROR_NUMBERS : WASI_ERRNO;
     if (program.build.compiler !== undefined) process.host.machine.reportVersion(...program.build.compiler);
     for (const [what, reason] of program.build.limits ?? []) process.host.machine.reportNotChecked(what, reason);

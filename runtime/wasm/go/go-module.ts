@@ -279,7 +279,7 @@ export class GoGuest implements Guest {
   }
 
   hasWork(): boolean {
-    return this.scheduler.hasWork;
+    return this.scheduler.interruptsPoll;
   }
 
   frames(): StackFrame[] {

@@ -8,6 +8,7 @@ import { buildHint } from './build-hint.js';
 import { filesOf, isInside, listPackages, trimmedFolder, type GoPackage } from './go-packages.js';
 import { addEnvironmentEdits, ENVIRONMENT_RECIPE } from './environment-overlay.js';
 import { addHostEdits, HOST_RECIPE } from './host-overlay.js';
+import { addLeanEdits, LEAN_RECIPE } from './lean-overlay.js';
 import { SELECTION_RECIPE, LINUX, LinuxSelection, WASI, type Selected } from './linux/linux-selection.js';
 import { addLinuxSyscall, addQueryCalls, QUERY_RECIPE, SYSCALL_RECIPE } from './linux/syscall-package.js';
 import { mirrorFolder, type FileChanges } from './mirror-folder.js';
@@ -144,13 +145,13 @@ export function buildEditedNativeGo(
 
 /**
  * Builds the files that Linux would compile into a module for WASI, with preemption points.
- * @param hasEnvironment false for runs without the rule `goEnvironment`
+ * @param isLatest false for runs without the rules `goEnvironment` and `leanGoRuntime`
  */
-export function buildGo(path: string, variant?: GoVariant, hasEnvironment = true): Build {
+export function buildGo(path: string, variant?: GoVariant, isLatest = true): Build {
   const project = new GoProject(path, LINUX, variant);
   return firstThatCompiles(
-    () => buildForLinux(project, { hasSockets: true, isComplete: true, hasEnvironment }),
-    () => buildForLinux(project, { hasSockets: false, isComplete: true, hasEnvironment }),
+    () => buildForLinux(project, { hasSockets: true, isComplete: true, isLatest }),
+    () => buildForLinux(project, { hasSockets: false, isComplete: true, isLatest }),
     () => {
       const build = buildEarlierGo(path, variant, true);
       return { ...build, limits: [...(build.limits ?? []), ['pipes and file modes', INCOMPLETE]] };
@@ -200,17 +201,18 @@ interface OverlayFeatures {
   readonly hasSockets: boolean;
   /** True for the edits of the rule `completeGoHost`. */
   readonly isComplete: boolean;
-  /** True for those of the rule `goEnvironment` too. */
-  readonly hasEnvironment?: boolean;
+  /** True for those of the rules `goEnvironment` and `leanGoRuntime` too. */
+  readonly isLatest?: boolean;
 }
 
 function buildForLinux(project: GoProject, features: OverlayFeatures): Build {
-  const { hasSockets, isComplete, hasEnvironment = false } = features;
+  const { hasSockets, isComplete, isLatest = false } = features;
   const additions = isComplete ? [...HOST_RECIPE, ...QUERY_RECIPE, ...(project.isTest ? SETTLING_RECIPE : [])] : [];
-  if (hasEnvironment) additions.push(...ENVIRONMENT_RECIPE);
+  if (isLatest) additions.push(...ENVIRONMENT_RECIPE, ...LEAN_RECIPE);
   const complete = (source: string, overlay: Map<string, string>): boolean => {
     addQueryCalls(source, overlay);
-    if (hasEnvironment && !addEnvironmentEdits(source, overlay)) return false;
+    if (isLatest) addLeanEdits(source, overlay);
+    if (isLatest && !addEnvironmentEdits(source, overlay)) return false;
     return addHostEdits(source, overlay) && (!project.isTest || addSettlingHooks(source, overlay));
   };
   const hashOfFiles = (packages: readonly GoPackage[]): string =>

@@ -79,6 +79,11 @@ export class GoroutineScheduler {
     return this.ready.length > 0 || this.spinners.hasPolling;
   }
 
+  /** True if a poll must not wait. A lean runtime polls before it asks for the next goroutine. */
+  get interruptsPoll(): boolean {
+    return this.hasWork || (this.spinners.isRoundDue && this.host.process.host.cluster.rules.leanGoRuntime);
+  }
+
   /** True if a goroutine has used up its slice, and waits for the next. */
   get isComputing(): boolean {
     return this.outOfTime.size > 0;

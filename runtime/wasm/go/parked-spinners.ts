@@ -22,6 +22,12 @@ export class ParkedSpinners {
     return this.polling.length > 0;
   }
 
+  /** True if `take` would begin a round. */
+  get isRoundDue(): boolean {
+    const hasSeenWork = this.workers !== undefined && this.workers.size > 0;
+    return hasSeenWork && this.hasWaiting && !this.hasPolling;
+  }
+
   park(goroutine: number): void {
     this.waiting.push(goroutine);
     this.workers?.delete(goroutine);
@@ -39,8 +45,7 @@ export class ParkedSpinners {
 
   /** Returns the next goroutine that may poll. It is called when no other goroutine can run. */
   take(): number | undefined {
-    const hasSeenWork = this.workers !== undefined && this.workers.size > 0;
-    if (hasSeenWork && !this.hasPolling) this.beginRound();
+    if (this.isRoundDue) this.beginRound();
     if (this.followsWork && this.hasPolling) this.workers ??= new Set();
     return this.polling.shift();
   }

@@ -281,6 +281,7 @@ const LONG_RUNNING = [
   'tests/runtime/wasm/command.test.ts',
   'tests/runtime/wasm/dependencies.test.ts',
   'tests/runtime/wasm/go-test.test.ts',
+  'tests/runtime/wasm/lean-runtime.test.ts',
   'tests/runtime/wasm/linux.test.ts',
   'tests/runtime/wasm/nodes.test.ts',
   'tests/runtime/wasm/servers.test.ts',

@@ -34,6 +34,7 @@ const BENCHMARKS = {
   application: { measures: "an application's start, beside Node's", file: 'application-start', runsSource: true },
   postgres: { measures: 'PostgreSQL and its standbys' },
   wasm: { measures: 'Go nodes' },
+  'go-cost': { measures: 'seeds in Go, beside native tests and another checkout' },
   servers: { measures: 'the time to find and shrink the bugs of etcd and NATS' },
   systems: { measures: 'composed systems and large clusters', nodeFlags: ['--expose-gc'] },
   growth: { measures: 'time and memory as a run grows' },

@@ -61,6 +61,10 @@ export const WASM_GOALS = {
   realTimeRatio: 40,
   /** The same ratio for three nodes of hashicorp/raft at 10 requests per second. */
   socketsRealTimeRatio: 30,
+  /** The CPU time of `go test` in the simulator, relative to the native tests. */
+  nativeTestRatioMax: 2,
+  /** The seeds per CPU second of the etcd example, relative to commit 9c11d1b. */
+  librarySpeedUp: 4,
   explanationCpuMsMax: 20_000,
   restartMsMax: 20,
   /** The number of runs over which memory must not grow, and which the etcd example must pass. */

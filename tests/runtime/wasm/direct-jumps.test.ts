@@ -68,6 +68,7 @@ it('keeps every path from the points at which a function can start or resume', (
     fc.property(fc.constantFrom(0, 1, 2, 5), fc.array(fc.boolean()), (start, answers) => {
       expect(visitedSegments(direct, start, answers)).toEqual(visitedSegments(original, start, answers));
     }),
+    { seed: 1 },
   );
 });
 

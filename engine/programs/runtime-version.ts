@@ -106,7 +106,7 @@ const INTRODUCED_IN = {
   freedSpace: 7,
   /** Go has `os.Executable`, `os.Chown`, `user.Current` and time zones. Otherwise, they return errors. */
   goEnvironment: 7,
-  /** Go's runtime omits the work for several threads, reuses stacks, and is preempted less often at private locks. */
+  /** Go's runtime omits the work that serves only several threads, and keeps the stacks of finished goroutines. */
   leanGoRuntime: 7,
   /** The partition `constrained` isolates the leader, on every kind of node. Otherwise, it is the shape `pendant`. */
   constrainedElection: 7,

@@ -50,7 +50,6 @@ const RECOVERED = new RegExp(String.raw`panic[^]{0,2000}?((?:${RUNTIME_ERROR.sou
 const SYSTEM_CALL_PACKAGE = /^syscall\/js$|golang\.org\/x\/sys\/unix$/;
 /** The runtime's own goroutines have no other calls. */
 const RUNTIME_CALL = /^(runtime|unique|internal\/\w+)\./;
-const LOCKING_METHOD = /^sync\.\(\*(RW)?Mutex\)\.(Try)?R?Lock$/;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const BOLT_COPY = 'using a value after its transaction, or writing to it, can crash on Linux but not here';
@@ -169,12 +168,7 @@ export class GoGuest implements Guest {
     private readonly host: GuestHost,
     private readonly code: GoCode,
   ) {
-    this.scheduler = new GoroutineScheduler(
-      host,
-      () => this.frames(),
-      () => this.roles?.table,
-      code,
-    );
+    this.scheduler = new GoroutineScheduler(host, () => this.frames(), code);
     const { machine } = host.process.host;
     if (code.build.isStandard === undefined) machine.reportNotChecked('goroutine schedules', NOT_VARIED);
     machine.reportNotChecked('data races', ONE_THREAD);
@@ -336,7 +330,6 @@ export class GoGuest implements Guest {
       choice: `preempt:${name.replace(/\[.*\]/, '').replace(/^.*\//, '')}`,
       isOwnCode: build.ownFile(file) !== undefined,
       isOutsideLocks: ['Lock', 'Gosched'].some((call) => callee.function.endsWith(call)),
-      isLock: LOCKING_METHOD.test(callee.function),
       line,
     };
   }

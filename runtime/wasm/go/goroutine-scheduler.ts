@@ -5,10 +5,8 @@ import { Timeout } from '../../javascript/process/timers.js';
 import { drawAmount } from '../../system/draw-amount.js';
 import type { GuestHost } from '../guest.js';
 import { ExactStates, GUESSED_STATES } from './goroutine-states.js';
-import type { GoroutineTable } from './goroutine-table.js';
 import { ParkedSpinners } from './parked-spinners.js';
 import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
-import { PrivateLocks } from './private-locks.js';
 import { SpinDetector } from './spin-detector.js';
 
 const PREEMPTION_PROBABILITY = 0.125;
@@ -18,13 +16,6 @@ const DELAY_MAX = { server: 50 * US_PER_MS, test: 2 * US_PER_MS };
 const TEST_DELAYS_MAX: Micros = 500 * US_PER_MS;
 /** The shortest delay. Every other runnable goroutine still runs first. */
 const YIELD: Micros = 1;
-/**
- * A goroutine that runs alone skips the delays below this fraction of the longest at a private lock. They are 78% of
- * the preemptions, but 1.5% of the time for which it would be parked, so a second user of the lock still finds it there.
- */
-const BRIEF_FRACTION = 0.02;
-/** A method's receiver is on the stack just above its return address. */
-const RECEIVER_OFFSET = 8;
 /** After this many points in one step, time passes, so that a goroutine that polls cannot starve the others. */
 const SLICE = { points: 10_000, duration: 10 * US_PER_MS };
 /** A program that uses up this many slices in a row is probably waiting in a loop, so shorter slices save real time. */
@@ -53,7 +44,6 @@ export class GoroutineScheduler {
   private readonly charge = { since: 0, earlier: 0 };
   private parked = 0;
   private readonly eligible: PreemptionPoints;
-  private readonly privateLocks: PrivateLocks | undefined;
   private readonly spins: SpinDetector | undefined;
   private readonly spinners: ParkedSpinners;
   private hasSpinTimer = false;
@@ -70,14 +60,11 @@ export class GoroutineScheduler {
     private readonly host: GuestHost,
     /** Returns the running goroutine's frames in the user's code. */
     private readonly frames: () => StackFrame[],
-    /** Returns undefined if goroutines cannot be listed. */
-    private readonly goroutines: () => GoroutineTable | undefined,
     private readonly program: { readonly hasSockets: boolean; readonly isTest: boolean },
   ) {
     this.isBusyUntilIdle = program.hasSockets;
     const { machine, cluster } = host.process.host;
     this.eligible = new PreemptionPoints(machine, cluster.rules.sampledPreemption);
-    this.privateLocks = cluster.rules.leanGoRuntime ? new PrivateLocks() : undefined;
     const states = cluster.rules.exactClockReadings ? new ExactStates(host.readings) : GUESSED_STATES;
     this.spins = cluster.rules.parkedSpinners ? new SpinDetector(states) : undefined;
     this.spinners = new ParkedSpinners(program.isTest && cluster.rules.promptSpinners);
@@ -146,8 +133,7 @@ export class GoroutineScheduler {
       return true;
     }
     this.spinners.notePoint(goroutine);
-    const isPrivate = point.isLock && this.visitLock(goroutine, frame);
-    const delay = this.endOfSlice(goroutine) ?? this.randomDelay(point, isPrivate);
+    const delay = this.endOfSlice(goroutine) ?? this.randomDelay(point);
     if (delay === null) return false;
     this.parked++;
     // The clients of other nodes start at once, so a slow setup would show messages that Maelstrom sends only later.
@@ -183,25 +169,13 @@ export class GoroutineScheduler {
     return SLICE.duration;
   }
 
-  /** Returns true if the goroutine is about to lock a private mutex. */
-  private visitLock(goroutine: number, frame: number): boolean {
-    const id = this.goroutines()?.idAt(goroutine);
-    return id !== undefined && this.privateLocks?.visit(this.host.memory.u32(frame + RECEIVER_OFFSET), id) === true;
-  }
-
-  /** True if every other goroutine waits for a message, a timer or the running one. */
-  private runsAlone(): boolean {
-    return this.isSettled && !this.hasWork && this.goroutines()?.hasRunnable() === false;
-  }
-
-  private randomDelay(point: PreemptionPoint, isPrivateLock: boolean): Micros | null {
+  private randomDelay(point: PreemptionPoint): Micros | null {
     const isIdlePoll = !this.hasNews && this.spins?.isParkingPoint(point) === true;
     if (isIdlePoll || !this.eligible.visit(point)) return null;
     let fraction = drawAmount(this.host.process.host.machine, point.choice, PREEMPTION_PROBABILITY);
     if (fraction === null) return null;
     // The 16th power: half of the delays are the shortest, and one in ten exceeds a fifth of the longest.
     for (let i = 0; i < 4; i++) fraction *= fraction;
-    if (isPrivateLock && fraction < BRIEF_FRACTION && this.runsAlone()) return null;
     const delayMax = this.program.isTest ? DELAY_MAX.test : DELAY_MAX.server;
     const delay = Math.min(Math.floor(fraction * delayMax), this.delaysLeft);
     this.delaysLeft -= delay;

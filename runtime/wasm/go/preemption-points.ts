@@ -17,8 +17,6 @@ export interface PreemptionPoint {
   readonly isOwnCode: boolean;
   /** True for a call that a goroutine usually makes without holding a lock, such as `Lock` itself. */
   readonly isOutsideLocks: boolean;
-  /** True for a method that locks a `Mutex` or a `RWMutex`. */
-  readonly isLock: boolean;
   readonly line: number;
 }
 

@@ -7,7 +7,6 @@ const functions = (count: number, isOwnCode: boolean) =>
     choice: `preempt:${isOwnCode ? 'main' : 'library'}.f${i}`,
     isOwnCode,
     isOutsideLocks: true,
-    isLock: true,
     line: 1,
   }));
 const [OWN, LIBRARY] = [functions(50, true), functions(1_000, false)];

@@ -1,3 +1,0 @@
-module locks
-
-go 1.21

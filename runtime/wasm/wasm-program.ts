@@ -32,7 +32,7 @@ export interface WasmProgram extends GuestModule {
 }
 
 export interface LoadedProgram extends WasmProgram, Pick<Build, 'sources'> {
-  /** Returns the program for a run without the rules `goEnvironment` and `leanGoRuntime`. The first call may have to build it. */
+  /** Returns the program for a run without `goEnvironment` and `leanGoRuntime`. The first call may have to build it. */
   readonly former: (rules: RuntimeRules) => WasmProgram;
 }
 

@@ -108,6 +108,8 @@ const INTRODUCED_IN = {
   goEnvironment: 7,
   /** After `go test`, the garbage collector looks for unreachable goroutines even if none can run any more. */
   reachableGoroutines: 7,
+  /** Go's runtime omits the work that serves only several threads, and keeps the stacks of finished goroutines. */
+  leanGoRuntime: 7,
   /** The partition `constrained` isolates the leader, on every kind of node. Otherwise, it is the shape `pendant`. */
   constrainedElection: 7,
   /** The clients' target `failover`, which the CAP scenarios use, passes over nodes. Otherwise, it is `pinned`. */

@@ -249,7 +249,7 @@ export class WasmProcess implements GuestHost {
 /** Returns the module for a run's rules, with probes if the run explains a library. */
 function programFor({ host: { cluster } }: SimulatedProcess, loaded: LoadedProgram): WasmProgram {
   const { rules, reportLine } = cluster;
-  const program = rules.goEnvironment ? loaded : loaded.former(rules);
+  const program = rules.goEnvironment && rules.leanGoRuntime ? loaded : loaded.former(rules);
   return reportLine && program.usesLibraryHooks ? probedProgram(program.build, reportLine) : program;
 }
 

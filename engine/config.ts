@@ -9,7 +9,7 @@ import type { NodeSelector } from './faults/node-selector.js';
 import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';
-import type { DocumentObserver } from './programs/documents.js';
+import type { DocumentObserver } from './programs/document-observer.js';
 import type { RuntimeVersion } from './programs/runtime-version.js';
 import type { AnyProtocol } from './protocol/protocol.js';
 import type { Plain } from './protocol/shape.js';

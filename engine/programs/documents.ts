@@ -3,39 +3,13 @@ import { formatValue } from '../content/format-plain.js';
 import { plainEquals, toJson } from '../content/plain.js';
 import type { Plain } from '../protocol/shape.js';
 import { formatPath } from '../trace/changes.js';
+import type { Difference, DocumentPart } from './document-observer.js';
 
 /** Longer strings are compared as text, in which only a passage differs. */
 const WHOLE_STRING_MAX = 24;
 const VALUE_LENGTH_MAX = 60;
 
-type Path = readonly (string | number)[];
-
-/** One thing that a replica's document has, and another's lacks. */
-export type DocumentPart = { readonly path: Path } & (
-  | { readonly kind: 'value'; readonly value: Plain }
-  /** The list at `path` has at least `count` copies of the value, the last of them at `index`. */
-  | { readonly kind: 'element'; readonly value: Plain; readonly index: number; readonly count: number }
-  /** In the list at `path`, the value is at `index`, and so comes before `later`. */
-  | { readonly kind: 'order'; readonly value: Plain; readonly index: number; readonly later: Plain }
-  /** The string at `path` has the passage `value` at `index`. */
-  | { readonly kind: 'text'; readonly value: string; readonly index: number }
-);
-
-/** The first difference of two documents. A side is undefined if it merely lacks the part that the other has. */
-export type Difference = readonly [DocumentPart | undefined, DocumentPart | undefined];
-
-/** The reason why a check of convergence has failed. */
-export type DocumentFinding =
-  | { readonly kind: 'diverged'; readonly nodes: readonly [string, string]; readonly difference: Difference }
-  | { readonly kind: 'lost'; readonly value: Plain };
-
-/** Lets an explanation see the documents of replicas. */
-export interface DocumentObserver {
-  /** With this function, the documents are read after every step, which an ordinary run cannot afford. */
-  readonly onRead: ((event: number, node: string, document: Plain) => void) | undefined;
-  /** Called for every comparison that fails. The last one is the violation. */
-  onFinding(finding: DocumentFinding): void;
-}
+type Path = DocumentPart['path'];
 
 /** Returns undefined if the documents are equal. They must have lists in place of sets, and objects in place of maps. */
 export function differenceOf(first: Plain, second: Plain, path: Path = []): Difference | undefined {

@@ -4,7 +4,7 @@ import type { CodeUse, ProbedLine, StackFrame, StuckLine } from '../stack-frames
 import type { Micros } from '../time.js';
 import type { DecodedMessage } from '../trace/decoded-message.js';
 import type { ProgramEffects } from '../trace/program-effects.js';
-import type { DocumentObserver } from './documents.js';
+import type { DocumentObserver } from './document-observer.js';
 import type { SystemCall } from './system-calls.js';
 import type { ProgramTrouble } from './wait.js';
 import type { StateAccess } from './stored-state.js';

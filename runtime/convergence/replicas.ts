@@ -1,5 +1,6 @@
 import type { Plain } from '../../engine/index.js';
-import { differenceOf, partInWords, type Difference } from '../../engine/programs/documents.js';
+import type { Difference } from '../../engine/programs/document-observer.js';
+import { differenceOf, partInWords } from '../../engine/programs/documents.js';
 import { documentOf, type Reading } from '../javascript/library/document.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 

@@ -1,12 +1,7 @@
 import { formatValue } from '../../../engine/content/format-plain.js';
 import { plainEquals, type Plain, type TraceEvent } from '../../../engine/index.js';
-import {
-  hasPart,
-  occurrenceTest,
-  partInWords,
-  type DocumentFinding,
-  type DocumentPart,
-} from '../../../engine/programs/documents.js';
+import type { DocumentFinding, DocumentPart } from '../../../engine/programs/document-observer.js';
+import { hasPart, occurrenceTest, partInWords } from '../../../engine/programs/documents.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import type { RunRecord, Witness } from '../record/run-record.js';
 import { acknowledgementOf, firstReceipts, writtenBy } from './client-writes.js';

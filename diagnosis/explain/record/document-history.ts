@@ -1,5 +1,5 @@
 import { plainEquals, type Plain } from '../../../engine/index.js';
-import type { DocumentFinding, DocumentObserver } from '../../../engine/programs/documents.js';
+import type { DocumentFinding, DocumentObserver } from '../../../engine/programs/document-observer.js';
 import { followsRecovery } from '../../../harness/check/liveness.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { runRepro } from '../../repro/run-repro.js';

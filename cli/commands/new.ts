@@ -51,6 +51,17 @@ const MAIN_FILES = { go: 'main.go', js: 'server.mjs' } as const;
 
 type Language = keyof typeof MAIN_FILES;
 
+type Flag = Language | 'postgres' | 'document';
+type Terminal = CommandContext['terminal'];
+
+/** The first arguments to which each flag applies. */
+const FLAG_USES: Readonly<Record<Flag, readonly string[]>> = {
+  postgres: ['program'],
+  go: ['program', 'library', 'exercise'],
+  js: ['exercise'],
+  document: ['library'],
+};
+
 export function addNew(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('new')
@@ -78,59 +89,73 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
     )
     .addHelpText('after', EXAMPLES)
     .action(async (name: string, what: string | undefined, flags: object) => {
-      const [template] = Object.keys(flags) as ('postgres' | 'document' | Language)[];
-      if (name === 'library' && template !== 'postgres' && template !== 'js')
-        return newProgram(what ?? 'my-library', LIBRARIES[template ?? 'js']);
-      if (template === 'document') throw new UsageError('option', '--document applies only to `new library`');
-      if (name === 'exercise' && template !== 'postgres') {
-        terminal.out(await newExercise(what, template));
-        return done(EXIT.ok);
-      }
-      if (template === 'js') throw new UsageError('option', '--js applies only to `new exercise`');
-      if (name === 'program') return newProgram(what ?? 'my-program', PROGRAMS[template ?? 'http']);
-      if (template === 'postgres') throw new UsageError('option', '--postgres applies only to `new program`');
-      if (template) throw new UsageError('option', '--go applies only to `new program`, `library` and `exercise`');
-      if (name === 'lesson') return newLesson(what ?? 'my-lesson');
-      checkName(name, name, 'a protocol');
-      if (what !== undefined)
-        terminal.err(
-          `splitbrain: ignored ${JSON.stringify(what)}, because the first argument is the name of a protocol`,
-        );
-      writeFolder(name, newProtocolFiles(name));
-      terminal.out(
-        `\nNext:\n  npx splitbrain run ${name}/scenario.ts\n  npx splitbrain fuzz ${name}/scenario.ts --runs 200`,
-      );
-      terminal.out(
-        `To see a failure, move the value from durable to volatile state in ${name}/protocol.ts and fuzz again.`,
-      );
+      const [flag] = Object.keys(flags) as Flag[];
+      await create(name, what, flag, terminal);
       done(EXIT.ok);
     });
+}
 
-  function writeFolder(name: string, files: Readonly<Record<string, string>>): void {
-    for (const [file, content] of Object.entries(files)) {
-      writeAtomically(joinPath(name, file), [content]);
-      terminal.out(`wrote ${joinPath(name, file)}`);
-    }
+async function create(
+  name: string,
+  what: string | undefined,
+  flag: Flag | undefined,
+  terminal: Terminal,
+): Promise<void> {
+  if (flag !== undefined && !FLAG_USES[flag].includes(name)) {
+    const uses = FLAG_USES[flag].map((use) => `\`new ${use}\``).join(', ');
+    throw new UsageError('option', `--${flag} applies only to ${uses}`);
   }
-
-  function newProgram(name: string, template: ProgramTemplate): void {
-    checkName(name, name, 'a program');
-    writeFolder(name, template.files(name));
-    const install = template === PROGRAMS.postgres ? `\n  npm install --prefix ${name}` : '';
-    terminal.out(
-      `\nNext, find, shrink and explain the bug in ${name}/${template.main}:${install}\n  npx splitbrain fuzz ${name}/scenario.yaml`,
-    );
-    done(EXIT.ok);
+  switch (name) {
+    case 'exercise':
+      return terminal.out(await newExercise(what, flag as Language | undefined));
+    case 'program':
+      return newProgram(what ?? 'my-program', PROGRAMS[(flag ?? 'http') as keyof typeof PROGRAMS], terminal);
+    case 'library':
+      return newProgram(what ?? 'my-library', LIBRARIES[(flag ?? 'js') as keyof typeof LIBRARIES], terminal);
+    case 'lesson':
+      return newLesson(what ?? 'my-lesson', terminal);
+    default:
+      return newProtocol(name, what, terminal);
   }
+}
 
-  function newLesson(name: string): void {
-    const file = `${name}.md`;
-    checkName(name, file, 'a lesson');
-    writeAtomically(file, [lessonToStart(name)]);
-    terminal.out(
-      `wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`,
+function newProtocol(name: string, ignored: string | undefined, terminal: Terminal): void {
+  checkName(name, name, 'a protocol');
+  if (ignored !== undefined)
+    terminal.err(
+      `splitbrain: ignored ${JSON.stringify(ignored)}, because the first argument is the name of a protocol`,
     );
-    done(EXIT.ok);
+  writeFolder(name, newProtocolFiles(name), terminal);
+  terminal.out(
+    `\nNext:\n  npx splitbrain run ${name}/scenario.ts\n  npx splitbrain fuzz ${name}/scenario.ts --runs 200`,
+  );
+  terminal.out(
+    `To see a failure, move the value from durable to volatile state in ${name}/protocol.ts and fuzz again.`,
+  );
+}
+
+function newProgram(name: string, template: ProgramTemplate, terminal: Terminal): void {
+  checkName(name, name, 'a program');
+  writeFolder(name, template.files(name), terminal);
+  const install = template === PROGRAMS.postgres ? `\n  npm install --prefix ${name}` : '';
+  terminal.out(
+    `\nNext, find, shrink and explain the bug in ${name}/${template.main}:${install}\n  npx splitbrain fuzz ${name}/scenario.yaml`,
+  );
+}
+
+function newLesson(name: string, terminal: Terminal): void {
+  const file = `${name}.md`;
+  checkName(name, file, 'a lesson');
+  writeAtomically(file, [lessonToStart(name)]);
+  terminal.out(
+    `wrote ${file}\n\nNext:\n  npx splitbrain open ${file}\nEdit the file and reload the page to see your changes.`,
+  );
+}
+
+function writeFolder(name: string, files: Readonly<Record<string, string>>, terminal: Terminal): void {
+  for (const [file, content] of Object.entries(files)) {
+    writeAtomically(joinPath(name, file), [content]);
+    terminal.out(`wrote ${joinPath(name, file)}`);
   }
 }
 

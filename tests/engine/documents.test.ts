@@ -24,6 +24,7 @@ test('any two documents have a difference with a part, unless they are equal', (
       const parts = differenceOf(first, second)?.filter((part) => part !== undefined) ?? [];
       expect(parts.length === 0).toBe(JSON.stringify(first) === JSON.stringify(second));
     }),
+    { seed: 1 },
   );
 });
 

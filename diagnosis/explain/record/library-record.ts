@@ -122,9 +122,10 @@ function fillers(steps: LibrarySteps): TraceEvent[] {
 }
 
 /** Returns the clients' requests, the other steps that changed a document, and the handshakes after a reconnection. */
-function editsAndMerges(steps: LibrarySteps, { versions = [] }: DocumentHistory): TraceEvent[] {
+function editsAndMerges(steps: LibrarySteps, { finding, versions = [] }: DocumentHistory): TraceEvent[] {
   const requests = steps.all.filter(({ name }) => name?.startsWith('request:'));
-  const changes = [...groupBy(versions, ({ node }) => node).values()].flatMap((own) =>
+  const concerned = versions.filter(({ node }) => finding.kind === 'lost' || finding.nodes.includes(node));
+  const changes = [...groupBy(concerned, ({ node }) => node).values()].flatMap((own) =>
     own.filter(({ document }, i) => i > 0 && !plainEquals(document, own[i - 1]!.document)),
   );
   const handshakes = steps.all.filter((step) => step.kind === 'connection' && steps.sentBy(step).length > 0);

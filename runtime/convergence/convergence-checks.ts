@@ -41,8 +41,10 @@ export function convergenceChecks(selected: ProgramsDefinition['convergence'] = 
       const comparison = (memory.comparison = compareReplicas(processesIn(world)));
       return comparison.kind === 'different' ? comparison.message : null;
     },
-    vacuous: ({ comparison }) =>
-      comparison?.kind === 'impossible' ? comparison.reason : comparison ? null : NOT_COMPARED,
+    vacuous({ comparison }) {
+      if (comparison === undefined) return NOT_COMPARED;
+      return comparison.kind === 'impossible' ? comparison.reason : null;
+    },
   });
   const edits: Check = invariant({
     ...SHARED,
@@ -53,7 +55,9 @@ export function convergenceChecks(selected: ProgramsDefinition['convergence'] = 
       const { comparison } = memory;
       memory.whyEditsUnchecked = 'the replicas did not agree on a document';
       if (comparison?.kind !== 'equal') return null;
-      const result = checkEdits(operations, comparison.documents, keeps);
+      // Another group of nodes has another document.
+      const own = operations.filter(({ node }) => world.nodes.some(({ id }) => id === node));
+      const result = checkEdits(own, comparison.documents, keeps);
       memory.whyEditsUnchecked = result.kind === 'impossible' ? result.reason : null;
       if (result.kind !== 'lost') return null;
       processesIn(world)[0]!.host.cluster.documentObserver?.onFinding({ kind: 'lost', value: result.value });

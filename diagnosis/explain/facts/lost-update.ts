@@ -10,7 +10,7 @@ import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
 /** A condition of documents, such as having a certain element or lacking it, which an update makes true. */
 interface Update {
   holdsIn(document: Plain): boolean;
-  /** Completes `its document now…` and `its document still…`. */
+  /** Phrases such as `has 1 in document.items`, for a node that has got the update and for one that has not. */
   readonly now: string;
   readonly still: string;
 }

@@ -18,7 +18,9 @@ const VALUE_LENGTH = 36;
  * refuses or ignores its messages in the later half of the stall.
  */
 export function stallGuards(record: RunRecord): ProvenFact[] {
-  const { failed, steps } = record;
+  const { failed, steps, documents } = record;
+  // Replicas that have diverged are idle, and rightly ignore each other's heartbeats.
+  if (documents !== undefined) return [];
   const { isLiveness, recoveryStart, at } = outcomeOf(failed);
   if (!isLiveness && warningKindOf(failed.violations[0]!.property) !== 'stall') return [];
   const late = steps.filter(({ event, received }) => received !== undefined && event.time >= (recoveryStart + at) / 2);

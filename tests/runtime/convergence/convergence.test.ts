@@ -77,6 +77,18 @@ test('a request that returns false is not acknowledged', async () => {
   expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', null]);
 });
 
+test('each group of nodes is checked only for its own edits', async () => {
+  const clients = { count: 2, think: '200ms', operations: [{ request: 'add', args: { value: '$unique' } }] };
+  const run = await runSet({
+    nodes: 4,
+    groupSize: 2,
+    script: [],
+    clients,
+    define: { convergence: { keeps: ['add'] } },
+  });
+  expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', null]);
+});
+
 test('a counter is not blamed for lacking the values that it has added', async () => {
   const run = await runSet({ document: '() => [...set].reduce((sum, value) => sum + value, 0)' });
   expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', expect.stringContaining('as a sum would')]);

@@ -141,8 +141,10 @@ func apply(entry raftpb.Entry) {
 	if len(entry.Data) > 0 {
 		var c command
 		check(json.Unmarshal(entry.Data, &c))
-		splitbrain.Applied(entry.Index, c)
-		if result := execute(c); waiting[c.ID] != nil {
+		result := execute(c)
+		// With the result, the check of agreement also compares the state machines.
+		splitbrain.Applied(entry.Index, []any{c, result})
+		if waiting[c.ID] != nil {
 			waiting[c.ID] <- result
 			delete(waiting, c.ID)
 		}

@@ -9,7 +9,7 @@ env: { BUG: none }
 clients:
   count: 4
   think: { exponential: { mean: 100ms } }
-  timeout: 300ms
+  timeout: 500ms
   operations:
     # Most values are unique, because a write that has timed out can explain any later read of its value.
     - { request: read, args: { key: $key }, weight: 3 }

@@ -78,8 +78,8 @@ export const mutants: readonly Mutant[] = [
   running(
     'a-crash-ends-what-counts-who-is-inside',
     'properties/property-events',
-    'else if (isDown(event) || matches(leave, event))',
-    'else if (matches(leave, event))',
+    '(isDown(event) || matches(leave, event))',
+    'matches(leave, event)',
   ),
   mutant(
     'memory-bounded',

@@ -5,10 +5,10 @@ export type DocumentPart = { readonly path: readonly (string | number)[] } & (
   | { readonly kind: 'value'; readonly value: Plain }
   /** The list at `path` has at least `count` copies of the value, the last of them at `index`. */
   | { readonly kind: 'element'; readonly value: Plain; readonly index: number; readonly count: number }
-  /** In the list at `path`, the value is at `index`, and so comes before `later`. */
-  | { readonly kind: 'order'; readonly value: Plain; readonly index: number; readonly later: Plain }
-  /** The string at `path` has the passage `value` at `index`. */
-  | { readonly kind: 'text'; readonly value: string; readonly index: number }
+  /** In the list at `path`, the value comes before `later`. */
+  | { readonly kind: 'order'; readonly value: Plain; readonly later: Plain }
+  /** The string at `path` has the passage `value`. */
+  | { readonly kind: 'text'; readonly value: string }
 );
 
 /** The first difference of two documents. A side is undefined if it merely lacks the part that the other has. */

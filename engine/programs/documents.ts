@@ -1,3 +1,4 @@
+import { countEach } from '../../collections/maps.js';
 import { isObject, isRecord } from '../../collections/objects.js';
 import { formatValue } from '../content/format-plain.js';
 import { plainEquals, toJson } from '../content/plain.js';
@@ -36,7 +37,7 @@ function listDifference(first: readonly Plain[], second: readonly Plain[], path:
   const ofSecond = surplusElement(second, first, path);
   if (ofFirst === undefined && ofSecond === undefined) {
     const index = first.findIndex((value, i) => !plainEquals(value, second[i]));
-    const partOf = (value: Plain, later: Plain): DocumentPart => ({ kind: 'order', path, value, index, later });
+    const partOf = (value: Plain, later: Plain): DocumentPart => ({ kind: 'order', path, value, later });
     return [partOf(first[index], second[index]), partOf(second[index], first[index])];
   }
   const isOneElement = ofFirst !== undefined && ofFirst.index === ofSecond?.index;
@@ -51,8 +52,7 @@ function surplusElement(
   path: Path,
 ): Extract<DocumentPart, { kind: 'element' }> | undefined {
   const textOf = (value: Plain): string => JSON.stringify(toJson(value));
-  const unmatched = new Map<string, number>();
-  for (const text of other.map(textOf)) unmatched.set(text, (unmatched.get(text) ?? 0) + 1);
+  const unmatched = countEach(other.map(textOf));
   for (const [index, value] of list.entries()) {
     const text = textOf(value);
     const left = unmatched.get(text) ?? 0;
@@ -73,7 +73,7 @@ function textDifference(first: string, second: string, path: Path): Difference {
     return wholeValues(first, second, path);
   const partOf = (text: string): DocumentPart | undefined => {
     const value = text.slice(index, text.length - suffix);
-    return value === '' ? undefined : { kind: 'text', path, value, index };
+    return value === '' ? undefined : { kind: 'text', path, value };
   };
   return [partOf(first), partOf(second)];
 }

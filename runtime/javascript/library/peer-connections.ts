@@ -19,7 +19,7 @@ class PeerConnections {
   private handlers: ConnectionHandlers | undefined;
   /** The peers whose latest event is `open`. */
   private readonly open = new Set<string>();
-  /** Those of them that were connected when the handlers were registered, until `open` has been called. */
+  /** The peers that were already connected when the handlers were registered, and for which `open` is still due. */
   private readonly unannounced = new Set<string>();
   /** The peers to which the first attempt to connect has ended. */
   private readonly attempted = new Set<string>();

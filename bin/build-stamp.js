@@ -14,8 +14,8 @@ const root = fileURLToPath(new URL('../', import.meta.url));
 /** The modules that cannot affect each target. */
 const unrelatedTo = {
   code: ['visualizer'],
-  types: ['visualizer', 'init', 'cli'],
-  page: ['runtime', 'runner', 'init', 'cli', 'api'],
+  types: ['visualizer', 'cli'],
+  page: ['runtime', 'runner', 'applications', 'cli', 'api'],
 };
 const buildScripts = [
   'tsconfig.base.json',

@@ -91,12 +91,12 @@ export const mayImport = {
     ],
     node: true,
   },
-  init: {
+  'applications/init': {
     modules: [...inNode, 'runner'],
     packages: ['yaml', 'zod', 'openapi-sampler', 'har-schema', '@cfworker/json-schema'],
     node: true,
   },
-  cli: { modules: [...inNode, 'runner', 'init'], packages: ['commander', 'yaml', 'zod'], node: true },
+  cli: { modules: [...inNode, 'runner', 'applications/init'], packages: ['commander', 'yaml', 'zod'], node: true },
   api: { modules: [...inNode, 'runner'], packages: ['fast-check', 'vitest'], node: true },
 };
 
@@ -110,7 +110,7 @@ const message = {
     protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
     entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
     system: 'Every kind of process uses runtime/system/, so it may not import the rest of runtime/.',
-    node: 'Only runtime/, runner/, init/, cli/ and api/ may import node:*; the other modules also run in browsers.',
+    node: 'Only runtime/, runner/, applications/, cli/ and api/ may import node:*; the other modules also run in browsers.',
     package: '{{ from }} may not import the package {{ to }}; the list is in tools/module-imports.js.',
     dynamic: 'Dynamic imports are not allowed here: simulation code must be loaded before a run starts.',
   },
@@ -190,10 +190,11 @@ function isTypeOnly(/** @type {ImportNode} */ node) {
   return specifiers.length > 0 && specifiers.every((one) => one.importKind === 'type' || one.exportKind === 'type');
 }
 
-/** Returns the module that contains a file, or undefined for tests, benchmarks and tool configuration. */
+/** Returns the innermost module that contains a file, or undefined for tests, benchmarks and tool configuration. */
 function moduleOf(/** @type {string} */ file) {
   if (/(^|\/)(vite|vitest)\.config\.[jt]s$/.test(file)) return undefined;
-  return Object.keys(mayImport).find((module) => file.startsWith(`${module}/`));
+  const containing = Object.keys(mayImport).filter((module) => file.startsWith(`${module}/`));
+  return containing.sort((a, b) => b.length - a.length)[0];
 }
 
 export default { meta: { name: 'layers' }, rules: { 'module-imports': moduleImports } };

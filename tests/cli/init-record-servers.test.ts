@@ -3,8 +3,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { dumpRedis } from '../../init/record/dump-redis.js';
-import { onThisMachine } from '../../init/record/state-reader.js';
+import { dumpRedis } from '../../applications/init/record/dump-redis.js';
+import { onThisMachine } from '../../applications/init/record/state-reader.js';
 import { initShape } from '../../report/json/init-report.js';
 import { findBinaries } from '../../runtime/services/postgres/real/binaries.js';
 import { RequestParser } from '../../runtime/services/redis/request-parser.js';

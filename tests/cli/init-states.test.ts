@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { harOf } from '../init/har-of.js';
+import { harOf } from '../applications/init/har-of.js';
 import { Workplace } from './workplace.js';
 
 const SCENARIO = 'splitbrain/scenario.yaml';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { initShape, type InitReport } from '../../report/json/init-report.js';
-import { harOf } from '../init/har-of.js';
+import { harOf } from '../applications/init/har-of.js';
 import { BUILD_MS, lacksGo } from '../runtime/wasm/probes.js';
 import { Workplace } from './workplace.js';
 

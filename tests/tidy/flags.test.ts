@@ -12,7 +12,11 @@ const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 const OTHER_PROGRAM =
   /^runtime\/(javascript\/commands\/[\w-]+|services\/[\w-]+\/real[-/][\w-]+|wasm\/rust\/(asyncify|cargo-project))\.ts$/;
 /** Files that list the flags of V8, `initdb`, `pg_dump` and `psql`. */
-const FLAG_LISTS = ['cli/optimizer-tuning.ts', 'init/compose/postgres-server.ts', 'init/record/dump-postgres.ts'];
+const FLAG_LISTS = [
+  'cli/optimizer-tuning.ts',
+  'applications/init/compose/postgres-server.ts',
+  'applications/init/record/dump-postgres.ts',
+];
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */
 const FLAG = /(?<![\w[-]|\w\()--[a-z][a-z\d-]+(?![\w-]|\.\w)/g;

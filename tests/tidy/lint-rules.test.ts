@@ -287,7 +287,8 @@ describe.each(groups)('%s', (_name, cases) => {
 });
 
 it('has import rules for every module in the tree', () => {
-  expect(Object.keys(mayImport).sort()).toEqual(sourceModules().sort());
+  const folders = new Set(Object.keys(mayImport).map((module) => module.split('/')[0]));
+  expect(folders).toEqual(new Set(sourceModules()));
 });
 
 it('documents the same import rules in the architecture page', () => {

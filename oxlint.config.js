@@ -139,7 +139,7 @@ const overrides = [
   },
   {
     // A simulated host runs Linux, whatever the real machine runs.
-    files: ['runtime/**/*.ts'],
+    files: ['{runtime,applications/{services,state,recording}}/**/*.ts'],
     rules: {
       'no-restricted-imports': [
         'error',

@@ -5,3 +5,4 @@
  */
 
 export * from '../runtime/index.js';
+export * from '../applications/index.js';

@@ -1,5 +1,4 @@
 export type { Decoder, DecoderBytes, DecoderContext, DecoderResult } from './decoder.js';
-export { definePrograms } from './define-programs.js';
 export type {
   CallError,
   ConnectionHandlers,
@@ -13,4 +12,3 @@ export { inMacrotask } from './javascript/process/macrotask.js';
 export type { BuiltInProgram, ClientContext, Program } from './program.js';
 export type { ConsensusCheck, ConvergenceOptions, ProgramsDefinition, ProgramsShape } from './programs-definition.js';
 export type { LogPatterns } from './system/log-rules.js';
-export * from './services/index.js';

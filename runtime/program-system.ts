@@ -18,9 +18,8 @@ import type {
 import type { StateAccess } from '../engine/programs/stored-state.js';
 import type { ProgramTrouble } from '../engine/programs/wait.js';
 import { observeDocument } from './convergence/replicas.js';
-import { WIRE_FORMATS } from './services/all-services.js';
+import type { RuntimeExtension } from './runtime-extension.js';
 import { asServiceLimit } from './services/service-limit.js';
-import { ClusterState } from './state/cluster-state.js';
 import { FileSystem } from './system/fs/file-system.js';
 import { asAddressSpaceError } from './system/address-space.js';
 import { requestTermination, SIGTERM_STATUS, termination } from './javascript/globals/process-exit.js';
@@ -58,7 +57,7 @@ let entered: ProgramSystem | null = null;
 /** The hosts and processes of one run. In a composed system, each part that runs programs has its own table. */
 export class ProgramSystem implements OperatingSystem {
   private readonly hosts: Host[] = [];
-  readonly state: StateAccess = new ClusterState(this.hosts);
+  readonly state: StateAccess;
   /** The live process of each host, by the index of its machine. */
   private readonly processes: (SimulatedProcess | undefined)[] = [];
   /** The table from which each node's process was started, by the index of its machine. */
@@ -76,7 +75,11 @@ export class ProgramSystem implements OperatingSystem {
   private readonly stopAwaitTracking: (() => void) | undefined;
   private restoreWorld: (() => void) | null = null;
 
-  constructor(private readonly cluster: Cluster) {
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly extension: RuntimeExtension,
+  ) {
+    this.state = extension.storedStateOf(this.hosts);
     this.codeTracker = cluster.tracksCode ? createCodeTracker() : null;
     this.stopAwaitTracking = cluster.locatedWaits && AwaitTracker.install();
   }
@@ -391,7 +394,7 @@ export class ProgramSystem implements OperatingSystem {
   }
 
   private readonly hostOf = (machine: Machine): Host =>
-    (this.hosts[machine.index] ??= new Host(machine, this.cluster, WIRE_FORMATS, this.hostOf));
+    (this.hosts[machine.index] ??= new Host(machine, this.cluster, this.extension.wireFormats, this.hostOf));
 }
 
 /** True for a message from `splitbrain.send` or `request`, which passes through no device. */

@@ -31,7 +31,7 @@ import { goProgram, hasOwnTransport } from './wasm/go/go-program.js';
 import { goTestProgram } from './wasm/go/test/go-test-program.js';
 import { loadWasmProgram, type LoadedProgram } from './wasm/wasm-program.js';
 import { posixPath } from './javascript/fs/native-paths.js';
-import { Recording } from './recording/recording.js';
+import type { OpenRecording, RuntimeExtension } from './runtime-extension.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -121,7 +121,7 @@ export class ProgramTable {
   /** The formats of the decoders, by port. */
   private readonly decoders: ReadonlyMap<number, WireFormat>;
   readonly addresses: AddressMap;
-  readonly recording: Recording | undefined;
+  readonly recording: OpenRecording | undefined;
   readonly logRules: readonly LogRule[];
   private readonly replacements = new Map<string, string>();
   private readonly modules = new Map<string, LoadedProgram>();
@@ -129,7 +129,10 @@ export class ProgramTable {
   readonly env: NonNullable<ProgramsDefinition['env']>;
   private readonly byPattern: readonly (readonly [pattern: string, StartableProgram])[];
 
-  constructor(private readonly definition: ProgramsDefinition) {
+  constructor(
+    private readonly definition: ProgramsDefinition,
+    readonly extension: RuntimeExtension,
+  ) {
     checkFields(definition);
     forgetFiles();
     const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
@@ -218,10 +221,10 @@ export class ProgramTable {
     return { ...Object.fromEntries(sample), ...env };
   }
 
-  private readRecording(): Recording | undefined {
+  private readRecording(): OpenRecording | undefined {
     const { recording: source } = this.definition;
     if (source === undefined) return undefined;
-    const recording = new Recording(this.resolve(source.folder), source.command);
+    const recording = this.extension.openRecording(this.resolve(source.folder), source.command);
     this.files.push(recording.file);
     return recording;
   }

@@ -32,7 +32,7 @@ function packageEntries() {
     ...samePaths([...api, ...protocols, 'cli/main.ts']),
     // Scenario files get this module in place of `splitbrain/scenarios`, if it is all that they use.
     'harness/define-scenario': 'harness/schema/scenario.ts',
-    'realms/program-factories': 'runtime/realms/program-factories.ts',
+    'realms/program-factories': 'applications/program-factories.ts',
     'realms/realm-bridge': 'runtime/realms/realm-bridge.ts',
     'workers/worker': 'runner/workers/pool/job-worker.ts',
     'workers/init-jobs': 'applications/init/worker-jobs.ts',

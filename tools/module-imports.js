@@ -15,7 +15,7 @@ export const sandbox = [
 ];
 const portable = [...sandbox, 'report', 'teaching'];
 const withLogs = portable.toSpliced(portable.indexOf('diagnosis'), 0, 'failure-logs');
-const inNode = withLogs.toSpliced(withLogs.indexOf('harness'), 0, 'runtime');
+const inNode = [...withLogs.toSpliced(withLogs.indexOf('harness'), 0, 'runtime'), 'applications'];
 
 /**
  * The imports allowed in each module: other modules, modules whose types only may be imported, packages, and `node:*`.
@@ -30,7 +30,6 @@ export const mayImport = {
     modules: ['collections', 'engine'],
     packages: [
       'seedrandom/lib/alea.js',
-      'fengari',
       'sucrase',
       'acorn',
       'cjs-module-lexer',
@@ -38,7 +37,6 @@ export const mayImport = {
       'typescript',
       'dotenv',
       'node-forge',
-      'letterparser',
       'zod',
       '@jridgewell/sourcemap-codec',
     ],
@@ -75,6 +73,11 @@ export const mayImport = {
       'gifenc',
       'virtual:view-loaders',
     ],
+  },
+  applications: {
+    modules: ['collections', 'engine', 'runtime'],
+    packages: ['fengari', 'letterparser', 'zod'],
+    node: true,
   },
   runner: {
     modules: inNode,

@@ -1,3 +1,4 @@
+import { APPLICATIONS } from '../../applications/define-programs.js';
 import type { Node } from '../../engine/index.js';
 import type { ClientCall, Cluster, Machine } from '../../engine/programs/operating-system.js';
 import { nodeKindOf, type NodeKind } from '../../engine/protocol/node-kind.js';
@@ -16,7 +17,7 @@ export class LaunchingSystem extends ProgramSystem {
     cluster: Cluster,
     private readonly launch: (program: StartableProgram, process: SimulatedProcess) => unknown,
   ) {
-    super(cluster);
+    super(cluster, APPLICATIONS);
   }
 
   override start(node: Node<ProgramsShape>, table: ProgramTable): void {

@@ -6,10 +6,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { dumpRedis } from '../../applications/init/record/dump-redis.js';
 import { onThisMachine } from '../../applications/init/record/state-reader.js';
 import { initShape } from '../../report/json/init-report.js';
-import { findBinaries } from '../../runtime/services/postgres/real/binaries.js';
-import { RequestParser } from '../../runtime/services/redis/request-parser.js';
+import { findBinaries } from '../../applications/services/postgres/real/binaries.js';
+import { RequestParser } from '../../applications/services/redis/request-parser.js';
 import { freePort, LACKS_REDIS, TestRedis } from '../runner/workers/distributed/test-redis.js';
-import { lacksPostgres } from '../runtime/services/postgres/script.js';
+import { lacksPostgres } from '../applications/services/postgres/script.js';
 import { PACKAGES } from '../runtime/test-packages.js';
 import { Workplace } from './workplace.js';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import type { InitReport } from '../../report/json/init-report.js';
 import { folderWith } from '../runtime/programs.js';
-import { lacksPostgres } from '../runtime/services/postgres/script.js';
+import { lacksPostgres } from '../applications/services/postgres/script.js';
 import { Workplace } from './workplace.js';
 
 const SCENARIO = 'splitbrain/scenario.yaml';

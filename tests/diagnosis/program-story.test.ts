@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { falseClaimsIn } from '../../bench/explanations/claims.js';
 import { invariant } from '../../engine/index.js';
-import { inMacrotask, redis } from '../../runtime/index.js';
+import { inMacrotask, redis } from '../../api/runtime.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import { packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { chainOf, makeRepro, writtenOut } from '../../diagnosis/index.js';

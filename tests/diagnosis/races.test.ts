@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { namedTables } from '../../runtime/services/postgres/sql/named-tables.js';
+import { namedTables } from '../../applications/services/postgres/sql/named-tables.js';
 import { racesAmong } from '../../diagnosis/explain/programs/races.js';
 
 /** Returns the positions of the racing statements in a schedule such as `a SELECT t, b UPDATE t`. */

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
 import { loadScenario } from '../../runner/input/loading/load.js';
 import { raft } from '../../protocols/raft/protocol.js';
-import { definePrograms, inMacrotask } from '../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../api/runtime.js';
 import { defineScenario, runScenario, withSettings, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { verifyScenario } from '../../search/index.js';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { definePrograms, inMacrotask, type ProgramsDefinition } from '../../runtime/index.js';
+import { definePrograms, inMacrotask, type ProgramsDefinition } from '../../api/runtime.js';
 import {
   defineScenario,
   runScenario,

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { drawSwarm } from '../../harness/index.js';
 import { notesOf } from '../../harness/run/notes.js';
-import { redis } from '../../runtime/index.js';
+import { redis } from '../../api/runtime.js';
 import { runPair } from './pair.js';
 import { printed, runPrograms, scenarioOf, type Setup } from './programs.js';
-import { lacksPostgres, linesOf, TABLE } from './services/postgres/script.js';
+import { lacksPostgres, linesOf, TABLE } from '../applications/services/postgres/script.js';
 
 type Faults = NonNullable<Setup['faults']>;
 

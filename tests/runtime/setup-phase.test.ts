@@ -4,7 +4,7 @@ import { planNotes } from '../../harness/run/plan-notes.js';
 import { earlierRules } from '../../harness/swarm/earlier-rules.js';
 import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
-import { inMacrotask, redis } from '../../runtime/index.js';
+import { inMacrotask, redis } from '../../api/runtime.js';
 import { printed, runPrograms, scenarioOf } from './programs.js';
 
 const FILES = {

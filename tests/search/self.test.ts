@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runScenario, withSettings } from '../../harness/index.js';
 import { isLogout } from '../../harness/self/is-logout.js';
-import { http, inMacrotask, redis as redisService } from '../../runtime/index.js';
+import { http, inMacrotask, redis as redisService } from '../../api/runtime.js';
 import { fuzzSeed } from '../../search/index.js';
 import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import { scenarioOf } from '../runtime/programs.js';

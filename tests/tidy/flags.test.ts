@@ -10,7 +10,7 @@ const FOREIGN =
 const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 /** Files that hold the command line of another program, such as `redis-server` or `cargo`. */
 const OTHER_PROGRAM =
-  /^runtime\/(javascript\/commands\/[\w-]+|services\/[\w-]+\/real[-/][\w-]+|wasm\/rust\/(asyncify|cargo-project))\.ts$/;
+  /^(runtime\/(javascript\/commands\/[\w-]+|wasm\/rust\/(asyncify|cargo-project))|applications\/services\/[\w-]+\/real[-/][\w-]+)\.ts$/;
 /** Files that list the flags of V8, `initdb`, `pg_dump` and `psql`. */
 const FLAG_LISTS = [
   'cli/optimizer-tuning.ts',

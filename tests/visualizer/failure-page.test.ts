@@ -4,7 +4,7 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { embedRun } from '../../report/embed/embed-run.js';
 import { Workplace } from '../cli/workplace.js';
-import { lacksPostgres } from '../runtime/services/postgres/script.js';
+import { lacksPostgres } from '../applications/services/postgres/script.js';
 import { PACKAGES } from '../runtime/test-packages.js';
 import { violationsInBothThemes } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';

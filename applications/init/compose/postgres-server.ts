@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
-import { optionsSchema } from '../../../runtime/services/postgres/options.js';
-import { findBinaries } from '../../../runtime/services/postgres/real/binaries.js';
-import { parseStandbyNames, SERVER_SETTINGS } from '../../../runtime/services/postgres/sql/server-settings.js';
-import { isVirtualSetting } from '../../../runtime/services/postgres/sql/virtual-settings.js';
+import { optionsSchema } from '../../services/postgres/options.js';
+import { findBinaries } from '../../services/postgres/real/binaries.js';
+import { parseStandbyNames, SERVER_SETTINGS } from '../../services/postgres/sql/server-settings.js';
+import { isVirtualSetting } from '../../services/postgres/sql/virtual-settings.js';
 import { isFolder, namesIn } from '../../../runner/input/files/files.js';
 import type { Draft, ServiceNode } from '../draft.js';
 import { INIT_FOLDER } from './service.js';

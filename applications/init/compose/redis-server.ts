@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { whyNoSetting } from '../../../runtime/services/redis/config.js';
+import { whyNoSetting } from '../../services/redis/config.js';
 import type { ServiceNode } from '../draft.js';
 import { splitWords } from './split-words.js';
 import { nameList, type ServerTranslator, type Setting, type Translation } from './translation.js';

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { unescape } from 'node:querystring';
 import { UsageError } from '../../../engine/errors.js';
-import { serverBinaries } from '../../../runtime/services/postgres/real/cluster-pool.js';
+import { serverBinaries } from '../../services/postgres/real/cluster-pool.js';
 import { NotRecorded, PART_BYTES_MAX, TOO_LARGE } from './data-files.js';
 import type { PostgresLogin, ServerView } from './recorder-files.js';
-import { RESULT_SETTINGS, type RecordedSettings } from '../../../runtime/services/postgres/init/recorded-settings.js';
+import { RESULT_SETTINGS, type RecordedSettings } from '../../services/postgres/init/recorded-settings.js';
 
 const TIMEOUT_MS = 20_000;
 /** The application waits for the dump, so it would never release a lock of its own. */

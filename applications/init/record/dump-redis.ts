@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
-import { toBytes } from '../../../runtime/services/redis/environment.js';
-import { encode } from '../../../runtime/services/redis/reply.js';
+import { toBytes } from '../../services/redis/environment.js';
+import { encode } from '../../services/redis/reply.js';
 import { NotRecorded, PART_BYTES_MAX, TOO_LARGE } from './data-files.js';
 import type { RedisLogin } from './recorder-files.js';
 

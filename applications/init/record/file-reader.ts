@@ -2,7 +2,7 @@ import { readFileSync, readlinkSync, rmSync, statSync, type Stats } from 'node:f
 import { homedir, tmpdir } from 'node:os';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { namesIn } from '../../../runner/input/files/files.js';
-import type { ServerState } from '../../../runtime/recording/recording-file.js';
+import type { ServerState } from '../../recording/recording-file.js';
 import { FOLDER } from '../draft.js';
 import { NotRecorded, PART_BYTES_MAX, TOO_LARGE, type DataFiles } from './data-files.js';
 import { NOT_STATE } from './recorder-files.js';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import { fileProblem, shown } from '../../../runner/input/files/files.js';
 import { CAMPAIGN_FOLDER } from '../../../runner/tasks/defaults.js';
-import { DATA_FOLDER, RECORDING_VERSION, serverStateSchema } from '../../../runtime/recording/recording-file.js';
+import { DATA_FOLDER, RECORDING_VERSION, serverStateSchema } from '../../recording/recording-file.js';
 import { FOLDER } from '../draft.js';
 import type { Project } from '../project.js';
 

@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { UsageError } from '../../../engine/errors.js';
-import { RECORDING_VERSION, type ServerState } from '../../../runtime/recording/recording-file.js';
+import { RECORDING_VERSION, type ServerState } from '../../recording/recording-file.js';
 import type { Project } from '../project.js';
 import { PrivateFolder, type RecordedExchange, type Traffic } from './private-folder.js';
 import { runRecorded } from './run-recorded.js';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import type { ServerState } from '../../../runtime/recording/recording-file.js';
+import type { ServerState } from '../../recording/recording-file.js';
 import { addressText, isLocal } from '../draft.js';
 import { DataFiles, NotRecorded } from './data-files.js';
 import { PostgresDumper } from './dump-postgres.js';
@@ -9,7 +9,7 @@ import { FileReader, type FileClues, type Files } from './file-reader.js';
 import type { PostgresLogin, RedisLogin, ServerView } from './recorder-files.js';
 import { serverVariables } from './server-variables.js';
 import { sourceWords } from './source-words.js';
-import { isRestorable } from '../../../runtime/services/postgres/init/recorded-settings.js';
+import { isRestorable } from '../../services/postgres/init/recorded-settings.js';
 
 const DEFAULT_PORTS = { postgres: 5432, redis: 6379 };
 

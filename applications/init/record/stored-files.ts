@@ -2,7 +2,7 @@ import { posix, sep } from 'node:path';
 import { posixPath, relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 import { isPrivateEnvFile } from '../../../runtime/javascript/fs/private-env.js';
 import { ProjectImage } from '../../../runtime/javascript/fs/project-image.js';
-import type { ServerState } from '../../../runtime/recording/recording-file.js';
+import type { ServerState } from '../../recording/recording-file.js';
 import type { Project } from '../project.js';
 import { contentOf, statsOf } from './file-reader.js';
 import type { OpenState, StateReader } from './state-reader.js';

@@ -1,6 +1,6 @@
 import { getOrInsert } from '../../../collections/maps.js';
 import { RunawayHandler, type Executor } from '../../../runner/workers/pool/executor.js';
-import { RECORDING_FILE, RECORDING_VERSION, type RecordingData } from '../../../runtime/recording/recording-file.js';
+import { RECORDING_FILE, RECORDING_VERSION, type RecordingData } from '../../recording/recording-file.js';
 import type { ClientRequest, DerivedClient } from '../client/client-text.js';
 import { recordingOf, type Recording } from '../client/har.js';
 import { isSentToLogin } from '../client/hidden-error.js';

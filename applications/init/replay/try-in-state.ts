@@ -8,7 +8,7 @@ import { firstRequestTime } from '../../../harness/self/experiment.js';
 import { runSerially, spaced, undisturbed } from '../../../harness/self/serial-runs.js';
 import type { JobServices } from '../../../runner/workers/pool/job-runner.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
-import { STATE_OPTION } from '../../../runtime/recording/recording.js';
+import { STATE_OPTION } from '../../recording/recording.js';
 import { survey } from '../../../runtime/system/survey.js';
 import { isSentToLogin, reportsFailure } from '../client/hidden-error.js';
 import { TrialRecorder } from '../trial-recorder.js';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { STATE_OPTION } from '../../../runtime/recording/recording.js';
+import { STATE_OPTION } from '../../recording/recording.js';
 import type { RecordedExchange } from '../record/private-folder.js';
 
 /** These headers concern the connection. The last would make runs depend on the version of zlib. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { FAULT_FAMILIES } from '../../../engine/faults/fault-model.js';
 import { CONSENSUS_CHECKS } from '../../../runtime/programs-definition.js';
-import { SERVICES } from '../../../runtime/services/all-services.js';
+import { SERVICES } from '../../../applications/services/all-services.js';
 import { MAELSTROM_WORKLOADS } from '../../../runtime/services/maelstrom/workload-name.js';
 import { whyNoPattern } from '../../../runtime/system/log-rules.js';
 

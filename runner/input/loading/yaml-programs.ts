@@ -3,10 +3,11 @@ import type { AnyProtocol } from '../../../engine/index.js';
 import type { Problem } from '../../../harness/schema/problems.js';
 import type { ProgramSource } from '../../../harness/schema/program-settings.js';
 import { ScenarioError } from '../../../harness/schema/scenario.js';
-import { definePrograms, type Program, type ProgramsDefinition } from '../../../runtime/index.js';
+import { definePrograms } from '../../../applications/define-programs.js';
+import type { Program, ProgramsDefinition } from '../../../runtime/index.js';
 import { whyNoReplacement } from '../../../runtime/javascript/loader/replacements.js';
 import { isPort } from '../../../runtime/program-table.js';
-import { SERVICES } from '../../../runtime/services/all-services.js';
+import { SERVICES } from '../../../applications/services/all-services.js';
 import { serviceProgram } from '../../../runtime/services/service.js';
 import { whyNoProgram } from '../../../runtime/wasm/compiled-source.js';
 import { importedProgram } from '../../../runtime/wasm/go/go-command.js';
@@ -16,7 +17,7 @@ import type { LoadedDecoders } from './yaml-decoders.js';
 import { whyNoMapping } from '../../../runtime/system/net/address-map.js';
 import { isCommandLine, whyNoCommand } from '../../../runtime/command-program.js';
 import { forgetFiles } from '../../../runtime/javascript/loader/file-cache.js';
-import { whyNoRecording } from '../../../runtime/recording/recording-file.js';
+import { whyNoRecording } from '../../../applications/recording/recording-file.js';
 
 type WrittenProgram = string | Readonly<Record<string, unknown>>;
 

@@ -2,7 +2,7 @@ import type { AnyProtocol, Distribution, Micros } from '../../../engine/index.js
 import type { RequestSpec, ScriptedOperation } from '../../../engine/config.js';
 import { US_PER_MS, US_PER_SECOND } from '../../../engine/time.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { definePrograms } from '../../../runtime/define-programs.js';
+import { definePrograms } from '../../../applications/define-programs.js';
 import { maelstromKind, maelstromNode, type NodeLauncher } from '../../../runtime/services/maelstrom/maelstrom-node.js';
 import { SETUP_TIMEOUT } from '../../../runtime/services/maelstrom/node-session.js';
 import { SERVICE_NAMES } from '../../../runtime/services/maelstrom/services.js';

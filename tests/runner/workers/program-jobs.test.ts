@@ -5,7 +5,7 @@ import { loadScenario } from '../../../runner/input/loading/load.js';
 import { InThreadRunner } from '../../../runner/workers/pool/in-thread-runner.js';
 import type { RunningJob } from '../../../runner/workers/pool/job-runner.js';
 import type { Job } from '../../../runner/workers/pool/jobs.js';
-import { definePrograms, inMacrotask, type BuiltInProgram } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask, type BuiltInProgram } from '../../../api/runtime.js';
 import { defineScenario, readYamlScenario, runScenario, type Scenario } from '../../../harness/index.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import { folderWith } from '../../runtime/programs.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
-import { redis } from '../../../runtime/index.js';
+import { redis } from '../../../api/runtime.js';
 import { LIMITS, type Limit } from '../../../runtime/javascript/process/limits.js';
 import { printed, runPrograms, type Setup } from '../programs.js';
 import { lacksPackages } from '../test-packages.js';

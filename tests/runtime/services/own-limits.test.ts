@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { http, redis } from '../../../runtime/index.js';
+import { http, redis } from '../../../api/runtime.js';
 import { printed, runPrograms } from '../programs.js';
 
 /** Sends bytes to a service, and prints its replies. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { UsageError } from '../../../engine/errors.js';
-import { ScriptRun } from '../../../runtime/services/postgres/init/run-script.js';
+import { ScriptRun } from '../../../applications/services/postgres/init/run-script.js';
 import type { Dialect } from '../../../runtime/shell/dialect.js';
 import { BASH, SH } from '../../../runtime/shell/dialects.js';
 import type { Script } from '../../../runtime/shell/source.js';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { definePrograms, inMacrotask, redis } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask, redis } from '../../../api/runtime.js';
 import { defineScenario, runScenario, type RunOptions } from '../../../harness/index.js';
 
 export const STACKS = ['http', 'fetch', 'express', 'fastify', 'ws', 'ioredis', 'udp', 'grpc', 'pino'];

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../../harness/index.js';
-import { definePrograms } from '../../../runtime/index.js';
+import { definePrograms } from '../../../api/runtime.js';
 
 const FOLDER = fileURLToPath(new URL('durable-log/', import.meta.url));
 

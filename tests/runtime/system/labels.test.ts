@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { WIRE_FORMATS } from '../../../runtime/services/all-services.js';
+import { WIRE_FORMATS } from '../../../applications/services/all-services.js';
 import { CLIENT_PREFACE, encodeFrame, Flag, FrameType, uint32s } from '../../../runtime/system/http2/frames.js';
 import { encodeFields } from '../../../runtime/system/http2/hpack.js';
 import { routeOf } from '../../../runtime/system/labels/http-labels.js';

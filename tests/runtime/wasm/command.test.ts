@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { runScenario, withSettings } from '../../../harness/index.js';
 import { loadScenario, maelstromScenario } from '../../../runner/index.js';
-import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../api/runtime.js';
 import { loadWasmProgram } from '../../../runtime/wasm/wasm-program.js';
 import { Workplace } from '../../cli/workplace.js';
 import { folderWith } from '../programs.js';

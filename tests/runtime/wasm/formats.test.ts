@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { codeVersion } from '../../../runner/input/loading/code-version.js';
-import { definePrograms } from '../../../runtime/index.js';
+import { definePrograms } from '../../../api/runtime.js';
 import { ByteReader, leb128 } from '../../../runtime/wasm/binary/byte-reader.js';
 import { dwarfLines } from '../../../runtime/wasm/binary/dwarf-lines.js';
 import { WasmBinary } from '../../../runtime/wasm/binary/wasm-binary.js';

@@ -7,7 +7,7 @@ import { chainOf } from '../../../diagnosis/explain/chain.js';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
 import { rankedGaps, scaleGaps } from '../../../harness/reach/gaps.js';
 import { whyNoCommand } from '../../../runtime/command-program.js';
-import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../api/runtime.js';
 import { testActivity } from '../../../runtime/system/tool-activity.js';
 import { testArguments, timeoutIn } from '../../../runtime/wasm/go/test/test-arguments.js';
 import { confirmFix } from '../../../search/fixes/confirm-fix.js';

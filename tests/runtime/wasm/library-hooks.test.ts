@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ProbedLine } from '../../../engine/stack-frames.js';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
-import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../api/runtime.js';
 import { WasmBinary } from '../../../runtime/wasm/binary/wasm-binary.js';
 import { goPackageFiles } from '../../../runtime/wasm/go-package-files.js';
 import { buildGo } from '../../../runtime/wasm/go/go-project.js';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { defineScenario, runScenario, type ScenarioInput } from '../../../harness/index.js';
-import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../api/runtime.js';
 import { nativeExecutable } from '../../../runtime/wasm/wasm-program.js';
 import { folderWith, printed } from '../programs.js';
 import { BUILD_MS, lacksGo, lineThat, notChecked } from './probes.js';

@@ -8,7 +8,7 @@ import {
   type ScenarioInput,
   type ScenarioRun,
 } from '../../../harness/index.js';
-import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../api/runtime.js';
 
 export const GO_NODE = fileURLToPath(new URL('go-node', import.meta.url));
 export const RUST_NODE = fileURLToPath(new URL('rust-node', import.meta.url));

@@ -5,11 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
 import { whyNoCommand } from '../../../runtime/command-program.js';
-import { definePrograms, inMacrotask, postgres, redis } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask, postgres, redis } from '../../../api/runtime.js';
+import { APPLICATIONS } from '../../../applications/define-programs.js';
 import { ProgramTable } from '../../../runtime/program-table.js';
 import { overlayOf } from '../../../runtime/wasm/go/overlay.js';
 import { folderWith, printed } from '../programs.js';
-import { lacksPostgres } from '../services/postgres/script.js';
+import { lacksPostgres } from '../../applications/services/postgres/script.js';
 import { BUILD_MS, GO_NODE, lacksGo, lineThat } from './probes.js';
 
 const FOLDER = fileURLToPath(new URL('go-sockets/', import.meta.url));
@@ -24,7 +25,9 @@ it.each([
 });
 
 it('does not take a long command line for a path', () => {
-  expect(new ProgramTable({ base: FOLDER, programs: `./peer.mjs ${'x'.repeat(300)}` }).workload).toBeUndefined();
+  expect(
+    new ProgramTable({ base: FOLDER, programs: `./peer.mjs ${'x'.repeat(300)}` }, APPLICATIONS).workload,
+  ).toBeUndefined();
 });
 
 describe.skipIf(lacksGo)('an ordinary Go program', () => {
@@ -183,7 +186,7 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
   it(
     'is told from a Maelstrom node',
     () => {
-      expect([FOLDER, GO_NODE].map((programs) => new ProgramTable({ programs }).workload)).toEqual([
+      expect([FOLDER, GO_NODE].map((programs) => new ProgramTable({ programs }, APPLICATIONS).workload)).toEqual([
         undefined,
         'lin-kv',
       ]);

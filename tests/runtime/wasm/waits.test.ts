@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { defineScenario, runScenario, type RunOptions } from '../../../harness/index.js';
-import { definePrograms, inMacrotask } from '../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../api/runtime.js';
 import { BUILD_MS, lacksGo, lacksRust, lineThat, notChecked, probe, RUST_NODE } from './probes.js';
 
 const NODE = fileURLToPath(new URL('go-waits', import.meta.url));

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
-import { RequestParser } from '../../../../runtime/services/redis/request-parser.js';
+import { RequestParser } from '../../../services/redis/request-parser.js';
 import type { PostgresLogin, RedisLogin, ServerView } from '../recorder-files.js';
 import type { Requests } from './watch-files.js';
 import { wrap } from './wrap.js';

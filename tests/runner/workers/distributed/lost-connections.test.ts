@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { redis } from '../../../../runtime/index.js';
+import { redis } from '../../../../api/runtime.js';
 import { runPrograms, type Setup } from '../../../runtime/programs.js';
 import { programFiles } from '../../../../runtime/javascript/process/call-site.js';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import url from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
-import { definePrograms, inMacrotask } from '../../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../../api/runtime.js';
 import { nativePath, posixPath } from '../../../../runtime/javascript/fs/native-paths.js';
 import { folderWith, printed } from '../../programs.js';
 

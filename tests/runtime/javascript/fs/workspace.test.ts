@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
-import { definePrograms } from '../../../../runtime/index.js';
+import { definePrograms } from '../../../../api/runtime.js';
 import { inMacrotask } from '../../../../runtime/javascript/process/macrotask.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
 

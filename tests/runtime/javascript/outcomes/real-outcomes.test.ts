@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { RuntimeVersion } from '../../../../engine/programs/runtime-version.js';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
-import { definePrograms, inMacrotask } from '../../../../runtime/index.js';
+import { definePrograms, inMacrotask } from '../../../../api/runtime.js';
 import { folderWith, printed } from '../../programs.js';
 
 // The other comparisons with Node make one call at a time, and show that we do nothing that Node would not. This one

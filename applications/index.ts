@@ -1,0 +1,2 @@
+export { definePrograms } from './define-programs.js';
+export * from './services/index.js';

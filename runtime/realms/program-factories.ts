@@ -1,6 +1,0 @@
-// The functions whose results run in a simulated process. In a test's realm, each hands over to `mainRealmFactory`.
-
-export { definePrograms } from '../define-programs.js';
-export * from '../services/index.js';
-export { maelstromNode } from '../services/maelstrom/maelstrom-node.js';
-export { simulatedNode } from '../services/maelstrom/simulated-node.js';

@@ -114,7 +114,7 @@ const overrides = [
     },
   },
   {
-    files: sandbox.map((module) => `${module}/**/*.ts`),
+    files: [...sandbox, 'applications/self'].map((module) => `${module}/**/*.ts`),
     rules: {
       'no-restricted-globals': [
         'error',
@@ -162,7 +162,7 @@ const overrides = [
   },
   {
     // These modules run both in Node and in browsers.
-    files: ['{report,teaching}/**/*.{ts,tsx}'],
+    files: ['{report,teaching}/**/*.{ts,tsx}', 'applications/self/*.tsx'],
     rules: {
       'no-restricted-globals': [
         'error',

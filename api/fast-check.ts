@@ -21,8 +21,8 @@ import { allowedFaults } from '../harness/swarm/allowed-faults.js';
 import { runtimeVersionOf } from '../harness/run/runtime-version.js';
 import { withoutWorkload } from '../diagnosis/shrink/explicit-plan.js';
 import type { OneRun } from './test-support/one-run.js';
-import { firstRequestTime, hasExperiments, settleTime } from '../harness/self/experiment.js';
-import { recoveryTime } from '../search/self/rounds.js';
+import { firstRequestTime, hasExperiments, settleTime } from '../applications/self/check/experiment.js';
+import { recoveryTime } from '../applications/self/search/rounds.js';
 
 type ScriptEntry = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];

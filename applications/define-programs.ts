@@ -1,11 +1,14 @@
 // The registration of this folder. A scenario reaches its code only through a protocol that is defined here.
 
 import type { Plain, Protocol } from '../engine/index.js';
+import { nodeKindOf } from '../engine/protocol/node-kind.js';
+import type { CheckingKind } from '../harness/check/kinds/node-kind-checks.js';
 import type { ProgramsDefinition, ProgramsShape } from '../runtime/programs-definition.js';
 import { programsProtocol } from '../runtime/programs-protocol.js';
 import { mainRealmFactory } from '../runtime/realms/from-main-realm.js';
 import type { RuntimeExtension } from '../runtime/runtime-extension.js';
 import { Recording } from './recording/recording.js';
+import { selfChecks } from './self/self-checks.js';
 import { WIRE_FORMATS } from './services/all-services.js';
 import { ClusterState } from './state/cluster-state.js';
 
@@ -26,5 +29,8 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   definition: ProgramsDefinition<State>,
 ): Protocol<ProgramsShape<State>> {
   const inMainRealm = mainRealmFactory('definePrograms') as typeof definePrograms | undefined;
-  return inMainRealm?.(definition) ?? programsProtocol(definition, APPLICATIONS);
+  const protocol = inMainRealm?.(definition) ?? programsProtocol(definition, APPLICATIONS);
+  // Checks stay in the caller's realm, with the engine.
+  const nodeKind: CheckingKind = { ...nodeKindOf(protocol), checks: selfChecks };
+  return Object.freeze({ ...protocol, nodeKind });
 }

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { UsageError } from '../engine/errors.js';
-import type { MatrixReport } from '../report/html/pages/matrix-page.js';
+import type { MatrixReport } from '../applications/self/matrix-page.js';
 import { label } from '../report/text/layout.js';
 import { taskOptions, type CommandContext } from './context.js';
 import { printInputError } from './print-input-error.js';

@@ -6,6 +6,6 @@ export { fuzzSeed, type FuzzOptions, type SeedOutcome } from './fuzz/fuzz-seed.j
 export type { FaultOutcome, FaultTotals } from './fuzz/fault-tally.js';
 export { verifyScenario, type Difference, type Poison, type VerifyResult } from './fuzz/verify.js';
 export type { WarnedRuns } from './fuzz/warned-runs.js';
-export type { CellRun, MatrixCell, RequestMatrix } from './self/request-matrix.js';
+export type { CellRun, MatrixCell, RequestMatrix } from './fuzz/request-matrix.js';
 
 export * from './deprecated.js';

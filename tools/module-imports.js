@@ -15,7 +15,7 @@ export const sandbox = [
 ];
 const portable = [...sandbox, 'report', 'teaching'];
 const withLogs = portable.toSpliced(portable.indexOf('diagnosis'), 0, 'failure-logs');
-const inNode = [...withLogs.toSpliced(withLogs.indexOf('harness'), 0, 'runtime'), 'applications'];
+const inNode = [...withLogs.toSpliced(withLogs.indexOf('harness'), 0, 'runtime'), 'applications/self', 'applications'];
 
 /**
  * The imports allowed in each module: other modules, modules whose types only may be imported, packages, and `node:*`.
@@ -74,8 +74,9 @@ export const mayImport = {
       'virtual:view-loaders',
     ],
   },
+  'applications/self': { modules: [...sandbox, 'report'], packages: ['preact', 'preact/jsx-runtime'] },
   applications: {
-    modules: ['collections', 'engine', 'runtime'],
+    modules: ['collections', 'engine', 'runtime', 'harness', 'applications/self'],
     packages: ['fengari', 'letterparser', 'zod'],
     node: true,
   },

@@ -3,7 +3,7 @@ import { UsageError, type Micros } from '../../engine/index.js';
 import { seconds } from '../../engine/time.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import type { Added } from '../../harness/run/added.js';
-import { asRun, hasExperiments, oneByOne, requestKinds } from '../../harness/self/experiment.js';
+import { asRun, hasExperiments, oneByOne, requestKinds } from '../self/check/experiment.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { survey } from '../../runtime/system/survey.js';
 import type { JobServices } from '../../runner/workers/pool/job-runner.js';

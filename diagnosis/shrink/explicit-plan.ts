@@ -17,7 +17,7 @@ import { checkOptions, outcomeOf, type ShrinkOutcome } from './outcome.js';
 import { asPlanEntry } from './system-call-triggers.js';
 import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
-import { hasExperiments } from '../../harness/self/experiment.js';
+import { experimentsOf } from '../../harness/check/checks.js';
 import { identityOf } from '../../engine/byzantine/twin-names.js';
 
 /**
@@ -114,7 +114,7 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
     needsWorkload,
     outcome,
     ...(outcome.cause !== null && !outcome.isLiveness && { past: causalPast(plan, run) }),
-    isExperiment: hasExperiments(scenario),
+    isExperiment: experimentsOf(scenario) !== undefined,
     canHoldMessages: nodeKindOf(scenario.protocol).canHoldMessages === true,
     isCostly: nodeKindOf(scenario.protocol).isCostly === true,
   };

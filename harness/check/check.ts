@@ -8,6 +8,7 @@ import type {
   SimulationConfig,
   Violation,
 } from '../../engine/index.js';
+import type { Added } from '../run/added.js';
 import type { JudgedRun, RunOptions, ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { CheckCoverage, RemovalResult } from './coverage.js';
@@ -32,6 +33,27 @@ export interface Check {
    * result. The function that it returns is called after the run has released its real servers.
    */
   defer?(aftermath: Aftermath | undefined): DeferredCheck;
+  /** Returns the engine's configuration for a run, with the changes that the check needs. */
+  configure?(config: SimulationConfig): SimulationConfig;
+  /** Present if the check chooses the operations and faults of each run, in place of the workload and the swarm. */
+  readonly experiments?: Experiments | undefined;
+  /** Present if the check compares every request, and so decides how a run counts towards a campaign's reach. */
+  readonly reach?: CheckReach;
+}
+
+/** The runs that a check chooses. `search/strategies/self-model/` adds what a campaign needs. */
+export interface Experiments {
+  /** Returns the run of a seed outside a campaign. */
+  plainRun(seed: string): Added;
+}
+
+export interface CheckReach {
+  /** True if a fault only chooses an interleaving, and so does not count as a fault. */
+  isInterleaving(fault: Fault): boolean;
+  /** The requests that count as retried if a script sends them again after a fault. */
+  readonly idempotent: readonly string[];
+  /** The requests that are not sent, because they have never succeeded. */
+  readonly neverSucceeded: readonly string[];
 }
 
 export interface Corruptions {

@@ -3,7 +3,7 @@ import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { namesOfChecks } from '../check/checks.js';
+import { checkReachOf, namesOfChecks } from '../check/checks.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import { entryProtocol } from '../schema/parts.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
@@ -29,7 +29,8 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
   const mayStayDown = swarm?.permanent === true || protocol.faultModel?.permanent !== false;
   // The result of a scenario without any check already says that it checked nothing.
   const hasChecks = (protocol.invariants ?? []).length + namesOfChecks(scenario).length > 0;
-  const setAside = neverSucceeded(scenario).filter((name) => !requests.includes(name));
+  const { neverSucceeded = [] } = checkReachOf(scenario) ?? {};
+  const setAside = neverSucceeded.filter((name) => !requests.includes(name));
   const sets: ReachSets = {
     compared: hasChecks ? requests : [],
     sent: [...requests, ...declared.filter((name) => name !== clients?.setup), ...setAside],
@@ -64,10 +65,6 @@ export function unitOf(protocol: AnyProtocol, node: string): string {
 export function faultName(fault: { readonly do: string }): string {
   const { draw, family } = kindOf(fault);
   return draw === undefined ? family : fault.do;
-}
-
-function neverSucceeded({ selfCheck }: Scenario): string[] {
-  return selfCheck?.neverSucceeded?.map(({ request }) => request) ?? [];
 }
 
 function possibleFaults(scenario: Scenario): string[] {

@@ -8,13 +8,12 @@ import type { Fault, History, HistoryEvent, Micros, Plain, RunResult, ScriptedOp
 import { entryOf } from '../../engine/parts/parts-of.js';
 import type { WrittenDisk } from '../../engine/programs/operating-system.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { checkReachOf } from '../check/checks.js';
 import type { RemovalResult } from '../check/coverage.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { SelfExperiment } from '../self/experiment.js';
-import { isHold } from '../self/holds.js';
-import { isSuccess } from '../self/requests.js';
+import { isSuccess } from '../run/reply-status.js';
 import { faultName, possibleReach, serversOf, unitOf } from './possible-reach.js';
 import { reachSets, type Reach, type ReachDimension, type ReachSets, type ScaleMetric } from './reach.js';
 import { addTransactionPatterns } from './transaction-patterns.js';
@@ -76,10 +75,10 @@ export class ReachRecord {
   }
 
   /**
-   * Adds an experiment of `model: self` that passed its screening, and so has no run of its own.
-   * @param replies the replies that the round's requests got when they ran one at a time
+   * Adds operations that a strategy has tried without a run of their own.
+   * @param replies the replies that the requests got when they ran one at a time
    */
-  takeScreened({ script }: SelfExperiment, replies: readonly Reply[]): void {
+  takeScreened(script: readonly ScriptedOperation[], replies: readonly Reply[]): void {
     for (const reply of replies) {
       this.set('sent').add(reply.operation.request);
       this.set(isSuccess(reply) ? 'succeeded' : 'failed').add(reply.operation.request);
@@ -93,7 +92,7 @@ export class ReachRecord {
   reach(): Reach {
     const { scenario, offered, observed } = this;
     const { possible, servers } = factsOf(scenario);
-    if (this.isEntryChecked || (scenario.check ?? scenario.selfCheck) !== undefined)
+    if (this.isEntryChecked || (scenario.check ?? checkReachOf(scenario)) !== undefined)
       this.done.set('compared', this.set('sent'));
     const declared = offered.size === 0 ? possible : possibleReach(scenario, offered);
     return {
@@ -136,7 +135,7 @@ export class ReachRecord {
     const [injected, temporary] = [this.set('faults'), this.set('temporaryFaults')];
     let first = Infinity;
     for (const fault of faults) {
-      const isInterleaving = this.scenario.selfCheck !== undefined && isHold(fault);
+      const isInterleaving = checkReachOf(this.scenario)?.isInterleaving(fault) === true;
       if (isInterleaving) this.set('interleavings').add(kindOf(fault).family);
       if (kindOf(fault).repairs === true || isInterleaving) continue;
       const name = faultName(fault);
@@ -186,9 +185,9 @@ export class ReachRecord {
 
   /** A script retries a request by sending it again after a fault, with arguments that identify it. */
   private takeRepeats(script: readonly ScriptedOperation[], { struckFaults }: RunFacts): void {
-    const { selfCheck } = this.scenario;
+    const idempotent = checkReachOf(this.scenario)?.idempotent;
     const isIdentified = ({ request, args }: ScriptedOperation): boolean =>
-      selfCheck === undefined ? isLiteral(args) : selfCheck.idempotent?.includes(request) === true;
+      idempotent?.includes(request) ?? isLiteral(args);
     for (const { at: faultAt = 0 } of struckFaults) {
       const interrupted = script.findLast(({ at }) => at <= faultAt);
       if (interrupted === undefined || !isIdentified(interrupted)) continue;

@@ -13,7 +13,7 @@ import type { Added } from './added.js';
 import { beforeFinalReads, finalPhaseOf, finalReadsOf } from './final-reads.js';
 import { checkExplored, withoutUnchecked, type ExploredFindings } from '../check/explored-run.js';
 import type { DeferredCheck } from '../check/check.js';
-import { checksOf } from '../check/checks.js';
+import { checksOf, experimentsOf } from '../check/checks.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
@@ -24,7 +24,6 @@ import { account, applyStrict, withStallWarnings, type Repeat } from '../warning
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import { applyChecks, bugOf } from './apply-checks.js';
 import type { Aftermath } from '../../engine/control/aftermath.js';
-import { hasExperiments, plainRun } from '../self/experiment.js';
 
 /**
  * Builds the engine configuration for one run of a scenario.
@@ -43,7 +42,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     options.explored === undefined
       ? finalPhaseOf(environment, finalReadsOf(scenario, options.runtimeVersion))
       : undefined;
-  return {
+  const config: SimulationConfig = {
     protocol: options.explored === undefined ? protocol : withoutUnchecked(protocol),
     versions: scenario.versions,
     nodes,
@@ -53,8 +52,6 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     // The engine distinguishes a missing option from an undefined one.
     ...definedFields(environment, ['groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'clocks', 'clients']),
     ...definedFields(environment, ['survivable', 'budget', 'history', 'latencyWindow', 'runtimeVersion']),
-    // The operations only say which requests there are.
-    ...(scenario.selfCheck && { clients: { ...environment.clients!, stop: 0 }, keepsReplies: true }),
     ...definedFields({ network, disk, script, bug, finalPhase }),
     ...definedFields(options, [
       'bugUntil',
@@ -72,6 +69,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
       'host',
     ]),
   };
+  return checksOf(scenario).reduce((before, check) => check.configure?.(before) ?? before, config);
 }
 
 function checkBugName({ protocol, versions }: Scenario, bug: string): void {
@@ -98,8 +96,8 @@ function checkBugName({ protocol, versions }: Scenario, bug: string): void {
  * ```
  */
 export function runScenario(scenario: Scenario, given: RunOptions): ScenarioRun {
-  const needsScript = hasExperiments(scenario) && given.script === undefined;
-  const options = needsScript ? { requireChecks: true, ...plainRun(scenario, given.seed), ...given } : given;
+  const chosen = given.script === undefined ? experimentsOf(scenario)?.plainRun(given.seed) : undefined;
+  const options = chosen === undefined ? given : { requireChecks: true, ...chosen, ...given };
   const choices = repeatable(options.choices);
   const { watch, config } = watched(scenario, { ...options, choices: choices() });
   try {

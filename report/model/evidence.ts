@@ -1,6 +1,6 @@
 import { isRecord } from '../../collections/objects.js';
 import type { TraceFooter } from '../../engine/index.js';
-import type { OutcomeComparison } from '../../harness/self/difference-text.js';
+import type { OutcomeComparison } from '../../harness/check/outcome-comparison.js';
 
 /** The fields of `Violation.evidence` that reports and the visualizer use. A checker may add others. */
 export interface PageEvidence {

@@ -10,7 +10,7 @@ import { addedTotals, concludedTotals, type CheckTotal } from '../fuzz/check-tal
 import type { SeedOutcome } from '../fuzz/fuzz-seed.js';
 import type { PassedRuns } from '../invariants/doubt-invariants.js';
 import { asNotChecked, type DoubtedInvariant } from '../invariants/doubted-invariant.js';
-import { OtherRequests } from '../self/same-requests.js';
+import { OtherRequests } from './other-requests.js';
 import { FixBudget, SEEDS_MIN } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import { inOrder } from './in-order.js';

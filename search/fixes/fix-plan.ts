@@ -6,11 +6,11 @@ import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { HostServices } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../harness/index.js';
-import { hasExperiments } from '../../harness/self/experiment.js';
+import { experimentsOf } from '../../harness/check/checks.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 import type { FuzzOptions } from '../fuzz/fuzz-seed.js';
 import { seedIndex } from '../fuzz/seed-index.js';
-import { seedsOfSameRequests } from '../self/same-requests.js';
+import { experimentSearchOf } from '../strategies/self-model/self-model.js';
 import { strategyOf } from '../strategies/portfolio.js';
 import type { RunKind } from './fix-budget.js';
 import { dependsOnRecordedReplies } from './recorded-replies.js';
@@ -41,8 +41,7 @@ const SEEDS_OF_STRATEGY_MAX = 300;
 export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices): FixPlan {
   const { expects, strict = false } = scenario;
   const kind = runKindOf(scenario);
-  const related =
-    kind === 'experiments' ? seedsOfSameRequests(scenario, repro, host) : seedsOfStrategy(scenario, repro);
+  const related = experimentSearchOf(scenario)?.relatedSeeds(repro, host) ?? seedsOfStrategy(scenario, repro);
   return {
     kind,
     freedom: dependsOnRecordedReplies(scenario, repro) ? null : freedomOf(scenario, repro),
@@ -67,7 +66,7 @@ function neededRequests({ clients, check }: Scenario, { plan, interventions = []
 }
 
 function runKindOf(scenario: Scenario): RunKind {
-  if (hasExperiments(scenario)) return 'experiments';
+  if (experimentsOf(scenario) !== undefined) return 'experiments';
   return nodeKindOf(scenario.protocol).isCostly === true ? 'programs' : 'handlers';
 }
 

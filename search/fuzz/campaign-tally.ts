@@ -4,7 +4,7 @@ import { addedCoverage, type CodeCoverage } from './code-coverage.js';
 import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { missedByBoth, type Missed } from './missed.js';
-import { addedMatrices, type RequestMatrix } from '../self/request-matrix.js';
+import { addedMatrices, type RequestMatrix } from './request-matrix.js';
 import { campaignCause, causeIn } from '../../diagnosis/shrink/cause.js';
 import { addWarnedRuns, type WarnedRuns } from './warned-runs.js';
 

@@ -8,7 +8,7 @@ import { beforeFinalReads } from '../../harness/run/final-reads.js';
 import { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { Reach } from '../../harness/reach/reach.js';
 import type { JudgedRun } from '../../harness/run/scenario-run.js';
-import { firstRows } from '../../harness/self/difference-text.js';
+import { firstRows } from '../../harness/check/outcome-comparison.js';
 import { atFullLength, type SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } from './check-tally.js';
 import type { CodeCoverage } from './code-coverage.js';
@@ -21,7 +21,7 @@ import { withSkippedFinalChecks } from './skipped-final-checks.js';
 import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
 import { definedFields } from '../../collections/maps.js';
-import type { RequestMatrix } from '../self/request-matrix.js';
+import type { RequestMatrix } from './request-matrix.js';
 import { FOLLOW_UPS, omitsTwins, strategyOf, type Assignment } from '../strategies/portfolio.js';
 import { dense } from '../strategies/strategies.js';
 import type {

@@ -1,14 +1,14 @@
 import type { NotChecked } from '../../engine/index.js';
 import { STOPPED_BEFORE_FINAL_CHECK } from '../../engine/nodes/invariants.js';
 import type { Scenario } from '../../harness/index.js';
-import { hasExperiments } from '../../harness/self/experiment.js';
+import { experimentsOf } from '../../harness/check/checks.js';
 import { finalInvariantsOf, needsFullRuns } from '../../harness/swarm/final-invariants.js';
 import type { CheckTotal } from './check-tally.js';
 
 /** Marks the totals of one seed whose runs all stopped before a final check that needs a full run. */
 export function withSkippedFinalChecks(scenario: Scenario, totals: readonly CheckTotal[]): readonly CheckTotal[] {
   // The seeds of a sweep are experiments, and no sample of runs.
-  if (hasExperiments(scenario)) return totals;
+  if (experimentsOf(scenario) !== undefined) return totals;
   const names = finalInvariantsOf(scenario.protocol).map(({ name }) => name);
   return totals.map((total) =>
     total.reason === STOPPED_BEFORE_FINAL_CHECK && names.includes(total.check)

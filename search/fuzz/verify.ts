@@ -12,7 +12,7 @@ import { mapProtocols } from '../../engine/parts/system-protocol.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import { simulationConfig, type Scenario } from '../../harness/index.js';
-import { hasExperiments, plainRun } from '../../harness/self/experiment.js';
+import { experimentsOf } from '../../harness/check/checks.js';
 import type { ExecutionMode } from '../../engine/config.js';
 
 /** A difference between two runs that should have been identical. */
@@ -73,7 +73,7 @@ export function verifyScenario(
   poison: Poison,
   options: { readonly bug?: string; readonly host?: HostServices } = {},
 ): VerifyResult {
-  const requests = hasExperiments(scenario) ? plainRun(scenario, seed) : {};
+  const requests = experimentsOf(scenario)?.plainRun(seed);
   const config = simulationConfig(scenario, { ...requests, seed, compare: true, trace: 'events', ...options });
   const guarded: Poison = nodeKindOf(scenario.protocol).hasUserHandlers ? poison : (body) => body();
   // The recorded run traces states and roles, as it would for the visualizer.

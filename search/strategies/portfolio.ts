@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
-import { hasExperiments } from '../../harness/self/experiment.js';
+import { experimentsOf } from '../../harness/check/checks.js';
 import { PlanRandom } from '../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 import * as strategies from './strategies.js';
@@ -61,7 +61,7 @@ function openingOf({ swarm, protocol }: Scenario, slots: readonly Strategy[]): n
 
 function slotsOf(scenario: Scenario): readonly Strategy[] {
   const named = [scenario.swarm?.strategies ?? []].flat().map(strategyNamed);
-  if (hasExperiments(scenario)) return [selfModel];
+  if (experimentsOf(scenario) !== undefined) return [selfModel];
   if (scenario.swarm === undefined) return [asWritten];
   if (named.length > 0) return named;
   const rules = plannerRulesOf(scenario);

@@ -4,7 +4,7 @@ import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from
 import type { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
-import type { RequestMatrix } from '../self/request-matrix.js';
+import type { RequestMatrix } from '../fuzz/request-matrix.js';
 
 /**
  * A way to search for a failure. It turns a seed into explicit plans, and runs them.

@@ -134,6 +134,28 @@ const imports: Case[] = [
   ...everywhere('module-imports', `import { x } from 'splitbrain';`, `import { x } from './y.js';`),
   ...everywhere('module-imports', `export const x = import('./y.js');`, `export { x } from './y.js';`),
   ...everywhere('module-imports', `import { chunk } from 'lodash';`, `import { x } from './y.js';`),
+  ...['engine', 'protocols', 'checkers', 'runtime', 'harness', 'search', 'diagnosis', 'report', 'visualizer'].flatMap(
+    (module) =>
+      ['applications', 'applications/self'].map((target): Case => [
+        'module-imports',
+        `${module}/x.ts`,
+        `import type { X } from '../${target}/y.js';`,
+        `import { x } from './y.js';`,
+      ]),
+  ),
+  [
+    'module-imports',
+    'runner/x.ts',
+    `import { x } from '../applications/init/y.js';`,
+    `import { x } from '../applications/y.js';`,
+  ],
+  [
+    'module-imports',
+    'applications/self/x.ts',
+    `import { x } from '../services/y.js';`,
+    `import { x } from '../../search/y.js';`,
+  ],
+  ['no-restricted-globals', 'applications/self/x.ts', 'export const x = Date.now();', 'export const x = 0;'],
   ['module-imports', 'visualizer/x.ts', `import fs from 'node:fs';`, `import { x } from '../engine/index.js';`],
   ['module-imports', 'cli/x.ts', `import { x } from 'splitbrain/checkers';`, `import fs from 'node:fs';`],
   [

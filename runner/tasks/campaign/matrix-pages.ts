@@ -1,7 +1,7 @@
 import { parse } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
-import { matrixPage, type MatrixReport } from '../../../report/html/pages/matrix-page.js';
-import { worstFirst, type MatrixCell, type RequestMatrix } from '../../../search/self/request-matrix.js';
+import { matrixPage, type MatrixReport } from '../../../applications/self/matrix-page.js';
+import { worstFirst, type MatrixCell, type RequestMatrix } from '../../../search/fuzz/request-matrix.js';
 import { writeAtomically } from '../../input/files/files.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 import { namePart, writeRepro } from './repro-files.js';

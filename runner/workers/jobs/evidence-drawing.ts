@@ -1,7 +1,7 @@
 import type { Judgement } from '../../../checkers/index.js';
 import { isComposed } from '../../../engine/parts/parts-of.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { comparisonLines } from '../../../harness/self/difference-text.js';
+import { comparisonLines } from '../../../harness/check/outcome-comparison.js';
 import { comparisonIn } from '../../../report/model/evidence.js';
 
 /**

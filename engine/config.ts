@@ -390,6 +390,12 @@ export interface SimulationConfig {
    */
   readonly keepsReplies?: boolean;
   /**
+   * In a run with faults, also keeps the stored state from before each scripted request that follows a long pause.
+   *
+   * @internal
+   */
+  readonly keepsCheckpoints?: boolean;
+  /**
    * Changes the salts of password hashes, which the seed does not.
    *
    * @internal

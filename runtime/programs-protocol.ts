@@ -10,7 +10,7 @@ import {
   type Role,
 } from '../engine/index.js';
 import { ANY_MESSAGE, ANY_PORT, type Machine, type Packet } from '../engine/programs/operating-system.js';
-import type { RuntimeRules } from '../engine/programs/runtime-version.js';
+import type { RuntimeVersion } from '../engine/programs/runtime-version.js';
 import type { NodeKind } from '../engine/protocol/node-kind.js';
 import { consensusChecks } from './consensus-checks.js';
 import { convergenceChecks } from './convergence/convergence-checks.js';
@@ -110,7 +110,7 @@ export function programsProtocol<State extends object>(
         return nodes.filter((node, i) => upstreams[i] !== undefined || upstreams.includes(node));
       },
       ...((table.recording !== undefined || table.all.some((program) => 'prepare' in program)) && {
-        prepare: (machine, rules) => prepare(definition as ProgramsDefinition, table, machine, rules),
+        prepare: (machine, version) => prepare(definition as ProgramsDefinition, table, machine, version),
       }),
       client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, table)),
     } satisfies NodeKind,
@@ -134,7 +134,12 @@ export function programsProtocol<State extends object>(
   return defineProtocol<ProgramsShape<State>>(protocol as never);
 }
 
-function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine, rules: RuntimeRules): void {
+function prepare(
+  definition: ProgramsDefinition,
+  table: ProgramTable,
+  machine: Machine,
+  runtimeVersion: RuntimeVersion | undefined,
+): void {
   const { name: node } = machine;
   const { extension } = table;
   const env = machine.options() as Preparation['env'];
@@ -143,7 +148,7 @@ function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: M
     node,
     env,
     recorded,
-    rules,
+    runtimeVersion,
     programs: new Map(machine.members().map((name) => [name, table.programOf(name)])),
     simulate(server, command, defaults) {
       // A service that needs a preparation of its own could depend on this one.

@@ -6,6 +6,7 @@ import { hasExperiments, plainRun } from './check/experiment.js';
 import { isHold } from './check/holds.js';
 import { seedsOfSameRequests } from './search/same-requests.js';
 import { trySubject } from './search/try-subject.js';
+import { selfRules } from './self-rules.js';
 
 /** A `check` with `model: self`, which compares the run with serial runs. */
 export function selfChecks(scenario: Scenario): Check[] {
@@ -18,8 +19,13 @@ export function selfChecks(scenario: Scenario): Check[] {
       const seen = aftermath?.observe();
       return (run, config, options) => withOutcomeCheck(run, seen, config, options);
     },
-    // The operations only say which requests there are.
-    configure: (config) => ({ ...config, clients: { ...config.clients!, stop: 0 }, keepsReplies: true }),
+    configure: (config) => ({
+      ...config,
+      // The operations only say which requests there are.
+      clients: { ...config.clients!, stop: 0 },
+      keepsReplies: true,
+      keepsCheckpoints: selfRules(config.runtimeVersion).laterWorkIsJudged,
+    }),
     experiments: hasExperiments(scenario) ? experimentsFor(scenario) : undefined,
     reach: { isInterleaving: isHold, idempotent, neverSucceeded: neverSucceeded.map(({ request }) => request) },
   };

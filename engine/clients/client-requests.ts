@@ -5,7 +5,7 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { CallOutcome } from '../programs/operating-system.js';
-import { rulesOf } from '../programs/runtime-version.js';
+import { engineRules } from '../programs/runtime-version.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 import type { Plain } from '../protocol/shape.js';
@@ -149,7 +149,7 @@ export class ClientRequests {
   private noteRefusal(client: Client, from: Endpoint): void {
     const { os, config } = this.kernel;
     const isFromProgram = from !== NONE && os?.runsOn(from) === true;
-    if (!isFromProgram || !rulesOf(config.runtimeVersion).clientsLeaveRefusers) return;
+    if (!isFromProgram || !engineRules(config.runtimeVersion).clientsLeaveRefusers) return;
     if (++client.refusals >= REFUSALS_MAX) client.leader = NONE;
   }
 

@@ -8,7 +8,7 @@ import { toInteger } from '../random/choices.js';
 import type { NodeSelector } from '../faults/node-selector.js';
 import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 import type { Reader } from './read-round.js';
-import { rulesOf } from '../programs/runtime-version.js';
+import { engineRules } from '../programs/runtime-version.js';
 import { DEFAULT_LATENCY } from '../network/links.js';
 import { meanOf } from '../random/distribution-mean.js';
 import { US_PER_DAY } from '../time.js';
@@ -41,7 +41,7 @@ export class ClientTargets {
     zones: Readonly<Record<string, readonly string[]>>,
   ) {
     const { nodes, clientNames, choices } = kernel;
-    const rules = rulesOf(kernel.config.runtimeVersion);
+    const rules = engineRules(kernel.config.runtimeVersion);
     this.policy = policy === 'failover' && !rules.clientFailover ? 'pinned' : policy;
     this.context = { nodes, clients: clientNames, zones, choices, scope: 'clients' };
     const { groups } = nodes;

@@ -4,7 +4,7 @@ import type { HistoryEvent } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
-import { rulesOf } from '../programs/runtime-version.js';
+import { engineRules } from '../programs/runtime-version.js';
 import type { StoredState } from '../programs/stored-state.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Plain } from '../protocol/shape.js';
@@ -55,7 +55,7 @@ export class Clients {
   readonly seen: ClientHistory;
   /** Filled only with `keepsReplies`. */
   readonly replies: Reply[] = [];
-  /** Filled only with `keepsReplies` and faults, whose damage a later request could overwrite. */
+  /** Filled only with `keepsCheckpoints` and faults, whose damage a later request could overwrite. */
   readonly checkpoints: Checkpoint[] = [];
   readonly setup: SetupPhase | undefined;
   readonly warmUp: WarmUp | undefined;
@@ -88,9 +88,9 @@ export class Clients {
       script,
       isOpen,
       (name, client) => kernel.os?.variable(name, client),
-      rulesOf(kernel.config.runtimeVersion).keylessSeen && hasKeylessSeen(kernel.config),
+      engineRules(kernel.config.runtimeVersion).keylessSeen && hasKeylessSeen(kernel.config),
     ));
-    const { keepsReplies = false, faults = [], runtimeVersion, protocol } = kernel.config;
+    const { keepsReplies = false, keepsCheckpoints = false, faults = [], protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {
       this.scheduler.afterCompletion(completion.open.client, completion.event);
       if (keepsReplies) this.keepReply(completion);
@@ -101,12 +101,7 @@ export class Clients {
     this.requests = new ClientRequests(kernel, sender, config, this.pool, this.operations, this.seen, this.setup);
     this.scheduler = new ClientScheduler(kernel, config, until, this.pool, workload, this.requests);
     // The files of real processes can be read only at the end.
-    if (
-      keepsReplies &&
-      faults.length > 0 &&
-      rulesOf(runtimeVersion).laterWorkIsJudged &&
-      !nodeKindOf(protocol).isRealTime
-    )
+    if (keepsCheckpoints && faults.length > 0 && !nodeKindOf(protocol).isRealTime)
       this.scheduler.onScripted = () => this.keepCheckpoint();
     this.scheduler.start(script);
     this.warmUp = config.warmUp && new WarmUp(kernel, config, this.pool, workload, this.requests);

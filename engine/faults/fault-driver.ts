@@ -25,7 +25,7 @@ import { Survival } from './survival.js';
 import { hasTarget, targetOf, targeted, type Targeted } from './target-key.js';
 import { Triggers, type Fired } from './triggers.js';
 import { Twins } from '../byzantine/twins.js';
-import { rulesOf } from '../programs/runtime-version.js';
+import { engineRules } from '../programs/runtime-version.js';
 import type { FaultFamily } from './fault-model.js';
 
 /** One attempt to inject a fault. */
@@ -389,7 +389,7 @@ export class FaultDriver {
       originalOf: (endpoint) => context.nodes.originalOf(endpoint),
       choices: context.choices,
       scope: context.scope,
-      rules: rulesOf(this.kernel.config.runtimeVersion),
+      rules: engineRules(this.kernel.config.runtimeVersion),
       hasMessage: injection.message !== undefined,
       connections: () => openConnections(this.kernel, injection.message),
     });

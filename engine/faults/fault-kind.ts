@@ -1,7 +1,7 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { OpenConnection } from '../network/connections.js';
 import type { Partition, InjectionContext } from '../network/partition.js';
-import type { RuntimeRules } from '../programs/runtime-version.js';
+import type { EngineRules } from '../programs/runtime-version.js';
 import type { Micros } from '../time.js';
 import type { EndFault, FaultControls } from './fault-controls.js';
 import type { FaultFamily } from './fault-model.js';
@@ -39,7 +39,7 @@ export interface NetworkFaultKind<Fields = object> extends CommonKind<Fields> {
 }
 
 export interface NetworkContext extends InjectionContext {
-  readonly rules: RuntimeRules;
+  readonly rules: EngineRules;
   /** True if a message has triggered the fault. */
   readonly hasMessage: boolean;
   /** Lists both directions of each open connection, beginning with the one that a fault should prefer. */

@@ -1,5 +1,5 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
-import { rulesOf } from '../programs/runtime-version.js';
+import { engineRules } from '../programs/runtime-version.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { DiskSyncs } from './disk-syncs.js';
 import type { DiskConfig, Durable } from './disk.js';
@@ -188,7 +188,7 @@ export class Lifecycle {
     const { config, recorder } = this.kernel;
     const lastKept = written - lost + Number(disk.keptPartOfWrite);
     const first = held.find(({ write }) => write > lastKept);
-    if (first !== undefined && rulesOf(config.runtimeVersion).crashesUndoMarks) recorder.undoStepsFrom(first.event);
+    if (first !== undefined && engineRules(config.runtimeVersion).crashesUndoMarks) recorder.undoStepsFrom(first.event);
   }
 
   private osOn(node: Endpoint): Kernel['os'] {

@@ -4,7 +4,7 @@ import type { Interner } from '../kernel/interner.js';
 import { withForwarding } from '../parts/lay-out.js';
 import { partsOf, protocolsOf } from '../parts/parts-of.js';
 import { optionsOfPart } from '../parts/system-protocol.js';
-import { rulesOf } from '../programs/runtime-version.js';
+import { engineRules } from '../programs/runtime-version.js';
 import { mergedOptions } from '../protocol/merged-options.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
@@ -45,7 +45,7 @@ export function setUpNodes(config: SimulationConfig, types: Interner, timerNames
   const runtimes: Runtime[] = [];
   let group = 0;
   const assign = (own: AnyProtocol, set: Options, groups: number): void => {
-    const isFormer = own.formerOptions !== undefined && !rulesOf(config.runtimeVersion).currentOptions;
+    const isFormer = own.formerOptions !== undefined && !engineRules(config.runtimeVersion).currentOptions;
     const given = isFormer ? { ...own.formerOptions, ...set } : set;
     const runtime = prepared(own);
     runtimes.push(runtime);

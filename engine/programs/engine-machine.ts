@@ -16,8 +16,7 @@ import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import type { Decoded, Machine, Packet } from './operating-system.js';
 import type { SystemCall } from './system-calls.js';
-import type { RuntimeRules } from './runtime-version.js';
-import { rulesOf } from './runtime-version.js';
+import type { EngineRules } from './runtime-version.js';
 
 /** The parts of a run that its machines share. */
 export interface MachineContext {
@@ -31,7 +30,7 @@ export interface MachineContext {
   };
   /** The event that is being handled. */
   readonly cause: EventId;
-  readonly rules: RuntimeRules;
+  readonly rules: EngineRules;
   runsOn(endpoint: Endpoint): boolean;
   causedBy(event: EventId, action: () => void): void;
   fireClientTimer(client: Endpoint, key: string, event: EventId): void;
@@ -230,8 +229,7 @@ export class EngineMachine implements Machine {
 
   addFreeBytes(bytes: number): void {
     const disk = this.kernel.nodes.disks[this.index]?.disk;
-    if (disk?.full === true && rulesOf(this.kernel.config.runtimeVersion).freedSpace)
-      disk.freedBytes = Math.max(0, disk.freedBytes + bytes);
+    if (disk?.full === true && this.context.rules.freedSpace) disk.freedBytes = Math.max(0, disk.freedBytes + bytes);
   }
 
   private get isSettingUp(): boolean {

@@ -22,7 +22,7 @@ import {
   type WaitingEvent,
   type WrittenDisk,
 } from './operating-system.js';
-import { rulesOf, type RuntimeRules } from './runtime-version.js';
+import { engineRules, type EngineRules } from './runtime-version.js';
 import type { OsHooks } from './os-hooks.js';
 import { programStepName } from './step-name.js';
 import type { ProgramTrouble } from './wait.js';
@@ -35,7 +35,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     machines: 'items',
     latestMessage: 'itself',
   };
-  readonly rules: RuntimeRules;
+  readonly rules: EngineRules;
   latestMessage: Plain = undefined;
   private hasResets = false;
   private booted: OperatingSystem | null = null;
@@ -50,7 +50,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     readonly parts: MachineContext['parts'],
     private readonly kind: NodeKind,
   ) {
-    this.rules = rulesOf(kernel.config.runtimeVersion);
+    this.rules = engineRules(kernel.config.runtimeVersion);
     // One fault may change several rules, so report the result.
     kernel.network.links.onChange = () =>
       kernel.call(kernel.now, kernel.events, CALL.systemActs, NONE, (cause) =>
@@ -65,7 +65,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
   private get system(): OperatingSystem {
     if (this.booted !== null) return this.booted;
     for (let node = 0; node < this.kernel.nodes.count; node++)
-      this.kindAt(node).prepare?.(this.machineAt(node), this.rules);
+      this.kindAt(node).prepare?.(this.machineAt(node), this.kernel.config.runtimeVersion);
     return (this.booted = this.kind.boot!(this.cluster()));
   }
 
@@ -277,7 +277,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     };
     return {
       nodes: nodes.ids.filter((_, node) => this.runsOn(node)),
-      rules: this.rules,
+      runtimeVersion: kernel.config.runtimeVersion,
       saltPrefix: kernel.config.saltPrefix ?? '',
       isTraced: kernel.trace !== null,
       disk: protocol.faultModel?.disk === false ? { loseUnsynced: false, ...disk } : disk,

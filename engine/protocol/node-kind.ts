@@ -1,6 +1,6 @@
 import { UsageError } from '../errors.js';
 import type { ClientCall, Cluster, CrashScope, Machine, OperatingSystem } from '../programs/operating-system.js';
-import type { RuntimeRules } from '../programs/runtime-version.js';
+import type { RuntimeVersion } from '../programs/runtime-version.js';
 import type { Plain } from './shape.js';
 
 /** Functions that generate request arguments, by the name of a variable such as `$transaction`. */
@@ -58,7 +58,7 @@ export interface NodeKind {
    */
   readonly boot?: ((cluster: Cluster) => OperatingSystem) | undefined;
   /** Does slow work for a node, such as starting a real server, before the operating system boots. */
-  readonly prepare?: (node: Machine, rules: RuntimeRules) => void;
+  readonly prepare?: (node: Machine, runtimeVersion: RuntimeVersion | undefined) => void;
   /** Runs a client's function, as one step of the client. Default: clients send requests to `onRequest`. */
   readonly client?: ((client: Machine, call: ClientCall) => void) | undefined;
   /** The handler for the SIGTERM of a `shutdown` fault. It must halt the node, now or later. Default: it halts at once. */

@@ -2,7 +2,7 @@ import type { FinalPhaseConfig, FinalRead, FinalReads } from '../../engine/clien
 import { isPlainRecord } from '../../engine/clients/operation-value.js';
 import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { Micros, Plain, RunResult } from '../../engine/index.js';
-import { rulesOf, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
+import { defineRules, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { withFields } from '../../engine/run-result.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
@@ -12,6 +12,13 @@ import { hasConverged, waitsForConvergence } from '../check/history/run-history.
 import { entryProtocol } from '../schema/parts.js';
 import type { Scenario } from '../schema/scenario.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';
+
+const readRules = defineRules({
+  /** Runs of programs end with final reads by default. */
+  finalReads: 2,
+  /** Convergence is judged only after a quiet period, which final reads provide by default for handlers too. */
+  quietConvergence: 6,
+});
 
 /** Without `settle`, replicas that disagree are read again, with doubling pauses, for at least this long. */
 const CONVERGENCE_MIN: Micros = 30 * US_PER_SECOND;
@@ -34,14 +41,14 @@ function readsByDefault(scenario: Scenario, runtimeVersion: RuntimeVersion | und
   const check = historyCheckOf(scenario);
   const { hasFinalReads } = nodeKindOf(scenario.protocol);
   if (check?.isEndToEnd === true) return true;
-  if (hasFinalReads !== undefined) return hasFinalReads && rulesOf(runtimeVersion).finalReads;
+  if (hasFinalReads !== undefined) return hasFinalReads && readRules(runtimeVersion).finalReads;
   const needsConvergence = check?.divergence !== undefined && needsQuietPeriod(scenario, runtimeVersion);
   return needsConvergence && plannerRulesOf(scenario).convergenceReads;
 }
 
 /** True if replicas get time to converge. With manual clocks, the author of the script decides when they have had it. */
 export function needsQuietPeriod(scenario: Scenario, runtimeVersion = scenario.runtimeVersion): boolean {
-  return rulesOf(runtimeVersion).quietConvergence && scenario.clocks?.byHand !== true;
+  return readRules(runtimeVersion).quietConvergence && scenario.clocks?.byHand !== true;
 }
 
 /** Returns the read of a check, if it has one, in the form in which the scenario's clients send it. */

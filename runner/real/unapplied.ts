@@ -3,7 +3,7 @@ import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { RunResult, SimulationConfig } from '../../engine/index.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 import { isReal, type SimulatedReference } from './simulated-reference.js';
-import { rulesOf } from '../../engine/programs/runtime-version.js';
+import { engineRules } from '../../engine/programs/runtime-version.js';
 
 /** Something that the simulation did and a real run does not, and the reason. */
 export type Omission = readonly [what: string, why: string];
@@ -61,7 +61,7 @@ function unappliedChoices(reference: SimulatedReference): Omission[] {
 function missingFeatures({ run, launches }: SimulatedReference, { disk, protocol }: SimulationConfig): Omission[] {
   const real = launches.filter(isReal);
   const omissions: Omission[] = [];
-  if (!rulesOf(run.runtimeVersion).lossyAcknowledgements)
+  if (!engineRules(run.runtimeVersion).lossyAcknowledgements)
     omissions.push(['runtimeVersion 1', 'the proxy follows the latest model of TCP, so fuzz again']);
   const warning = warningKindOf(run.violations[0]?.property);
   if (warning !== undefined && !OF_HISTORY.has(warning))

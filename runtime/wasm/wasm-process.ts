@@ -22,6 +22,7 @@ import { TimeCalls } from './wasi/time-calls.js';
 import { wasmFrames } from './wasm-frames.js';
 import type { LoadedProgram, WasmProgram } from './wasm-program.js';
 import { ERROR_NUMBERS } from '../system/linux-constants.js';
+import { goRules } from './go/go-rules.js';
 
 const PANIC_CHARS_MAX = 500;
 /** The calls that have an effect outside the process. A fault may kill the process in one of them. */
@@ -80,7 +81,7 @@ export class WasmProcess implements GuestHost {
     loaded: LoadedProgram,
     private readonly launch: WasmLaunch,
   ) {
-    const { rules } = process.host.cluster;
+    const rules = goRules(process.host.cluster.runtimeVersion);
     const program = (this.program = outsideProcess(() => programFor(process, loaded)));
     this.errno = program.build.isLinux === true ? ERROR_NUMBERS : WASI_ERRNO;
     if (program.build.compiler !== undefined) process.host.machine.reportVersion(...program.build.compiler);
@@ -171,7 +172,7 @@ export class WasmProcess implements GuestHost {
 
   private systemCalls(): Imports {
     const { args, hasSockets } = this.launch;
-    const hasHome = this.process.host.cluster.rules.completeGoHost;
+    const hasHome = goRules(this.process.host.cluster.runtimeVersion).completeGoHost;
     const env = { ...(hasHome && { HOME: COMPUTER.user.homedir }), ...this.launch.env };
     const calls: Imports = {
       ...processCalls(this, args, this.program.usesPackage === true ? { ...env, ...this.link.env } : env),
@@ -218,7 +219,7 @@ export class WasmProcess implements GuestHost {
 
   /** The limit is the simulator's, so it is a violation only in stored runs. */
   private runOutOfMemory({ frames }: Panic): void {
-    if (this.process.host.cluster.rules.completeGoHost)
+    if (goRules(this.process.host.cluster.runtimeVersion).completeGoHost)
       this.refuseAt(frames, `more than ${MEMORY_MB_MAX} MB of memory, which is the simulator's limit`, MEMORY_ADVICE);
     else fail(this.process, `ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, frames);
   }
@@ -248,7 +249,8 @@ export class WasmProcess implements GuestHost {
 
 /** Returns the module for a run's rules, with probes if the run explains a library. */
 function programFor({ host: { cluster } }: SimulatedProcess, loaded: LoadedProgram): WasmProgram {
-  const { rules, reportLine } = cluster;
+  const { runtimeVersion, reportLine } = cluster;
+  const rules = goRules(runtimeVersion);
   const program = rules.goEnvironment && rules.leanGoRuntime ? loaded : loaded.former(rules);
   return reportLine && program.usesLibraryHooks ? probedProgram(program.build, reportLine) : program;
 }

@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { cwd } from 'node:process';
 import { getOrInsert } from '../../collections/maps.js';
 import { UsageError } from '../../engine/errors.js';
-import type { RuntimeRules } from '../../engine/programs/runtime-version.js';
 import { shownPath } from '../javascript/process/call-site.js';
 import { Module, WASM_PAGE_BYTES } from '../system/web-assembly-api.js';
 import { WasmBinary } from './binary/wasm-binary.js';
@@ -16,6 +15,7 @@ import { buildNativeRust, buildRust } from './rust/cargo-project.js';
 import { rustModule } from './rust/rust-module.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
 import { MEMORY_MB_MAX } from './wasi/linear-memory.js';
+import type { GoRules } from './go/go-rules.js';
 
 const TARGET_ADVICE = 'build a command with GOOS=wasip1 GOARCH=wasm, or with cargo build --target wasm32-wasip1';
 /** The files of toolchains and of downloaded packages, as far as their paths tell. */
@@ -33,7 +33,7 @@ export interface WasmProgram extends GuestModule {
 
 export interface LoadedProgram extends WasmProgram, Pick<Build, 'sources'> {
   /** Returns the program for a run without `goEnvironment` and `leanGoRuntime`. The first call may have to build it. */
-  readonly former: (rules: RuntimeRules) => WasmProgram;
+  readonly former: (rules: GoRules) => WasmProgram;
 }
 
 const LANGUAGES = {
@@ -51,7 +51,7 @@ export function loadWasmProgram(source: CompiledSource): LoadedProgram {
   const build = LANGUAGES[language].build(path, source);
   const program = programOf(build, path, keyOfSource(source));
   const earlier = new Map<string, WasmProgram>();
-  const former = ({ linuxFiles, completeGoHost }: RuntimeRules): WasmProgram => {
+  const former = ({ linuxFiles, completeGoHost }: GoRules): WasmProgram => {
     if (language !== 'go') return program;
     const key = `${keyOfSource(source)} ${JSON.stringify({ linuxFiles, completeGoHost })}`;
     return getOrInsert(earlier, key, () => {

@@ -3,7 +3,6 @@ import type { Observation } from '../../../engine/control/aftermath.js';
 import { isEndless, kindOf } from '../../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
 import type { Fault, SimulationConfig, Violation } from '../../../engine/index.js';
-import { rulesOf } from '../../../engine/programs/runtime-version.js';
 import { formatDuration } from '../../../engine/time.js';
 import { triesCorruptions } from '../../../harness/check/corruptions.js';
 import type { CheckCoverage } from '../../../harness/check/coverage.js';
@@ -17,6 +16,7 @@ import { judgeOutcome } from './judge-outcome.js';
 import { judgeRecovery } from './judge-recovery.js';
 import { whyLostEffectsGoUnnoticed } from './lost-effects.js';
 import { freshRunner } from './serial-runs.js';
+import { selfRules } from '../self-rules.js';
 
 export const LINEARIZABLE = 'linearizable';
 export const DEADLOCKS = 'deadlocks';
@@ -111,7 +111,7 @@ function judgeRun(
     return noVerdict('a request or a fault was still open at the end of the run');
   if (seen.replies.length === 0) return noVerdict('no request was sent', true);
   const idle = scenario.until - seen.replies.at(-1)!.endedAt;
-  const runtime = rulesOf(config.runtimeVersion);
+  const runtime = selfRules(config.runtimeVersion);
   const circumstances = {
     runtime,
     faultsFrom: Math.min(...faults.map(({ at = 0 }) => at - 1)),

@@ -4,7 +4,6 @@ import { requestsOf } from '../../../engine/clients/requests-of.js';
 import { filledIn } from '../../../engine/clients/template.js';
 import { usualArguments } from '../../../engine/clients/workload.js';
 import type { Fault, Micros, ScriptedOperation } from '../../../engine/index.js';
-import { rulesOf } from '../../../engine/programs/runtime-version.js';
 import { seconds } from '../../../engine/time.js';
 import type { Added } from '../../../harness/run/added.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
@@ -14,6 +13,7 @@ import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { isLogout } from './is-logout.js';
 import { startingStates } from './recorded-states.js';
 import { GAP, LATENCY } from './serial-runs.js';
+import { selfRules } from '../self-rules.js';
 
 export type Step = Omit<ScriptedOperation, 'at'>;
 
@@ -48,7 +48,7 @@ export function hasExperiments({ selfCheck, clients, script = [] }: Scenario): b
  * of a planner need the runtime version of its release, so that version limits the planner.
  */
 export function experimentRules(scenario: Scenario): PlannerRules {
-  const { laterWorkIsJudged, knownLogouts } = rulesOf(scenario.runtimeVersion);
+  const { laterWorkIsJudged, knownLogouts } = selfRules(scenario.runtimeVersion);
   const planner = plannerOf(scenario);
   if (!laterWorkIsJudged) return rulesOfPlanner(4);
   return rulesOfPlanner(knownLogouts || planner < 5 ? planner : 5);

@@ -5,13 +5,13 @@ import { serialOrders } from '../outcomes/serial-orders.js';
 import type { Reply } from '../../../engine/clients/clients.js';
 import type { Observation } from '../../../engine/control/aftermath.js';
 import type { Micros } from '../../../engine/index.js';
-import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
 import type { StoredState } from '../../../engine/programs/stored-state.js';
 import { seconds } from '../../../engine/time.js';
 import { replyTable, type CheckedRequest } from './requests.js';
 import { alone, GAP, OWN_VARIANT, type FreshRunner, type SerialPlan, type SerialRunner } from './serial-runs.js';
 import { append } from '../../../collections/maps.js';
 import { comparableTables } from './comparable-tables.js';
+import type { SelfRules } from '../self-rules.js';
 
 const ORDERS_MAX = 60;
 const REQUESTS_MAX = 200;
@@ -23,7 +23,7 @@ export interface OrderQuestion extends Pick<SerialPlan, 'settle' | 'restarted'> 
   /** The time of the first fault, or Infinity. */
   readonly faultsFrom: Micros;
   readonly ignore: readonly string[] | undefined;
-  readonly runtime: RuntimeRules;
+  readonly runtime: SelfRules;
   readonly isCompared: (table: OutcomeTable) => boolean;
   /** Fresh starts can confirm a violation. A run that is restored between the orders can only screen. */
   readonly runner: { readonly fresh: FreshRunner } | { readonly restored: SerialRunner };

@@ -3,7 +3,6 @@ import { plainEquals, toJson } from '../../../engine/content/plain.js';
 import type { Observation } from '../../../engine/control/aftermath.js';
 import { SteeredRun } from '../../../engine/control/steered-run.js';
 import type { SimulationConfig } from '../../../engine/index.js';
-import { rulesOf } from '../../../engine/programs/runtime-version.js';
 import type { Scenario } from '../../../harness/index.js';
 import { FINDING_KINDS } from '../../../harness/schema/finding-kinds.js';
 import { WARNING_OF_FINDING } from '../check/finding.js';
@@ -16,6 +15,7 @@ import type { Stage } from './seed-order.js';
 import { isScreenedRound, type Subject } from './subjects.js';
 import type { Reply } from '../../../engine/clients/clients.js';
 import { BATCH } from '../../../search/fuzz/seed-index.js';
+import { selfRules } from '../self-rules.js';
 
 export interface Screening {
   /** The experiments that need a fresh start. */
@@ -107,7 +107,7 @@ function screenSubject(run: SteeredRun, scenario: Scenario, subject: Subject): S
       restore() ? runSerially(run, plan) : 'not restored',
     );
   const { settle } = subject;
-  const circumstances = { faultsFrom: Infinity, restarted: [], runtime: rulesOf(scenario.runtimeVersion), settle };
+  const circumstances = { faultsFrom: Infinity, restarted: [], runtime: selfRules(scenario.runtimeVersion), settle };
   const found: ScreenedVerdict[] = [];
   const seen: Reply[] = [];
   const play = (experiment: SelfExperiment): Observation | null => {

@@ -1,5 +1,4 @@
 import type { HostServices, SimulationConfig } from '../../../engine/index.js';
-import { rulesOf } from '../../../engine/programs/runtime-version.js';
 import { failoverCoverage, type CheckCoverage } from '../../../harness/check/coverage.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import type { ReachRecord } from '../../../harness/reach/reach-record.js';
@@ -34,6 +33,7 @@ import type { OutcomeVerdict } from '../check/finding.js';
 import { PREFIX_INSTANCE, REPEATS_MAX } from './probes.js';
 import { startingStates } from '../check/recorded-states.js';
 import { stateOfSeed } from './state-order.js';
+import { selfRules } from '../self-rules.js';
 
 /** Bounds the fresh starts for a pair in which a field depends on memory. */
 const MEMORY_STARTS_MAX = 2;
@@ -229,7 +229,7 @@ function replicationCoverage(scenario: Scenario): CheckCoverage[] {
 function backgroundCoverage({ runtimeVersion }: Scenario, { requests, settle }: PlannedRound): CheckCoverage[] {
   const limit = (reason: string): CheckCoverage[] => [{ check: BACKGROUND_RACES, reason, isRequired: false }];
   const hasSlowJobs = settle > settleTime({}, false);
-  if (!rulesOf(runtimeVersion).laterWorkIsJudged)
+  if (!selfRules(runtimeVersion).laterWorkIsJudged)
     return hasSlowJobs ? limit('they may overlap in serial runs too; add an invariant for their result') : [];
   const unseen = hasSlowJobs ? undefined : requests.find((one) => one.hasLateSteps && one.writes.length === 0);
   return unseen ? limit(`${unseen.name} continues after its reply but stores nothing; add an invariant`) : [];

@@ -20,7 +20,7 @@ import { RunningCluster } from './real/running-cluster.js';
 import type { Member } from './replication/member.js';
 import type { Refusal } from './sql/refusals.js';
 import { PostgresStore } from './state/postgres-store.js';
-import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
+import { postgresRules, type PostgresRules } from './postgres-rules.js';
 
 const DEFAULT_CONNECTIONS_MAX = 100;
 /** The default of `superuser_reserved_connections`. */
@@ -62,8 +62,8 @@ export class Database implements Device {
 
   constructor(private readonly host: Host) {}
 
-  get rules(): RuntimeRules {
-    return this.host.cluster.rules;
+  get rules(): PostgresRules {
+    return postgresRules(this.host.cluster.runtimeVersion);
   }
 
   /** Makes the final queries run on this server. */
@@ -104,7 +104,7 @@ export class Database implements Device {
   route(name: string, user: string): string | Refusal {
     const { declared, hasMainSchema } = this.setup;
     // A standby could not rename or create a database.
-    const hasRealNames = this.host.cluster.rules.separateDatabases && this.member === undefined;
+    const hasRealNames = this.rules.separateDatabases && this.member === undefined;
     if (this.member !== undefined && name === DATABASE && !this.start().databases().includes(name))
       return this.setup.main;
     this.names ??= new DatabaseNames(declared, hasMainSchema || !hasRealNames, hasRealNames, (one) =>

@@ -25,6 +25,7 @@ import { durationMs } from './sql/virtual-settings.js';
 import { onWire, readable } from './wire.js';
 import { serverBinaries } from './real/cluster-pool.js';
 import { OTHER_SETTINGS } from '../../../engine/programs/stored-state.js';
+import { shellRules } from '../../../runtime/shell/shell-rules.js';
 
 const DEFAULT_ENDPOINT_DELAY = '1s';
 const FAR_FUTURE: Micros = 1e15;
@@ -125,7 +126,7 @@ function setupOf(definition: Definition, preparation: Preparation, replicates: b
     definition.steps.some((step) => 'command' in step) && node,
     env,
     replicates,
-    preparation.rules.exactShell,
+    shellRules(preparation.runtimeVersion).exactShell,
   ]);
   if (definition.states.has(key)) return definition.states.get(key)!;
   const state = initialState(definition, env, preparation, replicates);
@@ -146,7 +147,8 @@ function initialState(
   const { postgresDump: dump, postgresSettings: settings } = preparation.recorded ?? {};
   const steps = dump === undefined ? written : [{ files: [dump], settings }, ...written];
   const declared = given.database && onWire(given.database);
-  const options = { declared, user: onWire(given.user ?? SUPERUSER), base, env, isExact: preparation.rules.exactShell };
+  const { exactShell } = shellRules(preparation.runtimeVersion);
+  const options = { declared, user: onWire(given.user ?? SUPERUSER), base, env, isExact: exactShell };
   let [snapshot, position] = [firstSnapshot(options, replicates), 0];
   const setup = (): DatabaseSetup => ({ ...stateOf(snapshot, declared, settings), declared });
   for (const step of steps) {

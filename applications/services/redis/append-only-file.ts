@@ -9,6 +9,7 @@ import type { Persistence } from './environment.js';
 import { encode } from './reply.js';
 import { RequestParser } from './request-parser.js';
 import { noteLimitAtCrash } from '../../../runtime/javascript/process/limits.js';
+import { redisRules } from './redis-rules.js';
 
 const NAME = 'appendonly.aof';
 export const APPEND_ONLY_PATH = `${DATA_FOLDER}/${NAME}`;
@@ -133,7 +134,7 @@ export class AppendOnlyFile implements Persistence {
   }
 
   private syncThen(done: () => void): void {
-    if (!this.process.host.cluster.rules.slowRedisSyncs) {
+    if (!redisRules(this.process.host.cluster.runtimeVersion).slowRedisSyncs) {
       this.syncNow();
       return done();
     }

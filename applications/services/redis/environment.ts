@@ -1,8 +1,8 @@
 // Throughout this folder, binary data is held in strings with one character per byte (Latin-1). Such strings can be
 // keys of a Map, and `<` orders them as memcmp does.
 
-import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
 import type { Limit } from '../../../runtime/javascript/process/limits.js';
+import type { RedisRules } from './redis-rules.js';
 
 /** Converts text to its UTF-8 bytes. */
 export const toBytes = (text: string): string => Buffer.from(text).toString('latin1');
@@ -55,7 +55,7 @@ export interface Environment {
   readonly dump: SnapshotStorage;
   /** If false, a feature of a later version gets the error reply of Redis 7.0. */
   readonly refusesNewerFeatures: boolean;
-  readonly rules: RuntimeRules;
+  readonly rules: RedisRules;
   wallMs(): number;
   uptimeMs(): number;
   /** Returns a number in [0, 1). */

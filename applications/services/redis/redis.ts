@@ -20,6 +20,7 @@ import { RedisStore } from './redis-store.js';
 import { RedisServer } from './server.js';
 import { noteLimit } from '../../../runtime/javascript/process/limits.js';
 import { encode } from './reply.js';
+import { redisRules } from './redis-rules.js';
 
 /** The argument of `redis`. */
 export interface RedisOptions {
@@ -152,8 +153,8 @@ function start(process: SimulatedProcess, given: RedisOptions): void {
   const env: Environment = {
     file,
     dump: new DumpFile(process),
-    refusesNewerFeatures: host.cluster.rules.newerRedisFeatures && given.newerFeatures !== 'error',
-    rules: host.cluster.rules,
+    refusesNewerFeatures: redisRules(host.cluster.runtimeVersion).newerRedisFeatures && given.newerFeatures !== 'error',
+    rules: redisRules(host.cluster.runtimeVersion),
     wallMs: () => process.wallMs(),
     uptimeMs: () => process.uptime() / US_PER_MS,
     random: () => process.random(),

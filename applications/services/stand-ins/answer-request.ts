@@ -2,9 +2,9 @@ import { Buffer } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { parse } from 'node:querystring';
 import type { Plain } from '../../../engine/index.js';
-import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
 import { READING_METHODS, type Inbox } from './inbox.js';
 import { DEPTH_MAX } from '../../../runtime/javascript/process/to-plain.js';
+import type { StandInRules } from './stand-in-rules.js';
 
 export const HTTPS_PORT = 443;
 
@@ -16,7 +16,7 @@ export function answerRequest(
   outgoing: ServerResponse,
   handle: StandInHandler,
   inbox: Inbox,
-  rules: RuntimeRules,
+  rules: StandInRules,
 ): void {
   const { method = 'GET', socket } = incoming;
   const headers = incoming.headers as Record<string, string>;
@@ -45,7 +45,7 @@ export function answerRequest(
 }
 
 /** The value of a repeated key is a list, so `to=a&to=c` and `to=b&to=c` are different messages. */
-function fieldsOf(form: URLSearchParams, rules: RuntimeRules): Plain {
+function fieldsOf(form: URLSearchParams, rules: StandInRules): Plain {
   return rules.repeatedFormKeys ? { ...parse(form.toString(), '&', '=', { maxKeys: 0 }) } : Object.fromEntries(form);
 }
 
@@ -59,7 +59,7 @@ function canBeExposed(value: unknown, depth: number): boolean {
   return depth <= DEPTH_MAX && Object.values(value).every((part) => canBeExposed(part, depth + 1));
 }
 
-function parsedBody(text: string, type: string, rules: RuntimeRules): Plain {
+function parsedBody(text: string, type: string, rules: StandInRules): Plain {
   try {
     const body = JSON.parse(text) as Plain;
     return canBeExposed(body, BODY_DEPTH) ? body : text;

@@ -10,6 +10,7 @@ import type { SimulatedProcess } from '../../../runtime/javascript/process/simul
 import { defineService } from '../../../runtime/services/service.js';
 import { answerRequest, HTTPS_PORT, type StandInHandler } from './answer-request.js';
 import { Inbox, portOption, uniqueInvariant, uniqueOption } from './inbox.js';
+import { standInRules } from './stand-in-rules.js';
 
 /** The argument of `http`. */
 export interface HttpOptions {
@@ -63,7 +64,7 @@ export const http = defineService<HttpOptions>({
         const { createServer } = builtIn(process, 'http') as typeof Http;
         for (const one of new Set(PORTS.concat(port ?? [])))
           createServer((request, response) =>
-            answerRequest(request, response, handle, inbox, process.host.cluster.rules),
+            answerRequest(request, response, handle, inbox, standInRules(process.host.cluster.runtimeVersion)),
           ).listen(one);
       },
     };

@@ -1,7 +1,7 @@
 import type { EventId } from '../../kernel/numbers.js';
 import type { ActivePartition } from '../../network/links.js';
 import { makePartition, type PartitionShape } from '../../network/partition.js';
-import type { RuntimeRules } from '../../programs/runtime-version.js';
+import type { EngineRules } from '../../programs/runtime-version.js';
 import type { FaultControls } from '../fault-controls.js';
 import type { NetworkFaultKind } from '../fault-kind.js';
 import { ANY_NODE } from '../node-selector.js';
@@ -47,7 +47,7 @@ export const partition: NetworkFaultKind<{ readonly shape: PartitionShape; reado
 };
 
 /** In the stored runs of earlier releases, `constrained` stands for the shape that is now called `pendant`. */
-function shapeUnder({ constrainedElection }: RuntimeRules, shape: PartitionShape): PartitionShape {
+function shapeUnder({ constrainedElection }: EngineRules, shape: PartitionShape): PartitionShape {
   return 'constrained' in shape && !constrainedElection ? { pendant: shape.constrained } : shape;
 }
 

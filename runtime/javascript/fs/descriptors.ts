@@ -11,6 +11,7 @@ import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
 import { stdioOf } from '../children/stdio.js';
 import { FS_CONSTANTS } from '../../system/linux-constants.js';
+import { systemRules } from '../../system/system-rules.js';
 
 const MEGABYTE = 1024 * 1024;
 /** Files are held in memory, so each host's files are limited to this total. */
@@ -157,7 +158,8 @@ export class Descriptors {
 
   /** The system call `write`, which may store only a prefix if the disk is full. Returns the number of bytes. */
   writeSome(fd: number, bytes: Uint8Array, position: number | null): number {
-    return this.writeTo(this.get(fd), bytes, position, this.process.host.cluster.rules.shortWrites);
+    const { shortWrites } = systemRules(this.process.host.cluster.runtimeVersion);
+    return this.writeTo(this.get(fd), bytes, position, shortWrites);
   }
 
   /** The file may be one that the process has inherited from its parent. */
@@ -239,7 +241,7 @@ export class Descriptors {
       const lying = cluster.disk?.lyingSync ?? 0;
       const isLie = lying > 0 && machine.draw('fs.lying-sync') >= 1 - lying;
       if (!this.beginCall('fsync', inode) || isLie) return;
-      if (range !== undefined && inode instanceof RegularFile && cluster.rules.rangeSyncs)
+      if (range !== undefined && inode instanceof RegularFile && systemRules(cluster.runtimeVersion).rangeSyncs)
         inode.commitRange(mark, range);
       else log.commit(mark);
       this.paths.tree.ext4Mark = Math.max(this.paths.tree.ext4Mark, linkMark);

@@ -10,6 +10,8 @@ import { Dirent } from './stats.js';
 import { Errno, systemCall, systemCalls } from '../../system/fs/system-error.js';
 import type { Task } from './task.js';
 import { warnOnce } from './warnings.js';
+import { systemRules } from '../../system/system-rules.js';
+import { javaScriptRules } from '../javascript-rules.js';
 
 // The operations of `node:fs` on directories and names. Each has the name and the arguments of Node's function.
 
@@ -134,7 +136,7 @@ function* removeTree(paths: PathCalls, path: string): Task {
 function directoryReader(isPromiseForm: boolean) {
   return ({ paths, process }: Descriptors, given: unknown, givenOptions?: unknown): Task<unknown[]> => {
     const options = toOptions(givenOptions);
-    const isDepthFirst = isPromiseForm && process.host.cluster.rules.unsortedListings;
+    const isDepthFirst = isPromiseForm && systemRules(process.host.cluster.runtimeVersion).unsortedListings;
     return call('scandir', given, (path) =>
       list(path, options, (folder) => paths.readdir(folder), isDepthFirst).map(({ relative, dirent }) =>
         options.withFileTypes === true ? dirent : encodeName(relative, options),
@@ -151,7 +153,7 @@ function opendir({ paths, process }: Descriptors, given: unknown, givenOptions?:
     const entriesOf = (folder: string): readonly Entry[] =>
       paths.listUnsorted(folder === path ? directory : paths.openDirectory(folder), folder);
     const dirents = (): Dirent[] => list(path, options, entriesOf).map(({ dirent }) => dirent);
-    if (!process.host.cluster.rules.threadPoolGaps) {
+    if (!javaScriptRules(process.host.cluster.runtimeVersion).threadPoolGaps) {
       const entries = dirents();
       return new Dir(path, { list: () => entries });
     }

@@ -17,6 +17,7 @@ import { FS_CONSTANTS } from '../../system/linux-constants.js';
 import { drawsFreeInode } from '../../system/fs/partial-writes.js';
 import { withRecordedFiles } from './recorded-files.js';
 import { survey } from '../../system/survey.js';
+import { systemRules } from '../../system/system-rules.js';
 
 const NOTED_NAMES_MAX = 6;
 
@@ -152,7 +153,7 @@ export class PathCalls {
   listForRemoval(path: string): readonly Entry[] {
     const { machine, cluster } = this.process.host;
     const sorted = this.readdir(path);
-    if (sorted.length < 2 || !cluster.rules.unsortedListings) return sorted;
+    if (sorted.length < 2 || !systemRules(cluster.runtimeVersion).unsortedListings) return sorted;
     return inDirectoryOrder(sorted, machine.draw('fs.removal-order'));
   }
 
@@ -183,7 +184,7 @@ export class PathCalls {
   private create(location: Location, inode: Inode): void {
     if (location.inode !== undefined) throw new Errno('EEXIST');
     const { machine, cluster } = this.process.host;
-    const mayFit = inode instanceof RegularFile && cluster.rules.shortWrites;
+    const mayFit = inode instanceof RegularFile && systemRules(cluster.runtimeVersion).shortWrites;
     if (machine.freeBytes() === 0 && !(mayFit && drawsFreeInode(machine))) throw new Errno('ENOSPC');
     this.change('create', `the creation of ${location.path}`, [location, inode]);
   }

@@ -6,6 +6,7 @@ import { running, type SimulatedProcess } from '../process/simulated-process.js'
 import { captureScope } from '../process/timers.js';
 import { nodeError } from '../globals/node-error.js';
 import { durationOf, noteInstantSync, type Gap, type Task, type Wait } from './task.js';
+import { javaScriptRules } from '../javascript-rules.js';
 
 // Node hands each system call of an asynchronous operation to its thread pool. The call takes effect at some moment
 // after that, and its callback runs at a later one. With default choices, both happen in one step.
@@ -48,7 +49,7 @@ class RunningTask<T> {
     private readonly caller: TaskCaller<T>,
   ) {
     this.trackFile = operationTracker(process, 'file');
-    this.hasGaps = process.host.cluster.rules.threadPoolGaps;
+    this.hasGaps = javaScriptRules(process.host.cluster.runtimeVersion).threadPoolGaps;
   }
 
   /** Makes the submitted call now, in the middle of another callback. The task continues in its own step. */

@@ -1,6 +1,7 @@
 import { UsageError } from '../../../engine/errors.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { ProjectImage } from './project-image.js';
+import { javaScriptRules } from '../javascript-rules.js';
 
 /** This variable names the root of a workspace that no manifest declares, as a path such as `../..` from the project. */
 export const WORKSPACE = 'SPLITBRAIN_WORKSPACE';
@@ -13,7 +14,7 @@ export function imageOf(process: SimulatedProcess): ProjectImage {
 function findImage(process: SimulatedProcess): ProjectImage {
   const { program, env, host } = process;
   const alone = ProjectImage.of(program);
-  if (!host.cluster.rules.workspaces || alone.possibleWorkspaces.length === 0) return alone;
+  if (!javaScriptRules(host.cluster.runtimeVersion).workspaces || alone.possibleWorkspaces.length === 0) return alone;
   const workspace = env[WORKSPACE] ?? alone.declaredWorkspace;
   if (alone.possibleWorkspaces.includes(workspace)) return ProjectImage.of(program, workspace);
   // Clients get the same variables, but their file can be anywhere.

@@ -4,6 +4,7 @@ import { POWER, powerOperator } from '../loader/rewrite-powers.js';
 import { running } from '../process/simulated-process.js';
 import * as exponentials from './exponentials.js';
 import * as trigonometry from './trigonometry.js';
+import { javaScriptRules } from '../javascript-rules.js';
 
 /**
  * Replacements for the functions of `Math` that ECMAScript lets an engine approximate. The last bits of V8's own differ
@@ -17,7 +18,7 @@ const PORTABLE_MATH: Readonly<Record<string, (...args: number[]) => number>> = {
 };
 
 const power = powerOperator((base, exponent) =>
-  running.process?.host.cluster.rules.portableMath === false ? base ** exponent : pow(base, exponent),
+  javaScriptRules(running.process?.host.cluster.runtimeVersion).portableMath ? pow(base, exponent) : base ** exponent,
 );
 
 /** Gives a context of `node:vm` the arithmetic of programs. Call it during a step. */
@@ -35,7 +36,7 @@ export function mathPatches(): Patch[] {
   definePower(realGlobal);
   return Object.entries(PORTABLE_MATH).map(([name, portable]) =>
     patchFunction(Math, name, ({ process, original }, ...args) => {
-      if (!process.host.cluster.rules.portableMath) return original(...args);
+      if (!javaScriptRules(process.host.cluster.runtimeVersion).portableMath) return original(...args);
       // In `list.map(Math.log)`, the further arguments must not be converted.
       const used = name === 'hypot' ? args : [args[0], portable.length === 2 ? args[1] : 0];
       return portable(...used.map(toNumber));

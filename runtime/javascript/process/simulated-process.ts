@@ -10,6 +10,7 @@ import { drain } from './macrotask.js';
 import { throwSiteIn } from './throw-site.js';
 import { Immediate, Timeout, Timers, type Callback } from './timers.js';
 import { survey } from '../../system/survey.js';
+import { javaScriptRules } from '../javascript-rules.js';
 
 /** After this many iterations of the event loop in one step, time passes, so that polling with immediates can end. */
 const ITERATIONS_MAX = 100;
@@ -140,7 +141,7 @@ export class SimulatedProcess extends Process {
     this.timers = new Timers(
       host.machine,
       worker === undefined ? prefix : `${prefix}thread ${worker.id}: `,
-      host.cluster.rules.clockTicks,
+      javaScriptRules(host.cluster.runtimeVersion).clockTicks,
     );
     this.position = new LoopPosition(this.timers);
     survey.current?.note(host, { kind: 'start' });
@@ -311,7 +312,7 @@ export class SimulatedProcess extends Process {
    */
   beginCallback(phase: Phase, source?: string, timerId = 0): void {
     if (this.slowIteration !== null) {
-      const { eventLoopPhases } = this.host.cluster.rules;
+      const { eventLoopPhases } = javaScriptRules(this.host.cluster.runtimeVersion);
       if (eventLoopPhases ? !this.position.isBeforeImmediates(phase, source, timerId) : timerId > 0)
         this.runImmediates();
     }
@@ -375,7 +376,7 @@ export class SimulatedProcess extends Process {
 
   private isSlow(iteration: number): boolean {
     const { machine, cluster } = this.host;
-    const { eventLoopPhases } = cluster.rules;
+    const { eventLoopPhases } = javaScriptRules(cluster.runtimeVersion);
     // A timer can overtake the immediates of the main module, and those that other immediates have queued.
     if (iteration > (eventLoopPhases ? 1 : 0)) return false;
     const isFirst = this.isFirstStep && iteration === 0 && eventLoopPhases;

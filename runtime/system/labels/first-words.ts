@@ -1,6 +1,6 @@
 import type { Buffer } from 'node:buffer';
-import type { RuntimeRules } from '../../../engine/programs/runtime-version.js';
 import { nestedType } from './label-datagram.js';
+import type { SystemRules } from '../system-rules.js';
 
 /** A command of a text protocol, such as `PUB`, `get`, `+OK` or `RS-`. A word in mixed case is more likely content. */
 const COMMAND = /^[+-]?(?:[A-Z][A-Z_]{1,15}|[a-z][a-z_]{1,15})[+-]?(?=[ :\r\n]|$)/;
@@ -15,7 +15,7 @@ export function firstWord(message: Buffer): string | undefined {
 export type Guess = (message: Buffer) => string | undefined;
 
 /** Returns the function that labels a message which has neither a known format nor a `type` of its own. */
-export function guessUnder({ firstWordLabels, nestedTypeLabels }: RuntimeRules): Guess | undefined {
+export function guessUnder({ firstWordLabels, nestedTypeLabels }: SystemRules): Guess | undefined {
   if (nestedTypeLabels) return (message) => firstWord(message) ?? nestedType(message);
   return firstWordLabels ? firstWord : undefined;
 }

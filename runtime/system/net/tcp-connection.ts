@@ -10,6 +10,7 @@ import { ForgedReset } from './forged-reset.js';
 import { fromPayload, toPayload } from './payload.js';
 import { isLost, Prober, type Probed } from './prober.js';
 import { Retransmitter, type Segment, type Sender } from './retransmitter.js';
+import { systemRules } from '../system-rules.js';
 
 const SECOND: Micros = 1000 * US_PER_MS;
 const SEND_BUFFER_BYTES = 256 * 1024;
@@ -149,7 +150,7 @@ export class TcpConnection implements Sender, Probed {
       wireFormats,
       cluster.isTraced,
       own,
-      guessUnder(cluster.rules),
+      guessUnder(systemRules(cluster.runtimeVersion)),
       recorded?.withoutValues,
     );
     this.direction = 'response';
@@ -280,7 +281,8 @@ export class TcpConnection implements Sender, Probed {
     const { machine, cluster } = this.stack.host;
     const position = (machine.draw('tcp.split') - (1 - SPLIT)) / SPLIT;
     const cuts = position < 0 ? [] : [Math.min(1 + Math.floor(position * (length - 1)), length - 1)];
-    if (length <= MSS_BYTES || this.remoteHost === this.stack.host || !cluster.rules.segmentedWrites) return cuts;
+    const { segmentedWrites } = systemRules(cluster.runtimeVersion);
+    if (length <= MSS_BYTES || this.remoteHost === this.stack.host || !segmentedWrites) return cuts;
     // The first burst has one or two segments. The default choice sends everything at once.
     const first = Math.ceil(2 * machine.draw('tcp.burst')) * MSS_BYTES;
     for (let cut = first; cut > 0 && cut < length; cut = 2 * cut + first) if (cut !== cuts[0]) cuts.push(cut);

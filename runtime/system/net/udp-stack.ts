@@ -17,6 +17,7 @@ import {
   type SocketAddress,
 } from './addresses.js';
 import { fromPayload, toPayload, type Payload } from './payload.js';
+import { systemRules } from '../system-rules.js';
 
 /** A UDP packet. One without `data` is the ICMP message that says that nothing is bound to `sourcePort`. */
 type Datagram = {
@@ -73,7 +74,7 @@ export class UdpStack implements Device {
     const { host } = this;
     const [type, sourcePort] = [labelDatagram(bytes), socket.binding!.port];
     const data = toPayload(bytes);
-    const word = type === DATA ? guessUnder(host.cluster.rules)?.(bytes) : undefined;
+    const word = type === DATA ? guessUnder(systemRules(host.cluster.runtimeVersion))?.(bytes) : undefined;
     const decode = (to: Host): { readonly decoded: Decoded } | undefined => {
       const formatAt = (at: number): WireFormat | undefined => to.decoders.get(at) ?? host.decoders.get(at);
       const message = (formatAt(port) ?? formatAt(sourcePort))?.readDatagram!(bytes, formatAt(port) !== undefined);

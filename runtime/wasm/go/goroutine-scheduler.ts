@@ -8,6 +8,7 @@ import { ExactStates, GUESSED_STATES } from './goroutine-states.js';
 import { ParkedSpinners } from './parked-spinners.js';
 import { PreemptionPoints, type PreemptionPoint } from './preemption-points.js';
 import { SpinDetector } from './spin-detector.js';
+import { goRules, type GoRules } from './go-rules.js';
 
 const PREEMPTION_PROBABILITY = 0.125;
 /** No message ends a delay in a test binary, and tests assume that their goroutines are not held up for long. */
@@ -43,6 +44,7 @@ export class GoroutineScheduler {
   /** The time since which `outOfTime` has had members, and the total length of the earlier such periods. */
   private readonly charge = { since: 0, earlier: 0 };
   private parked = 0;
+  private readonly rules: GoRules;
   private readonly eligible: PreemptionPoints;
   private readonly spins: SpinDetector | undefined;
   private readonly spinners: ParkedSpinners;
@@ -64,10 +66,11 @@ export class GoroutineScheduler {
   ) {
     this.isBusyUntilIdle = program.hasSockets;
     const { machine, cluster } = host.process.host;
-    this.eligible = new PreemptionPoints(machine, cluster.rules.sampledPreemption);
-    const states = cluster.rules.exactClockReadings ? new ExactStates(host.readings) : GUESSED_STATES;
-    this.spins = cluster.rules.parkedSpinners ? new SpinDetector(states) : undefined;
-    this.spinners = new ParkedSpinners(program.isTest && cluster.rules.promptSpinners);
+    this.rules = goRules(cluster.runtimeVersion);
+    this.eligible = new PreemptionPoints(machine, this.rules.sampledPreemption);
+    const states = this.rules.exactClockReadings ? new ExactStates(host.readings) : GUESSED_STATES;
+    this.spins = this.rules.parkedSpinners ? new SpinDetector(states) : undefined;
+    this.spinners = new ParkedSpinners(program.isTest && this.rules.promptSpinners);
   }
 
   /** True if no goroutine is preempted, syncing or spinning. */
@@ -86,7 +89,7 @@ export class GoroutineScheduler {
 
   /** True if a poll must not wait. A lean runtime polls before it asks for the next goroutine. */
   get interruptsPoll(): boolean {
-    return this.hasWork || (this.spinners.isRoundDue && this.host.process.host.cluster.rules.leanGoRuntime);
+    return this.hasWork || (this.spinners.isRoundDue && this.rules.leanGoRuntime);
   }
 
   /** True if a goroutine has used up its slice, and waits for the next. */
@@ -116,7 +119,7 @@ export class GoroutineScheduler {
   /** Lets the next points preempt as often as those after a message. */
   beginTest(): void {
     this.eligible.beginPeriod();
-    if (this.host.process.host.cluster.rules.settledGoTests) this.delaysLeft = TEST_DELAYS_MAX;
+    if (this.rules.settledGoTests) this.delaysLeft = TEST_DELAYS_MAX;
   }
 
   onInput(): void {

@@ -2,6 +2,7 @@ import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import { Timeout } from '../../javascript/process/timers.js';
 import type { GuestHost, Imports } from '../guest.js';
 import { NS_PER_US } from './clock-readings.js';
+import { goRules } from '../go/go-rules.js';
 
 const REALTIME = 0;
 const [CLOCK, FD_READ] = [0, 1];
@@ -53,7 +54,8 @@ export class TimeCalls {
   private read(clock: number): number | bigint {
     const { process, readings } = this.host;
     const time = this.timeOn(clock);
-    if (!process.host.cluster.rules.completeGoHost) return clock === REALTIME ? this.distinct(time) : time * NS_PER_US;
+    const { completeGoHost } = goRules(process.host.cluster.runtimeVersion);
+    if (!completeGoHost) return clock === REALTIME ? this.distinct(time) : time * NS_PER_US;
     // If the scheduler's readings took time, a ticker of 1 ns would always be due, and the step would never end.
     const leadNs = this.isScheduling() ? readings.leadNs(process.uptime()) : readings.take(process.uptime());
     if (clock !== REALTIME) return time * NS_PER_US + leadNs;

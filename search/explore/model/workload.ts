@@ -1,5 +1,5 @@
 import { hasKeylessSeen } from '../../../engine/clients/keyless-seen.js';
-import { rulesOf } from '../../../engine/programs/runtime-version.js';
+import { engineRules } from '../../../engine/programs/runtime-version.js';
 import { compileOperation } from '../../../engine/clients/rounds.js';
 import { filledIn, mentions } from '../../../engine/clients/template.js';
 import { isPlainRecord } from '../../../engine/clients/operation-value.js';
@@ -73,7 +73,7 @@ export class ModelRequests {
       ? [...new Set(scripted.map(({ client }) => client))]
       : Array.from({ length: bounds.clients }, (_, i) => `c${i + 1}`);
     this.limits = this.isScript ? { ...bounds, requests: scripted.length, clients: this.clients.length } : bounds;
-    this.isKeyless = rulesOf(config.runtimeVersion).keylessSeen && hasKeylessSeen(config);
+    this.isKeyless = engineRules(config.runtimeVersion).keylessSeen && hasKeylessSeen(config);
     this.remembered = [
       ...['$seen', '$context'].filter((name) => this.mentions(name)),
       ...this.templates.flatMap(({ keep }) => (keep === undefined ? [] : `$${keep}`)),

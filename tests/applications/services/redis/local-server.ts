@@ -1,4 +1,3 @@
-import { rulesOf } from '../../../../engine/programs/runtime-version.js';
 import { replayRecords } from '../../../../applications/services/redis/append-only-file.js';
 import { allCommands } from '../../../../applications/services/redis/commands/all-commands.js';
 import type { CommandTable } from '../../../../applications/services/redis/command.js';
@@ -6,6 +5,7 @@ import type { Settings } from '../../../../applications/services/redis/config.js
 import type { Environment, Receiver } from '../../../../applications/services/redis/environment.js';
 import { encode, fail } from '../../../../applications/services/redis/reply.js';
 import { RedisServer, type Command } from '../../../../applications/services/redis/server.js';
+import { redisRules } from '../../../../applications/services/redis/redis-rules.js';
 
 /** A parsed reply: its type byte and its text, or its type byte and its elements. */
 export type Parsed = string | [type: string, ...elements: Parsed[]];
@@ -92,7 +92,7 @@ export class LocalServer {
         saveInBackground: (snapshot, done) => env.after(1, 'a sync', () => done(env.dump.save(snapshot))),
       },
       refusesNewerFeatures: options.refusesNewerFeatures ?? true,
-      rules: rulesOf(),
+      rules: redisRules(undefined),
       wallMs: () => this.nowMs,
       uptimeMs: () => this.nowMs - startMs,
       random: () => (seed = (seed * 48_271) % 0x7fff_ffff) / 0x7fff_ffff,

@@ -1,26 +1,16 @@
+import { versionedRules, type Rules } from '../../collections/versioned-rules.js';
+
 /** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
 export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7;
 
 /** The version that new runs use. */
 export const RUNTIME_VERSION: RuntimeVersion = 7;
 
-/** The rules that apply to a run. All of them are true in a new run. */
-type Rules<Name extends string> = Readonly<Record<Name, boolean>>;
-
-/**
- * Declares the versioned rules of one module, and returns a function that says which apply in a version. All other code
- * asks for a rule, and never compares versions.
- *
- * @param introducedIn the version in which each rule first applies
- */
+/** Declares the rules of one module, each with the version in which it first applies. */
 export function defineRules<Name extends string>(
   introducedIn: Readonly<Record<Name, RuntimeVersion>>,
 ): (version: RuntimeVersion | undefined) => Rules<Name> {
-  const entries = Object.entries<RuntimeVersion>(introducedIn);
-  const rulesIn = (version: RuntimeVersion): Rules<Name> =>
-    Object.fromEntries(entries.map(([rule, first]) => [rule, version >= first])) as Rules<Name>;
-  const byVersion: Rules<Name>[] = [];
-  return (version = RUNTIME_VERSION) => (byVersion[version] ??= rulesIn(version));
+  return versionedRules(RUNTIME_VERSION, introducedIn);
 }
 
 /** The versioned rules of the engine itself. */

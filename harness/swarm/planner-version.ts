@@ -1,4 +1,4 @@
-import { getOrInsert } from '../../collections/maps.js';
+import { versionedRules, type Rules } from '../../collections/versioned-rules.js';
 
 /** A version of the planner. */
 export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7;
@@ -8,8 +8,14 @@ export const PLANNER_VERSIONS: readonly PlannerVersion[] = [1, 2, 3, 4, 5, 6, 7]
 /** The version of the planner that scenarios use by default. A seed may have a different fault plan in each version. */
 export const PLANNER_VERSION = 7;
 
-/** The version in which each rule first applies. All other code asks for a rule, and never compares versions. */
-const INTRODUCED_IN = {
+/** Declares rules by which seeds become plans, each with the version in which it first applies. */
+export function definePlannerRules<Name extends string>(
+  introducedIn: Readonly<Record<Name, PlannerVersion>>,
+): (version?: PlannerVersion) => Rules<Name> {
+  return versionedRules<PlannerVersion, Name>(PLANNER_VERSION, introducedIn);
+}
+
+export const rulesOfPlanner = definePlannerRules({
   /** Many faults share a short window. Otherwise, a few independent faults are spread over the whole run. */
   denseFaults: 2,
   /** Some seeds of `dense` use `asynchronousFaults`. */
@@ -44,16 +50,6 @@ const INTRODUCED_IN = {
   loneOutages: 5,
   /** With `permanent: true`, the final checks run while nodes are down. */
   finalChecksInOutages: 5,
-  /** `model: self` also crashes a server after its reply, loses each statement, and interrupts reading requests. */
-  moreFaultPoints: 5,
-  /** `model: self` sends further requests after a recovery. */
-  requestsAfterRecovery: 5,
-  /** `model: self` sends bursts of requests. */
-  bursts: 5,
-  /** `model: self` may delay a statement. Otherwise, it delays only the statement's reply. */
-  delayedStatements: 5,
-  /** After an experiment of `model: self`, the reading requests come before the writing ones. */
-  readsFirst: 5,
   /** Nodes are alike if they run the same code. Otherwise, they are if their names differ only in numbers. */
   tiersByCode: 6,
   /** In `phases`, nodes retry unfinished rounds, compete for one round, get their backlogs, and fall far behind. */
@@ -64,27 +60,21 @@ const INTRODUCED_IN = {
   convergenceReads: 6,
   /** Unless a scenario asks for permanent outages, a system without code for a failover may need its only server. */
   sparedSoleServer: 6,
-  /** `model: self` starts with the experiments that are likely to corrupt data, and an error does not end a seed. */
-  harmFirst: 6,
-  /** `model: self` sends a logout only in its own experiments, and never as a preparation for other requests. */
-  isolatedLogouts: 6,
   /** One cluster of handlers or of a library has its own weights, which include `walk`. */
   clusterWeights: 7,
   /** Every strategy draws the conditions of its runs. Otherwise, most have only their own faults. */
   sharedConditions: 7,
   /** An invariant with `atEnd` gets full runs from every strategy. Otherwise, it must ask, and only some comply. */
   fullRunsForFinalChecks: 7,
-} satisfies Record<string, PlannerVersion>;
+});
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */
-export type PlannerRules = { readonly [Rule in keyof typeof INTRODUCED_IN]: boolean };
+export type PlannerRules = ReturnType<typeof rulesOfPlanner>;
 
 /** The part of a scenario that selects its planner. */
 interface HasSwarm {
   readonly swarm?: { readonly planner?: PlannerVersion | undefined } | undefined;
 }
-
-const RULES = new Map<PlannerVersion, PlannerRules>();
 
 /** Returns the version of the planner that turns a scenario's seeds into fault plans. */
 export function plannerOf({ swarm }: HasSwarm): PlannerVersion {
@@ -93,11 +83,4 @@ export function plannerOf({ swarm }: HasSwarm): PlannerVersion {
 
 export function plannerRulesOf(scenario: HasSwarm): PlannerRules {
   return rulesOfPlanner(plannerOf(scenario));
-}
-
-export function rulesOfPlanner(version: PlannerVersion = PLANNER_VERSION): PlannerRules {
-  return getOrInsert(RULES, version, () => {
-    const rules = Object.entries(INTRODUCED_IN).map(([rule, first]) => [rule, version >= first]);
-    return Object.fromEntries(rules) as PlannerRules;
-  });
 }

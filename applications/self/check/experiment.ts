@@ -8,12 +8,12 @@ import { seconds } from '../../../engine/time.js';
 import type { Added } from '../../../harness/run/added.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
 import type { SelfCheck } from '../../../harness/schema/self-check-schema.js';
-import { plannerOf, rulesOfPlanner, type PlannerRules } from '../../../harness/swarm/planner-version.js';
+import { plannerOf } from '../../../harness/swarm/planner-version.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { isLogout } from './is-logout.js';
 import { startingStates } from './recorded-states.js';
 import { GAP, LATENCY } from './serial-runs.js';
-import { selfRules } from '../self-rules.js';
+import { selfPlannerRules, selfRules, type SelfPlannerRules } from '../self-rules.js';
 
 export type Step = Omit<ScriptedOperation, 'at'>;
 
@@ -47,11 +47,11 @@ export function hasExperiments({ selfCheck, clients, script = [] }: Scenario): b
  * Returns the rules by which seeds become experiments. A scenario without `swarm` names no planner, and the experiments
  * of a planner need the runtime version of its release, so that version limits the planner.
  */
-export function experimentRules(scenario: Scenario): PlannerRules {
+export function experimentRules(scenario: Scenario): SelfPlannerRules {
   const { laterWorkIsJudged, knownLogouts } = selfRules(scenario.runtimeVersion);
   const planner = plannerOf(scenario);
-  if (!laterWorkIsJudged) return rulesOfPlanner(4);
-  return rulesOfPlanner(knownLogouts || planner < 5 ? planner : 5);
+  if (!laterWorkIsJudged) return selfPlannerRules(4);
+  return selfPlannerRules(knownLogouts || planner < 5 ? planner : 5);
 }
 
 /** Lists the requests of the workload. An operation with `then` gives one kind for each of its steps. */

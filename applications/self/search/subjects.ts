@@ -6,7 +6,7 @@ import { HOLD_MAX } from '../check/holds.js';
 import { oneByOne, withoutLogouts, type SelfExperiment, type Step } from '../check/experiment.js';
 import { isSuccess } from '../../../harness/run/reply-status.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
-import type { PlannerRules } from '../../../harness/swarm/planner-version.js';
+import type { SelfPlannerRules } from '../self-rules.js';
 import { touches, type Effect, type Profile, type RequestProfile } from './profile.js';
 import type { MatrixCell } from '../../../search/fuzz/request-matrix.js';
 
@@ -34,7 +34,7 @@ export interface Subject {
 /** One sweep over all pairs and fault points, from one state. */
 export interface Round extends Profile {
   readonly number: number;
-  readonly rules: PlannerRules;
+  readonly rules: SelfPlannerRules;
   readonly random: PlanRandom;
   readonly prefix: readonly Step[];
   /** A pause within which any request finishes. */

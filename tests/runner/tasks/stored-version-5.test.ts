@@ -23,6 +23,16 @@ it.each([5, 6, 7])('a stored campaign of planner %i is resumed with its reach', 
   expect(JSON.parse(stdout)).toMatchObject({ runs: 3, reach: { runs: 3 } });
 });
 
+it('a campaign that release 1.2.0 saved when it was interrupted ends as it would have in that release', async () => {
+  // Release 1.2.0 counts these events without an interruption. Seeds above 20 have other plans in later planners.
+  const uninterrupted = { runs: 24, events: 189_270 };
+  place.write('saved/abd-generic.campaign', textOf('../../golden/abd-generic-release-1.2.0.campaign'));
+  const resume = ['fuzz', 'abd/generic', '--runs', '24', '--resume', '--out', 'saved', '--json'];
+  const { status, stdout, stderr } = await place.run(resume);
+  expect(status, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject(uninterrupted);
+});
+
 const RELEASES = textOf('../../../CHANGELOG.md').match(/(?<=^## )\d+\.\d+\.\d+$/gm)!;
 
 it.each(RELEASES)('a campaign of the release %s is resumed', async (version) => {

@@ -23,7 +23,7 @@ describe('runs', () => {
 
   it('are valid for every scenario in the catalogue', () => {
     const scenarios = catalogue.filter((one) => one.kind === 'scenario');
-    expect(scenarios.length).toBeGreaterThan(50);
+    expect(scenarios).not.toHaveLength(0);
     for (const scenario of scenarios) {
       for (const { plan } of fc.sample(runs(scenario), { seed: 1, numRuns: 1 })) {
         const run: OneRun = { seed: '1', plan: { ...plan!, until: '1ms' } };

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isolationLevels } from '../../checkers/index.js';
 import { executeCheck } from '../../runner/workers/jobs/check-job.js';
 import { checkShape } from '../../report/json/reports.js';
 import { Workplace, type Done } from './workplace.js';
@@ -349,7 +350,7 @@ describe('check with a transactional history', () => {
       levels: { level: string; verdict: string; follows?: string; evidence?: { name: string } }[];
     };
     expect(checkShape.parse(json)).toEqual(json);
-    expect(json.levels).toHaveLength(22);
+    expect(json.levels).toHaveLength(Object.keys(isolationLevels).length);
     expect(json.levels.find(({ level }) => level === 'serializable')).toMatchObject({ follows: 'repeatable-read' });
     expect(json.levels.find(({ evidence }) => evidence !== undefined)?.evidence?.name).toBe('G2-item');
   });

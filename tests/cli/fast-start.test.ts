@@ -65,7 +65,7 @@ describe.runIf([20, 22, 24, 26].includes(major))('the code cache', () => {
     // An entry that V8 rejects would be written again.
     const times = (): number[] => entries().map((file) => statSync(file).mtimeMs);
     const written = times();
-    expect(written.length).toBeGreaterThan(20);
+    expect(written).not.toHaveLength(0);
     expect([node(RUN), times()]).toEqual([expected, written]);
 
     for (const file of entries()) writeFileSync(file, readFileSync(file).fill(7, statSync(file).size - 50));

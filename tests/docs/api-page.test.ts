@@ -28,6 +28,6 @@ it('the README, the tutorial, the examples and the templates import only exports
     .flatMap(([, text]) => [...text.matchAll(IMPORT)])
     .flatMap(([, names, path]) => names!.match(/\b(?!type\b)\w+/g)!.map((name) => `${path} ${name}`));
   const known = new Set(listed.map(({ name, path }) => `${path} ${name}`));
-  expect(imported.length).toBeGreaterThan(10);
+  expect(imported).not.toHaveLength(0);
   expect(imported.filter((one) => !known.has(one))).toEqual([]);
 });

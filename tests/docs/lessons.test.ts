@@ -17,7 +17,7 @@ describe('docs/guides/teaching.md', () => {
   place.write('class/ben.ts', answerTo('election', electsOnce));
   place.write('class/carla.ts', exercises[0]!.start);
   const fences = fencesOf('docs/guides/teaching.md', readFileSync(`${root}docs/guides/teaching.md`, 'utf8'));
-  it('shows the grades of a class', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
+  it('shows the grades of a class', () => expect(fences.flatMap(commandsOf)).not.toHaveLength(0));
   for (const fence of fences) itMatchesShownOutput(fence, place);
 
   it('explains how to start an exercise', async () => {

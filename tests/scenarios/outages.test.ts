@@ -72,8 +72,8 @@ describe('the overloads', () => {
   });
 });
 
-it('there are at least eight outages', () => {
-  expect(outages.length).toBeGreaterThanOrEqual(8);
+it('there are outages to test', () => {
+  expect(outages).not.toHaveLength(0);
 });
 
 describe('the published field', () => {

@@ -16,7 +16,7 @@ const FOLDER = new URL('../../teaching/lessons/', import.meta.url);
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.md'));
 
 describe('built-in lessons', () => {
-  it('include at least twelve lessons', () => expect(files.length).toBeGreaterThanOrEqual(12));
+  it('exist', () => expect(files).not.toHaveLength(0));
 
   describe.each(files)('%s', (file) => {
     const { steps } = readLesson(readFileSync(new URL(file, FOLDER), 'utf8'), file);

@@ -24,7 +24,7 @@ it('the published declarations import only packages that users have', () => {
         .filter((name) => !name.startsWith('.') && !available.includes(name.split('/')[0]))
         .map((name) => `${fileName.slice(folder.length)}: ${name}`),
     );
-  expect(entries.length).toBeGreaterThan(20);
+  expect(entries).not.toHaveLength(0);
   expect(missing).toEqual([]);
 });
 

@@ -65,7 +65,7 @@ describe('the chunks that the command and its workers can load', () => {
       if (!chunks.has(next)) chunks.set(next, readFileSync(new URL(next), 'utf8'));
 
   it('are valid as scripts', () => {
-    expect(chunks.size).toBeGreaterThan(100);
+    expect(chunks.size).toBeGreaterThan(entries.length);
     for (const [url, code] of chunks) expect(() => new Script(scriptOf(code)), url).not.toThrow();
   });
 

@@ -3,7 +3,7 @@ import type { NotChecked } from '../engine/index.js';
 import { isRequestCoverage } from '../harness/check/request-coverage.js';
 import { rankedGaps, type Gap, type GapRank, type GapSubject } from '../harness/reach/gaps.js';
 import type { Reach } from '../harness/reach/reach.js';
-import { NOT_TRIED } from '../harness/schema/finding-kinds.js';
+import { NOT_TRIED } from '../harness/check/finding-kinds.js';
 
 /** A short report is filled up to this many entries with gaps of the middle rank. */
 const ENTRIES_MAX = 3;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Micros } from '../../engine/index.js';
-import { FINDING_KINDS } from './finding-kinds.js';
+import { FINDING_KINDS } from '../check/finding-kinds.js';
 import { name, plain } from './schema-parts.js';
 
 /** The settings of a check with `model: self`. */

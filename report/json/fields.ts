@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { REACH_DIMENSIONS, SCALE_METRICS } from '../../harness/reach/reach.js';
-import { CELL_STATUSES } from '../../harness/schema/finding-kinds.js';
+import { CELL_STATUSES } from '../../harness/check/finding-kinds.js';
 import { WARNING_KINDS } from '../../harness/warnings/warning.js';
 
 /* Fields that several reports share. */

@@ -5,7 +5,7 @@ import type { ExaminedFailure } from '../../diagnosis/causes/failures-in-run.js'
 import { haveSameCause, type Signature, type SignedFailure } from '../../diagnosis/causes/signature.js';
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import { campaignCause, type GroupedFailure } from '../../diagnosis/shrink/cause.js';
-import { FINDING_KINDS } from '../../harness/schema/finding-kinds.js';
+import { FINDING_KINDS } from '../../harness/check/finding-kinds.js';
 import { isMinorProperty } from '../../harness/warnings/warning.js';
 
 /** The results of `failuresInRun`, by seed. */

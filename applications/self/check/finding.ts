@@ -4,7 +4,7 @@ import type { SelfCheck } from '../../../harness/schema/self-check-schema.js';
 import { outcomeComparison } from './difference-text.js';
 import { type OutcomeComparison } from '../../../harness/check/outcome-comparison.js';
 import type { OrderAnswer } from './find-serial-order.js';
-import type { FINDING_KINDS } from '../../../harness/schema/finding-kinds.js';
+import type { FINDING_KINDS } from '../../../harness/check/finding-kinds.js';
 import type { CheckedRequest } from './requests.js';
 
 export type FindingKind = (typeof FINDING_KINDS)[number];

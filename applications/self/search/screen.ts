@@ -4,7 +4,7 @@ import type { Observation } from '../../../engine/control/aftermath.js';
 import { SteeredRun } from '../../../engine/control/steered-run.js';
 import type { SimulationConfig } from '../../../engine/index.js';
 import type { Scenario } from '../../../harness/index.js';
-import { FINDING_KINDS } from '../../../harness/schema/finding-kinds.js';
+import { FINDING_KINDS } from '../../../harness/check/finding-kinds.js';
 import { WARNING_OF_FINDING } from '../check/finding.js';
 import { firstRequestTime, startingAt, type SelfExperiment } from '../check/experiment.js';
 import type { Finding, OutcomeVerdict } from '../check/finding.js';

@@ -14,7 +14,7 @@ import {
   type SelfExperiment,
   type Step,
 } from '../check/experiment.js';
-import { NOT_TRIED } from '../../../harness/schema/finding-kinds.js';
+import { NOT_TRIED } from '../../../harness/check/finding-kinds.js';
 import { WARNING_OF_FINDING } from '../check/finding.js';
 import { whyLostEffectsGoUnnoticed } from '../check/lost-effects.js';
 import { freshRunner } from '../check/serial-runs.js';

@@ -1,12 +1,13 @@
 import { showValue } from '../../checkers/values.js';
 import { isPlainRecord, keyOf } from '../../engine/clients/operation-value.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import { keyName, usualArguments } from '../../engine/clients/workload.js';
 import type { AnyProtocol, Plain } from '../../engine/index.js';
 import { kindsOf } from '../../engine/protocol/request-kinds.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import { entryProtocol } from './parts.js';
 import type { Path, Problem } from './problems.js';
-import { argumentProblems, type Asked } from './request-arguments.js';
+import { argumentProblems, requestPath, type Asked } from './request-arguments.js';
 import type { ScenarioData } from './schema.js';
 
 /** A request of the workload or the script. */
@@ -29,7 +30,7 @@ export function withAgreeingKeys(
   protocol: AnyProtocol,
 ): { data: ScenarioData; problems: Problem[] } {
   const check = historyCheckOf(data);
-  const all = requestsOf(data, protocol).filter(({ asked }) => check?.leaveOut.includes(asked.request) === false);
+  const all = sentRequests(data, protocol).filter(({ asked }) => check?.leaveOut.includes(asked.request) === false);
   const isIsolated = (request: string): boolean => {
     const own = all.filter(({ asked }) => asked.request === request);
     if (own.some(({ asked }) => asked.args !== undefined)) return false;
@@ -50,16 +51,15 @@ export function withAgreeingKeys(
   return { data: withArguments(data, agreed), problems };
 }
 
-function requestsOf(data: ScenarioData, protocol: AnyProtocol): Sent[] {
+function sentRequests(data: ScenarioData, protocol: AnyProtocol): Sent[] {
   const entry = entryProtocol(data, protocol);
   const generated = (asked: Asked, path: Path): Sent => {
     const { request, args = usualArguments(request, kindsOf(entry, request)) } = asked;
     return { asked, path, protocol: entry, args };
   };
-  const workload = (data.clients?.operations ?? []).flatMap((first, i) => [
-    generated(first, ['clients', 'operations', i]),
-    ...(first.then ?? []).map((next, at) => generated(next, ['clients', 'operations', i, 'then', at])),
-  ]);
+  const workload = (data.clients?.operations ?? []).flatMap((first, i) =>
+    requestsOf([first]).map((asked, position) => generated(asked, requestPath(['clients', 'operations', i], position))),
+  );
   const script = (data.script ?? []).map((asked, i) => {
     // A scripted request has default arguments only if the protocol declares them.
     const kinds = kindsOf(protocol, asked.request);

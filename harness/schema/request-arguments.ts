@@ -104,3 +104,8 @@ function variablesIn(value: Plain, path: Path, known: readonly string[]): Proble
     variablesIn(item, [...path, Array.isArray(value) ? Number(key) : key], known),
   );
 }
+
+/** Returns the path of the request at a position of an operation's `requestsOf`. */
+export function requestPath(operation: Path, position: number): Path {
+  return position === 0 ? operation : [...operation, 'then', position - 1];
+}

@@ -5,7 +5,7 @@ import { ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
 import { unknownRequest } from './known-names.js';
 import { entryProtocol } from './parts.js';
 import type { Path, Problem } from './problems.js';
-import { argumentProblems, type Asked } from './request-arguments.js';
+import { argumentProblems, requestPath, type Asked } from './request-arguments.js';
 import type { ScenarioData } from './schema.js';
 
 /** A request whose result can be saved under a name for use in later requests. */
@@ -33,7 +33,7 @@ export function requestProblems(
     const path = ['clients', 'operations', i];
     const steps = requestsOf([first]);
     const problems = steps.flatMap((step, at) =>
-      inRequest(step, at === 0 ? path : [...path, 'then', at - 1], namesKept(steps.slice(0, at)), entry),
+      inRequest(step, requestPath(path, at), namesKept(steps.slice(0, at)), entry),
     );
     return [...problems, ...openLoopProblems(first, path, clients?.rate)];
   });

@@ -1,5 +1,6 @@
 import type { Machine } from '../../../engine/programs/operating-system.js';
 import type { Micros } from '../../../engine/time.js';
+import { amountAbove } from '../draw-amount.js';
 import type { FileTree } from './file-tree.js';
 import { SECTOR_BYTES, type FileChange, type RegularFile } from './regular-file.js';
 
@@ -52,9 +53,8 @@ export function loseUnsynced(
 
 function lostSuffix<Change>(changes: Change[], draw: () => number): Change[] {
   if (changes.length === 0) return changes;
-  const choice = draw();
-  if (choice < NONE_LOST) return [];
-  const fraction = (choice - NONE_LOST) / (1 - NONE_LOST - ALL_LOST);
+  const fraction = amountAbove(draw(), NONE_LOST, 1 - NONE_LOST - ALL_LOST);
+  if (fraction === null) return [];
   return changes.slice(-1 - Math.floor(fraction * changes.length));
 }
 

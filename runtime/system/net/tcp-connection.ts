@@ -1,5 +1,6 @@
 import type { Buffer } from 'node:buffer';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { amountAbove } from '../draw-amount.js';
 import type { Host } from '../host.js';
 import { guessUnder } from '../labels/first-words.js';
 import { ConnectionLabeller } from '../labels/label-stream.js';
@@ -279,8 +280,8 @@ export class TcpConnection implements Sender, Probed {
   private drawCuts(length: number): number[] {
     if (length === 1) return [];
     const { machine, cluster } = this.stack.host;
-    const position = (machine.draw('tcp.split') - (1 - SPLIT)) / SPLIT;
-    const cuts = position < 0 ? [] : [Math.min(1 + Math.floor(position * (length - 1)), length - 1)];
+    const position = amountAbove(machine.draw('tcp.split'), 1 - SPLIT, SPLIT);
+    const cuts = position === null ? [] : [Math.min(1 + Math.floor(position * (length - 1)), length - 1)];
     const { segmentedWrites } = systemRules(cluster.runtimeVersion);
     if (length <= MSS_BYTES || this.remoteHost === this.stack.host || !segmentedWrites) return cuts;
     // The first burst has one or two segments. The default choice sends everything at once.

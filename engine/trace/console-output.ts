@@ -13,6 +13,14 @@ export function outputLines({ output = '' }: TraceEvent): string[] {
   return text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/);
 }
 
+/**
+ * Labels a note of the runtime that a reader could mistake for the program's output. The prefix is only for people: a
+ * program may print it too, so code recognizes notes by `TraceEvent.notes`.
+ */
+export function withNotePrefix(text: string): string {
+  return `note: ${text}`;
+}
+
 /** Like `outputLines`, without the runtime's notes. A note may follow a line that the program has not finished. */
 export function printedLines(event: TraceEvent): string[] {
   const { output = '', notes = [] } = event;

@@ -1,4 +1,5 @@
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { outputOf } from '../globals/standard-streams.js';
 import { noteIgnoredOptions } from '../process/ignored-options.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -75,7 +76,7 @@ export class Descriptors {
       inode.size > 0 &&
       !this.process.host.recorded
     )
-      this.process.host.machine.note(`note: ${path} starts with the content of the real file in the project`);
+      this.process.host.machine.note(withNotePrefix(`${path} starts with the content of the real file in the project`));
     const reportedSyncFailures = inode instanceof RegularFile ? inode.reportedSyncFailures : 0;
     this.table[fd] = { inode, path, flags, position: 0, reportedSyncFailures };
     return fd;

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { hostImage } from './host-image.js';
@@ -167,7 +168,7 @@ export class PathCalls {
       noted.add(directory);
       const names = entries.slice(0, NOTED_NAMES_MAX).map(([name]) => name);
       const more = entries.length > names.length ? ', …' : '';
-      machine.note(`note: the disk lists ${this.resolve(path)} in the order ${names.join(', ')}${more}`);
+      machine.note(withNotePrefix(`the disk lists ${this.resolve(path)} in the order ${names.join(', ')}${more}`));
     }
     return entries;
   }

@@ -1,4 +1,5 @@
 import type { Micros } from '../../../engine/time.js';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { drawAmount } from '../../system/draw-amount.js';
 import { drawIoDelay } from '../../system/io-delay.js';
 import { operationTracker, trackCode } from '../process/code-tracker.js';
@@ -60,7 +61,7 @@ class RunningTask<T> {
     this.early = this.advance();
     if (this.early === 'same job') this.process.local(submittedTasks).add(this);
     if (host.cluster.isTraced && this.process.end === null)
-      host.machine.note(`note: the pending ${description} takes effect ${moment}`);
+      host.machine.note(withNotePrefix(`the pending ${description} takes effect ${moment}`));
   }
 
   proceed(progress: Progress): void {

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { stdioOf, type Stdio } from '../children/stdio.js';
 import { trackCode } from '../process/code-tracker.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -68,7 +69,7 @@ class Output {
     if (text.length <= room) machine.print(text);
     else if (room >= 0) {
       machine.print(`${text.slice(0, room)}\n`);
-      machine.note(`note: output after ${BURST_CHARS_MAX} characters is omitted`);
+      machine.note(withNotePrefix(`output after ${BURST_CHARS_MAX} characters is omitted`));
     }
     logReader?.read(text, this);
   }

@@ -3,6 +3,7 @@ import type * as Http from 'node:http';
 import type * as Http2 from 'node:http2';
 import type * as Net from 'node:net';
 import { US_PER_MS } from '../../../engine/time.js';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { CLIENT_PREFACE } from '../../system/http2/frames.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { requireFunction } from '../globals/node-error.js';
@@ -89,7 +90,7 @@ function addHttp2(environment: Environment, base: Net.Server, options: ServerOpt
     if ([...sessions].every(({ closed, destroyed }) => closed || destroyed)) return;
     noteLimit(process, 'HTTP/2 shutdown');
     // The difference can also cause a failure, whose report shows the output, but not what was checked.
-    process.host.machine.note(`note: ${LIMITS['HTTP/2 shutdown']}`);
+    process.host.machine.note(withNotePrefix(LIMITS['HTTP/2 shutdown']));
   };
   const server: Server = Object.assign(base, {
     timeout: 0,

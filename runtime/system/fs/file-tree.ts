@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { withNotePrefix } from '../../../engine/trace/console-output.js';
 import { CharacterDevice, Directory, Symlink, type BaseEntry, type BaseImage, type Inode } from './inodes.js';
 import { RegularFile, type DiskUsage } from './regular-file.js';
 import { Errno } from './system-error.js';
@@ -200,7 +201,9 @@ export class FileTree {
     if (entry.kind === 'withheld') {
       const { name } = entry;
       this.note(
-        `note: ./${name} starts absent on simulated hosts; to read the project's own, list it in the variable SPLITBRAIN_SHOW_FILES`,
+        withNotePrefix(
+          `./${name} starts absent on simulated hosts; to read the project's own, list it in the variable SPLITBRAIN_SHOW_FILES`,
+        ),
       );
       return undefined;
     }

@@ -1,6 +1,7 @@
 import { isFault } from '../../engine/control/intervention.js';
 import { definedFields, groupBy } from '../../collections/maps.js';
 import type { Fault, HostServices, Intervention, TraceLog } from '../../engine/index.js';
+import { isInTestFile } from '../../engine/programs/test-properties.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { isInPackage, type StackFrame } from '../../engine/stack-frames.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
@@ -161,7 +162,6 @@ function distinguishingLines(repro: Repro, { scenario, host }: Examiner): readon
 
 /** Tests share helpers that wait or assert, so a failure in a test file is identified by the line of the test itself. */
 function distinguishingFrame(stack: readonly StackFrame[]): StackFrame | undefined {
-  const isInTestFile = ({ file }: StackFrame): boolean => file.endsWith('_test.go');
   const innermost = stack.find((frame) => !isInPackage(frame)) ?? stack[0];
   return innermost !== undefined && isInTestFile(innermost) ? stack.findLast(isInTestFile) : innermost;
 }

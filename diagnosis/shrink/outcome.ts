@@ -1,5 +1,5 @@
 import type { Micros, Violation } from '../../engine/index.js';
-import { TESTS_PASS } from '../../engine/programs/test-properties.js';
+import { partsOf } from '../../engine/parts/parts-of.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { loadChangesOf } from '../../harness/check/load/load-changes.js';
@@ -58,10 +58,15 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   // A violation found in the history depends on several operations, and some may complete later than the operations
   // named in its message, so keep the whole run.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
-  // A failed test is reported only once the other tests have run.
-  const needsWholeRun = isOfHistory || first?.property === TESTS_PASS;
+  const needsWholeRun = isOfHistory || (first !== undefined && isReportedLate(run.scenario, first));
   const at = (needsWholeRun ? undefined : first?.time) ?? virtualTime;
   return withAliases({ ...counted, isLiveness: false, at, recoveryStart: at });
+}
+
+function isReportedLate(scenario: Scenario, { property }: Violation): boolean {
+  // A system qualifies the names of invariants that several parts have, but not the property of a thrown fault.
+  const invariants = partsOf(scenario).flatMap(({ original }) => original.invariants ?? []);
+  return invariants.find(({ name }) => name === property)?.isReportedLate === true;
 }
 
 function withAliases(outcome: Omit<ShrinkOutcome, 'isMissing' | 'peaceFrom'>): ShrinkOutcome {

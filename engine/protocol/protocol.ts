@@ -81,6 +81,13 @@ export interface Invariant<P, Memory = unknown> {
    */
   readonly isCheckedByRuntime?: boolean;
   /**
+   * True if the run continues past the time of a violation before it reports it, as when other tests follow a failed
+   * one. A run that ends at that time would report nothing.
+   *
+   * @internal
+   */
+  readonly isReportedLate?: boolean;
+  /**
    * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
    */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;

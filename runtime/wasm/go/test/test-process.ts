@@ -375,6 +375,8 @@ export const TESTS_INVARIANT: Invariant<object, TestProcess[]> = {
   says: 'Every test of the Go package ends, and none fails.',
   isRequired: true,
   isCheckedByRuntime: true,
+  // A failed test is reported only once the other tests have run.
+  isReportedLate: true,
   needsFullRun: true,
   // Short tests end in the first step.
   whileDown: true,

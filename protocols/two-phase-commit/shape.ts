@@ -1,4 +1,4 @@
-import type { NodeId, RequestRef } from '../../engine/index.js';
+import type { Node, NodeId, RequestRef } from '../../engine/index.js';
 import type { Decision } from '../parts/atomic-commitment.js';
 
 export type { Decision } from '../parts/atomic-commitment.js';
@@ -97,3 +97,6 @@ export interface TwoPhaseCommit {
     | 'forgets-before-acknowledged'
     | 'acknowledges-with-question-open';
 }
+
+/** A node, which is the coordinator of some transactions and a participant in the others. */
+export type CommitNode = Node<TwoPhaseCommit>;

@@ -1,0 +1,42 @@
+import type { NodeId } from '../../engine/index.js';
+import type { CommitNode, Decision, LogRecord, Transaction } from './shape.js';
+
+/* The distributed transaction (DT) log of section 7.4, which every node keeps in both of its roles. */
+
+/** Returns the latest record of a transaction, or undefined if the node has never seen it or has forgotten it. */
+export function findRecord(node: CommitNode, txn: Transaction): LogRecord | undefined {
+  return node.volatile.unforced.get(txn) ?? node.durable.log.get(txn);
+}
+
+/** @param isForced True if the record must reach the disk, so that it survives a crash. */
+export function writeRecord(node: CommitNode, txn: Transaction, record: LogRecord, isForced: boolean): void {
+  node.volatile.unforced.delete(txn);
+  const log = isForced ? node.durable.log : node.volatile.unforced;
+  log.set(txn, record);
+}
+
+/**
+ * Logs a decision on this node.
+ *
+ * @param why The rule that caused an abort. Omitted if another node made the decision.
+ */
+export function logDecision(
+  node: CommitNode,
+  txn: Transaction,
+  decision: Decision,
+  coordinator: NodeId,
+  isForced: boolean,
+  why?: string,
+): void {
+  writeRecord(node, txn, { state: decision, coordinator }, isForced);
+  node.volatile.asked.delete(txn);
+  node.mark(decision, { txn }, why);
+}
+
+/** Garbage collection: deletes all that this node knows about a finished transaction. */
+export function forget(node: CommitNode, txn: Transaction): void {
+  node.durable.log.delete(txn);
+  node.volatile.unforced.delete(txn);
+  node.volatile.awaited.delete(txn);
+  node.volatile.unflushed.delete(txn);
+}

@@ -1,5 +1,6 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import type { Kernel } from '../kernel/kernel.js';
+import { RECEIVER_DOWN } from '../trace/record.js';
 import { CHECKSUM } from './message-sender.js';
 import { STATUS } from '../nodes/nodes.js';
 import { isPacket } from '../programs/operating-system.js';
@@ -16,7 +17,6 @@ import type { StepRunner } from '../nodes/step-runner.js';
 const ARRIVED = -2;
 /** A request that the CPU of a node has accepted has this epoch minus the node's incarnation, so a crash loses it. */
 const ON_CPU = -3;
-const RECEIVER_DOWN = 'receiver is down';
 
 /** Delivers a reply to a client, or to a node that made a call. */
 export type ReplyReceiver = (to: Endpoint, type: string, body: Plain, from: Endpoint, event: EventId) => void;

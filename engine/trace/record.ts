@@ -13,6 +13,9 @@ export const TRACE_FORMAT = 'splitbrain-trace';
 /** The version of the trace format. Readers reject other versions. */
 export const TRACE_VERSION = 1;
 
+/** The `why` of a `drop` event for a message that has reached a node that is down. It is part of the digest. */
+export const RECEIVER_DOWN = 'receiver is down';
+
 /**
  * How much a run records. `off` computes only the digest. `events` records every event. `states` also records the state
  * changes made by each step, and implies `executionMode: 'recorded'`.

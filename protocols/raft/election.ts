@@ -110,7 +110,7 @@ export function onRequestVote(node: RaftNode, message: MessageOfType<Raft, 'Requ
 
 const HEARS_LEADER = 'it has recently heard from a leader';
 const OLDER_TERM = 'the request is from an older term';
-const LOG_BEHIND = 'the log of the candidate is less up to date than its own';
+export const LOG_BEHIND = 'the log of the candidate is less up to date than its own';
 
 /** Figure 2, RequestVote RPC, receiver rules 1 and 2. Returns the reason for denying the vote, or null to grant it. */
 function refusalOf(

@@ -10,6 +10,7 @@ import {
   type StepCaption,
 } from '../parts/narration.js';
 import { holdersOf, raftConclusion, votersOf } from './conclusion.js';
+import { LOG_BEHIND } from './election.js';
 import { firstUnanswered } from './replication.js';
 import type { Entry, Raft } from './shape.js';
 
@@ -143,7 +144,7 @@ function voteCaption(step: RaftStep): StepCaption {
   if (refusal !== undefined) {
     if (!mayRefuse(step)) return `${id} refuses to vote for ${message?.sender}, although Raft’s rules allow the vote`;
     const text = `${id} refuses to vote for ${message?.sender}, because ${refusal.why}`;
-    return refusal.why?.includes('log') === true && marks.has('rejected-vote') ? text : { routine: text };
+    return refusal.why === LOG_BEHIND && marks.has('rejected-vote') ? text : { routine: text };
   }
   if (marks.has('vote-granted')) {
     const text = `${id} votes for ${message?.sender}`;

@@ -5,6 +5,7 @@ import { UNNAMED_PARTITION } from '../../../engine/faults/kinds/partition.js';
 import type { FaultNote, Micros, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
+import { RECEIVER_DOWN } from '../../../engine/trace/record.js';
 import { median } from '../../../harness/statistics.js';
 import { roughly } from '../../../harness/warnings/warning-text.js';
 import { LATE_FACTOR, linkOf, type ChainLink } from '../narrator.js';
@@ -33,7 +34,7 @@ const AFFECTS: Readonly<Record<string, (note: FaultNote, victim: Victim) => bool
   partition: ({ name = UNNAMED_PARTITION, groups = [] }, { send, fate }) =>
     fate.why === name && !groups.some((group) => group.includes(send.node!) && group.includes(send.peer!)),
   link: (note, victim) => canCause(note, victim) && isOnLink(note, victim.send),
-  crash: ({ nodes }, { send, fate }) => fate.why === 'receiver is down' && nodes.includes(send.peer!),
+  crash: ({ nodes }, { send, fate }) => fate.why === RECEIVER_DOWN && nodes.includes(send.peer!),
   reset: (_, { fate }) => fate.why === 'connection reset',
   pause: ({ nodes }, { send, fate }) => fate.kind === 'deliver' && nodes.includes(send.peer!),
 };

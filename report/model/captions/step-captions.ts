@@ -1,4 +1,5 @@
 import type { StepCaption, TraceEvent } from '../../../engine/index.js';
+import { RECEIVER_DOWN } from '../../../engine/trace/record.js';
 import { listed } from '../../../protocols/parts/narration.js';
 import { hasFields } from '../../../diagnosis/explain/words.js';
 import { topicOf, type Draft } from './caption.js';
@@ -163,7 +164,7 @@ export function lossCaption(model: RunModel, at: number): Draft | null {
   if (why === null || why === 'lost') {
     return { ...draft, text: `The network loses ${message} on the way from ${from} to ${to}`, topic: 'random loss' };
   }
-  const reason = { 'receiver is down': ', which is down', partition: ' across the partition' }[why] ?? ` (${why})`;
+  const reason = { [RECEIVER_DOWN]: ', which is down', partition: ' across the partition' }[why] ?? ` (${why})`;
   const text = `${message.replace(/^a /, 'A ')} from ${from} does not reach ${to}${reason}`;
   // A loss at a crashed node only repeats what the caption of the crash has said.
   if (why !== 'partition') return { ...draft, text, topic: null, once: `${to} is unreachable` };

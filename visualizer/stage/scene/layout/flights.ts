@@ -1,3 +1,4 @@
+import { RECEIVER_DOWN } from '../../../../engine/trace/record.js';
 import type { MessageLeg } from '../../../../report/model/messages.js';
 import type { RunModel } from '../../../../report/model/run-model.js';
 import type { Route } from './routes.js';
@@ -40,7 +41,7 @@ export function flightOf(model: RunModel, leg: MessageLeg, now: number): Flight 
 /** Returns the fraction of its route that a message has covered. One that the network loses ends halfway. */
 export function fractionOf({ leg: { outcome, why }, progress }: Flight, route: Route): number {
   if (outcome !== 'lost' || route.isCut) return progress;
-  return progress * (why === 'receiver is down' ? 0.92 : 0.5);
+  return progress * (why === RECEIVER_DOWN ? 0.92 : 0.5);
 }
 
 /** Returns the messages that were lost shortly before `now`, latest first. */

@@ -1,10 +1,10 @@
+import { hasFields } from '../../engine/content/plain.js';
 import { plainEquals, type Change, type Plain } from '../../engine/index.js';
 import { formatPath, valueAt } from '../../engine/trace/changes.js';
 import {
   hasNamedFields,
   isEmpty,
   isNothing,
-  hasFields,
   namedInWords,
   repeats,
   NOISE_FIELD,

@@ -1,3 +1,4 @@
+import { hasFields } from '../../engine/content/plain.js';
 import { median } from '../../harness/statistics.js';
 import {
   applyChanges,
@@ -26,7 +27,7 @@ import {
   segmentKey,
   sendOf,
 } from './programs/packet-in-words.js';
-import { inWords, isEmpty, hasFields, repeats, valueInWords } from './words.js';
+import { inWords, isEmpty, repeats, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
 export interface PlacedEvent {

@@ -1,4 +1,5 @@
 import { formatPlain, shorten } from '../../engine/content/format-plain.js';
+import { isContainer } from '../../engine/content/plain.js';
 import type { Plain } from '../../engine/index.js';
 
 const FIELDS_MAX = 5;
@@ -118,18 +119,10 @@ function needNames(fields: Fields): boolean {
   );
 }
 
-export function hasFields(value: Plain): value is Readonly<Record<string, Plain>> {
-  return typeof value === 'object' && value !== null && !isContainer(value) && !ArrayBuffer.isView(value);
-}
-
 /** True if the record is printed with its field names. */
 export function hasNamedFields(record: object): boolean {
   const fields = informativeFields(record);
   return needNames(fieldsOf(record)) || needNames(fields);
-}
-
-function isContainer(value: Plain): boolean {
-  return Array.isArray(value) || value instanceof Map || value instanceof Set;
 }
 
 /** Returns the fields of a record or map, except those that match `NOISE_FIELD` or are empty. A `value` is kept. */

@@ -361,6 +361,16 @@ function pathOfProblem(root: unknown): string | undefined {
   return path === '' ? undefined : path;
 }
 
+/** True for an array, a map or a set. */
+export function isContainer(value: Plain): boolean {
+  return Array.isArray(value) || value instanceof Map || value instanceof Set;
+}
+
+/** True for an object with named fields, as opposed to a scalar, a container or a byte array. */
+export function hasFields(value: Plain): value is Readonly<Record<string, Plain>> {
+  return typeof value === 'object' && value !== null && !isContainer(value) && !ArrayBuffer.isView(value);
+}
+
 /** Compares two plain values deeply, ignoring the order of keys. */
 export function plainEquals(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;

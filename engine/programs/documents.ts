@@ -1,7 +1,7 @@
 import { countEach } from '../../collections/maps.js';
-import { isObject, isRecord } from '../../collections/objects.js';
+import { isObject } from '../../collections/objects.js';
 import { formatValue } from '../content/format-plain.js';
-import { plainEquals, toJson } from '../content/plain.js';
+import { hasFields, plainEquals, toJson } from '../content/plain.js';
 import type { Plain } from '../protocol/shape.js';
 import { formatPath } from '../trace/changes.js';
 import type { Difference, DocumentPart } from './document-observer.js';
@@ -123,10 +123,6 @@ function scalarsIn(value: Plain, withKeys: boolean): string[] {
 
 function copiesIn(list: readonly Plain[], value: Plain): number {
   return list.filter((element) => plainEquals(element, value)).length;
-}
-
-function hasFields(value: Plain): value is Readonly<Record<string, Plain>> {
-  return isRecord(value) && !ArrayBuffer.isView(value);
 }
 
 function fieldOf(fields: Readonly<Record<string, Plain>>, key: string): Plain {

@@ -1,8 +1,9 @@
 import { getOrInsert } from '../../collections/maps.js';
 import { shorten } from '../../engine/content/format-plain.js';
+import { hasFields } from '../../engine/content/plain.js';
 import type { Plain } from '../../engine/index.js';
 import { isSocketPacket, packetContent } from '../../diagnosis/explain/programs/packet-in-words.js';
-import { isEmpty, hasFields, NOISE_FIELD, swapInWords, wholeValue } from '../../diagnosis/explain/words.js';
+import { isEmpty, NOISE_FIELD, swapInWords, wholeValue } from '../../diagnosis/explain/words.js';
 import { isRequestOrReply, type MessageLeg } from './messages.js';
 import { attempt, contentOf, narrationOf, perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';

@@ -1,9 +1,9 @@
 import { groupBy } from '../../../collections/maps.js';
 import { isObject } from '../../../collections/objects.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import { plainEquals, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import type { Step } from '../record/run-record.js';
-import { hasFields } from '../words.js';
 
 /** Returns the step that replied successfully to the request which `arrival` has received. */
 export function acknowledgementOf({ event, received }: Step, steps: readonly Step[]): Step | undefined {

@@ -1,10 +1,10 @@
 import { getOrInsert } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/index.js';
 import { changesBetween, formatPath, valueAt } from '../../../engine/trace/changes.js';
 import type { Focus } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
 import type { Step } from '../record/run-record.js';
-import { hasFields } from '../words.js';
 
 /** A circumstance of a step. */
 export interface Condition {

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { hasFields } from '../words.js';
 import { isClosing, retriesThatStop } from './connection-ends.js';
 import { isRoutine, packetInWords } from './packet-in-words.js';
 import { checkedMarks, effectsOf } from './relevance.js';

@@ -1,9 +1,9 @@
 import { jsonOr } from '../../../checkers/values.js';
 import { shorten } from '../../../engine/content/format-plain.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { latin1, payloadText } from '../../../engine/programs/payload-text.js';
 import { abridge } from '../story/abridge.js';
-import { hasFields } from '../words.js';
 
 type Fields = Readonly<Record<string, Plain>>;
 

@@ -1,8 +1,8 @@
 import { groupBy } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain, TraceEvent } from '../../../engine/index.js';
 import { outputLines } from '../../../engine/trace/console-output.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { hasFields } from '../words.js';
 
 /** The relevance of a step that recorded a mark or printed a line, relative to the event in which the failure showed. */
 const WEIGHT = { subject: 0.95, rareMark: 0.85, rareOutput: 0.7, lastMark: 0.6 } as const;

@@ -1,7 +1,8 @@
 import { groupBy } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/index.js';
 import type { Path } from '../data-flow/state-reads.js';
-import { hasNamedFields, informativeFields, isEmpty, hasFields, shortenByFields, wholeValue } from '../words.js';
+import { hasNamedFields, informativeFields, isEmpty, shortenByFields, wholeValue } from '../words.js';
 
 const LEAVES_MAX = 40;
 const LEAF_LENGTH_MAX = 48;

@@ -1,6 +1,7 @@
 import { groupBy } from '../../../collections/maps.js';
 import { identityOf } from '../../../engine/byzantine/twin-names.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import { formatDuration, type Plain, type TraceEvent } from '../../../engine/index.js';
 import { formatPath, valueAt } from '../../../engine/trace/changes.js';
 import { requestInWords } from '../call-in-words.js';
@@ -9,7 +10,7 @@ import type { Fact } from '../data-flow/fact.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import { startsWith, type Path } from '../data-flow/state-reads.js';
 import type { StepHistory } from '../data-flow/step-history.js';
-import { exactValue, isEmpty, hasFields, isTimestamp, repeats, wholeValue } from '../words.js';
+import { exactValue, isEmpty, isTimestamp, repeats, wholeValue } from '../words.js';
 import { abridge, abridgeValue } from './abridge.js';
 
 const WRITES_MAX = 2;

@@ -1,5 +1,6 @@
 import { isAuthentic } from '../../../engine/byzantine/signatures.js';
 import { identityOf, isTwin } from '../../../engine/byzantine/twin-names.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import { type Plain, type TraceEvent } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { roughly } from '../../../harness/warnings/warning-text.js';
@@ -11,7 +12,7 @@ import type { RecordedStep } from '../data-flow/recorded-steps.js';
 import type { StepHistory } from '../data-flow/step-history.js';
 import { contentInWords, linkOf, lossInWords, type ChainLink } from '../narrator.js';
 import { silentTimers } from '../silent-timers.js';
-import { inWords, hasFields, isTimestamp } from '../words.js';
+import { inWords, isTimestamp } from '../words.js';
 import { abridge, RANK, type Abridgement } from './abridge.js';
 import { effectsInWords } from './effects-in-words.js';
 import { leafRanker } from './leaf-ranker.js';

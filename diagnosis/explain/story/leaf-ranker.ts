@@ -1,10 +1,10 @@
 import { getOrInsert } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import { applyChanges, type Plain } from '../../../engine/index.js';
 import { changesBetween } from '../../../engine/trace/changes.js';
 import type { Fact } from '../data-flow/fact.js';
 import { fingerprint, watchCall, type RunFacts } from '../data-flow/watched-call.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
-import { hasFields } from '../words.js';
 import { RANK, type Leaf } from './abridge.js';
 
 /** The fields of a message are tested against this many of a step's facts. */

@@ -3,6 +3,7 @@
  */
 import { groupBy } from '../../../collections/maps.js';
 import { identityOf, isTwin } from '../../../engine/byzantine/twin-names.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type {
   NarratedMark,
   NarratedStep,
@@ -12,7 +13,6 @@ import type {
   TraceEvent,
 } from '../../../engine/index.js';
 import type { Conclusion } from '../../../protocols/parts/narration.js';
-import { hasFields } from '../../../diagnosis/explain/words.js';
 import { activeAt, blockedBy } from '../faults.js';
 import { firstAbove } from '../interval-index.js';
 import { isRequestOrReply } from '../messages.js';

@@ -1,7 +1,7 @@
+import { hasFields } from '../../../engine/content/plain.js';
 import type { StepCaption, TraceEvent } from '../../../engine/index.js';
 import { RECEIVER_DOWN } from '../../../engine/trace/record.js';
 import { listed } from '../../../protocols/parts/narration.js';
-import { hasFields } from '../../../diagnosis/explain/words.js';
 import { topicOf, type Draft } from './caption.js';
 import { messageLabel, messageText, valuesOf } from '../message-label.js';
 import type { MessageLeg } from '../messages.js';

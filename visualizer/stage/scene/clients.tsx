@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { groupBy } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/index.js';
 import { firstAbove } from '../../../report/model/interval-index.js';
 import { hasLostCommit } from '../../../report/model/lost-commits.js';
@@ -8,7 +9,6 @@ import { valuesOf } from '../../../report/model/message-label.js';
 import { repliedResult } from '../../../report/model/captions/operation-captions.js';
 import { describeOperation, knownAt, type OperationSpan } from '../../../report/model/operations.js';
 import type { RunModel } from '../../../report/model/run-model.js';
-import { hasFields } from '../../../diagnosis/explain/words.js';
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
 import { clip, legibleSize, textWidth, type StagePosition } from './layout/places.js';

@@ -18,6 +18,20 @@ test('a stored recording of version 1 gives its repro the same run, and init the
   expect(report).toMatchObject({ served: ['postBookings'], written: [], obstacles: [] });
 });
 
+test('the matrix has a row for every request, even if no recorded state has them all', async () => {
+  const place = application();
+  const edit = (file, change) => place.write(file, change(readFileSync(place.path(file), 'utf8')));
+  edit('splitbrain/recording/recording.json', (text) => {
+    const recording = JSON.parse(text);
+    recording.states.push({ ...recording.states[0], name: 'postAgain', requests: ['postAgain'] });
+    return JSON.stringify(recording);
+  });
+  edit('splitbrain/recording/client.mjs', (text) => `${text}export const postAgain = postBookings;\n`);
+  edit('splitbrain/scenario.yaml', (text) => text.replace('until:', '    - { request: postAgain }\nuntil:'));
+  const { stdout } = await place.run(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--no-shrink', '--json']);
+  expect(JSON.parse(stdout).matrix.requests).toEqual(['postBookings', 'postAgain']);
+});
+
 test('a damaged recording, an unknown state and real processes are refused without quoting a value', async () => {
   const place = application();
   const withState = ['run', 'splitbrain/scenario.yaml', '--set', 'options.SPLITBRAIN_STATE=postSeats'];

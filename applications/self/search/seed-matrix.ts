@@ -1,17 +1,26 @@
 import { groupBy } from '../../../collections/maps.js';
-import type { ScenarioRun, Settings } from '../../../harness/index.js';
+import type { Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
 import { LINEARIZABLE } from '../check/check-run.js';
+import { requestKinds } from '../check/experiment.js';
 import type { OutcomeVerdict } from '../check/finding.js';
 import { makeRepro, type Repro } from '../../../diagnosis/repro/repro.js';
 import { cellKey, worstFirst, type CellRun, type RequestMatrix } from '../../../search/fuzz/request-matrix.js';
 import type { PlannedRound } from './rounds.js';
 import type { Subject } from './subjects.js';
 
-/** Returns one seed's part of the matrix: its own cell, and the faults that its round plans. */
-export function seedMatrix(round: PlannedRound, { cell }: Subject, tried: readonly CellRun[]): RequestMatrix {
+/**
+ * Returns one seed's part of the matrix: its own cell, and the faults that its round plans. The rows are those of the
+ * whole scenario, because a round in a recorded state has only the requests that succeed there.
+ */
+export function seedMatrix(
+  scenario: Scenario,
+  round: PlannedRound,
+  { cell }: Subject,
+  tried: readonly CellRun[],
+): RequestMatrix {
   const faults = round.subjects.map((one) => one.cell).filter(({ fault }) => fault !== undefined);
   return {
-    requests: [...new Set(round.requests.map(({ name }) => name))],
+    requests: [...new Set(requestKinds(scenario).map(({ name }) => name))],
     cells: [
       ...Array.from(groupBy(faults, cellKey).values(), (all) => ({ ...all[0]!, points: all.length, experiments: 0 })),
       { ...cell, experiments: tried.length, worst: tried.toSorted(worstFirst)[0] },

@@ -80,7 +80,7 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
   for (const { script } of unstarted.keys()) reach.takeScreened(script, replies);
   const unrun = { scenario, seed, digest: null, bug: undefined, property: undefined, ...runtimeVersionOf(scenario) };
   const matrix = (settings: Settings): RequestMatrix =>
-    seedMatrix(round, subject, [
+    seedMatrix(scenario, round, subject, [
       ...runs.map((run) => startedCell(run, settings)),
       ...Array.from(unstarted, ([one, verdict]) =>
         screenedCell(

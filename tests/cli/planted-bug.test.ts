@@ -64,6 +64,15 @@ describe('a scenario that shows a planted bug', () => {
     expect(JSON.parse(again.stdout)).toMatchObject({ verdict, digest });
   });
 
+  it('has the bug of its repro disabled by replay --set bug=none', async () => {
+    const repro = { format: 'splitbrain-repro', version: 1, scenario: 'raft/bug-stale-read', seed: '1' };
+    place.write('repro.json', JSON.stringify({ ...repro, bug: 'reads-local' }));
+    const verdictOf = async (...more: string[]) =>
+      JSON.parse((await place.run(['replay', 'repro.json', '--json', ...more])).stdout).run.verdict;
+    expect(await verdictOf()).toBe('violation');
+    expect(await verdictOf('--set', 'bug=none')).toBe('ok');
+  });
+
   it('reports its bug in the JSON for one seed and for many', async () => {
     const json = async (...more: string[]): Promise<unknown> =>
       JSON.parse((await place.run(['run', 'raft/bug-stale-read', '--json', ...more])).stdout);

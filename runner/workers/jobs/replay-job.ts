@@ -196,6 +196,12 @@ interface LoadedRepro {
   readonly notes: readonly string[];
 }
 
+/** A repro's own `bug` takes precedence over its scenario's, so it must yield to a setting of that field. */
+function withMoreSettings(repro: Repro, settings: Settings): Repro {
+  const { bug: _, ...withoutBug } = repro;
+  return { ...('bug' in settings ? withoutBug : repro), settings: { ...repro.settings, ...settings } };
+}
+
 /**
  * Reads a repro, adds `settings` to its own, and loads its scenario.
  *
@@ -210,7 +216,7 @@ export async function loadRepro(
 ): Promise<LoadedRepro> {
   const name = nameOf(file);
   const stored = readRepro(text, name);
-  const given = settings === undefined ? stored : { ...stored, settings: { ...stored.settings, ...settings } };
+  const given = settings === undefined ? stored : withMoreSettings(stored, settings);
   const known = await scenarioNamedIn(name, given, load);
   const isLenient = maySearch && given.property !== undefined;
   const { repro, notes } = isLenient

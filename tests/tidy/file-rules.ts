@@ -6,6 +6,8 @@ import type { Tree } from './repository.js';
 // fault.
 
 const isSource = (path: string): boolean => /\.(ts|tsx|js)$/.test(path);
+/** The files in tests/tidy contain some forbidden patterns on purpose. */
+const isOtherSource = (path: string): boolean => isSource(path) && !path.startsWith('tests/tidy/');
 const modules = new RegExp(`^(${sourceModules().join('|')})/`);
 
 export const LINES_WARNING = 400;
@@ -116,11 +118,10 @@ const identityTests = [
 ];
 
 export function specialCases(tree: Tree): string[] {
-  return linesOf(tree, (path) => modules.test(path) && isSource(path)).flatMap(({ place, line, path }) =>
-    identityTests
-      .filter(({ pattern, allowed }) => pattern.test(line) && !allowed.test(path))
-      .map(({ advice }) => `${place}: ${advice}`),
-  );
+  return identityTests.flatMap(({ pattern, allowed, advice }) => {
+    const isChecked = (path: string): boolean => modules.test(path) && isSource(path) && !allowed.test(path);
+    return matchingLines(tree, isChecked, pattern).map(({ place }) => `${place}: ${advice}`);
+  });
 }
 
 const leftOpen = new RegExp(
@@ -129,21 +130,17 @@ const leftOpen = new RegExp(
 const focused = /\b(it|test|describe|suite)\.(only|skip|todo)\b|\b(fit|fdescribe|xit|xdescribe)\(/;
 
 export function unfinishedWork(tree: Tree): string[] {
-  return linesOf(tree, isSource).flatMap(({ place, line, path }) => {
-    const findings: string[] = [];
-    if (leftOpen.test(line)) findings.push(`${place}: finish this work or file an issue for it`);
-    // The tests in tests/tidy contain the forbidden patterns on purpose.
-    const isTest = path.startsWith('tests/') && !path.startsWith('tests/tidy/');
-    if (isTest && focused.test(line)) findings.push(`${place}: do not focus or skip tests`);
-    return findings;
-  });
+  const isTest = (path: string): boolean => path.startsWith('tests/') && isOtherSource(path);
+  return [
+    ...matchingLines(tree, isSource, leftOpen).map(({ place }) => `${place}: finish this work or file an issue for it`),
+    ...matchingLines(tree, isTest, focused).map(({ place }) => `${place}: do not focus or skip tests`),
+  ];
 }
 
 /** A suppression needs a reason: `oxlint-disable-next-line rule -- reason`, or a comment on the line above. */
 export function silencedWithoutReason(tree: Tree): string[] {
   const silencer = /((es|ox)lint-disable|@ts-(ignore|expect-error|nocheck))(?!\w)/;
-  return linesOf(tree, isSource)
-    .filter(({ path }) => !path.startsWith('tests/tidy/'))
+  return matchingLines(tree, isOtherSource, silencer)
     .filter(({ line, before }) => {
       const silenced = /\/[/*].*/.exec(line)?.[0];
       if (silenced === undefined || !silencer.test(silenced)) return false;
@@ -161,12 +158,11 @@ const registryHost = new RegExp(
 );
 
 export function machineSpecificText(tree: Tree): string[] {
-  return linesOf(tree, (path) => !path.startsWith('tests/fixtures/')).flatMap(({ place, line }) => {
-    const findings: string[] = [];
-    if (machinePath.test(line)) findings.push(`${place}: a machine-specific path`);
-    if (registryHost.test(line)) findings.push(`${place}: a registry host name`);
-    return findings;
-  });
+  const isChecked = (path: string): boolean => !path.startsWith('tests/fixtures/');
+  return [
+    ...matchingLines(tree, isChecked, machinePath).map(({ place }) => `${place}: a machine-specific path`),
+    ...matchingLines(tree, isChecked, registryHost).map(({ place }) => `${place}: a registry host name`),
+  ];
 }
 
 /** The lock file must not fix download URLs, because each machine may use a different registry. */
@@ -179,16 +175,14 @@ export function lockedAddresses(lock: string): string[] {
     );
 }
 
-function linesOf(tree: Tree, wanted: (path: string) => boolean) {
+/** Few files have a match, so each file is searched as a whole before it is split into lines. */
+function matchingLines(tree: Tree, isChecked: (path: string) => boolean, pattern: RegExp) {
   return [...tree]
-    .filter(([path]) => wanted(path))
-    .flatMap(([path, text]) => {
-      const lines = text.split('\n');
-      return lines.map((line, index) => ({
-        path,
-        place: `${path}:${index + 1}`,
-        line,
-        before: lines[index - 1] ?? '',
-      }));
-    });
+    .filter(([path, text]) => isChecked(path) && pattern.test(text))
+    .flatMap(([path, text]) =>
+      text
+        .split('\n')
+        .map((line, index, lines) => ({ place: `${path}:${index + 1}`, line, before: lines[index - 1] ?? '' })),
+    )
+    .filter(({ line }) => pattern.test(line));
 }

@@ -175,22 +175,23 @@ export class ContentTape {
     return value();
   }
 
+  /** Returns a copy for reading. It shares the chunks, because this tape writes only beyond the copy's length. */
   copy(): ContentTape {
     const copy = new ContentTape();
-    copy.become(this);
-    copy.chunks = withLastCopied(this.chunks, (last) => last.slice());
-    copy.chunk = copy.chunks.at(-1) ?? copy.chunk;
+    copy.length = this.length;
+    copy.chunks = [...this.chunks];
+    copy.latest = this.latest;
     copy.texts.become(this.texts.copy());
     return copy;
   }
 
-  /** Takes over the contents of another `ContentTape`, which must not be used afterwards. */
-  become({ length, chunks, chunk, texts, latest }: ContentTape): void {
+  /** Continues from an earlier copy. The last chunk is replaced, because later copies may still read it. */
+  restore({ length, chunks, texts, latest }: ContentTape): void {
     this.length = length;
-    this.chunks = chunks;
-    this.chunk = chunk;
+    this.chunks = withLastCopied(chunks, (last) => last.slice());
+    this.chunk = this.chunks.at(-1) ?? this.chunk;
     this.latest = latest;
-    this.texts.become(texts);
+    this.texts.become(texts.copy());
   }
 
   private number(value: number): void {

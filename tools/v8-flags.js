@@ -4,6 +4,8 @@ const MEASURED_ON_NODE_24 = [
   '--invocation-count-for-maglev=200',
   // Functions that have not run for a while would lose their code, and start again in the interpreter.
   '--no-flush-bytecode',
+  // With this bytecode, the for-in loop that copies messages can be optimized and deoptimized a hundred times a second.
+  '--no-enable-enumerated-keyed-access-bytecode',
   // These spend memory to collect garbage less often, and without helper threads, for which no core is free.
   '--min-semi-space-size=32',
   '--heap-growing-percent=200',

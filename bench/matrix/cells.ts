@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,12 +16,25 @@ export interface Cell {
   readonly output: string;
 }
 
+type Printed = Pick<SpawnSyncReturns<string>, 'status' | 'stdout' | 'stderr'>;
+
 export type Judgement = 'caught' | 'limit named' | 'FALSE ✓' | 'correct' | 'FALSE ALARM';
 
 const HEADING = '  not checked';
 /** The line that counts the entries which are not shown. */
 const OMITTED = /.*--full lists all/;
 const RUNS = { handlers: 60, node: 20, go: 20 };
+
+/** Returns the arguments of the command that tests one cell. */
+export function fuzzArguments(scenario: string, way: Way, defect: Cell['defect']): string[] {
+  const flags = ['--runs', String(RUNS[way.language]), '--workers', '1', '--no-shrink'];
+  return ['fuzz', scenario, '--set', `options.DEFECT=${defect}`, ...flags];
+}
+
+export function cellOf(way: Way, defect: Cell['defect'], { status, stdout, stderr }: Printed): Cell {
+  const isGreen = stdout.startsWith('✓');
+  return { way, defect, status, isGreen, notChecked: notCheckedIn(stdout), output: stdout + stderr };
+}
 
 /**
  * Fuzzes each of the systems in one way.
@@ -46,12 +59,7 @@ export function runCells(checkout: string, systems: string, way: Way, defects: r
         if (status !== 0) throw new Error(`splitbrain ${words.join(' ')} exited with ${status}: ${stdout}${stderr}`);
       },
     });
-    const flags = ['--runs', String(RUNS[way.language]), '--workers', '1', '--no-shrink'];
-    return defects.map((defect) => {
-      const { status, stdout, stderr } = run('fuzz', scenario, '--set', `options.DEFECT=${defect}`, ...flags);
-      const isGreen = stdout.startsWith('✓');
-      return { way, defect, status, isGreen, notChecked: notCheckedIn(stdout), output: stdout + stderr };
-    });
+    return defects.map((defect) => cellOf(way, defect, run(...fuzzArguments(scenario, way, defect))));
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -45,10 +45,11 @@ it.each(DRAFTS)('each bug of %s has a witness, which the corrected twin passes',
 it('replay rejects a longer timeout that fixes nothing', async () => {
   cpSync(`${FOLDER}/isr`, place.path('edited'), { recursive: true });
   const repro = fileURLToPath(new URL('../fixtures/deposed-leader.json', import.meta.url));
-  expect((await place.run(['replay', repro, '--runs', '1'])).status).toBe(1);
+  // This process would keep the code from before the edit.
+  expect(place.spawn(['replay', repro, '--runs', '1']).status).toBe(1);
   const source = readFileSync(place.path('edited/protocol.ts'), 'utf8');
   place.write('edited/protocol.ts', source.replace('SESSION = ms(200)', 'SESSION = ms(400)'));
-  const report = JSON.parse(place.spawn(['replay', repro, '--json']).stdout);
+  const report = JSON.parse((await place.run(['replay', repro, '--json'])).stdout);
   expect(report).toMatchObject({ run: { verdict: 'ok' }, failure: 'there' });
 });
 

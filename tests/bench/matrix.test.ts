@@ -1,9 +1,11 @@
+import { cpSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
-import { beforeAll, expect, it } from 'vitest';
-import { judge, runCells } from '../../bench/matrix/cells.js';
+import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { cellOf, fuzzArguments, judge, runCells } from '../../bench/matrix/cells.js';
 import { DEFECTS } from '../../bench/matrix/defects.js';
 import { WAYS } from '../../bench/matrix/ways.js';
+import { Workplace } from '../cli/workplace.js';
 import { BUILD_MS, lacksGo } from '../runtime/wasm/probes.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -19,25 +21,37 @@ beforeAll(() => {
   reference = runCells(ROOT, SYSTEMS, WAYS[0], ['none']);
 });
 
+/** Like `runCells`, but all cells share this process's worker, which loads and optimizes the code only once. */
+async function cellsOf(way, defects) {
+  const place = new Workplace();
+  onTestFinished(() => place.remove());
+  cpSync(SYSTEMS, place.folder, { recursive: true });
+  const command = (...words) => expect(place.spawn(words)).toMatchObject({ status: 0 });
+  const scenario = way.prepare({ folder: place.folder, command });
+  const cells = [];
+  for (const defect of defects) cells.push(cellOf(way, defect, await place.run(fuzzArguments(scenario, way, defect))));
+  return cells;
+}
+
 /** Runs the correct system and some broken ones in one way. */
-function wrongCells(language, defectCount, seed) {
+async function wrongCells(language, defectCount, seed) {
   const candidates = WAYS.filter((way) => way.language === language && way.hasCheck);
   const [way] = sample(candidates, 1, seed);
-  const cells = runCells(ROOT, SYSTEMS, way, ['none', ...sample(Object.keys(DEFECTS), defectCount, seed)]);
+  const cells = await cellsOf(way, ['none', ...sample(Object.keys(DEFECTS), defectCount, seed)]);
   expect(cells).toHaveLength(defectCount + 1);
   return cells.filter((cell) => judge(cell, [...reference, ...cells]).startsWith('FALSE')).map(({ output }) => output);
 }
 
-it.each([1, 2])('sample %i of the broken handlers gets no false ✓', (seed) => {
-  expect(wrongCells('handlers', 2, seed)).toEqual([]);
+it.each([1, 2])('sample %i of the broken handlers gets no false ✓', async (seed) => {
+  expect(await wrongCells('handlers', 2, seed)).toEqual([]);
 });
 
-it('a sample of the broken Node servers gets no false ✓', () => {
-  expect(wrongCells('node', 2, 3)).toEqual([]);
+it('a sample of the broken Node servers gets no false ✓', async () => {
+  expect(await wrongCells('node', 2, 3)).toEqual([]);
 });
 
-it.skipIf(lacksGo)('a sample of the broken Go servers gets no false ✓', { timeout: BUILD_MS }, () => {
-  expect(wrongCells('go', 1, 4)).toEqual([]);
+it.skipIf(lacksGo)('a sample of the broken Go servers gets no false ✓', { timeout: BUILD_MS }, async () => {
+  expect(await wrongCells('go', 1, 4)).toEqual([]);
 });
 
 it('a ✓ is false unless it names a limit of its own that can hide the defect', () => {

@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { shrink, tryRepro, writtenOut } from '../../diagnosis/index.js';
+import { runRepro, shrink, tryRepro, writtenOut } from '../../diagnosis/index.js';
 import { fuzzSeed } from '../../search/index.js';
 import { runs, workloads } from '../../api/fast-check.js';
-import { expectHolds, type OneRun } from '../../api/testing.js';
+import { fails, reproOfRun } from '../../api/test-support/one-run.js';
+import { expectHolds, ScenarioFailure, type OneRun } from '../../api/testing.js';
 import type { Scenario } from '../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { store } from './stores.js';
@@ -44,10 +45,12 @@ describe('runs', () => {
     { timeout: 300_000 },
     async () => {
       const bug = 'forgets-registers';
-      const { failed, counterexample } = fc.check(
-        fc.property(runs(store), (run) => expectHolds(store, { ...run, bug })),
-        { seed: 12, numRuns: 50 },
-      );
+      // `expectHolds` would also explain every failing candidate, and only the last explanation is ever read.
+      const holds = (run: OneRun): boolean => {
+        const candidate = reproOfRun(store, { ...run, bug });
+        return !fails(runRepro(store, candidate, { evidence: false, warnings: true }), candidate);
+      };
+      const { failed, counterexample } = fc.check(fc.property(runs(store), holds), { seed: 12, numRuns: 50 });
       expect(failed).toBe(true);
       const { repro } = fuzzSeed(store, '6', { settings: {}, bug });
       const ours = await shrink(
@@ -61,6 +64,7 @@ describe('runs', () => {
       );
       const [theirs] = counterexample!;
       // The run must fail because of this bug and no other.
+      expect(() => expectHolds(store, { ...theirs, bug })).toThrow(ScenarioFailure);
       expectHolds(store, theirs);
       expect(Math.abs(sizeOf(theirs) - (ours!.faults + ours!.operations))).toBeLessThanOrEqual(2);
     },

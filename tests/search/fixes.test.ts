@@ -17,13 +17,14 @@ import { fuzzSeed } from '../../search/index.js';
 const named = (name: string) => scenarioNamed(name) as Scenario;
 const ABOUT = { format: 'splitbrain-repro', version: 1, scenario: 'raft/stormy', seed: '1' } as const;
 
-async function shrunkRepro(scenario: Scenario, bug: string): Promise<Repro> {
+/** @param firstSeed a seed that is known to fail, which saves the search for one */
+async function shrunkRepro(scenario: Scenario, bug: string, firstSeed: number): Promise<Repro> {
   const host = {
     run: (repros) => Promise.resolve(repros.map((repro) => tryRepro(scenario, repro))),
     writeOut: (repro) => Promise.resolve(writtenOut(scenario, repro)),
     stopped: () => false,
   };
-  for (let seed = 1; seed <= 1_000; seed++) {
+  for (let seed = firstSeed; seed <= 1_000; seed++) {
     const { repro } = fuzzSeed(scenario, String(seed), { settings: {}, bug, warnings: false });
     if (repro !== null) return (await shrink(repro, host, { runsMax: 300 }))!.repro;
   }
@@ -32,13 +33,13 @@ async function shrunkRepro(scenario: Scenario, bug: string): Promise<Repro> {
 
 describe('the shrunk repro of a planted bug', () => {
   it.each([
-    ['raft/stormy', 'skips-log-check'],
-    ['paxos/generic', 'forgets-promise'],
-    ['quorum/stormy-small', 'hashes-keys-only'],
-    ['bully/stormy-quorum', 'forgets-next-check'],
-  ])('in %s fails after longer timeouts, and passes without %s', async (name, bug) => {
+    ['raft/stormy', 'skips-log-check', 1],
+    ['paxos/generic', 'forgets-promise', 49],
+    ['quorum/stormy-small', 'hashes-keys-only', 17],
+    ['bully/stormy-quorum', 'forgets-next-check', 224],
+  ])('in %s fails after longer timeouts, and passes without %s', async (name, bug, firstSeed) => {
     const scenario = named(name);
-    const repro = await shrunkRepro(scenario, bug);
+    const repro = await shrunkRepro(scenario, bug, firstSeed);
     const slower = { ...scenario, protocol: withHandlerEdit(scenario.protocol, HANDLER_EDITS['longer timeouts']!) };
     expect(await replayRevision({ scenario: slower, bug }, repro)).toMatch(/saved run|variation|seed/);
     expect(await replayRevision({ scenario }, repro, 11)).toBe('too-short');

@@ -46,7 +46,8 @@ describe.each([
   function firstMiss(goal: Goal, protocol: AnyProtocol, seeds: number): string | null {
     const scenario = scenarioOfGoal(exercise, goal, protocol);
     for (let seed = 1; seed <= seeds; seed++) {
-      const run = runScenario(scenario, { seed: String(seed), evidence: false });
+      // A warning changes the verdict only if the goal is strict.
+      const run = runScenario(scenario, { seed: String(seed), evidence: false, warnings: Boolean(scenario.strict) });
       if (run.verdict !== 'ok') return run.violations[0]?.property ?? run.undecided;
     }
     return null;

@@ -87,7 +87,8 @@ export function sampleModel(
     reads[i] = asked.at(-1)!.r + asked.at(-1)!.s;
     writes[i] = done;
   }
-  for (const list of [visible, reads, writes]) list.sort((a, b) => a - b);
+  // oxlint-disable-next-line eslint-js/no-restricted-syntax -- a typed array sorts numerically, and faster than by a function
+  for (const list of [visible, reads, writes]) list.sort();
   return { visibleAfter: visible, readLatencies: reads, writeLatencies: writes };
 }
 

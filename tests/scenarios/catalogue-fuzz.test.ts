@@ -7,13 +7,10 @@ import { strategyOf } from '../../search/strategies/portfolio.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
 
-/** No built-in scenario is `strict`, so the search for warnings could not change a verdict. */
-const VERDICT_ONLY = { settings: {}, warnings: false };
-
 /** Returns the first failing seed, counting from 1. */
 function firstFound(scenario: Scenario, bug: string, seedsMax: number): number | null {
   for (let seed = 1; seed <= seedsMax; seed++)
-    if (fuzzSeed(scenario, `${seed}`, { ...VERDICT_ONLY, bug }).verdict === 'violation') return seed;
+    if (fuzzSeed(scenario, `${seed}`, { settings: {}, bug }).verdict === 'violation') return seed;
   return null;
 }
 
@@ -31,16 +28,12 @@ describe('swarms', () => {
     expect(targets.filter(({ swarm }) => swarm!.planner !== undefined).map(({ name }) => name)).toEqual([]);
   });
 
-  it('are not strict', () => {
-    expect(targets.filter(({ strict = false }) => strict !== false).map(({ name }) => name)).toEqual([]);
-  });
-
   it.each(targets.map((scenario) => [scenario.name, scenario] as const))(
     'find no violation in the correct %s',
     (_, scenario) => {
       // The tests of each protocol run its main storms with more seeds.
       for (const seed of seedsOfEachStrategy(scenario)) {
-        const { verdict, strategy, message } = fuzzSeed(scenario, seed, VERDICT_ONLY);
+        const { verdict, strategy, message } = fuzzSeed(scenario, seed, { settings: {} });
         expect(verdict, `seed ${seed} (${strategy}): ${message}`).toBe('ok');
       }
     },

@@ -98,7 +98,7 @@ test.skipIf(lacksPostgres || LACKS_REDIS)(
     expect(notes.join('\n')).toContain('The tests had a transaction open');
     expect(readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8')).not.toContain('hush');
     expect(readFileSync(place.path('splitbrain/recording/traffic.json'), 'utf8')).not.toContain('hush-shell');
-    const fuzzed = place.spawn(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--workers', '1', '--no-shrink']);
+    const fuzzed = await place.run(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--no-shrink']);
     expect(fuzzed.stdout).toContain('corrupted state in postCouponRedeem + postCouponRedeem');
   },
 );
@@ -170,10 +170,10 @@ test.skipIf(lacksPostgres)('restores the settings of the database and the role, 
   place.write('server.js', withSettings(await startPostgres()));
   place.write('use.js', SETTINGS_SUITE);
   symlinkSync(PACKAGES, place.path('node_modules'));
-  const report = JSON.parse(place.spawn(['init', '--json', '--record', 'node use.js']).stdout);
+  const report = JSON.parse((await place.run(['init', '--json', '--record', 'node use.js'])).stdout);
   expect(report).toMatchObject({ served: ['postCount'], failed: [] });
   expect(report.notes).toContain('These settings of PostgreSQL are not restored: work_mem.');
-  const { notChecked } = JSON.parse(place.spawn(['run', 'splitbrain/scenario.yaml', '--json']).stdout);
+  const { notChecked } = JSON.parse((await place.run(['run', 'splitbrain/scenario.yaml', '--json'])).stdout);
   expect(notChecked.find(({ check }) => check === 'recorded settings').reason).toBe(
     'work_mem is 4MB, but was 7MB in the tests',
   );

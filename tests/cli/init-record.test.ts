@@ -95,7 +95,7 @@ function application(): { place: Workplace; env: Record<string, string> } {
   return { place, env: { TMPDIR: place.path('tmp') } };
 }
 
-it('sends the requests of a suite in their own states, and keeps those private', () => {
+it('sends the requests of a suite in their own states, and keeps those private', async () => {
   const { place, env } = application();
   place.write('app.test.js', SUITE);
   const command =
@@ -130,15 +130,15 @@ it('sends the requests of a suite in their own states, and keeps those private',
   expect(temporary.map((line) => line + atob(line)).join()).not.toContain('Bearer');
   expect(readdirSync(place.path('tmp')).filter((name) => name.startsWith('splitbrain-record'))).toEqual([]);
 
-  const run = place.spawn(['run', 'splitbrain/scenario.yaml', '--trace', 'run.jsonl']);
+  const run = await place.run(['run', 'splitbrain/scenario.yaml', '--trace', 'run.jsonl']);
   expect(run.stderr).toContain('do not share or commit run.jsonl');
   rmSync(place.path('splitbrain/recording'), { recursive: true });
-  expect(place.spawn(['fuzz', 'splitbrain/scenario.yaml']).stderr.replace(/\s+/g, ' ')).toMatch(
+  expect((await place.run(['fuzz', 'splitbrain/scenario.yaml'])).stderr.replace(/\s+/g, ' ')).toMatch(
     /scenario\.yaml:\d+:\d+: recording: .* npx splitbrain init --record 'TOKEN=… NODE_OPTIONS=--no-warnings node --test/,
   );
 });
 
-it('keeps the recording after a failed start, and finds a race with a repro that has none of its values', () => {
+it('keeps the recording after a failed start, and finds a race with a repro that has none of its values', async () => {
   const { place, env } = application();
   place.write(
     'app.js',
@@ -163,17 +163,17 @@ it('keeps the recording after a failed start, and finds a race with a repro that
   expect([first.status, first.stdout]).toEqual([1, expect.stringContaining('run splitbrain init without --record')]);
 
   place.write('server.js', `require('./app.js').server.listen(3000);`);
-  const { scenario, served } = initShape.parse(JSON.parse(place.spawn(['init', '--json']).stdout));
+  const { scenario, served } = initShape.parse(JSON.parse((await place.run(['init', '--json'])).stdout));
   expect([scenario, served]).toEqual(['splitbrain/scenario-2.yaml', ['postUserFollow']]);
-  const { stdout } = place.spawn(['fuzz', scenario!, '--runs', '2', '--workers', '1']);
+  const { stdout } = await place.run(['fuzz', scenario!, '--runs', '2']);
   expect(stdout).toContain('corrupted state in postUserFollow + postUserFollow');
   const repros = readdirSync(place.path('.splitbrain')).filter((name) => /-\d+(-small)?\.json$/.test(name));
   expect(repros).toHaveLength(2);
   expect(repros.map((name) => readFileSync(place.path(`.splitbrain/${name}`), 'utf8')).join()).not.toContain('hush');
 });
 
-it('keeps two users apart if the server has its data in memory', () => {
-  const { place, env } = application();
+it('keeps two users apart if the server has its data in memory', async () => {
+  const { place } = application();
   place.write(
     'app.js',
     `const users = [], random = () => require('crypto').randomUUID();
@@ -198,14 +198,14 @@ it('keeps two users apart if the server has its data in memory', () => {
     })();`,
   );
   const report = initShape.parse(
-    JSON.parse(place.spawn(['init', '--json', '--record', 'node use.test.js'], { env }).stdout),
+    JSON.parse((await place.run(['init', '--json', '--record', 'node use.test.js'])).stdout),
   );
   expect(report.served).toEqual(expect.arrayContaining(['postTransfer', 'postRepay']));
   expect(report.recording).toEqual({ folder: 'splitbrain/recording', writingRoutes: 3 });
 });
 
-it('gives each id of a fixture in memory an object of its own', () => {
-  const { place, env } = application();
+it('gives each id of a fixture in memory an object of its own', async () => {
+  const { place } = application();
   place.write(
     'app.js',
     `const accounts = (exports.accounts = new Set());
@@ -221,12 +221,12 @@ it('gives each id of a fixture in memory an object of its own', () => {
     require('./app.js').accounts.add('101').add('102');
     call('POST /accounts').then(() => call('POST /accounts/101/pay/accounts/102'));`,
   );
-  const { stdout } = place.spawn(['init', '--json', '--record', 'node use.test.js'], { env });
+  const { stdout } = await place.run(['init', '--json', '--record', 'node use.test.js']);
   expect(JSON.parse(stdout)).toMatchObject({ served: ['postAccountPayAccount', 'postAccounts'], failed: [] });
 });
 
-it("records Hapi's inject, whose response does not refer to its request", () => {
-  const { place, env } = application();
+it("records Hapi's inject, whose response does not refer to its request", async () => {
+  const { place } = application();
   // These two classes have the structure of those in @hapi/shot 6.
   place.write(
     'use.test.js',
@@ -245,13 +245,13 @@ it("records Hapi's inject, whose response does not refer to its request", () => 
     const request = new Request('{"hush":1}');
     require('./app.js').server.emit('request', request, new Response(request));`,
   );
-  const { stdout } = place.spawn(['init', '--json', '--record', 'node use.test.js'], { env });
+  const { stdout } = await place.run(['init', '--json', '--record', 'node use.test.js']);
   expect(JSON.parse(stdout).served).toEqual(['postFromInject']);
   expect(readFileSync(place.path('splitbrain/recording/client.mjs'), 'utf8')).toContain('hush');
 });
 
-it('keeps each purpose of a route, and states the limits', () => {
-  const { place, env } = application();
+it('keeps each purpose of a route, and states the limits', async () => {
+  const { place } = application();
   place.write(
     'app.js',
     `exports.server = require('http').createServer((request, response) => {
@@ -268,16 +268,16 @@ it('keeps each purpose of a route, and states the limits', () => {
       for (const body of [{ title: 'a' }, { title: 'b' }, { done: true }]) await call('PATCH /list', body);
     });`,
   );
-  const { stdout } = place.spawn(['init', '--json', '--record', 'node use.js; rm users'], { env });
+  const { stdout } = await place.run(['init', '--json', '--record', 'node use.js; rm users']);
   expect(JSON.parse(stdout).served).toEqual(['patchList', 'patchList2', 'postPayments', 'postPayments2', 'postUsers']);
-  const report = place.spawn(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--workers', '1', '--json']).stdout;
+  const { stdout: report } = await place.run(['fuzz', 'splitbrain/scenario.yaml', '--runs', '1', '--json']);
   expect(report).toContain('other routes and arguments');
   expect(report).toMatch(/the state of postUsers[^}]*not tried/);
   expect(report).toContain('Data in memory is compared only through replies');
 });
 
-it('finds a lost update in memory, which repeating the writes would repair', () => {
-  const { place, env } = application();
+it('finds a lost update in memory, which repeating the writes would repair', async () => {
+  const { place } = application();
   place.write(
     'app.js',
     `let list = {};
@@ -295,8 +295,8 @@ it('finds a lost update in memory, which repeating the writes would repair', () 
     call('PATCH /list', { title: 'a' }).then(() => call('PATCH /list', { done: true })).then(() =>
       server.listen(0, '127.0.0.1', () => fetch('http://127.0.0.1:' + server.address().port + '/list').then(() => process.exit())));`,
   );
-  place.spawn(['init', '--record', 'node use.js'], { env });
-  const { stdout } = place.spawn(['fuzz', 'splitbrain/scenario.yaml', '--runs', '6', '--workers', '1', '--no-shrink']);
+  await place.run(['init', '--record', 'node use.js']);
+  const { stdout } = await place.run(['fuzz', 'splitbrain/scenario.yaml', '--runs', '6', '--no-shrink']);
   expect(stdout).toContain('wrong reply in patchList + patchList2');
 });
 
@@ -323,8 +323,8 @@ it.each([
   expect(await application().place.refusal(['init', '--record', command])).toMatch(message);
 });
 
-it('gives no plain ✓ if sessions in memory make a route fail, and names the remedy', () => {
-  const { place, env } = application();
+it('gives no plain ✓ if sessions in memory make a route fail, and names the remedy', async () => {
+  const { place } = application();
   place.write(
     'app.js',
     `const sessions = (exports.sessions = new Set());
@@ -340,7 +340,7 @@ it('gives no plain ✓ if sessions in memory make a route fail, and names the re
     require('./app.js').sessions.add('Bearer hush-token');
     call('POST /visits').then(() => call('POST /likes')).then(() => call('POST /orders', {}, 'hush-token'));`,
   );
-  const { stdout, status } = place.spawn(['init', '--record', 'node use.js'], { env });
+  const { stdout, status } = await place.run(['init', '--record', 'node use.js']);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
     /^! .* postOrders\. The likely cause is sessions in the server's memory.* Store them/,
   );

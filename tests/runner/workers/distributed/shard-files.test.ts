@@ -9,8 +9,8 @@ import { Workplace } from '../../../cli/workplace.js';
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const read = (name: string): string => readFileSync(`${root}examples/cluster/${name}`, 'utf8');
 
-/** Each shard finds failures, which must not stop it. */
-const CAMPAIGN = { SCENARIO: 'raft/bug-stale-read', RUNS: '3' };
+/** Each shard finds failures, which must not stop it. Every command examines them again, so the runs are short. */
+const CAMPAIGN = { SCENARIO: 'two-generals/last-messenger', RUNS: '3' };
 
 describe('the commands, shard by shard, of the file for', () => {
   let place: Workplace;

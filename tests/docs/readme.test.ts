@@ -31,7 +31,8 @@ async function itRuns(line: string): Promise<string> {
 describe('README.md', () => {
   const fences = fencesOf('README.md', readme);
   cpSync(`${root}examples/trace-study`, place.path('examples/trace-study'), { recursive: true });
-  for (const fence of fences) itMatchesShownOutput(fence, place);
+  const outputs = new Map<string, string>();
+  for (const fence of fences) itMatchesShownOutput(fence, place, outputs);
 
   it('shows commands', () => expect(fences.flatMap(commandsOf)).not.toEqual([]));
   it('gives the test command', () => expect(readme).toMatch(/^npm ci && npm test\b/m));
@@ -39,7 +40,7 @@ describe('README.md', () => {
   const lines = linesOf(fences);
   it('shows the command that starts it', () => expect(lines).not.toHaveLength(0));
   it.each(lines)('%s fits on one screen', { timeout: 300_000 }, async (line) => {
-    const report = (await itRuns(line)).trimEnd().split('\n');
+    const report = (outputs.get(line) ?? (await itRuns(line))).trimEnd().split('\n');
     expect(report.length, report.join('\n')).toBeLessThanOrEqual(30);
     expect(report.filter(({ length }) => length > 120)).toEqual([]);
   });

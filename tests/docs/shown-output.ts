@@ -31,13 +31,16 @@ export function commandsOf(fence: Fence): string[] {
 
 /**
  * Defines a test that runs the block's command. If a shown line starts with ✗, it must exit with 1; otherwise 0.
+ *
+ * @param outputs receives the output by its command line, for further checks
  */
-export function itMatchesShownOutput(fence: Fence, place: Workplace): void {
+export function itMatchesShownOutput(fence: Fence, place: Workplace, outputs?: Map<string, string>): void {
   for (const prompt of commandsOf(fence)) {
     it(`line ${fence.line}: ${prompt}`, { timeout: 300_000 }, async () => {
       expect(prompt.startsWith(PROMPT)).toBe(true);
       const shown = fence.text.split('\n').slice(1);
       const { output, status } = await splitbrain(prompt.slice(PROMPT.length), place);
+      outputs?.set(prompt.slice('$ '.length), output);
       expect(missing(shown, output), output).toEqual([]);
       expect(status).toBe(shown.some((line) => line.trimStart().startsWith('✗')) ? 1 : 0);
     });

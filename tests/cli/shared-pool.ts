@@ -1,4 +1,5 @@
 import type * as Main from '../../cli/main.js';
+import { getOrInsert } from '../../collections/maps.js';
 import { codeVersion } from '../../runner/input/loading/code-version.js';
 import type { SubmitOptions } from '../../runner/workers/pool/executor.js';
 import type { Job, ResultOf } from '../../runner/workers/pool/jobs.js';
@@ -14,21 +15,22 @@ const CATALOGUE_NAME = /^[\w-]+(\/[\w-]+)+$/;
 
 /** A pool that knows when its workers would behave differently from those of a new command. */
 class ReusablePool extends WorkerPool {
-  /** The working directory and the version of each scenario that a worker may have cached. */
-  private readonly cached = new Map<string, { readonly folder: string; readonly version: string | undefined }>();
+  /** For each working directory, the version of each scenario that a worker may have cached. */
+  private readonly cached = new Map<string, Map<string, string | undefined>>();
+
+  private get cachedHere(): Map<string, string | undefined> {
+    return getOrInsert(this.cached, process.cwd(), () => new Map());
+  }
 
   override submit<J extends Job>(job: J, options?: SubmitOptions): Promise<ResultOf<J>> {
     if (isBuiltIn(job)) return builtInPool.submit(job, options);
     for (const target of cachedTargets(job))
-      if (!this.cached.has(target)) this.cached.set(target, { folder: process.cwd(), version: codeVersion(target) });
+      if (!this.cachedHere.has(target)) this.cachedHere.set(target, codeVersion(target));
     return super.submit(job, options);
   }
 
   get isStale(): boolean {
-    // A scenario from another folder matters only if its path also names a file in this one.
-    return [...this.cached].some(
-      ([target, { folder, version }]) => codeVersion(target) !== (folder === process.cwd() ? version : undefined),
-    );
+    return [...this.cachedHere].some(([target, version]) => codeVersion(target) !== version);
   }
 }
 

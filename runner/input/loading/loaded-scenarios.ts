@@ -14,7 +14,8 @@ const caches = new WeakMap<LoadScenario, Map<string, Scenario>>();
 export async function loadOnce(target: string, settings: Settings, load: LoadScenario): Promise<Scenario> {
   const loaded = caches.get(load) ?? new Map<string, Scenario>();
   caches.set(load, loaded);
-  const key = JSON.stringify([target, settings]);
+  // A relative path names another file after the working directory has changed.
+  const key = JSON.stringify([process.cwd(), target, settings]);
   const known = loaded.get(key);
   if (known !== undefined) return known;
   const found = await (isScript(target)

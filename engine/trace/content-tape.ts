@@ -175,23 +175,22 @@ export class ContentTape {
     return value();
   }
 
-  /** Returns a copy for reading. It shares the chunks, because this tape writes only beyond the copy's length. */
   copy(): ContentTape {
     const copy = new ContentTape();
-    copy.length = this.length;
-    copy.chunks = [...this.chunks];
-    copy.latest = this.latest;
+    copy.become(this);
+    copy.chunks = withLastCopied(this.chunks, (last) => last.slice());
+    copy.chunk = copy.chunks.at(-1) ?? copy.chunk;
     copy.texts.become(this.texts.copy());
     return copy;
   }
 
-  /** Continues from an earlier copy. The last chunk is replaced, because later copies may still read it. */
-  restore({ length, chunks, texts, latest }: ContentTape): void {
+  /** Takes over the contents of another `ContentTape`, which must not be used afterwards. */
+  become({ length, chunks, chunk, texts, latest }: ContentTape): void {
     this.length = length;
-    this.chunks = withLastCopied(chunks, (last) => last.slice());
-    this.chunk = this.chunks.at(-1) ?? this.chunk;
+    this.chunks = chunks;
+    this.chunk = chunk;
     this.latest = latest;
-    this.texts.become(texts.copy());
+    this.texts.become(texts);
   }
 
   private number(value: number): void {

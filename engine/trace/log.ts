@@ -94,9 +94,9 @@ interface Chunk {
   readonly lanes: number[];
 }
 
-function emptyChunk(capacity: number): Chunk {
+function emptyChunk(): Chunk {
   return {
-    words: new Int32Array(capacity * WORDS),
+    words: new Int32Array(CHUNK_EVENTS * WORDS),
     bodies: new Map(),
     explanations: new Map(),
     details: new Map(),
@@ -108,10 +108,9 @@ function emptyChunk(capacity: number): Chunk {
   };
 }
 
-/** The copy shares `words`, in which an event never changes once it is added. */
 function copyOf({ words, bodies, explanations, details, timers, outputs, effects, decoded, lanes }: Chunk): Chunk {
   return {
-    words,
+    words: words.slice(),
     bodies: new Map(bodies),
     explanations: new Map(explanations),
     details: new Map(details),
@@ -126,7 +125,7 @@ function copyOf({ words, bodies, explanations, details, timers, outputs, effects
 /** The events of a run, stored compactly at 28 bytes each. `event` and `events` convert them to objects on demand. */
 export class TraceLog implements Restorable {
   private chunks: Chunk[] = [];
-  private latest = emptyChunk(0);
+  private latest = emptyChunk();
   /**
    * The current time, split into two 32-bit halves. Each event stores only the low half. Whenever the high half
    * changes, `highs` records its new value and the first event to which it applies.
@@ -170,7 +169,7 @@ export class TraceLog implements Restorable {
     place: number,
   ): void {
     const at = this.length++ & CHUNK_MASK;
-    if (at === 0) this.chunks.push((this.latest = emptyChunk(CHUNK_EVENTS)));
+    if (at === 0) this.chunks.push((this.latest = emptyChunk()));
     const { words } = this.latest;
     const first = at * WORDS;
     words[first] = ((name + 1) << NAME_SHIFT) | ((place + 1) << KIND_BITS) | kind;
@@ -298,7 +297,7 @@ export class TraceLog implements Restorable {
     return this.chunkOf(id).words[((id - 1) & CHUNK_MASK) * WORDS]! & KIND_MASK;
   }
 
-  /** Returns a read-only snapshot of the log that resolves names with the given function and interner. */
+  /** Returns a snapshot of the log that resolves names with the given function and interner. */
   copy(endpointName = this.endpointName, interner = this.interner): TraceLog {
     const copy = new TraceLog(endpointName, interner, this.isBackground, this.tape.copy());
     copy.length = this.length;
@@ -306,23 +305,23 @@ export class TraceLog implements Restorable {
     copy.timeHigh = this.timeHigh;
     copy.highs = [...this.highs];
     copy.chunks = withLastCopied(this.chunks, copyOf);
+    copy.latest = copy.chunks.at(-1) ?? copy.latest;
     return copy;
   }
 
   save(): () => void {
     const past = this.copy();
-    return () => this.restore(past);
+    return () => this.become(past.copy());
   }
 
-  /** The last chunk gets its own `words`, because snapshots of the abandoned branch may still read the shared ones. */
-  private restore({ length, timeLow, timeHigh, highs, chunks, tape }: TraceLog): void {
+  private become({ length, timeLow, timeHigh, highs, chunks, latest, tape }: TraceLog): void {
     this.length = length;
     this.timeLow = timeLow;
     this.timeHigh = timeHigh;
-    this.highs = [...highs];
-    this.chunks = withLastCopied(chunks, (last) => ({ ...copyOf(last), words: last.words.slice() }));
-    this.latest = this.chunks.at(-1) ?? emptyChunk(0);
-    this.tape.restore(tape);
+    this.highs = highs;
+    this.chunks = chunks;
+    this.latest = latest;
+    this.tape.become(tape);
   }
 
   private chunkOf(id: number): Chunk {

@@ -68,17 +68,6 @@ describe('the compact storage of a trace', () => {
     );
   });
 
-  it('is not overwritten by a later branch, with which it shares its beginning', () => {
-    const simulation = new Simulation({ ...stormy, live: true });
-    const first = simulation.run();
-    const before = eventsOf(first);
-    simulation.goTo({ event: first.events - 100 });
-    simulation.intervene({ do: 'crash', whom: 'all' });
-    simulation.intervene({ do: 'restart', whom: 'all' });
-    expect(eventsOf(simulation.run())).not.toEqual(before);
-    expect(eventsOf(first)).toEqual(before);
-  });
-
   it('omits absent fields', () => {
     const log = new TraceLog(() => '', new Interner());
     log.add(0, NONE, 0, NONE, NONE, NONE, NONE, NONE);

@@ -37,6 +37,7 @@ export const mayImport = {
       'typescript',
       'dotenv',
       'node-forge',
+      'letterparser',
       'zod',
       '@jridgewell/sourcemap-codec',
     ],

@@ -153,3 +153,4 @@ export { fromJson, toJson } from './content/plain.js';
 export { happenedBefore, vectorClocks, type VectorClock } from './trace/vector-clock.js';
 
 export * from './deprecated.js';
+export type { ReplicaPosition } from './protocol/position.js';

@@ -3,6 +3,7 @@ import type { FinalPhaseResult } from './clients/final-reads-config.js';
 import type { Latencies } from './clients/latencies.js';
 import type { ScriptedOperation } from './config.js';
 import type { UnusedIntervention } from './control/driver.js';
+import type { RecoveryFacts } from './control/recovery-facts.js';
 import type { Fault } from './faults/fault.js';
 import type { IdleFault } from './faults/idle-fault.js';
 import type { QuorumRecord } from './faults/quorum-log.js';
@@ -89,6 +90,12 @@ export interface RunResult {
   readonly struckFaults: readonly Fault[];
   /** The faults in the plan that were never injected. */
   readonly idleFaults: readonly IdleFault[];
+  /**
+   * The facts at the end of the workload. Absent if a violation ended it.
+   *
+   * @internal
+   */
+  readonly recovery?: RecoveryFacts | undefined;
   /** @internal */
   readonly activity?: Activity;
   /** The recorded events, or null if tracing was off. */

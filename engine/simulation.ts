@@ -14,6 +14,7 @@ import {
   type LinkLook,
   type PendingLook,
 } from './control/inspection.js';
+import { recoveryFactsOf, type RecoveryFacts } from './control/recovery-facts.js';
 import { afterEvents, afterTime, type Target } from './control/snapshots.js';
 import { TimeTravel, type Future } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from './errors.js';
@@ -86,7 +87,8 @@ export class Simulation {
   }
 
   /**
-   * Like `run`. If `isComplete` is false, the run counts as cut short, so the invariants' final checks are skipped.
+   * Like `run`. If `isComplete` is false, the run counts as cut short, so the invariants' final checks are skipped,
+   * and a replay may leave choices unused.
    *
    * @internal
    */
@@ -309,11 +311,12 @@ export class Simulation {
     const hasFinalChecks = isComplete && ending === 'finished';
     // A final phase makes these checks when it begins.
     if (hasFinalChecks && finalPhase === null) invariants.atEnd();
+    const recovery = finalPhase?.recovery ?? this.recoveryFacts();
     const invariantsNotChecked = invariants.notChecked(hasFinalChecks);
     const reportedNotChecked = [...kernel.reportedNotChecked].map(([check, reason]) => ({ check, reason }));
     const { environment } = kernel.config.host ?? {};
     this.hashFinalStates();
-    kernel.choices.finish();
+    if (isComplete) kernel.choices.finish();
     const all = this.travel?.present.interventions ?? planned;
     const late = all
       .slice(driver.made)
@@ -353,12 +356,24 @@ export class Simulation {
       strikes: faults.injectionCounts,
       struckFaults: faults.injectedFaults,
       idleFaults: faults.idle(),
+      recovery,
       activity: activityOf(this.system),
       trace: kernel.trace,
       choices: kernel.choices.log,
       unusedOverrides: kernel.choices.unusedOverrides(),
       unusedInterventions: [...driver.unused, ...late],
     };
+  }
+
+  private recoveryFacts(): RecoveryFacts | undefined {
+    const { kernel, clients, faults } = this.system;
+    if (kernel.recorder.violations.length > 0) return undefined;
+    let facts: RecoveryFacts | undefined;
+    this.driver.guarded(() => {
+      facts = recoveryFactsOf(kernel, clients, faults.periods);
+      return true;
+    });
+    return facts;
   }
 
   private hashFinalStates(): void {

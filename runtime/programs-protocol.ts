@@ -103,6 +103,7 @@ export function programsProtocol<State extends object>(
         (node) => !table.all.some(({ hostName }) => hostName?.name === node),
       ),
       isService: (node) => table.programOf(node).isService === true,
+      ...(definition.consensus && { reportsPosition: (node: string) => table.programOf(node).isService !== true }),
       codeOf: (node) => table.codeOf(node),
       replicas(nodes) {
         if (table.all.every(({ standbyOf }) => standbyOf === undefined)) return [];

@@ -86,6 +86,11 @@ export class ClientHistory {
     return kernel.recorder.recordOperation(kernel.nodes.count + open.client, from, cause, event);
   }
 
+  /** Notes that an operation's latest retry has got the reply that is about to complete it. */
+  noteServedRetry({ askedAt }: OpenOperation): void {
+    if (this.measured === null) this.ledger.servedRetries.set(this.count, askedAt);
+  }
+
   /**
    * Appends a newly issued operation to `asked`, the list of script entries that reproduces the workload.
    * @param isTargeted true if the script entry must name the node that received the request

@@ -1,4 +1,4 @@
-import type { ClientsConfig, ScriptedOperation } from '../config.js';
+import { isHistoryKept, type ClientsConfig, type ScriptedOperation } from '../config.js';
 import { UsageError } from '../errors.js';
 import type { HistoryEvent } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -93,6 +93,7 @@ export class Clients {
     const { keepsReplies = false, keepsCheckpoints = false, faults = [], protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {
       this.scheduler.afterCompletion(completion.open.client, completion.event);
+      if (isHistoryKept(kernel.config)) kernel.positions.sample(completion.open.group);
       if (keepsReplies) this.keepReply(completion);
       this.warmUp?.completed(completion);
       this.onCompletion?.(completion);
@@ -154,8 +155,8 @@ export class Clients {
   }
 
   /** Replaces the workload and the script with probes, which are off at first. */
-  startRecoveryClients(): RecoveryClients {
-    const probes = new RecoveryClients(this.kernel, this.pool, this.workload, this.requests);
+  startRecoveryClients(wantedKeys: () => readonly string[]): RecoveryClients {
+    const probes = new RecoveryClients(this.kernel, this.pool, this.workload, this.requests, wantedKeys);
     this.stop();
     this.onCompletion = (completion) => probes.afterCompletion(completion);
     return probes;

@@ -1,3 +1,5 @@
+import { recoveryFactsOf, type RecoveryFacts } from '../control/recovery-facts.js';
+import type { FaultDriver } from '../faults/fault-driver.js';
 import { hasReachableMajority } from '../faults/reachable-majority.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -27,7 +29,7 @@ const PAUSE_MIN: Micros = 20 * US_PER_MS;
 
 interface Parts {
   readonly clients: Clients;
-  readonly faults: { readonly quietSince: Micros; readonly isActive: boolean; heal(): void };
+  readonly faults: Pick<FaultDriver, 'quietSince' | 'isActive' | 'periods' | 'heal'>;
   readonly invariants: {
     atEnd(): void;
     afterRecovery(operations: readonly EndedOperation[], isLast: boolean): boolean;
@@ -39,6 +41,8 @@ export class FinalPhase {
   /** Null until the phase begins. */
   result: Writable<FinalPhaseResult> | null = null;
   isEarly = false;
+  /** The facts at the end of the workload, before the phase healed the faults. */
+  recovery: RecoveryFacts | undefined;
   /** The keys of each group of nodes. */
   private readonly accessed = new Map<number, AccessedKeys>();
   /** The workload's operations, if an invariant waits for the recovery. */
@@ -81,6 +85,7 @@ export class FinalPhase {
     const { clients, faults, invariants } = this.parts;
     const before = { quietSince: faults.quietSince, hasMajority: hasReachableMajority(this.kernel) };
     this.result = { from, ...before, isOver: false, readsFrom: null, reads: 0, answered: 0, failure: null };
+    this.recovery = recoveryFactsOf(this.kernel, clients, faults.periods);
     // These checks are written for the state at `until`, and not for nodes that have just been restarted.
     if (!this.isEarly) invariants.atEnd();
     if (this.kernel.recorder.stopping) return;

@@ -59,6 +59,8 @@ export class OperationLedger {
   readonly settledAt = new Map<EventId, Micros>();
   /** The requests that were sent again after an attempt with an unknown outcome. */
   readonly retried = new Set<string>();
+  /** The time of each retry that was served, by the index of its operation's completion in the history. */
+  readonly servedRetries = new Map<number, Micros>();
   /** The requests for which a client's program has a function, whether or not the workload sends them. */
   readonly offered = new Set<string>();
   private readonly firstServedAt: Micros[] = [];

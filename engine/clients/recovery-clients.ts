@@ -24,12 +24,14 @@ export class RecoveryClients {
   private readonly from: Micros;
   private readonly planned = new Set<ClientIndex>();
   private isOn = false;
+  private turns = 0;
 
   constructor(
     private readonly kernel: Kernel,
     private readonly pool: ClientPool,
     private readonly workload: RequestGenerator,
     private readonly requests: ClientRequests,
+    private readonly wantedKeys: () => readonly string[],
   ) {
     this.from = kernel.now;
   }
@@ -49,6 +51,12 @@ export class RecoveryClients {
     this.plan(client, wasServed ? 0 : Math.min(PAUSE_MAX, Math.max(Math.floor(elapsed * BACK_OFF), elapsed - MINUTE)));
   }
 
+  /** The wanted keys take turns. A random key follows them, because they may be waiting for an operation on another. */
+  private nextKey(): string | undefined {
+    const keys = this.wantedKeys();
+    return keys[this.turns++ % (keys.length + 1)];
+  }
+
   private plan(index: ClientIndex, pause: Micros): void {
     const { pool, planned } = this;
     if (!this.isOn || planned.has(index) || index >= pool.phase.count) return;
@@ -56,7 +64,7 @@ export class RecoveryClients {
     pool.later(this.kernel.now + PAUSE_MIN + pause, 0, CALL.clientAsks, index, (event) => {
       planned.delete(index);
       const { name, process, open } = pool.clients[index]!;
-      const next = this.isOn && open.size === 0 ? this.workload.next(name, pool.phase.keys) : null;
+      const next = this.isOn && open.size === 0 ? this.workload.next(name, pool.phase.keys, this.nextKey()) : null;
       if (next !== null) this.requests.invoke(index, process, next, BY_POLICY, event);
     });
   }

@@ -108,14 +108,16 @@ export class RequestGenerator {
   /**
    * Returns the client's next operation, or null if the client has reached the `times` limit of every operation.
    * @param keys the number of keys that are currently in use
+   * @param wantedKey replaces the random key, if it is one of this client's keys
    */
-  next(client: string, keys: number): PlannedRequest | null {
+  next(client: string, keys: number, wantedKey?: string): PlannedRequest | null {
     const current = this.rounds.of(client);
     if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
     const left = this.rounds.left(client, this.courses);
     if (left.length === 0) return null;
     const course = this.choose(left, client);
-    const key = this.keyOf(client, this.whichKey(this.draw('workload.key', client), keys));
+    const drawn = this.keyOf(client, this.whichKey(this.draw('workload.key', client), keys));
+    const key = wantedKey !== undefined && this.hasKey(client, wantedKey, keys) ? wantedKey : drawn;
     return this.request(
       course,
       0,
@@ -123,6 +125,11 @@ export class RequestGenerator {
       key,
       isSingleRequest(course) ? undefined : this.rounds.begin(client, course, key),
     );
+  }
+
+  private hasKey(client: string, key: string, keys: number): boolean {
+    const numbered = Number.parseInt(key.slice(1), 10) - 1;
+    return [...FIRST_KEYS.keys(), numbered].some((index) => index < keys && this.keyOf(client, index) === key);
   }
 
   private whichKey(u: number, keys: number): number {

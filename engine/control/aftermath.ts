@@ -6,6 +6,7 @@ import { UsageError } from '../errors.js';
 import type { FaultPeriod } from '../faults/fault-periods.js';
 import { isSparedByFaults } from '../faults/reachable-majority.js';
 import type { EventId } from '../kernel/numbers.js';
+import type { LaggingReplica } from '../nodes/replica-positions.js';
 import type { ProgramTrouble } from '../programs/wait.js';
 import { detachedCopy, type RunResult } from '../run-result.js';
 import type { System } from '../system.js';
@@ -16,7 +17,7 @@ import { pendingOf } from './inspection.js';
 import type { StoredState } from '../programs/stored-state.js';
 
 /** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
-const DURATION_MAX: Micros = 20 * 60 * US_PER_SECOND;
+export const DURATION_MAX: Micros = 20 * 60 * US_PER_SECOND;
 /** A continuation may have this many events, or as many as its run. */
 const EVENTS_MAX = 50_000;
 const POLL_INTERVAL_MIN: Micros = 10 * US_PER_MS;
@@ -42,6 +43,17 @@ export type RecoveryResults = Readonly<Pick<RecoveryClients, 'completed' | 'serv
 
 /** Decides whether a continuation proceeds with probes, proceeds without them, or ends. */
 export type Steering = (trouble: Trouble, probes: RecoveryResults) => 'probe' | 'wait' | 'end';
+
+export interface ContinuationOptions {
+  /** Nothing else sees the events of a continuation. */
+  readonly observer?: Observer;
+  /** If true, the active faults stay. Otherwise, they heal first. */
+  readonly keepsFaults?: boolean;
+  /** Returns the keys that most probes should use. */
+  readonly wantedKeys?: () => readonly string[];
+  /** Returns the factor by which the continuation may at present exceed its limit of events. */
+  readonly budgetFactor?: () => number;
+}
 
 export interface Continuation {
   readonly trouble: Trouble;
@@ -99,22 +111,44 @@ export class Aftermath {
     return latest === undefined ? 0 : (latest.time ?? Infinity) - now;
   }
 
-  /** Heals all faults, and continues until `steer` or a limit ends it. Only `observer` sees the events. */
-  continue(steer: Steering, observer?: Observer): Continuation {
+  /** Returns the time until the latest pending timer that a continuation can last long enough to see. */
+  longestTimer(): Micros {
+    const { now } = this.system.kernel;
+    const waits = pendingOf(this.system).flatMap(({ kind, time }) =>
+      kind === 'timer' && time !== null ? time - now : [],
+    );
+    return waits.findLast((wait) => wait < DURATION_MAX) ?? 0;
+  }
+
+  /** Call this only in a `Steering`, because the protocol's `position` may throw. */
+  lagging(): LaggingReplica[] {
+    return this.system.kernel.positions.lagging();
+  }
+
+  /** Ends the processes, so that a repetition of the run can use the same real servers. */
+  close(): void {
+    this.system.os?.close();
+  }
+
+  /** Continues without further faults, until `steer` or a limit ends it. */
+  continue(steer: Steering, options: ContinuationOptions = {}): Continuation {
+    const { observer, keepsFaults = false, wantedKeys = () => [], budgetFactor = () => 1 } = options;
     const { system, driver } = this;
     const { kernel, faults, os } = system;
     this.result = detachedCopy(this.result, system);
     kernel.recorder.reopen(observer);
     kernel.choices.release();
     driver.loop.reopen();
-    const probes = system.clients.startRecoveryClients();
-    const [from, eventsMax] = [kernel.now, kernel.events + Math.max(EVENTS_MAX, kernel.events)];
+    const probes = system.clients.startRecoveryClients(wantedKeys);
+    const { now: from, events } = kernel;
     const known = kernel.recorder.violations.length;
     const run = (): boolean => {
-      faults.heal();
-      while (kernel.now < from + DURATION_MAX && kernel.events < eventsMax) {
+      if (keepsFaults) faults.stopInjecting();
+      else faults.heal();
+      for (;;) {
         const next = steer(this.trouble(), probes);
-        if (next === 'end') break;
+        const eventsMax = events + Math.max(EVENTS_MAX * budgetFactor(), events);
+        if (next === 'end' || kernel.now >= from + DURATION_MAX || kernel.events >= eventsMax) break;
         probes.switch(next === 'probe');
         const interval = Math.max(POLL_INTERVAL_MIN, Math.floor((kernel.now - from) / 4));
         const time = Math.min(from + DURATION_MAX, kernel.now + interval);
@@ -133,8 +167,7 @@ export class Aftermath {
       obstacle = error.message;
     }
     const trouble = this.trouble();
-    // A repetition of the run may follow, and needs the same real servers.
-    os?.close();
+    this.close();
     return { trouble, probes, violation: kernel.recorder.violations[known], obstacle };
   }
 }

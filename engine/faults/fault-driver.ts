@@ -89,7 +89,7 @@ export class FaultDriver {
   isInterrupting = false;
   /** The functions with which `heal` ends the active injections, by id. */
   private readonly healers = new Map<number, () => void>();
-  private healedAt: Micros = Infinity;
+  private stoppedAt: Micros = Infinity;
   /** The injections that precede the nodes' `onStart`. */
   readonly initial: (() => void)[] = [];
 
@@ -166,17 +166,22 @@ export class FaultDriver {
     return this.prolonged.size > 0;
   }
 
+  /** Injects no more faults. The active ones keep their durations. */
+  stopInjecting(): void {
+    this.stoppedAt = this.kernel.now;
+    this.triggers.disarm();
+  }
+
   /** Ends every fault that can end, even one without a duration, and injects no more. */
   heal(): void {
-    this.healedAt = this.kernel.now;
-    this.triggers.disarm();
+    this.stopInjecting();
     for (const end of [...this.healers.values()].reverse()) end();
     this.healers.clear();
   }
 
   /** Returns the faults that were never injected. */
   idle(): IdleFault[] {
-    const now = Math.min(this.kernel.now, this.healedAt - 1);
+    const now = Math.min(this.kernel.now, this.stoppedAt - 1);
     return this.options.faults.flatMap((fault, number) => {
       const waited = this.triggers.of(number);
       if (this.matched.has(number) || (waited === undefined && (fault.at ?? 0) + (fault.after ?? 0) > now)) return [];
@@ -268,7 +273,7 @@ export class FaultDriver {
   }
 
   private inject({ fault, number, event: cause, subject, peer, interrupted, message }: Fired): void {
-    if (this.healedAt < Infinity) return;
+    if (this.stoppedAt < Infinity) return;
     this.tried.add(number);
     const context = this.context(`${number + 1}`, subject, peer);
     const turns = fault.rolling !== undefined && hasTarget(fault) ? this.nodesOf(targetOf(fault), context) : [];
@@ -278,7 +283,7 @@ export class FaultDriver {
 
   /** Injects a fault into the first of the nodes, and into the others when their turns come. */
   private roll(number: number, attempt: Attempt, [node, ...others]: readonly string[]): void {
-    if (this.healedAt < Infinity) return;
+    if (this.stoppedAt < Infinity) return;
     const { fault } = attempt;
     const next = (): void => this.roll(number, { ...attempt, cause: 0 }, others);
     const onEnd = others.length === 0 ? undefined : () => this.begins(this.kernel.now + fault.rolling!, 0, next);
@@ -335,7 +340,7 @@ export class FaultDriver {
     if (fault.for !== undefined) {
       if (prolonged.has(id)) waitFor(1);
       later(fault.for, () => {
-        if (isHealed ? this.healers.delete(id) : this.healedAt === Infinity) release();
+        if (isHealed ? this.healers.delete(id) : this.stoppedAt === Infinity) release();
       });
     } else if (!prolonged.has(id)) onEnd?.();
     return prepared;

@@ -9,6 +9,12 @@ export interface FaultPeriod {
   readonly to: Micros;
 }
 
+/** A fault that is still active, with the nodes that it affects. */
+export interface LastingFault {
+  readonly fault: Fault;
+  readonly nodes: readonly string[];
+}
+
 interface ActiveFault {
   readonly fault: Fault;
   readonly from: Micros;
@@ -23,6 +29,10 @@ export class FaultPeriods {
 
   list(): FaultPeriod[] {
     return [...this.ended, ...Array.from(this.active.values(), ({ from }) => ({ from, to: Infinity }))];
+  }
+
+  lasting(nameOf: (node: Endpoint) => string): LastingFault[] {
+    return Array.from(this.active.values(), ({ fault, nodes }) => ({ fault, nodes: nodes.map(nameOf) }));
   }
 
   begin(id: number, fault: Fault, nodes: readonly Endpoint[], now: Micros): void {

@@ -28,6 +28,7 @@ export class Survival {
   /** Records that a node has lost durable data. */
   lost(node: Endpoint): void {
     this.lastingLosses.add(node);
+    this.kernel.positions.noteDataLoss(node);
   }
 
   /**

@@ -10,6 +10,7 @@ import { CALL, PENDING, PendingEvents } from './events.js';
 import type { Interner } from './interner.js';
 import type { NetworkOptions } from '../network/links.js';
 import { Network } from '../network/network.js';
+import { ReplicaPositions } from '../nodes/replica-positions.js';
 import { HeldEvents } from '../nodes/held-events.js';
 import type { NodeTable } from '../nodes/nodes.js';
 import { ContentWalker, locateProblem } from '../content/plain.js';
@@ -46,6 +47,7 @@ export class Kernel {
   readonly queue = new EventQueue();
   readonly pending: PendingEvents;
   readonly held = new HeldEvents(this);
+  readonly positions = new ReplicaPositions(this);
   readonly digest = new Digest();
   readonly trace: TraceLog | null;
   readonly recorder: Recorder;

@@ -160,6 +160,10 @@ export class EngineMachine implements Machine {
     else record();
   }
 
+  reportPosition(index: number): void {
+    this.kernel.positions.report(this.index, index);
+  }
+
   reportNotChecked(check: string, reason: string): void {
     this.kernel.reportedNotChecked.set(check, reason);
   }

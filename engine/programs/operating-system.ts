@@ -118,6 +118,8 @@ export interface Machine {
   setTimer(name: string, delay: Micros, key: string): void;
   cancelTimer(name: string, key: string): void;
   mark(name: string, detail: Plain): void;
+  /** Records the index up to which the node has applied a replicated log. See `NodeKind.reportsPosition`. */
+  reportPosition(index: number): void;
   /** Lists a property as not checked in the run's result, because the run used something that is not fully simulated. */
   reportNotChecked(check: string, reason: string): void;
   /** Records that the run depends on real software, so that a replay which diverges can name another version. */

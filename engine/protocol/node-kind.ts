@@ -80,6 +80,8 @@ export interface NodeKind {
   readonly addressedNodes?: readonly string[];
   /** True for a node such as a database, which clients call only if their target names it, or if there are no others. */
   readonly isService?: (node: string) => boolean;
+  /** True for a node that calls `Machine.reportPosition`, which takes the place of `Protocol.position`. */
+  readonly reportsPosition?: (node: string) => boolean;
   /** Returns a key that is equal for nodes that run the same code. Default: all nodes do. */
   readonly codeOf?: (node: string) => string;
   /** Returns those of the nodes that are database servers with replication, to which `failover` applies. */

@@ -4,6 +4,7 @@ import type { Micros } from '../time.js';
 import type { Exploration } from './exploration.js';
 import type { Guarantee } from './guarantee.js';
 import type { ProtocolNarration } from './narration.js';
+import type { ReplicaPosition } from './position.js';
 import type { NodeKind } from './node-kind.js';
 import type { Node, NodeView, Start, World } from './node.js';
 import { NOTHING } from './nothing.js';
@@ -290,6 +291,11 @@ interface ProtocolCore<P> {
   };
   /** Returns a running node's current role. */
   role?(node: NodeView<P>): Role;
+  /**
+   * Returns the index up to which a running replica has applied the replicated log. After the faults, each replica must
+   * catch up with the others. Return null for a node that need not, such as a witness.
+   */
+  position?(node: NodeView<P>): number | ReplicaPosition | null;
   /** The protocol's name for `Role.term` in reports, such as `ballot`, `epoch` or `view`. Default `term`. */
   readonly termName?: string;
   /** The facts, captions and conclusion that the visualizer shows in place of its generic ones. */

@@ -19,7 +19,7 @@ import { onNack } from './ballots.js';
 import { multiPaxosBugs } from './bugs.js';
 import { onCommand, onReconfigure } from './client.js';
 import { restore } from './compaction.js';
-import { mayCampaign } from './configuration.js';
+import { currentConfiguration, mayCampaign } from './configuration.js';
 import { onHeartbeat, onHeartbeatReply, onHeartbeatTimer } from './heartbeats.js';
 import { multiPaxosInvariants } from './invariants.js';
 import { onElectionTimer, onInstallSnapshot, onPhase1a, onPhase1b } from './leadership.js';
@@ -149,6 +149,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
     name: volatile.role === 'follower' && !mayCampaign({ id, durable, volatile }) ? 'outside' : volatile.role,
     term: showBallot(volatile.ballot ?? volatile.following ?? durable.maxBal),
   }),
+  position: ({ volatile }) => ({ index: volatile.executed, members: currentConfiguration(volatile).members }),
   exploration: EXPIRED_TIMEOUTS,
   invariants: multiPaxosInvariants,
   bugs: multiPaxosBugs,

@@ -57,6 +57,7 @@ export const pbft = defineProtocol<Pbft>({
     const { view, isChanging } = node.durable;
     return { name: isChanging ? 'view-change' : primaryOf(node, view) === node.id ? 'primary' : 'backup', term: view };
   },
+  position: ({ durable }) => durable.lastExecuted,
   marks: ['prepared', 'executed', 'rejected', 'stable-checkpoint', 'state-transfer', 'view-change', 'new-view'],
   background: { Status: true },
   requests: keyValueRequests,

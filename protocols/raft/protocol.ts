@@ -162,6 +162,10 @@ export const raft = defineProtocol<Raft>({
     'vote-granted',
   ],
   role: (node) => ({ name: node.volatile.role, term: node.durable.currentTerm }),
+  position({ volatile: { lastApplied, configurations } }) {
+    const { voters, learners } = configurations.at(-1)!.configuration;
+    return { index: lastApplied, members: [...voters, ...learners] };
+  },
   exploration: {
     mergesIncarnations: true,
     bounds: { nodes: 3 },

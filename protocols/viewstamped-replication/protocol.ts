@@ -189,6 +189,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
   }),
   // A replica does not count as recovered while it may still have to repeat the recovery in the next epoch.
   recovered: ({ volatile }) => volatile.status !== 'recovering' && volatile.recoverAfter === null,
+  position: ({ volatile }) => ({ index: volatile.commitNumber, members: volatile.configuration }),
   exploration: EXPIRED_TIMEOUTS,
   invariants: viewstampedReplicationInvariants,
   bugs: viewstampedReplicationBugs,

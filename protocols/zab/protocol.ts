@@ -158,6 +158,7 @@ export const zab = defineProtocol<Zab>({
     if (state === 'following') return { name: 'follower', term: durable.acceptedEpoch };
     return { name: phase === 'broadcast' ? 'leader' : 'prospective', term: epoch };
   },
+  position: ({ volatile }) => volatile.delivered,
   exploration: {
     untimed: 'a broken connection also starts an election',
     bounds: { nodes: 3 },

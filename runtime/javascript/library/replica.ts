@@ -32,6 +32,7 @@ class Replica {
     if (process.end !== null) return;
     process.host.machine.mark(APPLIED_MARK, applied);
     this.log.apply(process.host.name, applied, this.reached);
+    process.host.machine.reportPosition(index);
     this.reached = index;
     this.recent = asConstant([...this.recent.slice(1 - RECENT_MAX), applied]);
   }
@@ -40,6 +41,7 @@ class Replica {
     const index = this.checkedIndex('installedSnapshot', givenIndex);
     if (this.process.end !== null) return;
     this.process.host.machine.mark(SNAPSHOT_MARK, { index });
+    this.process.host.machine.reportPosition(this.log.lastCommandUpTo(index));
     this.reached = index;
     this.recent = [];
   }

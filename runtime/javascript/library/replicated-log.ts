@@ -1,5 +1,6 @@
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { plainEquals } from '../../../engine/content/plain.js';
+import { NOTHING_APPLIED } from '../../../engine/nodes/replica-positions.js';
 import type { AppliedCommand } from '../../../engine/programs/applied-commands.js';
 import { countBefore } from '../../system/count-before.js';
 import type { Device, Host } from '../../system/host.js';
@@ -57,6 +58,11 @@ export class ReplicatedLog implements Device {
       this.disorder ??= `${node} applied index ${index} after it had reached index ${previous}`;
     this.checkSkip(entries[position - 1], entry);
     this.checkSkip(entry, entries[position + 1]);
+  }
+
+  /** A snapshot may end at one of the library's own entries, which the other members never report. */
+  lastCommandUpTo(index: number): number {
+    return this.entries[countBefore(this.entries, (entry) => entry.index <= index) - 1]?.index ?? NOTHING_APPLIED;
   }
 
   private checkSkip(entry: Entry | undefined, next: Entry | undefined): void {

@@ -1,0 +1,22 @@
+import type { Clients } from '../clients/clients.js';
+import type { FaultPeriods, LastingFault } from '../faults/fault-periods.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { LaggingReplica } from '../nodes/replica-positions.js';
+import type { Micros } from '../time.js';
+
+/** The facts about one moment of a run that the check of liveness needs, and that a history lacks. */
+export interface RecoveryFacts {
+  readonly lastingFaults: readonly LastingFault[];
+  readonly lagging: readonly LaggingReplica[];
+  /** See `OperationLedger.servedRetries`. */
+  readonly servedRetries: ReadonlyMap<number, Micros>;
+}
+
+/** @throws ProtocolFault if the protocol's `position` fails */
+export function recoveryFactsOf(kernel: Kernel, clients: Clients, periods: FaultPeriods): RecoveryFacts {
+  return {
+    lastingFaults: periods.lasting((node) => kernel.endpointName(node)),
+    lagging: kernel.positions.lagging(),
+    servedRetries: new Map(clients.seen.ledger.servedRetries),
+  };
+}

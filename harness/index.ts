@@ -1,6 +1,6 @@
 // Defining and running scenarios.
 export type { Warning, WarningKind } from './warnings/warning.js';
-export type { Stall } from './check/stalls.js';
+export type { Stall } from './liveness/stalls.js';
 export type { BoundaryJudgement } from './check/boundaries.js';
 export {
   defineScenario,
@@ -18,7 +18,7 @@ export { runScenario } from './run/run.js';
 export type { RunOptions, RunVerdict, ScenarioRun } from './run/scenario-run.js';
 export type { Added } from './run/added.js';
 export type { JudgedProperty } from './check/properties/properties.js';
-export type { Progress } from './check/progress.js';
+export type { Progress } from './liveness/progress.js';
 
 // Built-in protocols.
 export { protocolNamed, protocols } from './built-in-protocols.js';

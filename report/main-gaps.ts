@@ -18,6 +18,8 @@ const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
   ['fault targets', { rank: 'major', remedy: 'add nodes, since "survivable" keeps a majority intact' }],
   ['handlers', { rank: 'middle', remedy: 'change the options or the operations' }],
   ['marks', { rank: 'minor' }],
+  ['lasting partitions', { rank: 'minor' }],
+  ['partial outages', { rank: 'minor' }],
   ['larger scale', { rank: 'minor' }],
   // These limits are the same in every result of their kind, and no change to a scenario removes them.
   ['data races', { rank: 'minor' }],

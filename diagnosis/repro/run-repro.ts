@@ -5,7 +5,7 @@ import { withPlan } from '../../harness/run/plan.js';
 import { comparedModes, DETERMINISM } from './determinism.js';
 import type { Repro } from './repro.js';
 import { withLivenessWaived } from './waived-liveness.js';
-import { warningKindOf } from '../../harness/warnings/warning.js';
+import { optionsToShow } from '../../harness/run/scenario-run.js';
 
 /** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
 export function scenarioOf(scenario: Scenario, { plan }: Pick<Repro, 'plan'>): Scenario {
@@ -22,7 +22,7 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
     // A repro only tests whether one particular failure still occurs. It contains so few operations that a check may
     // have no data to examine once the bug is fixed, and this must not count as a failure.
     requireChecks: false,
-    sought: warningKindOf(repro.property),
+    ...optionsToShow(repro.property),
     ...addedBy(repro),
     ...(online === undefined ? {} : { online }),
     choices: { overrides: new Map(Object.entries(overrides)), ...(others === undefined ? {} : { missing: others }) },

@@ -1,4 +1,4 @@
-import { isAboutService } from '../../harness/check/progress.js';
+import { isAboutService } from '../../harness/check/liveness.js';
 import type { ScenarioRun } from '../../harness/index.js';
 import { withoutNames } from '../../harness/without-names.js';
 import { atLine } from '../../harness/warnings/warning-text.js';

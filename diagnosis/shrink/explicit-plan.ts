@@ -7,7 +7,7 @@ import { runScenario, type RunOptions, type RunPlan, type Scenario, type Scenari
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { checkRunHistory } from '../../harness/check/history/run-history.js';
-import { isAboutService } from '../../harness/check/progress.js';
+import { isAboutService } from '../../harness/check/liveness.js';
 import { beforeFinalReads, finalReadsOf } from '../../harness/run/final-reads.js';
 import { nodesOf } from '../../harness/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';

@@ -2,9 +2,9 @@ import type { Micros, Violation } from '../../engine/index.js';
 import { partsOf } from '../../engine/parts/parts-of.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
-import { loadChangesOf } from '../../harness/check/load/load-changes.js';
-import { isLivenessViolation } from '../../harness/check/liveness.js';
-import { isAboutService } from '../../harness/check/progress.js';
+import { isAboutService, isLivenessViolation } from '../../harness/check/liveness.js';
+import { recoveryStart as startOfRecovery } from '../../harness/liveness/recovery-period.js';
+import { beforeFinalReads } from '../../harness/run/final-reads.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
@@ -79,11 +79,13 @@ function withAliases(outcome: Omit<ShrinkOutcome, 'isMissing' | 'peaceFrom'>): S
  * starts after the last fault and the last request.
  */
 function recoveryPeriod(
-  { scenario, result }: ScenarioRun,
+  { scenario, added, result }: ScenarioRun,
   { property, time, evidence }: Violation,
 ): Pick<ShrinkOutcome, 'recoveryStart' | 'at'> {
-  if (isAboutService(property) && property !== 'progress')
-    return { recoveryStart: Math.max(result.quietSince, ...loadChangesOf(scenario)), at: scenario.until };
+  if (isAboutService(property) && property !== 'progress') {
+    const from = startOfRecovery(beforeFinalReads(result).quietSince, scenario, added);
+    return { recoveryStart: Math.min(from, scenario.until), at: scenario.until };
+  }
   const declared = scenario.properties?.find((one) => (one.name ?? one.property) === property);
   const recoveryStart = Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0);
   // Nothing after its deadline can satisfy this property.

@@ -1,6 +1,7 @@
 import { UsageError } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import type { RunOptions, RunPlan, Scenario } from '../../harness/index.js';
+import { planFields } from '../../harness/run/plan.js';
 import { optionProblems } from '../../harness/schema/option-problems.js';
 import { planSchema } from '../../harness/schema/schema.js';
 import { runRepro, scenarioOf } from '../repro/run-repro.js';
@@ -31,7 +32,9 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const made = {};
   const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
-  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, ...checkOptions(scenario), choices }));
+  const outcome = outcomeOf(
+    runRepro(scenario, repro, { ...options, ...checkOptions(scenario), choices, expectsStuck: true }),
+  );
   return isSeeded || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
 }
 
@@ -40,7 +43,7 @@ function withUnvalidatedPlan(scenario: Scenario, plan: RunPlan): Scenario {
   // The nodes and ports of a composed system follow from the sizes of its parts, so it must be composed again.
   if (isComposed(scenario.protocol)) return scenarioOf(scenario, { plan });
   const checks = Object.entries(scenario).filter(([key]) => key !== 'swarm' && !Object.hasOwn(planSchema.shape, key));
-  return { ...(Object.fromEntries(checks) as unknown as Scenario), ...plan, plan } as Scenario;
+  return { ...(Object.fromEntries(checks) as unknown as Scenario), ...plan, ...planFields(scenario, plan) } as Scenario;
 }
 
 function isValid(scenario: Scenario, repro: Candidate): boolean {

@@ -5,7 +5,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { backloggedPart, lacksQuietReads } from './history/run-history.js';
-import type { Stall } from './stalls.js';
+import type { Stall } from '../liveness/stalls.js';
 
 /** The coverage of the final reads; see `CheckCoverage`. */
 interface FinalReadsCoverage {

@@ -1,11 +1,10 @@
 import type { Violation } from '../../engine/index.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { nodesOf } from '../schema/scenario.js';
-import { warningKindOf } from '../warnings/warning.js';
+import { strictProperty, STUCK, warningKindOf } from '../warnings/warning.js';
 import { exploredProperties } from './explored-run.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
-import { isAboutService } from './progress.js';
 
 /** True if the violation outlasted a period without faults and requests, which the run itself has added to its plan. */
 export function followsRecovery({ scenario, result }: JudgedRun, { property, evidence }: Violation): boolean {
@@ -36,4 +35,16 @@ export function isLivenessViolation(
   const { divergence, settle } = historyCheckOf(scenario) ?? {};
   const isAfterFinalReads = result.finalPhase?.isOver === true && property === divergence;
   return (isAfterFinalReads || settle !== undefined) && pattern === 'Diverged';
+}
+
+const SERVICE_PROPERTIES: ReadonlySet<string | undefined> = new Set([
+  'progress',
+  STUCK,
+  'recovery',
+  ...(['stall', 'late', 'queue'] as const).map(strictProperty),
+]);
+
+/** True for the properties that are violated when clients keep asking and are not served. */
+export function isAboutService(property: string | undefined): boolean {
+  return SERVICE_PROPERTIES.has(property);
 }

@@ -1,8 +1,8 @@
-import type { HistoryEvent, Micros, ObservedEvent, Observer, Violation } from '../../engine/index.js';
+import type { HistoryEvent, Micros, ObservedEvent, Observer, Simulation, Violation } from '../../engine/index.js';
 import type { OnlineChecker } from './history/history-check.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
-import { Recovery } from './recovery.js';
+import { EarlyEnd } from '../liveness/early-end.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { CountedEvents } from './properties/counted-events.js';
 
@@ -36,7 +36,7 @@ export class Watch {
   private refuted: OnlineFindings['refuted'] = null;
   private gaveUp = false;
   private workloadEnd: Micros;
-  private readonly recovery: Recovery | null;
+  private readonly earlyEnd: EarlyEnd | null;
 
   constructor(
     private readonly scenario: Scenario,
@@ -46,7 +46,7 @@ export class Watch {
     private readonly hasFinalReads = false,
   ) {
     this.workloadEnd = scenario.until;
-    this.recovery = endOnRecoveryFrom === undefined ? null : new Recovery(endOnRecoveryFrom);
+    this.earlyEnd = endOnRecoveryFrom === undefined ? null : new EarlyEnd(scenario, endOnRecoveryFrom);
     const { properties } = scenario;
     const check = historyCheckOf(scenario);
     const checker = online ? check?.watch?.() : undefined;
@@ -58,12 +58,21 @@ export class Watch {
 
   /** The callback to pass to the simulation, or undefined if no check needs to observe events. */
   get observer(): Observer | undefined {
-    return this.keeps || this.check !== null || this.recovery !== null ? (event) => this.see(event) : undefined;
+    return this.keeps || this.check !== null || this.earlyEnd !== null ? (event) => this.see(event) : undefined;
+  }
+
+  /**
+   * Lets the early end see the replicas and the faults of the run.
+   *
+   * @internal
+   */
+  follow({ system }: Simulation): void {
+    if (this.earlyEnd !== null) this.earlyEnd.system = system;
   }
 
   /** True if the run was ended early because the system had recovered from its faults. */
   get hasRecovered(): boolean {
-    return this.recovery?.isComplete === true;
+    return this.earlyEnd?.isReached === true;
   }
 
   /**
@@ -110,7 +119,8 @@ export class Watch {
   }
 
   private seeRecovery({ body, time }: ObservedEvent): 'stop' | undefined {
-    if (this.recovery?.see(body as unknown as HistoryEvent) === undefined) return undefined;
+    this.earlyEnd?.see(body as unknown as HistoryEvent);
+    if (!this.hasRecovered) return undefined;
     this.workloadEnd = time;
     return this.hasFinalReads ? undefined : 'stop';
   }

@@ -9,8 +9,8 @@ import {
 } from '../../engine/index.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Scenario } from '../schema/scenario.js';
-import { loadChangesOf } from './load/load-changes.js';
-import { strictProperty } from '../warnings/warning.js';
+import { loadChangesOf } from '../check/load/load-changes.js';
+import { ServiceLog } from './service-log.js';
 
 /**
  * The result of the `progress` check. If the check could not be performed, `unjudged` gives the reason. Otherwise
@@ -29,7 +29,7 @@ export function violationsOf(progress: Progress): Violation[] {
 const THINK_FRACTION_MAX = 0.1;
 
 /**
- * Checks that some client is served within the time limit after the last fault begins or ends.
+ * Checks that some attempt of the recovery period is served within the time limit.
  *
  * @param added the faults that were added to the scenario's own.
  * @param recoveryFrom the start of the recovery period; Infinity if there is none.
@@ -48,12 +48,12 @@ export function checkProgress(
   if (!isComplete) return { unjudged: 'the run stopped early' };
   if (recoveryFrom === Infinity) return { unjudged: 'added message loss lasted until the end of the run' };
   const { history } = result;
-  const asked = askingSince(history, recoveryFrom, clients?.retry ?? false);
-  if (asked === null) return { unjudged: `no client sent a request after ${formatDuration(recoveryFrom)}` };
+  const service = new ServiceLog(history, recoveryFrom, result.recovery?.servedRetries).whole;
+  const asked = service.askedSince(clients?.retry ?? false);
+  if (asked === undefined) return { unjudged: `no client sent a request after ${formatDuration(recoveryFrom)}` };
   const from = asked - recoveryFrom <= progress * THINK_FRACTION_MAX ? recoveryFrom : asked;
   const to = from + progress;
-  if (history.some((event) => isServed(event) && event.time > from && event.time <= to))
-    return { unjudged: null, broken: null };
+  if ((service.recoveredAt ?? Infinity) <= to) return { unjudged: null, broken: null };
   // A single successful operation is enough to pass. To report a violation, however, clients must have kept sending
   // requests until the deadline.
   const asking = Math.min(clients?.stop ?? until, until);
@@ -78,12 +78,14 @@ function describeStall(
 ): string {
   const stays = describeActiveFaults(faults, result);
   const began = stays === null ? describeRecoveryStart(faults, result) : null;
-  const last = loadChangesOf(scenario).includes(from) ? 'load last changed' : 'last administrative request was sent';
+  const hasLoadChanged = [...loadChangesOf(scenario), scenario.clients?.opening?.until].includes(from);
+  const last = hasLoadChanged ? 'load last changed' : 'last administrative request was sent';
   const asks =
     from === recoveryFrom && recoveryFrom > result.quietSince ? `when the ${last}` : 'when a client sent a request';
   const since = from === result.quietSince ? began : asks;
   const span = `between ${formatDuration(from)}${since === null ? '' : `, ${since},`} and ${formatDuration(to)}`;
-  return `no operation succeeded ${span}${stays === null ? '' : `, while ${stays}`}`;
+  const hasOldReply = result.history.some((event) => isServed(event) && event.time > from && event.time <= to);
+  return `no ${hasOldReply ? 'new ' : ''}operation succeeded ${span}${stays === null ? '' : `, while ${stays}`}`;
 }
 
 /**
@@ -111,41 +113,6 @@ export function whyNoMajority(faults: readonly Fault[], result: RunResult): stri
   return `no majority of the nodes was reachable at the end${endlessFaults(faults, result)}`;
 }
 
-/**
- * Returns the request types that no node answered after the last fault. Any reply satisfies `progress`, so it still
- * holds in a cluster that serves reads but no writes.
- */
-export function unansweredRequests({ clients }: Scenario, { history, quietSince }: RunResult): string[] {
-  const ended = history.filter(({ type, time }) => type !== 'invoke' && time > quietSince);
-  const requests = new Set(clients?.operations.map(({ request }) => request));
-  return [...requests].filter((request) => {
-    const outcomes = ended.filter(({ f }) => f === request);
-    return outcomes.length > 0 && outcomes.every(isUnanswered);
-  });
-}
-
-/** The outcomes of client programs name no node, so a missing node does not mean that nobody answered. */
-function isUnanswered(outcome: HistoryEvent): boolean {
-  return !isServed(outcome) && (outcome.type === 'info' || outcome.node === undefined);
-}
-
-/**
- * Returns the first time at or after `from` at which a client was sending a request. A client that does not retry sends
- * its request only once, at the start of an operation. For example, suppose that n1 crashes for 300 ms and loses the
- * requests of both clients, which then wait for their one-second timeout. The system has nothing to answer until the
- * clients send new requests.
- */
-function askingSince(history: readonly HistoryEvent[], from: Micros, retries: boolean): Micros | null {
-  const open = new Set<HistoryEvent['process']>();
-  for (const { type, process, time } of history) {
-    if (retries && time > from && open.size > 0) return from;
-    if (type === 'invoke' && time >= from) return time;
-    if (type === 'invoke') open.add(process);
-    else open.delete(process);
-  }
-  return retries && open.size > 0 ? from : null;
-}
-
 /** Describes the event that started the recovery period. */
 function describeRecoveryStart(faults: readonly Fault[], { strikes }: RunResult): string {
   return faults.some((_, i) => strikes[i]! > 0) ? 'when the last fault ended' : 'when the run began';
@@ -165,15 +132,4 @@ function endlessFaults(faults: readonly Fault[], { strikes }: RunResult): string
     strikes[i]! > 0 && isEndless(fault) ? [`fault ${i + 1} (${fault.do})`] : [],
   );
   return named.length === 0 ? '' : `; still active because "for" is not set: ${named.join(', ')}`;
-}
-
-const SERVICE_PROPERTIES: ReadonlySet<string | undefined> = new Set([
-  'progress',
-  'recovery',
-  ...(['stall', 'late', 'queue'] as const).map(strictProperty),
-]);
-
-/** True for the properties that are violated when clients keep asking and are not served. */
-export function isAboutService(property: string | undefined): boolean {
-  return SERVICE_PROPERTIES.has(property);
 }

@@ -1,74 +1,106 @@
 import { isServed } from '../../engine/clients/is-served.js';
-import { formatDuration, type History, type HistoryEvent, type Micros } from '../../engine/index.js';
+import { NOT_TAKEN, TIMED_OUT } from '../../engine/clients/operation-ledger.js';
+import { formatDuration, type HistoryEvent, type Micros } from '../../engine/index.js';
+import type { RecoveryPeriod } from './recovery-period.js';
 
-/** One operation. `end` is undefined if it was still open when the run ended. */
-interface RecordedOperation {
+export interface RecordedOperation {
   readonly startedAt: Micros;
-  end?: HistoryEvent;
+  /** The time of the attempt that was served. It is later than `startedAt` if that attempt was a retry. */
+  askedAt: Micros;
+  /** Undefined while the operation is open. */
+  end: HistoryEvent | undefined;
 }
 
-/** The times by which a record is judged. */
-export interface RecoveryPeriod {
-  /** The start of the first fault; Infinity if there was none. */
-  readonly faultsFrom: Micros;
-  /** The end of the last fault. */
-  readonly from: Micros;
-  readonly end: Micros;
-  /** The time for which a working system may serve nothing. */
-  readonly patience: Micros;
-}
-
-const FAILURES_MIN = 5;
-/** A series of failures is blamed on a stall only if the earlier failure rate makes it less likely than this. */
+export const FAILURES_MIN = 5;
+/** A series of failures is blamed on a stall only if the usual failure rate makes it less likely than this. */
 const COINCIDENCE_MAX = 0.001;
 /** Goodput has collapsed if the fraction that is served falls below this part of its value before the faults. */
 const COLLAPSE = 2 / 3;
 const SAMPLE_MIN = 30;
 
-/** The operations of one kind at one boundary, in the order in which they began. */
+/** The operations of one subject at one boundary. */
 export class ServiceRecord {
-  private readonly attempts: RecordedOperation[] = [];
+  /** In the order in which they began. */
+  readonly operations: RecordedOperation[] = [];
+  /**
+   * The time at which an attempt of the recovery period was first served. A reply that was already under way shows only
+   * that the system worked before the last fault.
+   */
+  recoveredAt: Micros | undefined;
+  /** The time of the last success, or -1. */
+  lastServedAt: Micros = -1;
+  /** The failures since the last success. */
+  readonly failures: HistoryEvent[] = [];
+  openCount = 0;
+  /** Counts the operations that began in the recovery period. */
+  readonly recent = { ended: 0, served: 0 };
 
-  /** Splits a history by request. */
-  static byRequest(history: History): Map<string, ServiceRecord> {
-    const records = new Map<string, ServiceRecord>();
-    const open = new Map<HistoryEvent['process'], RecordedOperation>();
-    for (const event of history) {
-      if (event.type === 'invoke') {
-        if (!records.has(event.f)) records.set(event.f, new ServiceRecord());
-        const attempt = { startedAt: event.time };
-        records.get(event.f)!.attempts.push(attempt);
-        open.set(event.process, attempt);
-      } else if (open.has(event.process)) open.get(event.process)!.end = event;
-    }
-    return records;
+  /** @param from the start of the recovery period */
+  constructor(private readonly from: Micros) {}
+
+  began(operation: RecordedOperation): void {
+    this.operations.push(operation);
+    this.openCount++;
+  }
+
+  ended({ startedAt, askedAt }: RecordedOperation, end: HistoryEvent): void {
+    const isRecent = startedAt >= this.from;
+    this.openCount--;
+    if (isRecent) this.recent.ended++;
+    if (!isServed(end)) return void this.failures.push(end);
+    if (isRecent) this.recent.served++;
+    if (askedAt >= this.from) this.recoveredAt ??= end.time;
+    this.lastServedAt = end.time;
+    this.failures.length = 0;
+  }
+
+  get lastServedText(): string {
+    const { lastServedAt } = this;
+    return lastServedAt < 0 ? 'not served during the run' : `not served after ${formatDuration(lastServedAt)}`;
+  }
+
+  /**
+   * Returns the first time in the recovery period at which a client was sending a request. A client that does not retry
+   * sends its request only once, at the start of an operation. For example, suppose that n1 crashes for 300 ms and loses
+   * the requests of both clients, which then wait for their one-second timeout. The system has nothing to answer until
+   * the clients send new requests.
+   */
+  askedSince(retries: boolean): Micros | undefined {
+    const { from } = this;
+    const isRetried = ({ askedAt, end }: RecordedOperation): boolean =>
+      end === undefined || (isServed(end) ? askedAt >= from : end.time > from);
+    const first = this.operations.find((operation) => operation.startedAt >= from || (retries && isRetried(operation)));
+    return first && Math.max(from, first.startedAt);
+  }
+
+  /** Without a fault, a service may have its own reason to start refusing, such as an item that is sold out. */
+  mayRefuseByDesign({ faultsFrom }: RecoveryPeriod): boolean {
+    const failures = this.failedSinceLastServed();
+    const areRefused = failures.length > 0 && failures.every(({ end }) => end!.type === 'fail');
+    return faultsFrom === Infinity && this.lastServedAt >= 0 && areRefused;
   }
 
   /** Explains why the request counts as no longer served, or returns null. */
-  whyStopped({ faultsFrom, from, end, patience }: RecoveryPeriod): string | null {
-    const lastServed = this.lastServed();
-    const since = Math.max(from, lastServed);
-    const last = lastServed < 0 ? 'not served during the run' : `not served after ${formatDuration(lastServed)}`;
-    const failures = this.attempts.filter((one) => one.end !== undefined && one.startedAt >= since);
-    // Without a fault, a service may have its own reason to start refusing, such as an item that is sold out.
-    const mayBeIntended = faultsFrom === Infinity && lastServed >= 0 && failures.every(isRefused);
-    if (failures.length >= FAILURES_MIN && !mayBeIntended) {
+  whyStopped(period: RecoveryPeriod): string | null {
+    const { operations, lastServedAt, lastServedText } = this;
+    const { end, patience } = period;
+    const failures = this.failedSinceLastServed();
+    if (failures.length >= FAILURES_MIN && !this.mayRefuseByDesign(period)) {
       const { time, error = 'no answer' } = failures.at(-1)!.end!;
-      const earlier = this.attempts.filter((one) => one.end !== undefined && one.end.time <= lastServed);
+      const earlier = operations.filter((one) => one.end !== undefined && one.end.time <= lastServedAt);
       const failureRate = earlier.length === 0 ? 0 : 1 - servedFraction(earlier);
-      const likelihood = failures.reduce((product) => product * failureRate, 1);
-      if (time - failures[0]!.startedAt >= patience && likelihood < COINCIDENCE_MAX)
-        return `${last}; the last ${failures.length} attempts failed (${error})`;
+      if (time - failures[0]!.startedAt >= patience && !mayBeCoincidence(failures.length, failureRate))
+        return `${lastServedText}; the last ${failures.length} attempts failed (${error})`;
     }
-    const waiting = this.attempts.find((one) => one.end === undefined);
-    return waiting !== undefined && end - Math.max(since, waiting.startedAt) >= 2 * patience
-      ? `${last}; one has been waiting since ${formatDuration(waiting.startedAt)}`
+    const waiting = operations.find((one) => one.end === undefined);
+    return waiting !== undefined && end - Math.max(this.from, lastServedAt, waiting.startedAt) >= 2 * patience
+      ? `${lastServedText}; one has been waiting since ${formatDuration(waiting.startedAt)}`
       : null;
   }
 
   /** Compares the last third of the recovery period with the time before the faults. */
   whyCollapsed({ faultsFrom, from, patience }: RecoveryPeriod): string | null {
-    const ended = this.attempts.filter((one) => one.end !== undefined);
+    const ended = this.operations.filter((one) => one.end !== undefined);
     const lastStart = ended.at(-1)?.startedAt ?? 0;
     const lateFrom = Math.max(from + patience, lastStart - (lastStart - from) / 3);
     const before = ended.filter((one) => one.end!.time < faultsFrom);
@@ -80,22 +112,36 @@ export class ServiceRecord {
     return `served in only ${Math.round(100 * now)} % of the attempts at the end, against ${Math.round(100 * usual)} % before the faults`;
   }
 
-  /** True if the operations since `from` do not yet show that the request is served again. */
-  isInDoubt(from: Micros): boolean {
-    const lastServed = this.lastServed();
-    if (lastServed <= from) return this.attempts.some(({ end }) => end === undefined || end.time > lastServed);
-    const recent = this.attempts.filter((one) => one.startedAt >= from && one.end !== undefined);
-    return recent.length >= FAILURES_MIN && servedFraction(recent) < COLLAPSE;
+  /** True if the operations so far could be the beginning of a stall or a collapse. */
+  get isInDoubt(): boolean {
+    const { lastServedAt, recent } = this;
+    if (lastServedAt <= this.from) return this.openCount > 0 || (this.failures.at(-1)?.time ?? -1) > lastServedAt;
+    return recent.ended >= FAILURES_MIN && recent.served / recent.ended < COLLAPSE;
   }
 
-  /** Returns the time of the last success, or -1. */
-  private lastServed(): Micros {
-    return this.attempts.reduce((last, { end }) => (end && isServed(end) ? Math.max(last, end.time) : last), -1);
+  /** True if the record ends in refusals, or has so many of them that `count` in a row would be no surprise. */
+  explainsRefusals(count: number): boolean {
+    const outcomes = this.operations.flatMap(({ end }) => end ?? []);
+    if (this.failures.filter(isRefusal).length >= FAILURES_MIN) return true;
+    return outcomes.length > 0 && mayBeCoincidence(count, outcomes.filter(isRefusal).length / outcomes.length);
+  }
+
+  private failedSinceLastServed(): RecordedOperation[] {
+    const since = Math.max(this.from, this.lastServedAt);
+    return this.operations.filter(({ startedAt, end }) => end !== undefined && startedAt >= since);
   }
 }
 
-function isRefused({ end }: RecordedOperation): boolean {
-  return end!.type === 'fail';
+/** True for an error that a node has given as its answer. */
+export function isRefusal(outcome: HistoryEvent): boolean {
+  return !isServed(outcome) && outcome.error !== TIMED_OUT && outcome.error !== NOT_TAKEN;
+}
+
+function mayBeCoincidence(failures: number, failureRate: number): boolean {
+  // The operator for powers rounds differently on different platforms.
+  let likelihood = 1;
+  for (let count = 0; count < failures; count++) likelihood *= failureRate;
+  return likelihood >= COINCIDENCE_MAX;
 }
 
 function servedFraction(ended: readonly RecordedOperation[]): number {

@@ -1,26 +1,33 @@
 import { isEndless } from '../../engine/faults/fault.js';
-import { formatDuration, ms, seconds, type Micros, type PartResult, type RunResult } from '../../engine/index.js';
+import { formatDuration, ms, type Micros, type PartResult, type RunResult } from '../../engine/index.js';
 import { partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
-import { loadChangesOf } from './load/load-changes.js';
-import { behind, dispensableParts, type SystemPart } from './part-graph.js';
-import { ServiceRecord, type RecoveryPeriod } from './service-record.js';
+import { behind, dispensableParts, type SystemPart } from '../check/part-graph.js';
+import { recoveryPeriodOf, type RecoveryPeriod } from './recovery-period.js';
+import { ServiceLog } from './service-log.js';
+import type { ServiceRecord } from './service-record.js';
 
-/** A kind of request, or a part, that was not working at the end of a run although the faults had ended. */
+/** A kind of request, a key, a replica or a part that was not working at the end of a run although the faults had ended. */
 export interface Stall {
   /** The part that did not recover, in a composed system. */
   readonly part?: string;
-  /** The request that was not served. It is absent if the part stopped working off its queue. */
+  /** The request that was not served. It is absent for a replica, and for a part that stopped working off its queue. */
   readonly request?: string;
+  /** The key for which the request was not served, if it was served for others. */
+  readonly key?: string;
+  /** The replica that did not catch up. */
+  readonly node?: string;
   readonly message: string;
 }
 
-/** The time that a system may take to recover, unless the scenario's `progress` gives a limit. */
-const PATIENCE = seconds(2);
+export const WHOLE_SERVICE = 'the whole service stalled';
 const PATIENCE_MIN = ms(250);
 
-export function patienceOf({ progress = PATIENCE }: Scenario): Micros {
-  return progress;
+/** Returns a key that is equal for stalls of the same subject, whatever the names of its key or its node. */
+export function causeOfStall({ part, request, key, node }: Stall): string {
+  if (node !== undefined) return 'a replica stalled';
+  if (key !== undefined) return 'a key stalled';
+  return (part ?? request) === undefined ? WHOLE_SERVICE : `${part ?? request} stalled`;
 }
 
 interface Service {
@@ -31,7 +38,9 @@ interface Service {
 }
 
 /**
- * Finds what did not recover after the last fault. A stall spreads to the callers of a part, so the parts are ordered
+ * Finds the stalls that a run shows without a continuation.
+ *
+ * A stall spreads to the callers of a part, so the parts are ordered
  * from the back, and the first stall is the most likely cause of the others. Parts behind a port that fails open come
  * last.
  *
@@ -41,15 +50,9 @@ export function findStalls(scenario: Scenario, result: RunResult, from: Micros):
   const hasEndlessFault = result.struckFaults.some(isEndless);
   // A part that stays down by plan cannot recover, and neither can its callers.
   if (!result.hasMajority || (hasEndlessFault && result.parts !== undefined)) return [];
-  const firstChange = Math.min(...loadChangesOf(scenario));
-  const period: RecoveryPeriod = {
-    faultsFrom: result.struckFaults.reduce((first, { at = 0 }) => Math.min(first, at), firstChange),
-    from,
-    end: scenario.until,
-    patience: patienceOf(scenario),
-  };
+  const period = recoveryPeriodOf(scenario, result, from);
   const isHurried = result.parts !== undefined && scenario.progress === undefined;
-  const stalls = servicesOf(scenario, result).flatMap(({ part, copy, request, record }): Stall[] => {
+  const stalls = servicesOf(scenario, result, from).flatMap(({ part, copy, request, record }): Stall[] => {
     const stopped = record.whyStopped(isHurried ? fitted(period) : period);
     const why = stopped ?? (hasEndlessFault ? null : record.whyCollapsed(period));
     if (why === null) return [];
@@ -74,17 +77,17 @@ function fitted(period: RecoveryPeriod): RecoveryPeriod {
 export function mayStall(scenario: Scenario, result: RunResult, from: Micros): boolean {
   const parts = partsOf(scenario);
   return (
-    servicesOf(scenario, result).some(({ record }) => record.isInDoubt(from)) ||
+    servicesOf(scenario, result, from).some(({ record }) => record.isInDoubt) ||
     parts.some((part) => stuckQueueLength(part, parts, result.parts!, from) > 0)
   );
 }
 
-function servicesOf(scenario: Scenario, { history, parts }: RunResult): Service[] {
+function servicesOf(scenario: Scenario, { history, parts }: RunResult, from: Micros): Service[] {
   if (parts === undefined)
-    return [...ServiceRecord.byRequest(history)].map(([request, record]) => ({ request, record }));
+    return [...new ServiceLog(history, from).kinds].map(([request, record]) => ({ request, record }));
   return partsOf(scenario).flatMap((part, i) =>
     [...parts[i]!.histories('separate')].flatMap(([copy, calls]) =>
-      [...ServiceRecord.byRequest(calls)].map(([request, record]) => ({ part, copy, request, record })),
+      [...new ServiceLog(calls, from).kinds].map(([request, record]) => ({ part, copy, request, record })),
     ),
   );
 }

@@ -1,6 +1,5 @@
 import { formatDuration, type Fault, type ScriptedOperation } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { unansweredRequests } from '../check/progress.js';
 import { LOST_DATA, OTHER_SETTINGS } from '../../engine/programs/stored-state.js';
 import { faultModelNotes } from './fault-model-notes.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
@@ -16,12 +15,9 @@ const SHOWN_MAX = 3;
  */
 const SHORT = 1_000;
 
-/**
- * Returns warnings about faults and operations that were scheduled after the end of the run, and about request types
- * that went unanswered even though the `progress` check passed.
- */
+/** Returns notes about the plan, such as faults and operations that were scheduled after the end of the run. */
 export function planNotes(run: ScenarioRun): string[] {
-  const { scenario, added, progress, verdict } = run;
+  const { scenario, added } = run;
   const nothing = tooShortNote(run);
   if (nothing !== null) return [nothing];
   const end = formatDuration(scenario.until);
@@ -41,12 +37,6 @@ export function planNotes(run: ScenarioRun): string[] {
     notes.push(
       `clients send no requests: they stop at ${formatDuration(stop)}, before they start at ${formatDuration(start)}`,
     );
-  if (verdict === 'ok' && progress?.unjudged === null)
-    for (const request of unansweredRequests(scenario, run.result))
-      notes.push(
-        `no ${request} was answered after the last fault, but any request satisfies progress; to require this one, add the property ` +
-          `{ property: eventually, holds: { event: ok, name: ${request} }, within: ${formatDuration(scenario.progress!).replace(' ', '')} }`,
-      );
   return notes;
 }
 

@@ -20,8 +20,14 @@ export function withPlan(scenario: Scenario, plan: RunPlan): Scenario {
   const parts = resizedParts(scenario, plan);
   return {
     ...makeScenario({ ...checks, ...plan, ...(parts && { parts }) } as unknown as ScenarioInput, scenario),
-    plan,
+    ...planFields(scenario, plan),
   };
+}
+
+/** Returns the fields in which a scenario records that it follows a plan. */
+export function planFields(scenario: Scenario, plan: RunPlan): Pick<Scenario, 'plan' | 'replacedSwarm'> {
+  const { replacedSwarm = scenario.swarm } = scenario;
+  return { plan, ...(replacedSwarm && { replacedSwarm }) };
 }
 
 /** Returns the scenario's parts with the plan's sizes. Their protocols, options, ports and checks are kept. */

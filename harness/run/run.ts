@@ -20,7 +20,8 @@ import { withEnvironment } from '../swarm/swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
 import { measuredSummary, summarize, type WorkloadSummary } from './summary.js';
 import { Watch } from '../check/watch.js';
-import { account, applyStrict, withStallWarnings, type Repeat } from '../warnings/account.js';
+import { account, applyStrict, withStallWarnings } from '../warnings/account.js';
+import { Repetitions } from './repetitions.js';
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import { applyChecks, bugOf } from './apply-checks.js';
 import type { Aftermath } from '../../engine/control/aftermath.js';
@@ -102,26 +103,33 @@ export function runScenario(scenario: Scenario, given: RunOptions): ScenarioRun 
   const { watch, config } = watched(scenario, { ...options, choices: choices() });
   try {
     const simulation = new Simulation(config);
+    watch.follow(simulation);
     options.onSimulation?.(simulation);
     const explored = options.explored && checkExplored(simulation, options.explored);
-    return finishRun(simulation, scenario, { ...options, choices: choices() }, () => watch, explored);
+    return finishRun(
+      simulation,
+      scenario,
+      options,
+      () => watch,
+      explored,
+      () => ({ ...options, choices: choices() }),
+    );
   } catch (error) {
     throw error instanceof HistoryError ? inapplicableCheckError(scenario, error) : error;
   }
 }
 
-function repeater(scenario: Scenario, { observer: _, host = {}, ...options }: RunOptions): Repeat {
-  return (more, examine) => {
-    const services = { ...definedFields(host, ['now', 'progress', 'keyOf', 'locate']), ...more };
-    const { config } = watched(scenario, {
+function repetitionsOf(aftermath: Aftermath, scenario: Scenario, given: () => RunOptions): Repetitions {
+  return new Repetitions(aftermath, (more) => {
+    const { observer: _, host = {}, ...options } = given();
+    return watched(scenario, {
       ...options,
-      host: services,
+      host: { ...definedFields(host, ['now', 'progress', 'keyOf', 'locate']), ...more },
       trace: 'off',
       executionMode: 'direct',
       live: false,
     });
-    return new Simulation(config).runAndExamine(true, examine);
-  };
+  });
 }
 
 /** Returns a source of equal choices for several runs. `revise` may keep state, so only the first run calls it. */
@@ -194,6 +202,7 @@ export function judge(
 /**
  * Runs a simulation to its end, checks it and accounts for its operations.
  * @param watchOf returns the events that were observed
+ * @param repeated returns the options for one repetition of the run
  */
 export function finishRun(
   simulation: Simulation,
@@ -201,12 +210,14 @@ export function finishRun(
   options: RunOptions,
   watchOf?: (result: RunResult) => Parameters<typeof judge>[3],
   explored?: ExploredFindings,
+  repeated = (): RunOptions => options,
 ): ScenarioRun {
   const [run, deferred] = simulation.runAndExamine(!explored?.cutShort, (aftermath) => {
     const later = deferredChecks(scenario, aftermath);
     const watch = watchOf?.(aftermath.result);
     const judged = applyChecks(scenario, options, aftermath.result, watch, explored);
-    return [account(judged, options, aftermath, repeater(scenario, options), watch?.events ?? []), later] as const;
+    const repetitions = repetitionsOf(aftermath, scenario, repeated);
+    return [account({ run: judged, options, aftermath, repetitions, events: watch?.events ?? [] }), later] as const;
   });
   return conclude(run, scenario, options, deferred);
 }

@@ -12,12 +12,12 @@ import type {
 import type { RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import type { BoundaryJudgement } from '../check/boundaries.js';
 import type { CheckCoverage } from '../check/coverage.js';
-import type { Progress } from '../check/progress.js';
+import type { Progress } from '../liveness/progress.js';
 import type { JudgedProperty } from '../check/properties/properties.js';
-import type { Stall } from '../check/stalls.js';
+import type { Stall } from '../liveness/stalls.js';
 import type { OnlineFindings } from '../check/watch.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { Warning, WarningKind } from '../warnings/warning.js';
+import { STUCK, warningKindOf, type Warning, type WarningKind } from '../warnings/warning.js';
 import type { Added } from './added.js';
 import type { ExecutionMode } from '../../engine/config.js';
 
@@ -75,14 +75,26 @@ export interface RunOptions extends Added {
    */
   readonly corruptions?: boolean;
   /**
-   * Ends the run early, as soon as a few operations that began after this time have succeeded. No fault may be active
-   * after this time unless it is permanent. The checks that need a complete run are then reported as not checked.
+   * Ends the run early, as soon as a few operations that began after this time have succeeded and, from planner 8 on,
+   * every subject is served. No fault may be active after this time unless it is permanent. The checks that need a
+   * complete run are then reported as not checked.
    */
   readonly endOnRecoveryFrom?: Micros;
   /** If false, the run is never continued, has no warnings and ignores `strict`. Default: true. */
   readonly warnings?: boolean;
   /** A kind of warning that is a violation in this run, whatever `warnings` and `strict` say. */
   readonly sought?: WarningKind | undefined;
+  /**
+   * If true, a kind of request, a key or a replica that is stuck violates the property `progress/stuck`, whatever
+   * `warnings` says. In a scenario without `progress`, it is still only a warning. Default: false.
+   */
+  readonly failsIfStuck?: boolean;
+  /**
+   * Follows a subject only until it counts as stuck, because a similar run has shown that it never recovers.
+   *
+   * @internal
+   */
+  readonly expectsStuck?: boolean;
   /**
    * Lets a campaign skip or shorten the continuation of a run that has passed.
    *
@@ -137,7 +149,7 @@ export interface ScenarioRun {
   readonly finding?: { readonly kind: string; readonly isAccepted: boolean; readonly requests: readonly string[] };
   /** Everything that went wrong without a fault to excuse it, unless `strict` has made it a violation. */
   readonly warnings: readonly Warning[];
-  /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */
+  /** The requests, keys, replicas and parts that did not recover, with the likely cause first. Each is also a warning. */
   readonly stalls: readonly Stall[];
   /**
    * In a run with `shortcuts`, the number of cases of each symptom of `SteadyState` that have outlasted the
@@ -174,4 +186,9 @@ export type JudgedRun = Omit<ScenarioRun, 'warnings'>;
 export function asExpected({ expects }: Scenario, verdict: RunVerdict, violations: readonly Violation[]): boolean {
   if (expects === undefined || expects === 'ok') return verdict === 'ok';
   return violations.some(({ property }) => property === expects.violation);
+}
+
+/** Returns the options under which a run can violate a property that is otherwise only a warning. */
+export function optionsToShow(property: string | undefined): Pick<RunOptions, 'sought' | 'failsIfStuck'> {
+  return property === STUCK ? { failsIfStuck: true } : { sought: warningKindOf(property) };
 }

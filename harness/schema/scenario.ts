@@ -43,6 +43,12 @@ export interface Scenario extends ScenarioData {
   readonly partProtocols?: PartProtocols;
   /** The explicit plan from a repro, if one replaced the scenario's own nodes, clients and faults. */
   readonly plan?: RunPlan;
+  /**
+   * The `swarm` that the plan has replaced. It still says which faults the system claims to tolerate.
+   *
+   * @internal
+   */
+  readonly replacedSwarm?: Scenario['swarm'];
   /** The input before parsing, which `withSettings` edits. A fault's `target` appears here as `whom`. */
   readonly input: NormalizedInput;
   /**

@@ -6,6 +6,11 @@ import { count, name, nodeCount, plain } from './schema-parts.js';
 
 const DEFAULT_FAMILIES: readonly FaultFamily[] = ['crash', 'pause', 'partition', 'link', 'clock'];
 
+const ENDINGS = ['heal', 'idle', 'crash', 'deaf', 'partial-partition'] as const;
+export type EndingName = (typeof ENDINGS)[number];
+/** The endings that a scenario must ask for, because Raft as its paper describes it does not survive them. */
+export const LASTING_PARTITIONS: readonly EndingName[] = ['deaf', 'partial-partition'];
+
 /** The schema of a scenario's `swarm` field, which says what the fuzzer may add. */
 export const swarm = z
   .strictObject({
@@ -49,6 +54,11 @@ export const swarm = z
       .describe(
         "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number",
       ),
+    endings: z
+      .array(z.enum(ENDINGS))
+      .min(1)
+      .optional()
+      .describe('The states in which a walk may leave the system after its faults. Default: heal, idle and crash'),
     late: z
       .boolean()
       .optional()
@@ -75,7 +85,7 @@ export const swarm = z
   })
   .superRefine((profile, context) => {
     const families = swarmFamilies(profile);
-    const need = (key: 'byzantine' | 'late' | 'powerCutsAfter' | 'kinds', message: string): void =>
+    const need = (key: 'byzantine' | 'late' | 'powerCutsAfter' | 'kinds' | 'endings', message: string): void =>
       context.addIssue({ code: 'custom', path: [key], message, input: profile[key] });
     for (const kind of profile.kinds ?? []) {
       const { family } = kindOf({ do: kind });
@@ -83,6 +93,10 @@ export const swarm = z
     }
     if (profile.kinds !== undefined && !rulesOfPlanner(profile.planner).denseFaults)
       need('kinds', 'this setting requires planner 2 or later');
+    if (profile.endings !== undefined && !rulesOfPlanner(profile.planner).endings)
+      need('endings', 'this setting requires planner 8 or later');
+    for (const ending of LASTING_PARTITIONS.filter((lasting) => profile.endings?.includes(lasting)))
+      if (!families.includes('partition')) need('endings', `${ending} requires partition in swarm.families`);
     const asksForTwins = (profile.byzantine ?? Number(families.includes('byzantine'))) > 0;
     if (asksForTwins && profile.strategies !== undefined && ![profile.strategies].flat().includes('twins'))
       need('byzantine', 'Byzantine faults require twins in swarm.strategies');

@@ -190,7 +190,7 @@ export function mayUseFewerNodes(scenario: Scenario): boolean {
  * True if a minority of the nodes may stay down. Clients whose progress is checked must be able to do without them.
  * Before planner 5, only a scenario with such clients got a permanent outage.
  */
-function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults): boolean {
+export function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults): boolean {
   const { progress, clients, groupSize, swarm } = scenario;
   if (!permanent || !families.includes('crash')) return false;
   if (groupSize !== undefined || (hasOwnTimeline(scenario) && swarm?.permanent !== true)) return false;
@@ -230,7 +230,7 @@ function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {
   return target === 'leader' || target === 'random';
 }
 
-function minorityOf(nodes: readonly string[]): number {
+export function minorityOf(nodes: readonly string[]): number {
   return Math.floor((nodes.length - 1) / 2);
 }
 
@@ -248,14 +248,25 @@ function drawClients(
   hasOutage: boolean,
   isCalm: boolean,
 ): NonNullable<Added['clients']> {
-  const { scenario, nodes, end } = frame;
+  const { scenario } = frame;
   const isAsWritten = isCalm || hasOwnTimeline(scenario) || clients.opening !== undefined;
   // A seed with a focus has fast client links.
   const roundTrip = frame.roundTrip * Math.max(1, callDepth(scenario) - (frame.focus === undefined ? 0 : 1));
   const opening = isAsWritten ? clients.opening : drawOpening({ ...frame, roundTrip }, clients);
   if (!hasOutage || !choosesFreely(clients)) return isAsWritten ? {} : { opening: opening! };
-  // After the outage, clients ask only running nodes. Otherwise all of them could spend the whole progress limit
-  // waiting for nodes that are down, and a correct protocol would fail.
+  return askingRunningNodes(clients, frame, opening);
+}
+
+/**
+ * Returns settings by which clients ask only running nodes after `end`, if they are free to choose. Otherwise all of them
+ * could spend the whole progress limit waiting for nodes that are down, and a correct protocol would fail.
+ */
+export function askingRunningNodes(
+  clients: ClientsConfig,
+  { nodes, end }: Pick<PlanFrame, 'nodes' | 'end'>,
+  opening = clients.opening,
+): NonNullable<Added['clients']> {
+  if (!choosesFreely(clients)) return {};
   return {
     opening: { until: end, target: clients.target ?? 'leader', ...opening },
     target: { nodes: { random: nodes.length } },

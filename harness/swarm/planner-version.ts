@@ -1,12 +1,12 @@
 import { versionedRules, type Rules } from '../../collections/versioned-rules.js';
 
 /** A version of the planner. */
-export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7;
+export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
-export const PLANNER_VERSIONS: readonly PlannerVersion[] = [1, 2, 3, 4, 5, 6, 7];
+export const PLANNER_VERSIONS: readonly PlannerVersion[] = [1, 2, 3, 4, 5, 6, 7, 8];
 
 /** The version of the planner that scenarios use by default. A seed may have a different fault plan in each version. */
-export const PLANNER_VERSION = 7;
+export const PLANNER_VERSION = 8;
 
 /** Declares rules by which seeds become plans, each with the version in which it first applies. */
 export function definePlannerRules<Name extends string>(
@@ -66,6 +66,8 @@ export const rulesOfPlanner = definePlannerRules({
   sharedConditions: 7,
   /** An invariant with `atEnd` gets full runs from every strategy. Otherwise, it must ask, and only some comply. */
   fullRunsForFinalChecks: 7,
+  /** Every walk has an ending, a run ends early only when every subject is served, and a stuck subject fails. */
+  endings: 8,
 });
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */

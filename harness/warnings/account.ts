@@ -1,11 +1,13 @@
 import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
-import type { Aftermath, Continuation, Steering } from '../../engine/control/aftermath.js';
-import { seconds, type HostServices, type Micros, type ObservedEvent, type Violation } from '../../engine/index.js';
-import type { Wait } from '../../engine/programs/wait.js';
-import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { Violation } from '../../engine/index.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
-import { patienceOf } from '../check/stalls.js';
+import { findSuspects } from '../liveness/find-suspects.js';
+import { followSuspects, needsUndisturbedEnd, type Followed } from '../liveness/follow-suspects.js';
+import type { Liveness } from '../liveness/liveness-judge.js';
+import { failIfStuck, livenessLimits, serviceDiagnosis, warningOf } from '../liveness/liveness-report.js';
+import { patienceOf } from '../liveness/recovery-period.js';
+import { causeOfStall } from '../liveness/stalls.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import {
   asExpected,
@@ -14,62 +16,84 @@ import {
   type RunOptions,
   type ScenarioRun,
 } from '../run/scenario-run.js';
-import { AwaitedCondition } from './awaited-condition.js';
-import { findWarnings, healedNote, isMerelyLong, stallWarning, type Findings } from './find-warnings.js';
+import { findWarnings, isMerelyLong, lateViolation, type Findings } from './find-warnings.js';
+import { followUp, type EndedRun } from './follow-up.js';
 import { lostCommits } from './lost-commits.js';
-import { NO_PROBES, Outstanding, resumedAt, servedAgainText } from './outstanding.js';
-import { SteadyState } from './steady-state.js';
 import { roughly } from './warning-text.js';
 import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
 
-/** A continuation that reaches its limit of events sooner than this cannot tell late from never. */
-const CONCLUSIVE_MIN = seconds(5);
 const WARNINGS_MAX = 50;
 
-/** Runs the same run again, without a trace or an observer. */
-export type Repeat = <T>(host: Pick<HostServices, 'locatedWaits'>, examine: (aftermath: Aftermath) => T) => T;
-
-interface FollowOptions extends Pick<Findings, 'locate' | 'awaited'> {
-  readonly shortcuts: ContinuationShortcuts | undefined;
-  /** The duration after which the continuation ends in any case. */
-  readonly needed: Micros | undefined;
+/** The result of following a run beyond its end. */
+interface Accounts extends Pick<ScenarioRun, 'stalls' | 'warnings' | 'coverage' | 'symptoms'> {
+  readonly liveness: Liveness;
+  readonly findings?: Findings;
 }
 
-type Follow = (aftermath: Aftermath, needed?: Micros) => Findings;
-
-/**
- * Accounts for every operation of a run that its checks have passed, and diagnoses a liveness violation. If anything is
- * outstanding, the run is continued. If something then hangs, it is repeated to find the source line.
- *
- * @param events the events that the run's properties were checked against
- */
-export function account(
-  run: JudgedRun,
-  options: RunOptions,
-  aftermath: Aftermath,
-  repeat: Repeat,
-  events: readonly ObservedEvent[],
-): ScenarioRun {
+/** Accounts for every operation and replica of a run that its checks have passed, and diagnoses a liveness violation. */
+export function account(ended: EndedRun): ScenarioRun {
+  const { run, options, aftermath } = ended;
   const [first] = run.violations;
-  const isWanted = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
-  const hasEnded = run.result.ending === 'finished' || run.verdict === 'ok';
-  if (!isWanted) return { ...run, warnings: [] };
-  const shortcuts = shortcutsFor(run, options);
-  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)) || shortcuts?.isSuperseded(run) === true)
-    return withStallWarnings(run, lostCommits(aftermath.trouble()));
-  const locate = options.host?.locate ?? ((frame) => frame);
-  const follow: Follow = (one, needed) =>
-    followUp(run, one, { locate, awaited: AwaitedCondition.of(run, events), shortcuts, needed });
-  let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
-  // A refuted symptom is never assumed again, so the result is that of a worker that already knew the samples.
-  while (!isConfirmed(findings, shortcuts)) findings = repeat({}, follow);
-  const symptoms = shortcuts && { symptoms: symptomsIn(findings) };
-  if (shortcuts?.isSample !== true) findings = withSourceLines(findings, repeat, follow);
-  const stalls = run.stalls.filter((stall) => !isMerelyLong(stall, findings));
-  const warnings = inOrder(findWarnings({ ...findings, run: { ...run, stalls } }));
-  const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
-  const coverage = [...run.coverage, ...limitsOf(findings)];
-  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings, ...symptoms };
+  const wantsWarnings = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
+  const { failsIfStuck = false } = options;
+  if (!wantsWarnings && !failsIfStuck) return { ...run, warnings: [] };
+  if (!isWorthFollowing(ended))
+    return wantsWarnings ? withStallWarnings(run, lostCommits(aftermath.trouble())) : { ...run, warnings: [] };
+  const { liveness, findings, ...accounts } = wantsWarnings ? allAccounts(ended) : livenessAccounts(ended);
+  const diagnosis = first && diagnosisOf(run, accounts.warnings, liveness, findings);
+  const accounted = {
+    ...run,
+    ...accounts,
+    result: aftermath.result,
+    violations: run.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
+    coverage: [...run.coverage, ...accounts.coverage, ...livenessLimits(run, liveness)],
+  };
+  return failsIfStuck ? failIfStuck(accounted, liveness) : accounted;
+}
+
+function isWorthFollowing({ run, options }: EndedRun): boolean {
+  const [first] = run.violations;
+  if (run.result.ending !== 'finished' && run.verdict !== 'ok') return false;
+  return first === undefined ? shortcutsFor(run, options)?.isSuperseded(run) !== true : isLivenessViolation(run, first);
+}
+
+function allAccounts(ended: EndedRun): Accounts {
+  const { run, options, repetitions } = ended;
+  const suspects = findSuspects(run);
+  const isSeparate = needsUndisturbedEnd(run, suspects);
+  const newSuspects = isSeparate || suspects.length === 0 ? () => [] : () => findSuspects(run);
+  const { symptoms, ...findings } = followUp(ended, shortcutsFor(run, options), newSuspects);
+  const followed: Followed = isSeparate
+    ? followSuspects(run, suspects, { unused: undefined, repetitions, isBrief: options.expectsStuck === true })
+    : findings;
+  const liveness = followed.judge.conclude(() => repetitions.withoutFaults());
+  const reported = liveness.subjects.filter(({ isReported, stall }) => isReported && !isMerelyLong(stall, findings));
+  return {
+    liveness,
+    findings,
+    stalls: reported.map(({ stall }) => stall),
+    warnings: inOrder([...findWarnings(findings, reported), ...violationIn(followed, run)]),
+    coverage: limitsOf(findings),
+    ...(symptoms && { symptoms }),
+  };
+}
+
+/** Looks only for subjects that are never served, which is all that `failsIfStuck` needs. */
+function livenessAccounts({ run, options, aftermath, repetitions }: EndedRun): Accounts {
+  const unused = options.live === true ? undefined : aftermath;
+  const followed = followSuspects(run, findSuspects(run), {
+    unused,
+    repetitions,
+    isBrief: options.expectsStuck === true,
+  });
+  const liveness = followed.judge.conclude(() => repetitions.withoutFaults());
+  const reported = liveness.subjects.filter(({ isReported, answer }) => isReported && answer !== 'late');
+  const warnings = [...reported.map(warningOf), ...violationIn(followed, run)];
+  return { liveness, stalls: reported.map(({ stall }) => stall), warnings, coverage: [] };
+}
+
+function violationIn({ continuation }: Followed, { result }: JudgedRun): Warning[] {
+  return continuation === undefined ? [] : lateViolation(continuation, beforeFinalReads(result).virtualTime);
 }
 
 /** A continuation is never shortened if a verdict or a diagnosis depends on it. */
@@ -78,85 +102,10 @@ function shortcutsFor({ verdict, scenario }: JudgedRun, options: RunOptions): Co
   return verdict === 'ok' && strict === false ? options.shortcuts : undefined;
 }
 
-function isConfirmed({ steady }: Findings, shortcuts: ContinuationShortcuts | undefined): boolean {
-  return [...(steady?.assumed ?? [])].every((symptom) => shortcuts?.isLasting(symptom));
-}
-
-/** A continuation that ends in a violation must not be shortened, so none of its symptoms counts as lasting. */
-function symptomsIn({ steady, trouble, probes, violation, obstacle }: Findings): ReadonlyMap<string, number> {
-  const isWhole = (violation ?? obstacle) === undefined;
-  const outcomes = steady?.outcomes(trouble, probes) ?? [];
-  return new Map(Array.from(outcomes, ([symptom, cases]) => [symptom, isWhole ? cases : 0]));
-}
-
-/** Repeats the run to find the lines of its waits. A program that does not repeat its run keeps them without lines. */
-function withSourceLines(findings: Findings, repeat: Repeat, follow: Follow): Findings {
-  const { outstanding, trouble, steady, run } = findings;
-  const waits = outstanding.waits(trouble);
-  const locatedWaits = new Set(waits.flatMap(({ id, stack }) => (stack === undefined ? id : [])));
-  if (!findings.isConclusive || locatedWaits.size === 0) return findings;
-  // A campaign already knows that these waits never end, so it follows them only until their code has come to rest.
-  const isBrief = steady !== undefined && waits.every(({ isTentative }) => isTentative !== true);
-  const again = repeat({ locatedWaits }, (aftermath) =>
-    aftermath.result.digest === run.result.digest
-      ? follow(aftermath, isBrief ? steady.restingTime : undefined)
-      : findings,
-  );
-  if (!isBrief) return again;
-  const located = new Map(again.trouble.waits.map((wait) => [wait.id, wait]));
-  const withLine = (wait: Wait): Wait => {
-    const { stack = [], reason } = located.get(wait.id) ?? wait;
-    return locatedWaits.has(wait.id) ? { ...wait, stack, reason } : wait;
-  };
-  return { ...findings, trouble: { ...trouble, waits: trouble.waits.map(withLine) } };
-}
-
 /** Completes a run that cannot be continued. */
 export function withStallWarnings(run: JudgedRun, others: readonly Warning[] = []): ScenarioRun {
-  return { ...run, warnings: [...others, ...run.stalls.map(stallWarning)] };
-}
-
-/** The processes of a live run are gone once it has reached its end, so only a repetition can show their waits. */
-function mayContinue(run: JudgedRun, aftermath: Aftermath): boolean {
-  const trouble = aftermath.trouble();
-  return (
-    !nodeKindOf(run.scenario.protocol).canCopyState || new Outstanding(run, trouble).steer(trouble, NO_PROBES) !== 'end'
-  );
-}
-
-function followUp(
-  run: JudgedRun,
-  aftermath: Aftermath,
-  { locate, awaited, shortcuts, needed = Infinity }: FollowOptions,
-): Findings {
-  const atEnd: Continuation = { trouble: aftermath.trouble(), probes: NO_PROBES };
-  const outstanding = new Outstanding(run, atEnd.trouble);
-  const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
-  const hasWorkload = (run.scenario.clients?.operations.length ?? 0) > 0;
-  const { isRealTime } = nodeKindOf(run.scenario.protocol);
-  const steady = shortcuts && new SteadyState(aftermath, outstanding, shortcuts);
-  const steer: Steering = (trouble, probes) => {
-    if (trouble.now - outstanding.end >= needed) return 'end';
-    const next = outstanding.steer(trouble, probes);
-    if (next !== 'end') return steady?.poll(trouble, probes) ?? next;
-    if (awaited?.isPending(trouble) !== true) return next;
-    return hasWorkload ? 'probe' : 'wait';
-  };
-  const impossible = isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
-  const isOver = steer(atEnd.trouble, NO_PROBES) === 'end';
-  const later = isOver ? atEnd : (impossible ?? aftermath.continue(steer, awaited?.observe));
-  const isCutShort =
-    (later.violation ?? later.obstacle) !== undefined || later.trouble.now - outstanding.end < CONCLUSIVE_MIN;
-  return {
-    ...later,
-    atEnd: atEnd.trouble,
-    run,
-    outstanding,
-    awaited,
-    locate,
-    isConclusive: !isCutShort || isSettled(atEnd) || isSettled(later),
-    steady,
-  };
+  const stalls = run.stalls.map((stall) => warningOf({ stall, cause: causeOfStall(stall), sequel: null }));
+  return { ...run, warnings: [...others, ...stalls] };
 }
 
 function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle }: Findings): CheckCoverage[] {
@@ -182,28 +131,30 @@ function inOrder(warnings: readonly Warning[]): Warning[] {
   return WARNING_KINDS.flatMap((kind) => warnings.filter((one) => one.kind === kind).slice(0, WARNINGS_MAX));
 }
 
-/** Adds what is stuck to a liveness violation or, if nothing is, the time at which service resumed. */
-function withDiagnosis(
-  violation: Violation,
+/** Says what is stuck in a run with a liveness violation or, if nothing is, when it recovered. */
+function diagnosisOf(
+  run: JudgedRun,
   warnings: readonly Warning[],
-  { run, probes, outstanding, awaited, trouble }: Findings,
-): Violation {
-  const resumed = violation.property === 'progress' ? resumedAt(run, probes) : awaited?.heldAt;
+  liveness: Liveness,
+  findings: Findings | undefined,
+): Pick<Violation, 'diagnosis' | 'cause'> {
   // One node may serve again while another is deadlocked.
-  if (resumed !== undefined && !warnings.some(({ kind }) => kind === 'hang')) {
-    const late = awaited
-      ? `the condition is late, not stuck: it held at ${roughly(resumed)}`
-      : `service is late, not stuck: ${servedAgainText(run.result.history, resumed)}`;
-    const healed = resumed > outstanding.end ? healedNote(outstanding) : '';
-    return { ...violation, diagnosis: `${late}${healed}`, cause: 'late' };
-  }
-  const stuck = warnings.find(({ kind }) => kind === 'hang' || (kind === 'stall' && violation.property === 'progress'));
-  if (stuck === undefined) return awaited ? { ...violation, diagnosis: awaited.waitingText(trouble) } : violation;
-  return {
-    ...violation,
-    diagnosis: stuck.message,
-    cause: stuck.kind === 'hang' ? stuck.cause : (stuck.part ?? 'stuck'),
-  };
+  const hang = warnings.find(({ kind }) => kind === 'hang');
+  if (hang !== undefined) return { diagnosis: hang.message, cause: hang.cause };
+  if (findings?.awaited === undefined)
+    return serviceDiagnosis(
+      run,
+      liveness,
+      warnings.filter(({ kind }) => kind === 'stall'),
+    );
+  const { awaited, outstanding, trouble } = findings;
+  const { heldAt } = awaited;
+  if (heldAt === undefined) return { diagnosis: awaited.waitingText(trouble) };
+  if (heldAt > outstanding.end && outstanding.hasActiveFault)
+    return {
+      diagnosis: `the condition held at ${roughly(heldAt)}, but only after splitbrain had ended the permanent faults`,
+    };
+  return { diagnosis: `the condition is late, not stuck: it held at ${roughly(heldAt)}`, cause: 'late' };
 }
 
 /** Turns the warnings that the scenario forbids into violations, unless the run has already failed. */

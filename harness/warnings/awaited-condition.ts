@@ -2,7 +2,7 @@ import type { Trouble } from '../../engine/control/aftermath.js';
 import { seconds, type Micros, type ObservedEvent } from '../../engine/index.js';
 import { ConditionEvaluator, isDown } from '../check/properties/property-events.js';
 import { described } from '../check/properties/property-input.js';
-import { recoveryStart } from '../check/recovery.js';
+import { recoveryStart } from '../liveness/recovery-period.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import type { Condition } from '../schema/property-schema.js';

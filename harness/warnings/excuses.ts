@@ -8,7 +8,7 @@ import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
 import { loadPeriodsOf } from '../check/load/load-changes.js';
-import { patienceOf } from '../check/stalls.js';
+import { patienceOf } from '../liveness/recovery-period.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 
 /** A lost packet, or the discovery of a dead connection, excuses the operations that begin within this time. */

@@ -7,14 +7,17 @@ import type { ProgramTrouble, Wait } from '../../engine/programs/wait.js';
 import { FRAMES_MAX } from '../../engine/stack-frames.js';
 import { withoutNames } from '../without-names.js';
 import { growingQueues } from '../check/load/growing-queues.js';
-import { recoveryStart } from '../check/recovery.js';
-import type { Stall } from '../check/stalls.js';
+import { recoveryStart } from '../liveness/recovery-period.js';
+import type { Stall } from '../liveness/stalls.js';
+import type { LivenessJudge } from '../liveness/liveness-judge.js';
+import { warningOf } from '../liveness/liveness-report.js';
+import type { SubjectResult } from '../liveness/suspect.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses } from './excuses.js';
 import { lostCommits } from './lost-commits.js';
 import type { AwaitedCondition } from './awaited-condition.js';
-import { servedAgainText, type Outstanding } from './outstanding.js';
+import type { Outstanding } from './outstanding.js';
 import type { SteadyState } from './steady-state.js';
 import { atLine, errorKey, oneLine, roughly } from './warning-text.js';
 import type { Warning } from './warning.js';
@@ -27,6 +30,7 @@ export interface Findings extends Continuation {
   /** The state before the continuation. */
   readonly atEnd: ProgramTrouble;
   readonly outstanding: Outstanding;
+  readonly judge: LivenessJudge;
   readonly awaited: AwaitedCondition | undefined;
   /** False if the continuation was cut too short to tell late from never. */
   readonly isConclusive: boolean;
@@ -35,26 +39,20 @@ export interface Findings extends Continuation {
   readonly locate: (frame: StackFrame) => StackFrame;
 }
 
-export function findWarnings(findings: Findings): Warning[] {
-  const stopped = findings.isConclusive ? [...waits(findings), ...silences(findings)] : [];
+/** @param reported the subjects that were not served in time */
+export function findWarnings(findings: Findings, reported: readonly SubjectResult[]): Warning[] {
+  const stopped = findings.isConclusive ? [...waits(findings), ...silences(findings, reported)] : [];
   return [
     ...lostCommits(findings.atEnd),
     ...assertions(findings),
-    ...stalls(findings),
+    ...stalls(findings, reported),
     ...stopped,
     ...queues(findings),
     ...childCrashes(findings),
     ...unknownOutcomes(findings),
-    ...lateViolation(findings),
+    // A node that the scenario had left down for good need not be able to restart, so its failure does not count.
+    ...(findings.outstanding.hasActiveFault ? [] : lateViolation(findings, findings.outstanding.end)),
   ];
-}
-
-export function stallWarning({ part, request, message }: Stall): Warning {
-  return { kind: 'stall', message, cause: `${part ?? request} stalled`, ...(part !== undefined && { part }) };
-}
-
-export function healedNote({ hasActiveFault }: Outstanding): string {
-  return hasActiveFault ? ', but only after splitbrain had ended the permanent faults' : '';
 }
 
 /** True for a request that takes longer than the whole run, such as a long poll, but then succeeds in time. */
@@ -125,32 +123,22 @@ function shortcutNote(steady: SteadyState | undefined): string {
   return steady?.isReached === true ? ' (not followed further, because it never ended in sample runs)' : '';
 }
 
-function stalls({ run, trouble, probes, outstanding, steady }: Findings): Warning[] {
-  const probed = outstanding.stalledRequests();
-  const shortened = shortcutNote(steady);
-  return run.stalls.map((stall): Warning => {
-    const warning = stallWarning(stall);
-    if (stall.part !== undefined || !probed.includes(stall.request!)) return warning;
-    const resumed = probes.servedAt.get(stall.request!);
-    if (resumed === undefined)
-      return {
-        ...warning,
-        message: `${stall.message}; still not served ${roughly(trouble.now - outstanding.end)} after the run${shortened}`,
-      };
+function stalls({ run, trouble, outstanding, steady }: Findings, reported: readonly SubjectResult[]): Warning[] {
+  return reported.map((result): Warning => {
+    const { answer, sequel } = result;
+    if (answer !== 'late') return warningOf({ ...result, sequel: sequel && sequel + shortcutNote(steady) });
     // Probes are a light load, and one of them may succeed although most requests fail.
-    if (run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0) return warning;
-    const served = servedAgainText(
-      run.result.history.filter(({ f }) => f === stall.request),
-      resumed,
-    );
-    return { ...warning, kind: 'late', message: `${stall.message}; ${served}${healedNote(outstanding)}` };
+    const isDoubtful = run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0;
+    return isDoubtful ? warningOf({ ...result, sequel: null }) : { ...warningOf(result), kind: 'late' };
   });
 }
 
 /** Reports the nodes that answered none of the probes either or, if there are none, the clients that got no answer. */
-function silences({ run, trouble, probes, outstanding }: Findings): Warning[] {
+function silences({ trouble, probes, outstanding }: Findings, reported: readonly SubjectResult[]): Warning[] {
   const isReported = ({ request }: Silence): boolean =>
-    !probes.servedAt.has(request) && run.stalls.some((stall) => stall.request === request);
+    reported.some(
+      ({ stall, answer }) => stall.request === request && (answer === 'stuck' || !probes.servedAt.has(request)),
+    );
   const all = outstanding.silences(trouble).filter((one) => one.lastAskedAt > outstanding.end && !isReported(one));
   const ofNodes = all.filter(({ isClient }) => !isClient);
   const shown = (ofNodes.length > 0 ? ofNodes : all).sort((a, b) => a.since - b.since);
@@ -218,11 +206,11 @@ function circumstancesAt(time: Micros, { result }: JudgedRun): string {
     : `after a disk was damaged at ${roughly(damage.at ?? 0)}`;
 }
 
-/** A node that the scenario had left down for good need not be able to restart, so its failure does not count. */
-function lateViolation({ violation, outstanding, trouble }: Findings): Warning[] {
-  if (violation === undefined || outstanding.hasActiveFault) return [];
+/** @param end the time at which the run ended */
+export function lateViolation({ violation, trouble }: Continuation, end: Micros): Warning[] {
+  if (violation === undefined) return [];
   const { property, message, stack } = violation;
-  const text = `${property} is violated ${roughly(trouble.now - outstanding.end)} after the run${atLine(stack)}: ${oneLine(message)}`;
+  const text = `${property} is violated ${roughly(trouble.now - end)} after the run${atLine(stack)}: ${oneLine(message)}`;
   return [{ kind: 'error', message: text, cause: errorKey(message), ...(stack && { stack }) }];
 }
 

@@ -1,13 +1,11 @@
-import { isServed } from '../../engine/clients/is-served.js';
 import type { Silence } from '../../engine/clients/operation-ledger.js';
 import type { RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
-import { seconds, type History, type Micros } from '../../engine/index.js';
+import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses, slowestSince } from './excuses.js';
-import { roughly } from './warning-text.js';
 
 /** A call may be waiting for a later operation, as a long poll does, so this many follow before the clients rest. */
 const WAKING_PROBES = 30;
@@ -22,7 +20,7 @@ const LOSSY_ATTEMPTS_MIN = 3;
 
 export const NO_PROBES: RecoveryResults = { completed: 0, servedAt: new Map() };
 
-/** The things that were unsettled at the end of a run. It steers the continuation until they have settled. */
+/** The waits and silences at the end of a run. It steers the continuation until they have settled. */
 export class Outstanding {
   /** The time at which the run ended. */
   readonly end: Micros;
@@ -34,7 +32,6 @@ export class Outstanding {
   /** An operation that began before this time, and is still open, has not merely been cut off. */
   private readonly overdueBefore: Micros;
   private readonly isServedSinceFaults: boolean;
-  private readonly awaitsAnyService: boolean;
 
   constructor(
     private readonly run: JudgedRun,
@@ -56,7 +53,6 @@ export class Outstanding {
     const slowest = slowestSince(result.history, this.excuses.quietSince);
     this.isServedSinceFaults = slowest > 0;
     this.overdueBefore = this.end - 2 * slowest;
-    this.awaitsAnyService = run.violations[0]?.property === 'progress' && resumedAt(run, NO_PROBES) === undefined;
   }
 
   readonly steer: Steering = (trouble, probes) => {
@@ -64,11 +60,10 @@ export class Outstanding {
     for (const { id, kind, isDormant } of trouble.waits)
       if (kind === 'leak' && isDormant === true && probes.completed < REUSING_PROBES) this.waitIds.delete(id);
     const waits = this.waits(trouble);
-    const isUnserved =
-      (this.awaitsAnyService && probes.servedAt.size === 0) ||
-      this.unservedRequests(probes).length > 0 ||
-      this.silences(trouble).some(({ lastAskedAt }) => lastAskedAt > this.end || probes.completed < MISSING_PROBES_MAX);
-    if (this.canProbe && isUnserved) return 'probe';
+    const isSilent = this.silences(trouble).some(
+      ({ lastAskedAt }) => lastAskedAt > this.end || probes.completed < MISSING_PROBES_MAX,
+    );
+    if (this.canProbe && isSilent) return 'probe';
     if (waits.length === 0 && this.overdue(trouble).length === 0) return 'end';
     const isUrgent = trouble.open.some(
       ({ startedAt }) => startedAt <= this.end && startedAt >= this.excuses.quietSince,
@@ -119,8 +114,7 @@ export class Outstanding {
    * True if going on could change no warning, unless a stalled request resumes or a hang ends. The extra clients of an
    * opening phase send no probes, so their silences can neither end nor become warnings.
    */
-  awaitsOnlyStallsAndHangs(trouble: Trouble, probes: RecoveryResults): boolean {
-    const unserved = this.unservedRequests(probes);
+  awaitsOnlyStallsAndHangs(trouble: Trouble, unserved: readonly string[]): boolean {
     const { count = 0 } = this.run.scenario.clients ?? {};
     const hasLeft = ({ isClient, party }: Silence): boolean => isClient && Number(party.slice(1)) > count;
     const isPlainHang = ({ kind, isDormant, isTentative }: Wait): boolean =>
@@ -135,29 +129,4 @@ export class Outstanding {
   hasTriedToWake({ completed }: RecoveryResults): boolean {
     return !this.canProbe || completed >= WAKING_PROBES;
   }
-
-  /** Returns the stalled requests of which no probe has been served. */
-  unservedRequests({ servedAt }: RecoveryResults): string[] {
-    return this.stalledRequests().filter((request) => !servedAt.has(request));
-  }
-
-  /** Returns the stalled requests that probes make. */
-  stalledRequests(): string[] {
-    const { stalls, scenario } = this.run;
-    const isProbed = (name: string): boolean =>
-      scenario.clients?.operations.some(({ request }) => request === name) === true;
-    return stalls.flatMap(({ part, request = '' }) => (part === undefined && isProbed(request) ? request : []));
-  }
-}
-
-/** Returns the time of the first success after the deadline that a run's first violation has missed. */
-export function resumedAt({ result, violations }: JudgedRun, { servedAt }: RecoveryResults): Micros | undefined {
-  const deadline = violations[0]!.time!;
-  return result.history.find((event) => event.time > deadline && isServed(event))?.time ?? [...servedAt.values()][0];
-}
-
-/** Says when a stall ended. A service that has served none of these operations before has not resumed, but begun. */
-export function servedAgainText(history: History, time: Micros): string {
-  const hasServed = history.some((event) => event.time < time && isServed(event));
-  return `it ${hasServed ? 'resumed' : 'began'} at ${roughly(time)}`;
 }

@@ -2,6 +2,7 @@ import { groupBy } from '../../collections/maps.js';
 import type { Aftermath, RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
 import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
+import type { LivenessJudge } from '../liveness/liveness-judge.js';
 import type { ContinuationShortcuts } from '../run/scenario-run.js';
 import { withoutNames } from '../without-names.js';
 import type { Outstanding } from './outstanding.js';
@@ -14,7 +15,7 @@ const RESTING_TIME_MIN = seconds(1);
 
 /**
  * Shortens a continuation that only repeats itself, such as one in which a leader sends heartbeats but commits nothing.
- * Its *symptoms* are the stalled requests and the kinds of hang that it follows.
+ * Its *symptoms* are the stalled subjects and the kinds of hang that it follows.
  */
 export class SteadyState {
   isReached = false;
@@ -27,23 +28,25 @@ export class SteadyState {
   constructor(
     private readonly aftermath: Aftermath,
     private readonly outstanding: Outstanding,
+    private readonly judge: LivenessJudge,
     private readonly shortcuts: ContinuationShortcuts,
   ) {}
 
   /** Call this at every poll of the continuation. Returns what to do instead of the usual, if anything. */
   poll(trouble: Trouble, probes: RecoveryResults): ReturnType<Steering> | undefined {
-    const { aftermath, outstanding } = this;
-    if (!outstanding.awaitsOnlyStallsAndHangs(trouble, probes)) return undefined;
+    const { aftermath, outstanding, judge } = this;
+    const unserved = judge.open.flatMap(({ request }) => request ?? []);
+    if (!outstanding.awaitsOnlyStallsAndHangs(trouble, unserved)) return undefined;
     this.longestWait = Math.max(this.longestWait, aftermath.longestWait());
     const durationMin = Math.max(STEADY_MIN.duration, TIMER_PERIODS_MIN * this.longestWait);
     const isLong = trouble.now - outstanding.end >= durationMin;
     const hangs = outstanding.waits(trouble);
-    const stalls = outstanding.unservedRequests(probes);
+    const stalls = judge.open.map(({ cause }) => cause);
     const isReady =
       stalls.length === 0 && hangs.length > 0
         ? outstanding.hasTriedToWake(probes)
         : isLong && aftermath.laterEvents >= STEADY_MIN.events && probes.completed >= STEADY_MIN.probes;
-    if (!isReady) return undefined;
+    if (!isReady || !judge.areAllStuck) return undefined;
     this.suspectedHangs ??= hangs;
     const symptoms = [...stalls, ...hangs.map(symptomOf)];
     if (!symptoms.every((symptom) => this.shortcuts.mayBeLasting(symptom))) return undefined;
@@ -59,12 +62,13 @@ export class SteadyState {
 
   /**
    * Returns the number of cases of each symptom, or 0 unless all were still present when the continuation ended. A
-   * stalled request is one case, and so is each call that hangs.
+   * stalled subject is one case, and so is each call that hangs.
    */
-  outcomes(trouble: Trouble, probes: RecoveryResults): Map<string, number> {
-    const { outstanding, suspectedHangs = [] } = this;
+  outcomes(trouble: Trouble): Map<string, number> {
+    const { outstanding, judge, suspectedHangs = [] } = this;
     const outcomes = new Map<string, number>();
-    for (const request of outstanding.stalledRequests()) outcomes.set(request, probes.servedAt.has(request) ? 0 : 1);
+    for (const [symptom, suspects] of groupBy(judge.followed, ({ cause }) => cause))
+      outcomes.set(symptom, suspects.every((suspect) => judge.open.includes(suspect)) ? 1 : 0);
     const remaining = new Set(outstanding.waits(trouble).map(({ id }) => id));
     for (const [symptom, hangs] of groupBy(suspectedHangs, symptomOf))
       outcomes.set(symptom, hangs.every(({ id }) => remaining.has(id)) ? hangs.length : 0);

@@ -34,6 +34,9 @@ export interface Warning {
   readonly commits?: readonly { readonly time: Micros; readonly lsn: string; readonly statement: string }[];
 }
 
+/** The property that a stuck kind of request, key or replica violates in a campaign. */
+export const STUCK = 'progress/stuck';
+
 /** Returns the property that a warning violates in a strict scenario. */
 export function strictProperty(kind: WarningKind): string {
   return `strict/${kind}`;
@@ -44,7 +47,7 @@ export function isMinorProperty(property: string | null | undefined): boolean {
   return property === strictProperty('error') || property === strictProperty('side-effect');
 }
 
-/** The inverse of `strictProperty`. Returns undefined for any other property. */
+/** Returns the kind of warning that violates a property, or undefined if none does. */
 export function warningKindOf(property: string | undefined): WarningKind | undefined {
-  return WARNING_KINDS.find((kind) => strictProperty(kind) === property);
+  return property === STUCK ? 'stall' : WARNING_KINDS.find((kind) => strictProperty(kind) === property);
 }

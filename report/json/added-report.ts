@@ -1,5 +1,5 @@
 import { countEach, definedFields } from '../../collections/maps.js';
-import { familyOf, isPermanentCrash } from '../../engine/faults/fault.js';
+import { familyOf, isEndless, isPermanentCrash } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { isLateMessages } from '../../harness/swarm/late-messages.js';
 import type { Added } from '../../harness/index.js';
@@ -23,6 +23,8 @@ export function addedReport(added: Added): AddedReport | undefined {
     ...(disk === undefined ? {} : { disk: { ...disk } }),
     ...(script.length === 0 ? {} : { requests: Object.fromEntries(countEach(script.map(({ request }) => request))) }),
     ...(faults.some(isPermanentCrash) && { permanentOutage: true as const }),
+    ...(faults.some((fault) => fault.do === 'partition' && isEndless(fault)) && { lastingPartition: true as const }),
+    ...(clients?.stop !== undefined && { clientsStopUs: clients.stop }),
     ...(clocks?.resetOnRestart === true && { clocksReset: true as const }),
     ...(clients?.opening !== undefined && { openingUntilUs: clients.opening.until }),
   };

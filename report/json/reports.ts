@@ -114,6 +114,8 @@ export const added = z
     disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: probability }).optional(),
     requests: times.optional().describe('The number of administrative requests, by type'),
     permanentOutage: z.literal(true).optional().describe('Present if nodes were crashed and never restarted'),
+    lastingPartition: z.literal(true).optional().describe('Present if a partition never healed'),
+    clientsStopUs: z.int().optional().describe('The time at which the clients stopped'),
     clocksReset: z.literal(true).optional().describe('Present if monotonic clocks start again from 0 on a restart'),
     openingUntilUs: z.int().optional().describe('The time until which the clients had different settings'),
   })
@@ -149,9 +151,17 @@ export const runShape = z.object({
   errors: objects({ error: z.string(), operations: count })
     .optional()
     .describe('The most common errors of the operations with an unknown outcome. Absent if there are none'),
-  stalls: objects({ part: z.string().optional(), request: z.string().optional(), message: z.string() })
+  stalls: objects({
+    part: z.string().optional(),
+    request: z.string().optional(),
+    key: z.string().optional(),
+    node: z.string().optional(),
+    message: z.string(),
+  })
     .optional()
-    .describe('The requests and parts that did not recover, with the likely cause first. Absent if there are none'),
+    .describe(
+      'The requests, keys, replicas and parts that did not recover, with the likely cause first. Absent if there are none',
+    ),
   online: z
     .object({
       judged: strings.describe('Checks that were evaluated while the run was in progress'),

@@ -10,7 +10,7 @@ import { tallies, wrapped } from './layout.js';
 export function addedLines(added: AddedReport | undefined, terminal: Terminal): string[] {
   if (added === undefined) return [];
   const { nodes, options = {}, faults, lateMessages, network, disk, requests } = added;
-  const { permanentOutage, clocksReset, openingUntilUs } = added;
+  const { permanentOutage, lastingPartition, clientsStopUs, clocksReset, openingUntilUs } = added;
   const parts = [
     ...(nodes === undefined ? [] : [`${nodes} nodes`]),
     ...Object.entries(added.parts ?? {}).flatMap(([name, size]) =>
@@ -19,6 +19,8 @@ export function addedLines(added: AddedReport | undefined, terminal: Terminal): 
     ...Object.entries(options).map(([name, value]) => `${name} ${JSON.stringify(value)}`),
     ...tallies(faults),
     ...(permanentOutage === true ? ['a permanent outage'] : []),
+    ...(lastingPartition === true ? ['a lasting partition'] : []),
+    ...(clientsStopUs === undefined ? [] : [`clients stop at ${formatDuration(clientsStopUs)}`]),
     ...(clocksReset === true ? ['restarts reset monotonic clocks'] : []),
     ...(openingUntilUs === undefined ? [] : [`other client settings until ${formatDuration(openingUntilUs)}`]),
     ...(lateMessages === true ? ['late messages'] : []),

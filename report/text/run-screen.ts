@@ -98,7 +98,10 @@ function verdictText(report: RunReport, { paint }: Terminal): string {
     return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
   const [stall] = report.stalls ?? [];
   const { length } = report.warnings ?? [];
-  const trouble = stall === undefined ? counted(length, 'warning') : `${stall.part ?? stall.request} stalled`;
+  const trouble =
+    stall === undefined
+      ? counted(length, 'warning')
+      : `${stall.part ?? stall.node ?? (stall.key === undefined ? stall.request : `key ${stall.key}`)} stalled`;
   if (length > 0) return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${trouble}`)}`;
   const stopped = report.service?.stopped;
   if (stopped && stopped.cause !== 'no-quorum') {

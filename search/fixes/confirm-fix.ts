@@ -3,7 +3,7 @@ import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
 import { UsageError, type NotChecked } from '../../engine/index.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
-import { isAboutService } from '../../harness/check/progress.js';
+import { isAboutService } from '../../harness/check/liveness.js';
 import { isRequestCoverage } from '../../harness/check/request-coverage.js';
 import { addedReach, type Reach } from '../../harness/reach/reach.js';
 import { addedTotals, concludedTotals, type CheckTotal } from '../fuzz/check-tally.js';

@@ -3,8 +3,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { areCheckedOnline } from '../../harness/check/properties/online-properties.js';
-import { mayStall } from '../../harness/check/stalls.js';
-import { beforeFinalReads } from '../../harness/run/final-reads.js';
+import { hasEndedTooEarly } from '../../harness/liveness/early-end.js';
 import { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { Reach } from '../../harness/reach/reach.js';
 import type { JudgedRun } from '../../harness/run/scenario-run.js';
@@ -13,6 +12,8 @@ import { atFullLength, type SwarmPlan } from '../../harness/swarm/swarm-plan.js'
 import { addedTotals, isSampledForCorruptions, totalsOfRun, type CheckTotal } from './check-tally.js';
 import type { CodeCoverage } from './code-coverage.js';
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
+import { failsIfStuck } from './fails-if-stuck.js';
+import { endingsCoverage } from '../strategies/walk/walk.js';
 import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
@@ -148,7 +149,8 @@ export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions)
   const own = runSeed(scenario, seed, options, reach);
   const checks = own.checks && withSkippedFinalChecks(scenario, own.checks);
   const found = { ...own, ...definedFields({ checks }), reach: reach.reach() };
-  return omitsTwins(scenario) ? { ...found, checks: addedTotals(found.checks ?? [], totalsOfRun([NO_TWINS])) } : found;
+  const omitted = [...(omitsTwins(scenario) ? [NO_TWINS] : []), ...endingsCoverage(scenario)];
+  return omitted.length === 0 ? found : { ...found, checks: addedTotals(found.checks ?? [], totalsOfRun(omitted)) };
 }
 
 function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: ReachRecord): SeedOutcome {
@@ -173,7 +175,7 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: Re
         : confirmed(swarm, first, again);
   const isCompared = run.verdict === 'violation' || options.both === true;
   // Only the digest of the repetition is used, so a failure needs no second continuation.
-  const repeated = { ...options, warnings: run.verdict !== 'violation' };
+  const repeated = { ...options, warnings: run.verdict !== 'violation', liveness: false };
   const final = isCompared ? comparedModes(run, runSwarm(scenario, seed, plan, repeated, 'recorded')) : run;
   return { ...outcome(final, swarm, options.settings, notes), strategy };
 }
@@ -302,7 +304,7 @@ function runOnce(
   const { endOnRecoveryFrom } = swarm;
   const { lasting } = options;
   const isSuperseded = (one: JudgedRun): boolean =>
-    hasEndedEarly(one, swarm) && mayStall(one.scenario, beforeFinalReads(one.result), endOnRecoveryFrom!);
+    hasEndedEarly(one, swarm) && hasEndedTooEarly(one, endOnRecoveryFrom!);
   const run = runScenario(scenario, {
     seed,
     executionMode,
@@ -314,11 +316,11 @@ function runOnce(
     corruptions: options.corruptions ?? isSampledForCorruptions(seed),
     online,
     warnings: options.warnings ?? true,
+    failsIfStuck: options.liveness !== false && failsIfStuck(scenario),
     ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
     ...(lasting && { shortcuts: { isSuperseded, ...lasting } }),
     ...definedFields(options, ['bug', 'host', 'trace', 'observer']),
   });
-  // The early end follows the clients, which may be served although one kind of request or one part has stalled.
   const needsFullLength = isSuperseded(run) || (hasEndedEarly(run, swarm) && run.stalls.length > 0);
   return needsFullLength ? runOnce(scenario, seed, atFullLength(swarm), options, executionMode, online) : run;
 }
@@ -339,7 +341,7 @@ function canCheckOnline({ expects, protocol, properties = [], check }: Scenario,
 }
 
 function concluded(
-  { plan, run, coverage, totals, matrix }: Conclusion,
+  { plan, run, warned, coverage, totals, matrix }: Conclusion,
   scenario: Scenario,
   seed: string,
   { settings }: FuzzOptions,
@@ -348,7 +350,9 @@ function concluded(
   const covered = { checks: totalsOfRun(coverage), ...(matrix && { matrix: matrix(settings) }) };
   const nothing = { property: null, message: null, digest: '', events: 0, faults: NO_FAULTS, repro: null };
   const reached = totals && { marks: Object.fromEntries(totals.marks), missed: notes.missed(scenario, totals.marks) };
-  if (run === undefined) return { ...nothing, ...totals, marks: {}, ...reached, seed, verdict: 'ok', ...covered };
+  const warnings = warned && warningsOfSeed(warned, settings);
+  if (run === undefined)
+    return { ...nothing, ...totals, marks: {}, ...reached, ...warnings, seed, verdict: 'ok', ...covered };
   return { ...outcome(run, plan, settings, notes), seed, ...covered, ...(totals && { faults: totals.faults }) };
 }
 

@@ -1,5 +1,6 @@
 import { getOrInsert } from '../../collections/maps.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import { causeOfStall } from '../../harness/liveness/stalls.js';
 import type { ContinuationShortcuts } from '../../harness/run/scenario-run.js';
 import { seedIndex } from './seed-index.js';
 
@@ -15,7 +16,7 @@ const SAMPLES_PER_FIND = 16;
 const SAMPLES_MAX = 40;
 
 /** For each stalled request or kind of hang, the most cases that one run of a seed has had, or 0 if any has ended. */
-type Sample = ReadonlyMap<string | undefined, number>;
+type Sample = ReadonlyMap<string, number>;
 
 /** The samples of each scenario and bug, by the index of their seed. The array has holes for the seeds of other workers. */
 const samples = new WeakMap<Scenario, Map<string | undefined, Sample[]>>();
@@ -30,7 +31,7 @@ export type LastingSymptoms = Omit<ContinuationShortcuts, 'isSuperseded'>;
 export class SymptomSamples {
   private readonly known: Sample[];
   private readonly index: number;
-  private readonly own = new Map<string | undefined, number>();
+  private readonly own = new Map<string, number>();
 
   constructor(
     scenario: Scenario,
@@ -57,7 +58,7 @@ export class SymptomSamples {
   add({ verdict, symptoms, stalls }: ScenarioRun): void {
     if (verdict !== 'ok') return;
     // A run that could not be continued reports no symptoms, and its stalls speak against a shortcut.
-    for (const [symptom, cases] of symptoms ?? stalls.map(({ request }) => [request, 0] as const)) {
+    for (const [symptom, cases] of symptoms ?? stalls.map((stall) => [causeOfStall(stall), 0] as const)) {
       const earlier = this.own.get(symptom) ?? cases;
       this.own.set(symptom, earlier === 0 || cases === 0 ? 0 : Math.max(earlier, cases));
     }

@@ -1,17 +1,18 @@
-import { getOrInsert } from '../../../collections/maps.js';
-import { isServed } from '../../../engine/clients/is-served.js';
-import { isPermanentCrash } from '../../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../../engine/faults/target-key.js';
-import type { AnyProtocol, Fault, HostServices, NodeId } from '../../../engine/index.js';
-import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { isLivenessViolation } from '../../../harness/check/liveness.js';
-import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { hasDefaultOutage } from '../../../harness/run/fault-model-notes.js';
-import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
-import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
-import { planOf } from '../plan-of.js';
-import { withLimits } from '../probes/run-aimed.js';
-import type { Attempt, SearchContext } from '../strategy.js';
+import { getOrInsert } from '../../collections/maps.js';
+import { isServed } from '../../engine/clients/is-served.js';
+import { isPermanentCrash } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
+import type { AnyProtocol, Fault, HostServices, NodeId, NotChecked } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { isLivenessViolation } from '../../harness/check/liveness.js';
+import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import { PARTIAL_OUTAGES, SERVICE_CAUSES } from '../../harness/liveness/liveness-report.js';
+import { hasDefaultOutage } from '../../harness/run/fault-model-notes.js';
+import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
+import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
+import { planOf } from './plan-of.js';
+import { withLimits } from './probes/run-aimed.js';
+import type { Attempt, SearchContext } from './strategy.js';
 
 /** The members of `node` with which a handler can notice that another node is silent. */
 const TIME_MEMBERS: ReadonlySet<unknown> = new Set(['setTimer', 'monotonic', 'wall']);
@@ -19,22 +20,32 @@ const TIME_MEMBERS: ReadonlySet<unknown> = new Set(['setTimer', 'monotonic', 'wa
 const soleServers = new WeakMap<Scenario, Map<string | undefined, NodeId | null>>();
 
 /**
- * Repeats an attempt without its permanent outage, if that took away the only server of a system that has no code
- * for a failover. Such an outage is a default of the fuzzer, and not a fault that the author claims to tolerate.
+ * Repeats an attempt without its permanent outage, if the system is not designed to survive that. Such an outage is a
+ * default of the fuzzer, and not a fault that the author claims to tolerate.
  */
-export function sparingSoleServer(context: SearchContext, attempt: Attempt): Attempt {
-  const { scenario } = context;
+export function sparingDesignedOutage(context: SearchContext, attempt: Attempt): Attempt {
   const { run, plan } = attempt;
-  if (!plannerRulesOf(scenario).sparedSoleServer || !hasDefaultOutage(run) || !lacksService(run)) return attempt;
-  const server = soleServerOf(context);
+  if (!hasDefaultOutage(run) || !lacksService(run)) return attempt;
+  const limit = lostSoleServer(context, run) ?? partialOutage(run);
+  return limit === null ? attempt : withLimits(context.run(withoutOutage(plan)), [limit]);
+}
+
+/** Returns a limit if the outage took away the only server of a system that has no code for a failover. */
+function lostSoleServer(context: SearchContext, { result }: ScenarioRun): NotChecked | null {
+  const server = plannerRulesOf(context.scenario).sparedSoleServer ? soleServerOf(context) : null;
   const isServerLost = (fault: Fault): boolean =>
     isPermanentCrash(fault) && hasTarget(fault) && [targetOf(fault)].flat().includes(server!);
-  if (server === null || !run.result.struckFaults.some(isServerLost)) return attempt;
-  if (run.result.history.some((event) => isServed(event) && event.node !== server)) return attempt;
+  if (server === null || !result.struckFaults.some(isServerLost)) return null;
+  if (result.history.some((event) => isServed(event) && event.node !== server)) return null;
   const reason =
     `only ${server} serves requests, and the other nodes use no timer or clock to notice that it is down; ` +
     'to require a failover, set swarm.permanent: true';
-  return withLimits(context.run(withoutOutage(plan)), [{ check: `service while ${server} stays down`, reason }]);
+  return { check: `service while ${server} stays down`, reason };
+}
+
+/** Returns a limit if service was late while clients waited for something that the outage took away, such as a shard. */
+function partialOutage({ violations }: ScenarioRun): NotChecked | null {
+  return violations[0]?.cause === SERVICE_CAUSES.partialOutage ? PARTIAL_OUTAGES : null;
 }
 
 function lacksService(run: ScenarioRun): boolean {

@@ -5,6 +5,7 @@ import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
 import { familiesOfParts } from '../../harness/swarm/system-faults.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
+import { failsIfStuck } from '../fuzz/fails-if-stuck.js';
 import { STRATEGIES } from './portfolio.js';
 
 /** The name that reports give in place of a strategy's. */
@@ -22,7 +23,12 @@ export function storedFailure(scenario: Scenario, stored: Repro, host: HostServi
   // The scenario's present `strict` decides whether a warning fails.
   const { property: _, ...plan } = stored;
   try {
-    const run = runRepro(scenario, plan, { host, evidence: false, warnings: true });
+    const run = runRepro(scenario, plan, {
+      host,
+      evidence: false,
+      warnings: true,
+      failsIfStuck: failsIfStuck(scenario),
+    });
     return run.verdict === 'violation' ? run : null;
   } catch (error) {
     if (error instanceof UsageError) return null;

@@ -61,7 +61,10 @@ export interface PlannedRun extends Added {
   readonly isPartial?: true;
 }
 
-export type AttemptOptions = Pick<RunOptions, 'trace' | 'observer' | 'warnings' | 'corruptions'>;
+export interface AttemptOptions extends Pick<RunOptions, 'trace' | 'observer' | 'warnings' | 'corruptions'> {
+  /** False for a run in which a stuck subject would mean nothing. Default: true. */
+  readonly liveness?: boolean;
+}
 
 /** A plan and its run. If the run did not pass, the fuzzer confirms it at full length and in both execution modes. */
 export interface Attempt {
@@ -73,6 +76,8 @@ export interface Attempt {
 export interface Conclusion {
   readonly plan: SwarmPlan;
   readonly run: ScenarioRun | undefined;
+  /** Without `run`, a passing run whose warnings the seed reports. */
+  readonly warned?: ScenarioRun | undefined;
   readonly coverage: readonly CheckCoverage[];
   /** Returns the seed's part of the request matrix, whose repros record the settings. */
   readonly matrix?: (settings: Settings) => RequestMatrix;

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
 import { defineProtocol } from '../../engine/index.js';
 import { defineScenario, readYamlScenario, runScenario } from '../../harness/index.js';
-import { unansweredRequests } from '../../harness/check/progress.js';
+import { unansweredRequests } from '../../harness/liveness/progress.js';
 import { TallySum } from '../../search/fuzz/campaign-tally.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
 

@@ -2,7 +2,7 @@ import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { withNothingServed } from '../corruptions.js';
 import { optional, required } from '../coverage.js';
-import { checkProgress, violationsOf } from '../progress.js';
+import { checkProgress, violationsOf } from '../../liveness/progress.js';
 
 /** The scenario's `progress`. */
 export function progressChecks({ progress }: Scenario): Check[] {

@@ -6,7 +6,7 @@ import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { withNothingServed } from '../corruptions.js';
 import { optional, required, type CheckCoverage } from '../coverage.js';
 import { checkRecovery } from '../load/goodput.js';
-import { violationsOf } from '../progress.js';
+import { violationsOf } from '../../liveness/progress.js';
 import { openCounts } from '../load/queue-trend.js';
 
 /** With fewer requests than this, a queue that is loaded to 110 % sometimes empties by chance. */

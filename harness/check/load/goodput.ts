@@ -4,7 +4,7 @@ import { formatDuration, type Fault, type Micros, type RunResult } from '../../.
 import type { Scenario } from '../../schema/scenario.js';
 import { bottleneckOf } from './bottleneck.js';
 import { unsettledQueues } from './growing-queues.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../../liveness/progress.js';
 import { cutOffFrom, sampleOf, servedText, type Period, type ServiceSample } from '../service-sample.js';
 
 /** The default of `recovery.served`. */

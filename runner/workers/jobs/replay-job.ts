@@ -39,7 +39,7 @@ import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
 import { refuseHistory } from '../../input/files/refuse-history.js';
 import { scenarioOfScript } from '../../input/files/script-file.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
-import { warningKindOf } from '../../../harness/warnings/warning.js';
+import { optionsToShow } from '../../../harness/run/scenario-run.js';
 import { isScript, storedPath } from '../../input/files/files.js';
 import { finalReadsOf } from '../../../harness/run/final-reads.js';
 import type { ExecutionMode } from '../../../engine/config.js';
@@ -108,7 +108,7 @@ async function replayTrace(
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
   const common = {
     seed: header.seed,
-    sought: warningKindOf(footer.violations[0]?.property),
+    ...optionsToShow(footer.violations[0]?.property),
     runtimeVersion: header.runtimeVersion ?? 1,
     host,
     ...(header.bug === undefined ? {} : { bug: header.bug }),

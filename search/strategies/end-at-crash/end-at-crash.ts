@@ -9,7 +9,7 @@ export const endAtCrash: Strategy = {
   name: 'end-at-crash',
   search({ passed, run }) {
     const plan = endingAtCrash(passed!.run, passed!.plan);
-    const attempt = plan && run(plan, { warnings: false });
+    const attempt = plan && run(plan, { warnings: false, liveness: false });
     return attempt && violatesHistoryCheck(attempt.run) ? attempt : null;
   },
 };

@@ -1,7 +1,11 @@
+import { definedFields } from '../../../collections/maps.js';
+import { isEndless } from '../../../engine/faults/fault.js';
 import { seconds, type Fault, type Micros, type NotChecked, type OpeningPhase } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import type { Added, Scenario } from '../../../harness/index.js';
+import { SERVICE_CAUSES } from '../../../harness/liveness/liveness-report.js';
+import { STUCK } from '../../../harness/warnings/warning.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
 import { checksFinalState } from '../../../harness/swarm/dense-plan.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
@@ -85,9 +89,11 @@ export function runWithRecovery(
   const [violation] = attempt.run.violations;
   if (violation === undefined || attempt.plan.added.until === undefined) return attempt;
   if (!isLivenessViolation(attempt.run, violation)) return attempt;
+  if (violation.property === STUCK || violation.cause === SERVICE_CAUSES.stuck) return attempt;
   // The scenario's time limits were chosen for shorter runs, and an exponential back-off can last as long again as the
   // outage. A `heal` that finds nothing to end restarts those limits, so that only a system that is stuck fails.
-  const patient = run(planFor([...faults, { do: 'heal', at: 2 * end }], 2 * end));
+  const sparesLasting = faults.some(isEndless) && { name: 'none' };
+  const patient = run(planFor([...faults, { do: 'heal', ...sparesLasting, at: 2 * end }], 2 * end));
   const { allowed, families, drawn } = attempt.plan;
   if (patient.run.verdict === 'violation') return attempt;
   return withLimits({ ...patient, plan: { ...patient.plan, allowed, families, drawn } }, [
@@ -105,8 +111,12 @@ export function runWithRecovery(
 export function runLoaded(run: SearchContext['run'], plan: SwarmPlan): Attempt {
   const attempt = run(plan);
   const { clients, ...added } = plan.added;
-  if (clients === undefined || attempt.run.violations[0]?.cause !== 'late') return attempt;
-  return withLimits(run({ ...plan, added }), [
+  if (clients === undefined || attempt.run.violations[0]?.cause !== SERVICE_CAUSES.late) return attempt;
+  // Under a lasting fault, the clients must still avoid the nodes that cannot serve them.
+  const { target, opening } = clients;
+  const avoiding = target &&
+    opening && { target, opening: { until: opening.until, ...definedFields(opening, ['target']) } };
+  return withLimits(run({ ...plan, added: { ...added, ...(avoiding && { clients: avoiding }) } }), [
     {
       check: 'the time limit of progress under other loads',
       reason: "a run with a changed workload recovered late, so the scenario's own workload decided",

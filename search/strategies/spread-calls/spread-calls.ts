@@ -8,7 +8,7 @@ export const spreadCalls: Strategy = {
   name: 'spread-calls',
   search({ scenario, passed, run }) {
     const plan = withSpreadCalls(scenario, passed!.plan);
-    const attempt = plan && run(plan, { warnings: false });
+    const attempt = plan && run(plan, { warnings: false, liveness: false });
     return attempt && violatesSafety(attempt.run) ? attempt : null;
   },
 };

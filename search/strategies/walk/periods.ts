@@ -21,6 +21,16 @@ interface Gait {
   readonly aimed: number;
 }
 
+/** The victim of a move, and the time or the event at which the move begins. */
+export interface MoveStart extends Pick<Fault, 'at' | 'when'> {
+  readonly target: string;
+}
+
+interface Moves {
+  readonly faults: Fault[];
+  readonly lastMove: MoveStart | undefined;
+}
+
 const ANOTHER_NODE: NodeSelector = { random: 1, of: { not: 'subject' } };
 
 /**
@@ -28,23 +38,26 @@ const ANOTHER_NODE: NodeSelector = { random: 1, of: { not: 'subject' } };
  * short respite, so each recovery is interrupted. For example, n2 is cut off until the leader drops it. The leader
  * reboots just as n2 returns, admits n2 on its first message, and is cut off before n2 has caught up.
  */
-export function periodFaults(frame: WalkFrame): Fault[] {
+export function periodFaults(frame: WalkFrame): Moves {
   const { random, nodes, begin, end, timeout } = frame;
   const gait = drawGait(frame);
   const faults: Fault[] = [];
+  let lastMove: MoveStart | undefined;
   let at = begin + random.integer(0, Math.min(timeout, Math.floor((end - begin) / 8)));
   while (at < end - timeout && gait.moves.length > 0) {
     const period = random.logUniform(gait.periodMin, 1.9 * gait.periodMin);
     for (let count = 0; count < gait.movesPerPeriod; count++) {
       const move = count === 0 && random.chance(gait.isolation) ? ISOLATE : random.pick(gait.moves);
       const lasts = random.chance(gait.overlap) ? random.integer(2, 3) * period : period;
-      faults.push(...moveFaults(frame, gait, move, at, lasts));
+      const made = moveFaults(frame, gait, move, at, lasts);
+      faults.push(...made.faults);
+      lastMove = made.lastMove;
     }
     at += period;
     for (const node of nodes) if (random.chance(gait.reboots)) faults.push(...endingBy([reboot(frame, node, at)], end));
     if (random.chance(gait.respites)) at += random.integer(0, gait.respiteMax);
   }
-  return faults;
+  return { faults, lastMove };
 }
 
 function drawGait(frame: WalkFrame): Gait {
@@ -69,14 +82,18 @@ function drawGait(frame: WalkFrame): Gait {
 }
 
 /** An aimed move waits for the gait's message, and hits its sender. The sender of a reply, for example, is a leader. */
-function moveFaults(frame: WalkFrame, { aim, aimed }: Gait, move: Move, at: Micros, lasts: Micros): Fault[] {
+function moveFaults(frame: WalkFrame, { aim, aimed }: Gait, move: Move, at: Micros, lasts: Micros): Moves {
   const { random, nodes, timeout, end } = frame;
   const node = random.pick(nodes);
   const peer = random.pick(nodes.filter((other) => other !== node));
-  if (!random.chance(aimed)) return endingBy(move.faults({ node, peer, at, lasts }, frame), end);
+  if (!random.chance(aimed))
+    return { faults: endingBy(move.faults({ node, peer, at, lasts }, frame), end), lastMove: { target: node, at } };
   const when = { sent: aim, from: at, until: at + timeout };
   const faults = endingBy(move.faults({ node: 'subject', peer: ANOTHER_NODE, at, lasts }, frame), end - timeout);
-  return faults.map(({ at: start, ...fault }) => ({ ...fault, when, ...(start > at && { after: start - at }) }));
+  return {
+    faults: faults.map(({ at: start, ...fault }) => ({ ...fault, when, ...(start > at && { after: start - at }) })),
+    lastMove: { target: 'subject', when },
+  };
 }
 
 function endingBy(faults: readonly TimedFault[], end: Micros): TimedFault[] {

@@ -15,13 +15,14 @@ import { horizonOf, mayVaryLoad } from '../probes/run-aimed.js';
 import { drawSmallEnvironment } from '../small-environment.js';
 import type { SearchContext } from '../strategy.js';
 import { runsLibrary } from '../weight-for.js';
-import { periodFaults } from './periods.js';
+import { periodFaults, type MoveStart } from './periods.js';
 import type { WalkFrame } from './walk-frame.js';
 
-/** The faults and settings of one walk. All its faults have ended at `end`. */
+/** The faults and settings of one walk. All its faults have ended at the frame's `end`. */
 export interface WalkPlan {
   readonly added: Added;
-  readonly end: Micros;
+  readonly frame: WalkFrame;
+  readonly lastMove: MoveStart | undefined;
 }
 
 /** The length of a walk, in timeouts. */
@@ -34,12 +35,14 @@ export function drawWalk(context: SearchContext, key: string): WalkPlan {
   const random = new PlanRandom(key);
   const environment = drawSmallEnvironment(scenario, key, random);
   const frame = drawFrame(context, random, nodesOf(scenario).slice(0, environment.nodes));
+  const rules = networkRules(frame);
+  const { faults, lastMove } = periodFaults(frame);
   const added = {
     ...environment,
-    faults: [...networkRules(frame), ...periodFaults(frame)],
+    faults: [...rules, ...faults],
     ...(clients && mayVaryLoad(scenario) && { clients: { opening: drawLoad(frame, clients) } }),
   };
-  return { added: withConditions(scenario, key, added, frame.end), end: frame.end };
+  return { added: withConditions(scenario, key, added, frame.end), frame, lastMove };
 }
 
 function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly string[]): WalkFrame {

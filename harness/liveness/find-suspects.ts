@@ -1,0 +1,102 @@
+import { requestsOf } from '../../engine/clients/requests-of.js';
+import { familyOf } from '../../engine/faults/fault.js';
+import type { FaultFamily, Micros } from '../../engine/index.js';
+import type { LaggingReplica } from '../../engine/nodes/replica-positions.js';
+import { beforeFinalReads } from '../run/final-reads.js';
+import type { JudgedRun } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import { allowsPartialOutage, lastingFaultsOf } from './lasting-faults.js';
+import { recoveryPeriodOf, recoveryStart, type RecoveryPeriod } from './recovery-period.js';
+import { ReplicaSuspect } from './replica-suspect.js';
+import { RequestSuspect } from './request-suspect.js';
+import { ServiceLog } from './service-log.js';
+import type { ServiceRecord } from './service-record.js';
+import type { Suspect } from './suspect.js';
+
+/** A subject that has recovered is in doubt again after this many failures in a row. */
+const RELAPSE_FAILURES = 3;
+/** Probes ask for at most this many subjects, starting with those that have failed most often. */
+const SUSPECTS_MAX = 24;
+/** Under any other lasting fault, such as the loss of one type of message, a replica may be unable to catch up. */
+const CLEAN_FAMILIES: ReadonlySet<FaultFamily> = new Set(['crash', 'pause', 'partition', 'membership']);
+
+export interface RequestSubject {
+  readonly request: string;
+  readonly key?: string;
+  readonly record: ServiceRecord;
+}
+
+/** Returns the workload's kinds of request, each followed by its keys. A key that was used once is probably unique. */
+export function requestSubjectsOf({ clients }: Scenario, log: ServiceLog): RequestSubject[] {
+  const requests = new Set(requestsOf(clients?.operations).map(({ request }) => request));
+  return [...log.kinds].flatMap(([request, ofKind]) => {
+    const keys = Array.from(log.keysOf(request), ([key, record]) => ({ request, key, record }));
+    const reused = keys.filter(({ record }) => record.operations.length > 1);
+    return requests.has(request) ? [{ request, record: ofKind }, ...reused] : [];
+  });
+}
+
+export function hasRelapsed({ failures }: ServiceRecord): boolean {
+  return failures.length >= RELAPSE_FAILURES;
+}
+
+/**
+ * True if a replica lacks something that the furthest one had once every kind of request had been served again. The
+ * start of the recovery period would be too early: a replica may be up to date then, and never get another entry.
+ */
+export function isBehind({ currentAsOf }: LaggingReplica, log: ServiceLog): boolean {
+  const recoveries = Array.from(log.kinds.values(), ({ recoveredAt = 0 }) => recoveredAt);
+  return currentAsOf < Math.max(log.from + 1, ...recoveries);
+}
+
+/** Returns the subjects that a run has not shown to be served. The whole service comes first if `progress` has failed. */
+export function findSuspects(run: JudgedRun): Suspect[] {
+  const { scenario, added, result, stalls, violations } = run;
+  const evident = stalls.map((stall) => new RequestSuspect(run, stall));
+  if (result.ending !== 'finished') return evident;
+  const workload = beforeFinalReads(result);
+  const period = recoveryPeriodOf(scenario, workload, recoveryStart(workload.quietSince, scenario, added));
+  const log = new ServiceLog(workload.history, period.from, result.recovery?.servedRetries);
+  const service =
+    violations[0]?.property === 'progress'
+      ? [new RequestSuspect(run, { message: `clients were ${log.whole.lastServedText}` }, log.whole.recoveredAt)]
+      : [];
+  const isScheduled = added.explored !== undefined || scenario.clocks?.byHand === true;
+  if (!workload.hasMajority || period.from >= period.end || isScheduled) return [...service, ...evident];
+  // An outage that the design allows matters only if it may have kept the clients from asking for anything else.
+  const needsRequests =
+    service.length > 0 || (scenario.progress !== undefined && !allowsPartialOutage(scenario, result));
+  const requests = needsRequests ? unservedRequests(run, log, period) : [];
+  return [...service, ...evident, ...requests, ...laggingReplicas(run, log, period)];
+}
+
+function unservedRequests(run: JudgedRun, log: ServiceLog, period: RecoveryPeriod): Suspect[] {
+  const isEvident = ({ request, key }: RequestSubject): boolean =>
+    key === undefined && run.stalls.some((stall) => stall.part === undefined && stall.request === request);
+  const isUnserved = ({ record }: RequestSubject): boolean =>
+    record.recoveredAt === undefined ? record.failures.length + record.openCount > 0 : hasRelapsed(record);
+  return requestSubjectsOf(run.scenario, log)
+    .filter((subject) => isUnserved(subject) && !isEvident(subject) && !subject.record.mayRefuseByDesign(period))
+    .sort((a, b) => b.record.failures.length - a.record.failures.length)
+    .slice(0, SUSPECTS_MAX)
+    .map(({ record, ...subject }) => {
+      const name = subject.key === undefined ? subject.request : `${subject.request} of key ${subject.key}`;
+      return new RequestSuspect(run, { ...subject, message: `${name} was ${record.lastServedText}` });
+    });
+}
+
+function laggingReplicas(run: JudgedRun, log: ServiceLog, { end, patience }: RecoveryPeriod): Suspect[] {
+  const { scenario, result } = run;
+  if (whyReplicasUnchecked(run) !== null) return [];
+  const idleSince: Micros = log.whole.operations.at(-1)?.startedAt ?? 0;
+  const isIdle = (scenario.clients?.stop ?? end) < end || (log.whole.openCount === 0 && end - idleSince > patience);
+  return (result.recovery?.lagging ?? [])
+    .filter((replica) => isBehind(replica, log) || end - replica.currentAsOf > patience)
+    .map((replica) => new ReplicaSuspect(run, replica, isIdle));
+}
+
+export function whyReplicasUnchecked({ scenario, result }: Pick<JudgedRun, 'scenario' | 'result'>): string | null {
+  if (scenario.history === 'measured') return 'history is "measured"';
+  const unclean = lastingFaultsOf(result).find(({ fault }) => !CLEAN_FAMILIES.has(familyOf(fault)));
+  return unclean === undefined ? null : `a ${unclean.fault.do} fault lasted until the end of the run`;
+}

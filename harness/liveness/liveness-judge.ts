@@ -1,0 +1,103 @@
+import type { Aftermath, ContinuationOptions, Steering } from '../../engine/control/aftermath.js';
+import type { HistoryEvent, Micros, ObservedEvent, RunResult } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { JudgedRun } from '../run/scenario-run.js';
+import { patienceOf } from './recovery-period.js';
+import { WHOLE_SERVICE } from './stalls.js';
+import type { Moment, SubjectResult, Suspect } from './suspect.js';
+
+/** A subject is stuck only if the continuation has not served it in this many times the limit. */
+const LIMITS_MIN = 5;
+/** A storm of messages uses up the usual budget long before that. Only cheap nodes can afford a larger one. */
+const STORM_BUDGET_FACTOR = 20;
+const OUTCOMES: ReadonlySet<ObservedEvent['kind']> = new Set(['ok', 'fail', 'info']);
+
+/** The answers for one run. Every subject that they omit was served. */
+export interface Liveness {
+  /** Present if the run has violated `progress`. */
+  readonly service: SubjectResult | undefined;
+  readonly subjects: readonly SubjectResult[];
+}
+
+/** Steers one continuation of a run until each suspect is served, and then says which were late and which are stuck. */
+export class LivenessJudge {
+  /** The suspects that the continuation is still waiting for. */
+  open: readonly Suspect[];
+  /** The suspects that it was waiting for at first. */
+  readonly followed: readonly Suspect[];
+  private moment: Moment;
+  private readonly limit: Micros;
+
+  constructor(
+    private readonly run: JudgedRun,
+    private readonly suspects: readonly Suspect[],
+    private readonly aftermath: Aftermath,
+  ) {
+    const now = aftermath.result.virtualTime;
+    const lagging = run.result.recovery?.lagging ?? [];
+    this.limit = patienceOf(run.scenario);
+    this.moment = { now, start: now, probingSince: Infinity, horizon: LIMITS_MIN * this.limit, lagging };
+    this.open = this.followed = suspects.filter((suspect) => suspect.poll(this.moment));
+  }
+
+  readonly options = {
+    observer: ({ kind, body }) => {
+      if (OUTCOMES.has(kind)) for (const suspect of this.open) suspect.see?.(body as unknown as HistoryEvent);
+      return undefined;
+    },
+    wantedKeys: () => this.open.flatMap(({ key }) => key ?? []),
+    budgetFactor: () => {
+      const { progress, protocol } = this.run.scenario;
+      const isAffordable = progress !== undefined && nodeKindOf(protocol).isCostly !== true;
+      return isAffordable && this.open.length > 0 && !this.hasFoundStuck ? STORM_BUDGET_FACTOR : 1;
+    },
+  } satisfies ContinuationOptions;
+
+  /** Call this at every poll of the continuation. */
+  poll(now: Micros): ReturnType<Steering> {
+    if (this.open.length === 0) return 'end';
+    const { aftermath } = this;
+    const horizon = Math.max(this.moment.horizon, aftermath.longestTimer() + this.limit);
+    const moment = { ...this.moment, now, horizon, lagging: aftermath.lagging() };
+    this.open = this.open.filter((suspect) => suspect.poll(moment));
+    const mayRest = moment.probingSince === Infinity && now - moment.start < horizon;
+    const isResting = mayRest && this.open.some(({ needsIdleTime }) => needsIdleTime);
+    this.moment = isResting ? moment : { ...moment, probingSince: Math.min(moment.probingSince, now) };
+    if (this.open.length === 0) return 'end';
+    return isResting ? 'wait' : 'probe';
+  }
+
+  /** True if all open suspects would count as stuck if the continuation ended now. */
+  get areAllStuck(): boolean {
+    return this.open.every((suspect) => suspect.seemsStuck(this.moment));
+  }
+
+  private get hasFoundStuck(): boolean {
+    return this.open.some((suspect) => suspect.seemsStuck(this.moment));
+  }
+
+  /** @param runWithoutFaults is called at most once */
+  conclude(runWithoutFaults: () => RunResult | undefined): Liveness {
+    const { moment, suspects } = this;
+    const service = suspects.find(({ cause }) => cause === WHOLE_SERVICE)?.conclude(moment, () => undefined);
+    let control: { readonly result: RunResult | undefined } | undefined;
+    const withoutFaults = (): RunResult | undefined =>
+      service?.answer === 'stuck' ? undefined : (control ??= { result: runWithoutFaults() }).result;
+    const all = suspects.flatMap((suspect) =>
+      suspect.cause === WHOLE_SERVICE ? [] : suspect.conclude(moment, withoutFaults),
+    );
+    const unserved = [...all, ...(service ? [service] : [])].filter(({ answer }) => answer !== 'late');
+    const isShown = (result: SubjectResult): boolean =>
+      this.run.stalls.includes(result.stall) || !unserved.some((wider) => implies(wider, result));
+    return { service, subjects: all.filter(isShown) };
+  }
+}
+
+/** True if one result makes another redundant. For example, a log stands still if writes are stuck. */
+function implies(wider: SubjectResult, { stall, answer }: SubjectResult): boolean {
+  if (wider.cause === WHOLE_SERVICE) return true;
+  const { request, key, part } = wider.stall;
+  if (request === undefined || (key ?? part) !== undefined) return false;
+  if (stall.node !== undefined) return wider.answer === 'stuck' && answer !== 'stuck';
+  return stall.request === request && stall.key !== undefined;
+}

@@ -1,0 +1,106 @@
+import { definedFields } from '../../collections/maps.js';
+import type { NotChecked, Violation } from '../../engine/index.js';
+import { isComposed, protocolsOf } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { optional, type CheckCoverage } from '../check/coverage.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
+import { asExpected, type JudgedRun, type ScenarioRun } from '../run/scenario-run.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { LEADING_ROLES } from '../swarm/dense-plan.js';
+import { FEW_NODES } from '../swarm/plan-frame.js';
+import { STUCK, type Warning } from '../warnings/warning.js';
+import { whyReplicasUnchecked } from './find-suspects.js';
+import { allowsPartialOutage, hasPositions } from './lasting-faults.js';
+import type { Liveness } from './liveness-judge.js';
+import type { SubjectResult } from './suspect.js';
+
+/** The causes of a violation of `progress`, unless a hang or a part explains it. */
+export const SERVICE_CAUSES = { late: 'late', stuck: 'stuck', partialOutage: 'partial outage' } as const;
+export const PARTIAL_OUTAGES: NotChecked = {
+  check: 'partial outages',
+  reason: 'while a fault lasts, any request satisfies progress; to require all, set swarm.permanent: true',
+};
+
+export function warningOf(result: Pick<SubjectResult, 'stall' | 'cause' | 'sequel'>): Warning {
+  const { stall, cause, sequel } = result;
+  const message = sequel === null ? stall.message : `${stall.message}; ${sequel}`;
+  return { kind: 'stall', message, cause, ...definedFields(stall, ['part', 'node']) };
+}
+
+/**
+ * Says whether the service that has violated `progress` is late or stuck.
+ *
+ * @param stalls the run's warnings of that kind, with the likely cause first
+ */
+export function serviceDiagnosis(
+  { scenario, result }: JudgedRun,
+  { service, subjects }: Liveness,
+  stalls: readonly Warning[],
+): Pick<Violation, 'diagnosis' | 'cause'> {
+  if (service === undefined) return {};
+  if (service.answer !== 'late') {
+    const { message, part } = stalls[0] ?? warningOf(service);
+    if (service.answer === 'stuck')
+      return { diagnosis: `service is stuck: ${message}`, cause: part ?? SERVICE_CAUSES.stuck };
+    return stalls.length === 0 ? {} : { diagnosis: message, cause: part ?? 'stalled' };
+  }
+  const stuck = subjects.find(({ answer }) => answer === 'stuck');
+  if (stuck) return { diagnosis: `service is partly stuck: ${warningOf(stuck).message}`, cause: SERVICE_CAUSES.stuck };
+  const unserved = subjects.find(({ answer, stall }) => answer === 'by design' && stall.request !== undefined);
+  if (unserved && allowsPartialOutage(scenario, result))
+    return {
+      diagnosis: `service is partly stuck: ${warningOf(unserved).message}`,
+      cause: SERVICE_CAUSES.partialOutage,
+    };
+  // A warning such as a silent server would contradict the words "not stuck".
+  const isAllServed = stalls.every(({ node }) => node === undefined) && subjects.every(isSettled);
+  return {
+    diagnosis: `service is late${isAllServed ? ', not stuck' : ''}: ${service.sequel}`,
+    cause: SERVICE_CAUSES.late,
+  };
+}
+
+function isSettled({ answer, isReported, sequel }: SubjectResult): boolean {
+  return answer === 'late' || !isReported || sequel === null;
+}
+
+/** Turns the warnings about stuck subjects into violations, if the run has `progress` and has not failed yet. */
+export function failIfStuck(run: ScenarioRun, { subjects }: Liveness): ScenarioRun {
+  const stuck = subjects.filter(({ answer }) => answer === 'stuck').map(warningOf);
+  if (stuck.length === 0 || run.verdict === 'violation' || run.scenario.progress === undefined) return run;
+  const violations = stuck.map(({ kind: _, ...fields }) => ({ property: STUCK, ...fields }));
+  const warnings = run.warnings.filter((warning) => !stuck.some(({ message }) => warning.message.startsWith(message)));
+  const expected = asExpected(run.scenario, 'violation', violations);
+  return { ...run, verdict: 'violation', undecided: null, expected, violations, warnings };
+}
+
+/** Lists the ways in which a subject of this run may be stuck without a failure or a warning. */
+export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCoverage[] {
+  const { scenario, result } = run;
+  if (run.verdict === 'violation') return [];
+  const limits = new Map<string, string>();
+  for (const subject of subjects.filter(({ answer, isReported }) => answer !== 'late' && !isReported))
+    limits.set(
+      `recovery of some ${subject.stall.node === undefined ? 'requests' : 'replicas'}`,
+      warningOf(subject).message,
+    );
+  if (scenario.progress !== undefined) {
+    const whyUnchecked = protocolsOf(scenario.protocol).some(hasPositions)
+      ? whyReplicasUnchecked(run)
+      : whyNoPositions(scenario);
+    if (whyUnchecked !== null) limits.set('stuck replicas', whyUnchecked);
+    if (allowsPartialOutage(scenario, result)) limits.set(PARTIAL_OUTAGES.check, PARTIAL_OUTAGES.reason);
+  }
+  return Array.from(limits, ([check, reason]) => optional(check, reason));
+}
+
+/** Returns null unless the nodes look like the replicas of a consensus protocol. */
+function whyNoPositions(scenario: Scenario): string | null {
+  const { protocol } = scenario;
+  const { canHoldMessages = false, hasUserHandlers } = nodeKindOf(protocol);
+  if (!canHoldMessages || isComposed(protocol) || nodesOf(scenario).length < FEW_NODES) return null;
+  const hasLeader = protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true;
+  if (!hasLeader && historyCheckOf(scenario)?.name !== 'linearizable') return null;
+  const remedy = hasUserHandlers ? 'give the protocol a function "position"' : 'set "consensus"';
+  return `if the nodes replicate a log, ${remedy}`;
+}

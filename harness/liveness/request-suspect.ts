@@ -1,0 +1,110 @@
+import { isServed } from '../../engine/clients/is-served.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
+import type { HistoryEvent, Micros, RunResult } from '../../engine/index.js';
+import type { JudgedRun } from '../run/scenario-run.js';
+import { oneLine, roughly } from '../warnings/warning-text.js';
+import { allowsPartialOutage, lastingFaultsText } from './lasting-faults.js';
+import { keyTextOf, ServiceLog } from './service-log.js';
+import { FAILURES_MIN, isRefusal } from './service-record.js';
+import { causeOfStall, type Stall } from './stalls.js';
+import type { Answer, Moment, SubjectResult, Suspect } from './suspect.js';
+
+/** If this many probes have missed a subject, the workload no longer asks for it. */
+const MISSING_PROBES_MAX = 200;
+
+/** A kind of request, a kind with one key or, if the stall names neither, the whole service. */
+export class RequestSuspect implements Suspect {
+  readonly cause: string;
+  readonly request: string | undefined;
+  readonly key: string | undefined;
+  /** Probes do not show whether a part has recovered, and they send only the workload's requests. */
+  private readonly isProbed: boolean;
+  /** True if the run alone has shown the stall, so that it is reported whatever the answer. */
+  private readonly isEvident: boolean;
+  private readonly failures: HistoryEvent[] = [];
+  private missed = 0;
+
+  /** @param servedAt set if the run itself has served the subject late */
+  constructor(
+    private readonly run: JudgedRun,
+    private readonly stall: Stall,
+    private servedAt?: Micros,
+  ) {
+    const { part, request, key } = stall;
+    const workload = requestsOf(run.scenario.clients?.operations);
+    this.cause = causeOfStall(stall);
+    this.request = request;
+    this.key = key;
+    this.isProbed = part === undefined && workload.some((sent) => request === undefined || sent.request === request);
+    this.isEvident = run.stalls.includes(stall);
+  }
+
+  see(outcome: HistoryEvent): void {
+    if (!this.isProbed) return;
+    if (!this.matches(outcome)) this.missed++;
+    else if (isServed(outcome)) this.servedAt ??= outcome.time;
+    else this.failures.push(outcome);
+  }
+
+  poll(moment: Moment): boolean {
+    if (!this.isProbed || this.servedAt !== undefined) return false;
+    const isForgotten = this.missed >= MISSING_PROBES_MAX || (this.key !== undefined && hasPassedHorizon(moment));
+    return this.isEvident || this.failures.length > 0 || !isForgotten;
+  }
+
+  /** An operation that was open when the run ended can fail too, so the last failure must lie beyond the horizon. */
+  seemsStuck({ probingSince, horizon }: Moment): boolean {
+    const { failures } = this;
+    if (this.servedAt !== undefined || failures.length < FAILURES_MIN) return false;
+    return failures.at(-1)!.time - probingSince >= horizon;
+  }
+
+  conclude(moment: Moment, withoutFaults: () => RunResult | undefined): SubjectResult {
+    const { run, servedAt } = this;
+    if (servedAt !== undefined) return this.result('late', this.servedText(servedAt));
+    if (!this.isProbed) return this.result('not checked', null);
+    const lasting = lastingFaultsText(run.result);
+    const error = this.isEvident ? undefined : this.failures.at(-1)?.error;
+    const sequel =
+      `still not served ${roughly(moment.now - moment.start)} after the run` +
+      `${error === undefined ? '' : ` (${oneLine(error)})`}${lasting === null ? '' : `, while ${lasting}`}`;
+    if (!this.seemsStuck(moment)) return this.result('not checked', sequel);
+    if (this.request === undefined) return this.result('stuck', sequel);
+    if (allowsPartialOutage(run.scenario, run.result)) return this.result('by design', sequel);
+    return this.isAlsoRefused(this.request, withoutFaults)
+      ? this.result('by design', `${sequel}; it is also refused without faults`)
+      : this.result('stuck', sequel);
+  }
+
+  /** Another key may be the one that sells out in the other run, so every key counts. */
+  private isAlsoRefused(request: string, withoutFaults: () => RunResult | undefined): boolean {
+    const refusals = this.failures.filter(isRefusal).length;
+    const history = refusals === 0 || this.run.scenario.progress === undefined ? undefined : withoutFaults()?.history;
+    if (history === undefined) return false;
+    const log = new ServiceLog(history, 0);
+    return [log.kinds.get(request), ...log.keysOf(request).values()].some(
+      (record) => record?.explainsRefusals(refusals) === true,
+    );
+  }
+
+  private result(answer: Answer, sequel: string | null): SubjectResult {
+    return { answer, cause: this.cause, stall: this.stall, sequel, isReported: this.isEvident || answer === 'stuck' };
+  }
+
+  /** A service that has served none of these operations before has not resumed, but begun. */
+  private servedText(time: Micros): string {
+    const hasServed = this.run.result.history.some(
+      (event) => event.time < time && isServed(event) && this.matches(event),
+    );
+    return `it ${hasServed ? 'resumed' : 'began'} at ${roughly(time)}`;
+  }
+
+  private matches(event: HistoryEvent): boolean {
+    const { request = event.f, key } = this;
+    return event.f === request && (key === undefined || keyTextOf(event) === key);
+  }
+}
+
+function hasPassedHorizon({ now, probingSince, horizon }: Moment): boolean {
+  return now - probingSince >= horizon;
+}

@@ -1,0 +1,64 @@
+import { getOrInsert } from '../../collections/maps.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
+import type { History, HistoryEvent, Micros, Plain } from '../../engine/index.js';
+import { ServiceRecord, type RecordedOperation } from './service-record.js';
+
+interface OpenEntry {
+  readonly operation: RecordedOperation;
+  readonly records: readonly ServiceRecord[];
+}
+
+/** Sorts the operations of a history by subject: the whole service, each kind of request, and each kind with a key. */
+export class ServiceLog {
+  readonly whole: ServiceRecord;
+  readonly kinds = new Map<string, ServiceRecord>();
+  /** The records by kind, and then by key. */
+  readonly keys = new Map<string, Map<string, ServiceRecord>>();
+  private readonly open = new Map<HistoryEvent['process'], OpenEntry>();
+
+  /**
+   * @param from the start of the recovery period
+   * @param servedRetries see `OperationLedger.servedRetries`
+   */
+  constructor(
+    history: History,
+    readonly from: Micros,
+    private readonly servedRetries?: ReadonlyMap<number, Micros>,
+  ) {
+    this.whole = new ServiceRecord(from);
+    for (const event of history) this.see(event);
+  }
+
+  see(event: HistoryEvent): void {
+    if (event.type === 'invoke') return this.begin(event);
+    const entry = this.open.get(event.process);
+    if (entry === undefined) return;
+    const { operation, records } = entry;
+    operation.end = event;
+    operation.askedAt = this.servedRetries?.get(event.index) ?? operation.startedAt;
+    for (const record of records) record.ended(operation, event);
+  }
+
+  keysOf(request: string): ReadonlyMap<string, ServiceRecord> {
+    return this.keys.get(request) ?? new Map();
+  }
+
+  private begin(event: HistoryEvent): void {
+    const { f: request, time, process } = event;
+    const records = [this.whole, getOrInsert(this.kinds, request, this.newRecord)];
+    const key = keyTextOf(event);
+    if (key !== undefined) {
+      const ofKind = getOrInsert(this.keys, request, () => new Map<string, ServiceRecord>());
+      records.push(getOrInsert(ofKind, key, this.newRecord));
+    }
+    const operation = { startedAt: time, askedAt: time, end: undefined };
+    for (const record of records) record.began(operation);
+    this.open.set(process, { operation, records });
+  }
+
+  private readonly newRecord = (): ServiceRecord => new ServiceRecord(this.from);
+}
+
+export function keyTextOf({ key }: HistoryEvent): string | undefined {
+  return key === undefined || typeof key === 'string' ? key : formatPlain(key as Plain);
+}

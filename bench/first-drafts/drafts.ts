@@ -20,6 +20,9 @@ export const HELD_OUT_DRAFTS: readonly string[] = [
   'vertical-paxos',
 ];
 
+/** The protocols with liveness bugs on which the checks for stalls were tuned. */
+export const LIVENESS_TUNING_DRAFTS: readonly string[] = ['shards', 'small-raft', 'xa'];
+
 /** Returns the path of a draft's scenario from the root of the repository. */
 export function scenarioFileOf(draft: string): string {
   return `bench/first-drafts/${draft}/scenario.ts`;

@@ -5,14 +5,25 @@ import { PLANNER_VERSION } from '../harness/swarm/planner-version.js';
 import { FUZZ_RUNS } from '../search/fuzz/default-runs.js';
 import { fuzzSeed, type SeedOutcome } from '../search/fuzz/fuzz-seed.js';
 import { subjectsOf, type Subject } from './bug-subjects.js';
-import { HELD_OUT_DRAFTS, LIVENESS_TUNING_DRAFTS, scenarioFileOf, TUNING_DRAFTS } from './first-drafts/drafts.js';
+import {
+  HELD_OUT_DRAFTS,
+  LIVENESS_HELD_OUT_DRAFTS,
+  LIVENESS_TUNING_DRAFTS,
+  scenarioFileOf,
+  TUNING_DRAFTS,
+} from './first-drafts/drafts.js';
 import { positiveOption, print, settingsOrUsage } from './terminal/command-line.js';
 import { cpuClock } from './timing/cpu-clock.js';
 
 const USAGE =
-  'usage: npm run bench -- first-drafts [held-out | tuning | liveness-tuning | DRAFT …] ' +
+  'usage: npm run bench -- first-drafts [held-out | tuning | liveness-held-out | liveness-tuning | DRAFT …] ' +
   '[--planner 7] [--campaigns 5] [--twins]';
-const SETS = { 'held-out': HELD_OUT_DRAFTS, tuning: TUNING_DRAFTS, 'liveness-tuning': LIVENESS_TUNING_DRAFTS };
+const SETS = {
+  'held-out': HELD_OUT_DRAFTS,
+  tuning: TUNING_DRAFTS,
+  'liveness-held-out': LIVENESS_HELD_OUT_DRAFTS,
+  'liveness-tuning': LIVENESS_TUNING_DRAFTS,
+};
 const NAME_WIDTH = 56;
 
 interface Campaign {

@@ -23,6 +23,9 @@ export const HELD_OUT_DRAFTS: readonly string[] = [
 /** The protocols with liveness bugs on which the checks for stalls were tuned. */
 export const LIVENESS_TUNING_DRAFTS: readonly string[] = ['shards', 'small-raft', 'xa'];
 
+/** The protocols that only measure the checks for stalls. Move one to the list above before you tune on it. */
+export const LIVENESS_HELD_OUT_DRAFTS: readonly string[] = ['durable-vr', 'lock-queue', 'sequence-paxos'];
+
 /** Returns the path of a draft's scenario from the root of the repository. */
 export function scenarioFileOf(draft: string): string {
   return `bench/first-drafts/${draft}/scenario.ts`;

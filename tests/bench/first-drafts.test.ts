@@ -1,13 +1,19 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
-import { HELD_OUT_DRAFTS, LIVENESS_TUNING_DRAFTS, TUNING_DRAFTS } from '../../bench/first-drafts/drafts.js';
+import {
+  HELD_OUT_DRAFTS,
+  LIVENESS_HELD_OUT_DRAFTS,
+  LIVENESS_TUNING_DRAFTS,
+  TUNING_DRAFTS,
+} from '../../bench/first-drafts/drafts.js';
 import { loadScenario } from '../../runner/input/loading/load.js';
 import { Workplace } from '../cli/workplace.js';
 
 const FOLDER = fileURLToPath(new URL('../../bench/first-drafts', import.meta.url));
 const SAFETY_DRAFTS = [...TUNING_DRAFTS, ...HELD_OUT_DRAFTS];
-const DRAFTS = [...SAFETY_DRAFTS, ...LIVENESS_TUNING_DRAFTS];
+const LIVENESS_DRAFTS = [...LIVENESS_TUNING_DRAFTS, ...LIVENESS_HELD_OUT_DRAFTS];
+const DRAFTS = [...SAFETY_DRAFTS, ...LIVENESS_DRAFTS];
 
 const place = new Workplace();
 cpSync(FOLDER, place.path('bench/first-drafts'), { recursive: true });
@@ -29,6 +35,7 @@ async function violates(file: string, text: string): Promise<boolean> {
 it('each draft belongs to one set, and a third are held out', () => {
   expect(readdirSync(FOLDER).filter((name) => !name.includes('.'))).toEqual(DRAFTS.toSorted());
   expect(3 * HELD_OUT_DRAFTS.length).toBeGreaterThanOrEqual(SAFETY_DRAFTS.length);
+  expect(3 * LIVENESS_HELD_OUT_DRAFTS.length).toBeGreaterThanOrEqual(LIVENESS_DRAFTS.length);
 });
 
 it.each(DRAFTS)('each bug of %s has a witness, which the corrected twin passes', async (draft) => {

@@ -1,0 +1,14 @@
+import { defineScenario } from 'splitbrain/scenarios';
+import { durableVr } from './protocol.js';
+
+export const scenario = defineScenario({
+  protocol: durableVr,
+  name: 'durable-vr',
+  summary: 'Three replicas.',
+  nodes: 3,
+  until: '6s',
+  clients: { count: 3, keys: 2, operations: [{ request: 'read' }, { request: 'write' }] },
+  check: { consistency: 'linearizable', model: 'kv' },
+  progress: '2s',
+  swarm: {},
+});

@@ -36,9 +36,11 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
 export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
   const own = optionsOf(repro);
   // A caller that wants no evidence only asks whether the repro still fails.
+  const { warnings = options.evidence !== false } = options;
   const all = {
     ...own,
-    warnings: options.evidence !== false,
+    warnings,
+    expectsStuck: !warnings,
     ...options,
     choices: { ...own.choices, ...options.choices },
   };

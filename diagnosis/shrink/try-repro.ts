@@ -32,9 +32,7 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const made = {};
   const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
-  const outcome = outcomeOf(
-    runRepro(scenario, repro, { ...options, ...checkOptions(scenario), choices, expectsStuck: true }),
-  );
+  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, ...checkOptions(scenario), choices }));
   return isSeeded || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
 }
 

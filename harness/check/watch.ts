@@ -44,9 +44,10 @@ export class Watch {
     endOnRecoveryFrom?: Micros,
     /** True if final reads follow. The engine then ends the run, and properties apply only to the time before. */
     private readonly hasFinalReads = false,
+    usualRefusals?: readonly string[],
   ) {
     this.workloadEnd = scenario.until;
-    this.earlyEnd = endOnRecoveryFrom === undefined ? null : new EarlyEnd(scenario, endOnRecoveryFrom);
+    this.earlyEnd = endOnRecoveryFrom === undefined ? null : new EarlyEnd(scenario, endOnRecoveryFrom, usualRefusals);
     const { properties } = scenario;
     const check = historyCheckOf(scenario);
     const checker = online ? check?.watch?.() : undefined;

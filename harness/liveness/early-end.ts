@@ -1,4 +1,5 @@
 import { isServed } from '../../engine/clients/is-served.js';
+import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { HistoryEvent, Micros } from '../../engine/index.js';
 import { NOTHING_APPLIED } from '../../engine/nodes/replica-positions.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
@@ -9,7 +10,7 @@ import type { Scenario } from '../schema/scenario.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';
 import { hasRelapsed, isBehind, requestSubjectsOf, type RequestSubject } from './find-suspects.js';
 import { ServiceLog } from './service-log.js';
-import { isRefusal } from './service-record.js';
+import { isRefusal, type ServiceRecord } from './service-record.js';
 import { mayStall } from './stalls.js';
 
 /**
@@ -32,6 +33,7 @@ export class EarlyEnd {
   constructor(
     private readonly scenario: Scenario,
     private readonly from: Micros,
+    private readonly usualRefusals: readonly string[] = [],
   ) {}
 
   see(event: HistoryEvent): void {
@@ -51,15 +53,23 @@ export class EarlyEnd {
     if (this.log?.from !== from) this.log = new ServiceLog(clients.history, from, clients.seen.ledger.servedRetries);
     const { log } = this;
     if (log.whole.recent.served < OPERATIONS) return false;
-    if ([...log.kinds.values()].some(({ isInDoubt }) => isInDoubt)) return false;
-    const subjects = scenario.progress === undefined ? [] : requestSubjectsOf(scenario, log);
-    if (subjects.some((subject) => isAwaited(subject, log))) return false;
+    if (requestSubjectsOf(scenario, log).some((subject) => this.isAwaited(subject, log))) return false;
     // A library's witness never applies anything, and only a full run can tell it from a replica.
     return !kernel.positions.lagging().some((lag) => lag.position !== NOTHING_APPLIED && isBehind(lag, log));
   }
+
+  private isAwaited({ request, key, record }: RequestSubject, log: ServiceLog): boolean {
+    const { clients, progress } = this.scenario;
+    const failure = record.failures.at(-1);
+    if (this.usualRefusals.includes(request) && failure !== undefined && isRefusal(failure)) return false;
+    // Waiting does not help a request that the clients may never send again.
+    const repeated = requestsOf(clients?.operations.filter(({ times }) => times === undefined));
+    if (key === undefined && record.isInDoubt && repeated.some((sent) => sent.request === request)) return true;
+    return progress !== undefined && mayBeStuck(record, log);
+  }
 }
 
-function isAwaited({ record }: RequestSubject, { whole, from }: ServiceLog): boolean {
+function mayBeStuck(record: ServiceRecord, { whole, from }: ServiceLog): boolean {
   if (record.recoveredAt !== undefined) return hasRelapsed(record);
   if (whole.recent.served < OPERATIONS_MAX) return true;
   const { startedAt, end } = record.operations.at(-1)!;

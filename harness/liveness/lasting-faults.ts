@@ -1,6 +1,6 @@
 import type { LastingFault } from '../../engine/faults/fault-periods.js';
 import { familyOf } from '../../engine/faults/fault.js';
-import type { AnyProtocol, RunResult } from '../../engine/index.js';
+import type { AnyProtocol, HistoryEvent, RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { nameList } from '../reach/gaps.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -36,5 +36,21 @@ export function claimsFullService({ protocol, replacedSwarm, swarm = replacedSwa
 
 /** True if a fault lasts under which the system may serve only some of its requests. */
 export function allowsPartialOutage(scenario: Scenario, result: RunResult): boolean {
-  return lastingFaultsOf(result).length > 0 && !claimsFullService(scenario);
+  if (lastingFaultsOf(result).length === 0) return false;
+  return !claimsFullService(scenario) || unfinishedBeforeStop(scenario, result.history) !== undefined;
+}
+
+/**
+ * Returns a scripted request that had not succeeded when the scenario stopped nodes for good. For example, if added
+ * faults make the removal of n1 and n2 fail, stopping them takes away a majority of the voters.
+ */
+export function unfinishedBeforeStop(
+  { script = [], faults = [] }: Scenario,
+  history: readonly HistoryEvent[],
+): string | undefined {
+  const stop = Math.max(0, ...faults.map((fault) => (fault.do === 'stop' ? (fault.at ?? 0) : 0)));
+  const due = script.filter(({ at }) => at < stop).map(({ request }) => request);
+  const served = (request: string): number =>
+    history.filter(({ type, f, time }) => type === 'ok' && f === request && time <= stop).length;
+  return due.find((request) => served(request) < due.filter((other) => other === request).length);
 }

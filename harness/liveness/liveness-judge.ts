@@ -1,5 +1,5 @@
 import type { Aftermath, ContinuationOptions, Steering } from '../../engine/control/aftermath.js';
-import type { HistoryEvent, Micros, ObservedEvent, RunResult } from '../../engine/index.js';
+import { seconds, type HistoryEvent, type Micros, type ObservedEvent, type RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { patienceOf } from './recovery-period.js';
@@ -10,6 +10,8 @@ import type { Moment, SubjectResult, Suspect } from './suspect.js';
 const LIMITS_MIN = 5;
 /** A storm of messages uses up the usual budget long before that. Only cheap nodes can afford a larger one. */
 const STORM_BUDGET_FACTOR = 20;
+/** A replica may count ticks up to a long timeout, so clients stay idle beyond the horizon until one of these is reached. */
+const IDLE = { events: 10_000, duration: seconds(120) };
 const OUTCOMES: ReadonlySet<ObservedEvent['kind']> = new Set(['ok', 'fail', 'info']);
 
 /** The answers for one run. Every subject that they omit was served. */
@@ -60,7 +62,8 @@ export class LivenessJudge {
     const horizon = Math.max(this.moment.horizon, aftermath.longestTimer() + this.limit);
     const moment = { ...this.moment, now, horizon, lagging: aftermath.lagging() };
     this.open = this.open.filter((suspect) => suspect.poll(moment));
-    const mayRest = moment.probingSince === Infinity && now - moment.start < horizon;
+    const idleTime = aftermath.laterEvents < IDLE.events ? Math.max(horizon, IDLE.duration) : horizon;
+    const mayRest = moment.probingSince === Infinity && now - moment.start < idleTime;
     const isResting = mayRest && this.open.some(({ needsIdleTime }) => needsIdleTime);
     this.moment = isResting ? moment : { ...moment, probingSince: Math.min(moment.probingSince, now) };
     if (this.open.length === 0) return 'end';

@@ -80,10 +80,7 @@ export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCov
   if (run.verdict === 'violation') return [];
   const limits = new Map<string, string>();
   for (const subject of subjects.filter(({ answer, isReported }) => answer !== 'late' && !isReported))
-    limits.set(
-      `recovery of some ${subject.stall.node === undefined ? 'requests' : 'replicas'}`,
-      warningOf(subject).message,
-    );
+    limits.set(limitNameOf(subject), warningOf(subject).message);
   if (scenario.progress !== undefined) {
     const whyUnchecked = protocolsOf(scenario.protocol).some(hasPositions)
       ? whyReplicasUnchecked(run)
@@ -92,6 +89,11 @@ export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCov
     if (allowsPartialOutage(scenario, result)) limits.set(PARTIAL_OUTAGES.check, PARTIAL_OUTAGES.reason);
   }
   return Array.from(limits, ([check, reason]) => optional(check, reason));
+}
+
+function limitNameOf({ stall, sequel }: SubjectResult): string {
+  if (stall.node !== undefined) return 'recovery of some replicas';
+  return sequel === null ? 'requests that nobody sent again' : 'recovery of some requests';
 }
 
 /** Returns null unless the nodes look like the replicas of a consensus protocol. */

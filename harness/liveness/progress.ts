@@ -1,15 +1,9 @@
 import { isEndless } from '../../engine/faults/fault.js';
-import {
-  formatDuration,
-  type Fault,
-  type HistoryEvent,
-  type Micros,
-  type RunResult,
-  type Violation,
-} from '../../engine/index.js';
+import { formatDuration, type Fault, type Micros, type RunResult, type Violation } from '../../engine/index.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Scenario } from '../schema/scenario.js';
 import { loadChangesOf } from '../check/load/load-changes.js';
+import { unfinishedBeforeStop } from './lasting-faults.js';
 import { ServiceLog } from './service-log.js';
 
 /**
@@ -86,21 +80,6 @@ function describeStall(
   const span = `between ${formatDuration(from)}${since === null ? '' : `, ${since},`} and ${formatDuration(to)}`;
   const hasOldReply = result.history.some((event) => isServed(event) && event.time > from && event.time <= to);
   return `no ${hasOldReply ? 'new ' : ''}operation succeeded ${span}${stays === null ? '' : `, while ${stays}`}`;
-}
-
-/**
- * Returns a scripted request that had not succeeded when the scenario stopped nodes for good. For example, if added
- * faults make the removal of n1 and n2 fail, stopping them takes away a majority of the voters.
- */
-function unfinishedBeforeStop(
-  { script = [], faults = [] }: Scenario,
-  history: readonly HistoryEvent[],
-): string | undefined {
-  const stop = Math.max(0, ...faults.map((fault) => (fault.do === 'stop' ? (fault.at ?? 0) : 0)));
-  const due = script.filter(({ at }) => at < stop).map(({ request }) => request);
-  const served = (request: string): number =>
-    history.filter(({ type, f, time }) => type === 'ok' && f === request && time <= stop).length;
-  return due.find((request) => served(request) < due.filter((other) => other === request).length);
 }
 
 /** True if the scenario is meant to show that the protocol stalls, for example without a majority. */

@@ -62,8 +62,9 @@ export class ReplicaSuspect implements Suspect {
     const lasting = lastingFaultsText(run.result);
     const behindAt = (time: Micros): string =>
       `still behind ${roughly(time - moment.start)} after the run${lasting === null ? '' : `, while ${lasting}`}`;
+    // New requests are the cause only if the replica was never seen to lag behind them.
     if (caughtUpAt !== undefined)
-      return this.needsIdleTime && caughtUpAt > moment.probingSince
+      return this.needsIdleTime && caughtUpAt > moment.probingSince && !this.hasLogGrown
         ? this.idleResult(`${behindAt(moment.probingSince)}, until clients sent more requests`)
         : this.result('late', 'is behind', `it caught up by ${roughly(caughtUpAt)}`);
     const sequel = behindAt(moment.now);

@@ -62,7 +62,7 @@ export class RequestSuspect implements Suspect {
   conclude(moment: Moment, withoutFaults: () => RunResult | undefined): SubjectResult {
     const { run, servedAt } = this;
     if (servedAt !== undefined) return this.result('late', this.servedText(servedAt));
-    if (!this.isProbed) return this.result('not checked', null);
+    if (!this.isProbed || (this.failures.length === 0 && !this.isEvident)) return this.result('not checked', null);
     const lasting = lastingFaultsText(run.result);
     const error = this.isEvident ? undefined : this.failures.at(-1)?.error;
     const sequel =
@@ -81,10 +81,7 @@ export class RequestSuspect implements Suspect {
     const refusals = this.failures.filter(isRefusal).length;
     const history = refusals === 0 || this.run.scenario.progress === undefined ? undefined : withoutFaults()?.history;
     if (history === undefined) return false;
-    const log = new ServiceLog(history, 0);
-    return [log.kinds.get(request), ...log.keysOf(request).values()].some(
-      (record) => record?.explainsRefusals(refusals) === true,
-    );
+    return new ServiceLog(history, 0).recordsOf(request).some((record) => record.explainsRefusals(refusals));
   }
 
   private result(answer: Answer, sequel: string | null): SubjectResult {

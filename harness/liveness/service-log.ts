@@ -13,7 +13,7 @@ export class ServiceLog {
   readonly whole: ServiceRecord;
   readonly kinds = new Map<string, ServiceRecord>();
   /** The records by kind, and then by key. */
-  readonly keys = new Map<string, Map<string, ServiceRecord>>();
+  private readonly keys = new Map<string, Map<string, ServiceRecord>>();
   private readonly open = new Map<HistoryEvent['process'], OpenEntry>();
 
   /**
@@ -41,6 +41,12 @@ export class ServiceLog {
 
   keysOf(request: string): ReadonlyMap<string, ServiceRecord> {
     return this.keys.get(request) ?? new Map();
+  }
+
+  /** Returns the record of a kind of request, and those of its keys. */
+  recordsOf(request: string): ServiceRecord[] {
+    const ofKind = this.kinds.get(request);
+    return ofKind === undefined ? [] : [ofKind, ...this.keysOf(request).values()];
   }
 
   private begin(event: HistoryEvent): void {

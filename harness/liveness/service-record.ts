@@ -119,10 +119,14 @@ export class ServiceRecord {
     return recent.ended >= FAILURES_MIN && recent.served / recent.ended < COLLAPSE;
   }
 
+  get endsRefused(): boolean {
+    return this.failures.filter(isRefusal).length >= FAILURES_MIN;
+  }
+
   /** True if the record ends in refusals, or has so many of them that `count` in a row would be no surprise. */
   explainsRefusals(count: number): boolean {
     const outcomes = this.operations.flatMap(({ end }) => end ?? []);
-    if (this.failures.filter(isRefusal).length >= FAILURES_MIN) return true;
+    if (this.endsRefused) return true;
     return outcomes.length > 0 && mayBeCoincidence(count, outcomes.filter(isRefusal).length / outcomes.length);
   }
 

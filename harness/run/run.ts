@@ -162,6 +162,7 @@ export function watched(
     options.online ?? historyCheckOf(scenario)?.isOnline === true,
     options.endOnRecoveryFrom,
     config.finalPhase !== undefined,
+    options.usualRefusals,
   );
   const observer = bothObservers(options.observer, watch.observer);
   const finalPhase = config.finalPhase && { ...config.finalPhase, beginsEarly: () => watch.hasRecovered };

@@ -80,6 +80,12 @@ export interface RunOptions extends Added {
    * complete run are then reported as not checked.
    */
   readonly endOnRecoveryFrom?: Micros;
+  /**
+   * The requests that are refused even without faults. The early end accepts a refusal of these as an answer.
+   *
+   * @internal
+   */
+  readonly usualRefusals?: readonly string[];
   /** If false, the run is never continued, has no warnings and ignores `strict`. Default: true. */
   readonly warnings?: boolean;
   /** A kind of warning that is a violation in this run, whatever `warnings` and `strict` say. */
@@ -90,7 +96,7 @@ export interface RunOptions extends Added {
    */
   readonly failsIfStuck?: boolean;
   /**
-   * Follows a subject only until it counts as stuck, because a similar run has shown that it never recovers.
+   * Follows a subject only until it counts as stuck, because another run follows it to the end of the budget.
    *
    * @internal
    */

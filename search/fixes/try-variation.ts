@@ -27,7 +27,7 @@ export interface VariationOutcome {
 export function tryVariation(scenario: Scenario, variation: Repro, host: HostServices): VariationOutcome | null {
   const repro = { ...variation, ...runtimeVersionOf(scenario) };
   try {
-    const run = runRepro(scenario, repro, { host, ...checkOptions(scenario) });
+    const run = runRepro(scenario, repro, { host, ...checkOptions(scenario), expectsStuck: false });
     const { events, digest } = run.result;
     const violations = run.violations.filter((violation) => !mayBeDueToShrinking(violation, run, repro));
     const violation = violations.find(({ property }) => property === repro.property) ?? violations[0];

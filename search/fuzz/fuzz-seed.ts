@@ -319,7 +319,7 @@ function runOnce(
     failsIfStuck: options.liveness !== false && failsIfStuck(scenario),
     ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
     ...(lasting && { shortcuts: { isSuperseded, ...lasting } }),
-    ...definedFields(options, ['bug', 'host', 'trace', 'observer']),
+    ...definedFields(options, ['bug', 'host', 'trace', 'observer', 'usualRefusals', 'expectsStuck']),
   });
   const needsFullLength = isSuperseded(run) || (hasEndedEarly(run, swarm) && run.stalls.length > 0);
   return needsFullLength ? runOnce(scenario, seed, atFullLength(swarm), options, executionMode, online) : run;

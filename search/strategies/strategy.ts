@@ -61,7 +61,10 @@ export interface PlannedRun extends Added {
   readonly isPartial?: true;
 }
 
-export interface AttemptOptions extends Pick<RunOptions, 'trace' | 'observer' | 'warnings' | 'corruptions'> {
+export interface AttemptOptions extends Pick<
+  RunOptions,
+  'trace' | 'observer' | 'warnings' | 'corruptions' | 'usualRefusals' | 'expectsStuck'
+> {
   /** False for a run in which a stuck subject would mean nothing. Default: true. */
   readonly liveness?: boolean;
 }

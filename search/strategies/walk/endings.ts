@@ -5,8 +5,7 @@ import { claimsFullService, hasPositions } from '../../../harness/liveness/lasti
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { LASTING_PARTITIONS, type EndingName } from '../../../harness/schema/swarm-schema.js';
 import { askingRunningNodes, checksFinalState, mayLoseNodes, minorityOf } from '../../../harness/swarm/dense-plan.js';
-import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
-import { mayVaryLoad } from '../probes/run-aimed.js';
+import { FEW_NODES, hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
 import type { WalkFrame } from './walk-frame.js';
 import type { WalkPlan } from './walk-plan.js';
 
@@ -73,7 +72,7 @@ export function healed({ added, frame }: WalkPlan): EndedWalk {
 
 /** A check such as "eventually a write succeeds" was written for clients that keep asking. */
 function mayStopClients(scenario: Scenario): boolean {
-  return mayVaryLoad(scenario) && !checksFinalState(scenario) && scenario.availability === undefined;
+  return !hasOwnTimeline(scenario) && !checksFinalState(scenario) && scenario.availability === undefined;
 }
 
 /** A protocol may have a fixed quorum size, which a cluster that the fuzzer has shrunk reaches only with all its nodes. */

@@ -9,6 +9,7 @@ import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import { sparingDesignedOutage } from '../designed-outage.js';
 import { planOf } from '../plan-of.js';
 import { lengthFor, runWithRecovery } from '../probes/run-aimed.js';
+import { usualRefusals } from '../probes/usual-refusals.js';
 import type { Attempt, AttemptOptions, SearchContext } from '../strategy.js';
 import { healed, withEnding, type EndedWalk } from './endings.js';
 import type { WalkPlan } from './walk-plan.js';
@@ -36,7 +37,12 @@ export function runForSafety({ scenario, run }: SearchContext, { added, frame: {
 
 /** Runs a walk and its ending, until every subject is served. */
 export function runWithEnding(context: SearchContext, walk: WalkPlan): WalkResult {
-  const short: SearchContext = { ...context, run: (plan) => context.run(plan, SHORT_RUN) };
+  const options = { ...SHORT_RUN, usualRefusals: usualRefusals(context) };
+  // The fuzzer confirms the failure of a run that could have ended early, and then follows it to the end.
+  const short: SearchContext = {
+    ...context,
+    run: (plan) => context.run(plan, { ...options, expectsStuck: plan.endOnRecoveryFrom !== undefined }),
+  };
   const ended = withEnding(walk);
   const runOf = (plan: EndedWalk): Attempt => runEnded(short, plan, walk.frame.end + 1);
   const first = sparingDesignedOutage(short, runOf(ended));

@@ -14,6 +14,7 @@ import { US_PER_MS, US_PER_SECOND, type Micros } from '../time.js';
 import type { Violation } from '../trace/record.js';
 import type { Driver } from './driver.js';
 import { pendingOf } from './inspection.js';
+import { MessageChains } from './message-chains.js';
 import type { StoredState } from '../programs/stored-state.js';
 
 /** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
@@ -66,6 +67,9 @@ export interface Continuation {
 
 /** A run that has ended, but whose nodes still exist, so that it can be continued to tell late from never. */
 export class Aftermath {
+  /** True once the run can no longer be continued. */
+  isClosed = false;
+
   constructor(
     private readonly system: System,
     private readonly driver: Driver,
@@ -125,8 +129,13 @@ export class Aftermath {
     return this.system.kernel.positions.lagging();
   }
 
+  messageChains(): MessageChains {
+    return new MessageChains(this.system);
+  }
+
   /** Ends the processes, so that a repetition of the run can use the same real servers. */
   close(): void {
+    this.isClosed = true;
     this.system.os?.close();
   }
 

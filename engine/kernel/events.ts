@@ -86,6 +86,11 @@ export class PendingEvents {
     this.cause = causes ? new Int32Array(FIRST_CAPACITY) : null;
   }
 
+  /** Stores the causes of the events that are added from now on. */
+  storeCauses(): void {
+    this.cause ??= new Int32Array(this.capacity);
+  }
+
   kindOf(at: PendingIndex): number {
     return this.words[at * WORDS]! & KIND_MASK;
   }

@@ -16,7 +16,15 @@ import { OBSERVED_KINDS, type Violation } from '../trace/record.js';
  * A callback that receives every event if the fault plan has triggers. Its arguments are numbers, encoded in the same
  * way as the columns of the trace.
  */
-export type EventWatcher = (kind: number, node: Endpoint, peer: Endpoint, name: InternedString, event: EventId) => void;
+export type EventWatcher = (
+  kind: number,
+  node: Endpoint,
+  peer: Endpoint,
+  name: InternedString,
+  event: EventId,
+  cause: EventId,
+  body: Plain,
+) => void;
 
 /** For each event kind, true if events of that kind are passed to the observer. */
 const IS_OBSERVED = KINDS.map((kind) => (OBSERVED_KINDS as readonly string[]).includes(kind));
@@ -302,13 +310,21 @@ export class Recorder {
       this.trace.add(kind, node, cause, peer, message, name, why === NONE ? tapedAt(taped) : whyOf(why), place);
       if (body !== undefined && taped === NONE) this.trace.addBody(body);
     }
-    if (this.hasListeners) this.notify(id, kind, node, peer, name, body);
+    if (this.hasListeners) this.notify(id, cause, kind, node, peer, name, body);
     return id;
   }
 
-  private notify(id: number, kind: number, node: Endpoint, peer: Endpoint, name: InternedString, body: Plain): void {
+  private notify(
+    id: number,
+    cause: EventId,
+    kind: number,
+    node: Endpoint,
+    peer: Endpoint,
+    name: InternedString,
+    body: Plain,
+  ): void {
     if (this.compare) this.trace!.addLanes(...this.digest.lanes);
-    if (this.watcher !== null) this.watcher(kind, node, peer, name, id);
+    if (this.watcher !== null) this.watcher(kind, node, peer, name, id, cause, body);
     if (this.observer !== undefined && IS_OBSERVED[kind]!) this.observe(id, kind, node, name, body);
   }
 

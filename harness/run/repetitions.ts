@@ -3,6 +3,7 @@ import {
   Simulation,
   UsageError,
   type HostServices,
+  type Micros,
   type RunResult,
   type SimulationConfig,
 } from '../../engine/index.js';
@@ -11,6 +12,12 @@ import type { Watch } from '../check/watch.js';
 
 type Examine<T> = (aftermath: Aftermath) => T;
 type Services = Pick<HostServices, 'locatedWaits'>;
+
+interface UndisturbedOptions {
+  readonly until: Micros;
+  readonly eventsMax: number;
+  readonly hasClients: boolean;
+}
 
 /** Makes a run again, without a trace or the caller's observer. The original run cannot be continued afterwards. */
 export class Repetitions {
@@ -40,19 +47,31 @@ export class Repetitions {
     const { finalPhase: _, observer: __, clients, ...config } = this.configure({}).config;
     if (nodeKindOf(config.protocol).isRealTime === true) return undefined;
     const until = 2 * config.until;
-    const healthy = {
-      faults: [],
-      interventions: [],
-      choices: {},
-      network: { ...config.network, loss: 0, duplicate: 0 },
-    };
     try {
       return this.start({
-        ...config,
-        ...healthy,
+        ...healthy(config),
         until,
         ...(clients && { clients: { ...clients, stop: until } }),
       }).runToEnd(false);
+    } catch (error) {
+      if (error instanceof UsageError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Runs a healthy system, whose standby nodes still start. Returns undefined if it cannot be simulated. */
+  undisturbed<T>({ until, eventsMax, hasClients }: UndisturbedOptions, examine: Examine<T>): T | undefined {
+    const { finalPhase: _, observer: __, ...config } = this.configure({}).config;
+    const { clients, faults = [], budget } = config;
+    const idle = { script: [], ...(clients && { clients: { ...clients, stop: 0 } }) };
+    try {
+      return this.start({
+        ...healthy(config),
+        ...(!hasClients && idle),
+        faults: faults.filter((fault) => fault.do === 'start'),
+        budget: { ...budget, events: eventsMax },
+        until,
+      }).runAndExamine(false, examine);
     } catch (error) {
       if (error instanceof UsageError) return undefined;
       throw error;
@@ -63,4 +82,9 @@ export class Repetitions {
     this.original.close();
     return new Simulation(config);
   }
+}
+
+function healthy(config: SimulationConfig): SimulationConfig {
+  const network = { ...config.network, loss: 0, duplicate: 0 };
+  return { ...config, faults: [], interventions: [], choices: {}, network };
 }

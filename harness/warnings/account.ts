@@ -16,6 +16,7 @@ import {
   type RunOptions,
   type ScenarioRun,
 } from '../run/scenario-run.js';
+import { findChatter, mayChatter, withExhaustingLoop } from './chatter.js';
 import { findWarnings, isMerelyLong, lateViolation, type Findings } from './find-warnings.js';
 import { followUp, type EndedRun } from './follow-up.js';
 import { lostCommits } from './lost-commits.js';
@@ -37,13 +38,19 @@ export function account(ended: EndedRun): ScenarioRun {
   const wantsWarnings = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
   const { failsIfStuck = false } = options;
   if (!wantsWarnings && !failsIfStuck) return { ...run, warnings: [] };
-  if (!isWorthFollowing(ended))
-    return wantsWarnings ? withStallWarnings(run, lostCommits(aftermath.trouble())) : { ...run, warnings: [] };
+  if (!isWorthFollowing(ended)) {
+    if (!wantsWarnings) return { ...withExhaustingLoop(ended), warnings: [] };
+    const lost = lostCommits(aftermath.trouble());
+    return withStallWarnings(withExhaustingLoop(ended), lost);
+  }
+  const isTalking = mayChatter(ended);
   const { liveness, findings, ...accounts } = wantsWarnings ? allAccounts(ended) : livenessAccounts(ended);
   const diagnosis = first && diagnosisOf(run, accounts.warnings, liveness, findings);
+  const warnings = isTalking ? merged(accounts.warnings, findChatter(ended)) : accounts.warnings;
   const accounted = {
     ...run,
     ...accounts,
+    warnings,
     result: aftermath.result,
     violations: run.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
     coverage: [...run.coverage, ...accounts.coverage, ...livenessLimits(run, liveness)],
@@ -125,6 +132,12 @@ function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle
   else if (isPermanent && trouble.unknown.some(({ startedAt }) => startedAt > settledAt && startedAt < scenario.until))
     unexplained('a fault lasted until the end of the run, and so excuses every error and timeout');
   return limits;
+}
+
+/** Two continuations may end in the same violation. */
+function merged(known: readonly Warning[], found: readonly Warning[]): readonly Warning[] {
+  const added = found.filter(({ cause }) => !known.some((warning) => warning.cause === cause));
+  return added.length === 0 ? known : inOrder([...known, ...added]);
 }
 
 function inOrder(warnings: readonly Warning[]): Warning[] {

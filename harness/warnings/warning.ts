@@ -6,6 +6,7 @@ export const WARNING_KINDS = [
   'assertion',
   'hang',
   'stall',
+  'chatter',
   'queue',
   'leak',
   'late',

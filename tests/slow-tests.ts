@@ -195,6 +195,7 @@ const LONG_RUNNING = [
   'tests/protocols/elections/protocol.test.ts',
   'tests/protocols/figures.test.ts',
   'tests/protocols/http/protocol.test.ts',
+  'tests/protocols/lasting-partitions.test.ts',
   'tests/protocols/leases/protocol.test.ts',
   'tests/protocols/live-updates/protocol.test.ts',
   'tests/protocols/load-balancer/protocol.test.ts',

@@ -20,6 +20,8 @@ export class DriftGuard {
   /** False if the candidate visibly fails for another reason. This takes no run. */
   mayHaveSameCause(outcome: ShrinkOutcome, candidate: Repro): boolean {
     if (this.original.needsWorkload && candidate.plan && !hasRandomWorkload(candidate.plan)) return false;
+    // A correct system can be late in a run that has been cut down, but never stuck.
+    if (this.failure.isStuck === true && outcome.isStuck !== true) return false;
     if (!this.isPlanted && !isSubset(outcome.marks, this.failure.marks)) return false;
     // A liveness failure that needed faults has drifted once it has none.
     return this.neededFaults !== true || candidate.plan?.faults?.length !== 0;

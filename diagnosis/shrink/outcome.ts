@@ -3,6 +3,7 @@ import { partsOf } from '../../engine/parts/parts-of.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { isAboutService, isLivenessViolation } from '../../harness/check/liveness.js';
+import { SERVICE_CAUSES } from '../../harness/liveness/liveness-report.js';
 import { recoveryStart as startOfRecovery } from '../../harness/liveness/recovery-period.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
 import { beginningOf, causeOf } from './cause.js';
@@ -20,6 +21,8 @@ export interface ShrinkOutcome {
    * cause the same symptom for a different reason.
    */
   readonly isLiveness: boolean;
+  /** Set if the run violated `progress`, and its continuation has shown that service is stuck and not just late. */
+  readonly isStuck?: true;
   /** For a liveness failure, the start of the period during which the system was expected to recover. */
   readonly recoveryStart: Micros;
   /** @deprecated Use `isLiveness`. */
@@ -53,7 +56,8 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   if (first !== undefined && isLivenessViolation(run, first)) {
     // Treat all convergence failures of a property as one cause, whatever values the replicas hold.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
-    return withAliases({ ...counted, cause, isLiveness: true, ...recoveryPeriod(run, first) });
+    const stuck = first.cause === SERVICE_CAUSES.stuck && { isStuck: true as const };
+    return withAliases({ ...counted, cause, isLiveness: true, ...stuck, ...recoveryPeriod(run, first) });
   }
   // A violation found in the history depends on several operations, and some may complete later than the operations
   // named in its message, so keep the whole run.

@@ -32,7 +32,10 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const made = {};
   const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
-  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, ...checkOptions(scenario), choices }));
+  const tellsLateFromStuck = repro.property === 'progress' && { failsIfStuck: true };
+  const outcome = outcomeOf(
+    runRepro(scenario, repro, { ...options, ...checkOptions(scenario), ...tellsLateFromStuck, choices }),
+  );
   return isSeeded || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
 }
 

@@ -1,8 +1,9 @@
-import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint } from '../kernel/numbers.js';
+import type { Links } from '../network/links.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import { checkedPosition, type ReplicaPosition } from '../protocol/position.js';
 import type { Micros } from '../time.js';
+import type { NodeTable } from './nodes.js';
 
 /** The position of a program that has never reported one. */
 export const NOTHING_APPLIED = -1;
@@ -29,13 +30,20 @@ interface Replica {
   currentAsOf: Micros;
 }
 
+/** The members of the kernel that the positions need. */
+interface NodesAndLinks {
+  readonly now: Micros;
+  readonly nodes: NodeTable;
+  readonly network: { readonly links: Links };
+}
+
 /** Follows how far each replica has applied its log. It only observes, and is not in the digest. */
 export class ReplicaPositions {
   private readonly replicas = new Map<Endpoint, Replica>();
   private readonly reported = new Map<Endpoint, number>();
   private readonly damaged = new Set<Endpoint>();
 
-  constructor(private readonly kernel: Kernel) {}
+  constructor(private readonly kernel: NodesAndLinks) {}
 
   /** Notes a program's position. A durable state machine reports nothing after a restart, so the highest one counts. */
   report(node: Endpoint, index: number): void {

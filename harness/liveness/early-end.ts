@@ -1,14 +1,13 @@
 import { isServed } from '../../engine/clients/is-served.js';
 import { requestsOf } from '../../engine/clients/requests-of.js';
-import type { HistoryEvent, Micros } from '../../engine/index.js';
+import type { HistoryEvent, Micros, RunResult } from '../../engine/index.js';
 import { NOTHING_APPLIED } from '../../engine/nodes/replica-positions.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import type { System } from '../../engine/system.js';
 import { beforeFinalReads } from '../run/final-reads.js';
-import type { JudgedRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';
-import { hasRelapsed, isBehind, requestSubjectsOf, type RequestSubject } from './find-suspects.js';
+import { hasRelapsed, isBehind, requestSubjectsOf, type RequestSubject } from './subjects.js';
 import { ServiceLog } from './service-log.js';
 import { isRefusal, type ServiceRecord } from './service-record.js';
 import { mayStall } from './stalls.js';
@@ -83,7 +82,7 @@ function mayBeStuck(record: ServiceRecord, { whole, from }: ServiceLog): boolean
  * True if a run that ended early must be repeated at full length. Earlier planners only count the operations, and the
  * calls between parts are known only afterwards.
  */
-export function hasEndedTooEarly({ scenario, result }: JudgedRun, from: Micros): boolean {
+export function hasEndedTooEarly(scenario: Scenario, result: RunResult, from: Micros): boolean {
   const hasSeenAll = plannerRulesOf(scenario).endings && !isComposed(scenario.protocol);
   return !hasSeenAll && mayStall(scenario, beforeFinalReads(result), from);
 }

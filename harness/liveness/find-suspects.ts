@@ -1,53 +1,19 @@
-import { requestsOf } from '../../engine/clients/requests-of.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import type { FaultFamily, Micros } from '../../engine/index.js';
-import type { LaggingReplica } from '../../engine/nodes/replica-positions.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
-import type { Scenario } from '../schema/scenario.js';
 import { allowsPartialOutage, lastingFaultsOf } from './lasting-faults.js';
 import { recoveryPeriodOf, recoveryStart, type RecoveryPeriod } from './recovery-period.js';
 import { ReplicaSuspect } from './replica-suspect.js';
 import { RequestSuspect } from './request-suspect.js';
 import { ServiceLog } from './service-log.js';
-import type { ServiceRecord } from './service-record.js';
+import { hasRelapsed, isBehind, requestSubjectsOf, type RequestSubject } from './subjects.js';
 import type { Suspect } from './suspect.js';
 
-/** A subject that has recovered is in doubt again after this many failures in a row. */
-const RELAPSE_FAILURES = 3;
 /** Probes ask for at most this many subjects, starting with those that have failed most often. */
 const SUSPECTS_MAX = 24;
 /** Under any other lasting fault, such as the loss of one type of message, a replica may be unable to catch up. */
 const CLEAN_FAMILIES: ReadonlySet<FaultFamily> = new Set(['crash', 'pause', 'partition', 'membership']);
-
-export interface RequestSubject {
-  readonly request: string;
-  readonly key?: string;
-  readonly record: ServiceRecord;
-}
-
-/** Returns the workload's kinds of request, each followed by its keys. A key that was used once is probably unique. */
-export function requestSubjectsOf({ clients }: Scenario, log: ServiceLog): RequestSubject[] {
-  const requests = new Set(requestsOf(clients?.operations).map(({ request }) => request));
-  return [...log.kinds].flatMap(([request, ofKind]) => {
-    const keys = Array.from(log.keysOf(request), ([key, record]) => ({ request, key, record }));
-    const reused = keys.filter(({ record }) => record.operations.length > 1);
-    return requests.has(request) ? [{ request, record: ofKind }, ...reused] : [];
-  });
-}
-
-export function hasRelapsed({ failures }: ServiceRecord): boolean {
-  return failures.length >= RELAPSE_FAILURES;
-}
-
-/**
- * True if a replica lacks something that the furthest one had once every kind of request had been served again. The
- * start of the recovery period would be too early: a replica may be up to date then, and never get another entry.
- */
-export function isBehind({ currentAsOf }: LaggingReplica, log: ServiceLog): boolean {
-  const recoveries = Array.from(log.kinds.values(), ({ recoveredAt = 0 }) => recoveredAt);
-  return currentAsOf < Math.max(log.from + 1, ...recoveries);
-}
 
 /** Returns the subjects that a run has not shown to be served. The whole service comes first if `progress` has failed. */
 export function findSuspects(run: JudgedRun): Suspect[] {

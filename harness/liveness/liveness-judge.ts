@@ -44,7 +44,7 @@ export class LivenessJudge {
 
   readonly options = {
     observer: ({ kind, body }) => {
-      if (OUTCOMES.has(kind)) for (const suspect of this.open) suspect.see?.(body as unknown as HistoryEvent);
+      if (OUTCOMES.has(kind)) for (const suspect of this.followed) suspect.see?.(body as unknown as HistoryEvent);
       return undefined;
     },
     wantedKeys: () => this.open.flatMap(({ key }) => key ?? []),
@@ -61,7 +61,7 @@ export class LivenessJudge {
     const { aftermath } = this;
     const horizon = Math.max(this.moment.horizon, aftermath.longestTimer() + this.limit);
     const moment = { ...this.moment, now, horizon, lagging: aftermath.lagging() };
-    this.open = this.open.filter((suspect) => suspect.poll(moment));
+    this.open = this.followed.filter((suspect) => suspect.poll(moment));
     const idleTime = aftermath.laterEvents < IDLE.events ? Math.max(horizon, IDLE.duration) : horizon;
     const mayRest = moment.probingSince === Infinity && now - moment.start < idleTime;
     const isResting = mayRest && this.open.some(({ needsIdleTime }) => needsIdleTime);

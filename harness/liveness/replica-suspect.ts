@@ -1,5 +1,6 @@
+import { isServed } from '../../engine/clients/is-served.js';
 import { isPlainRecord } from '../../engine/clients/operation-value.js';
-import type { Micros, Plain, RunResult } from '../../engine/index.js';
+import type { HistoryEvent, Micros, Plain, RunResult } from '../../engine/index.js';
 import { NOTHING_APPLIED, type LaggingReplica } from '../../engine/nodes/replica-positions.js';
 import { nameList } from '../reach/gaps.js';
 import type { JudgedRun } from '../run/scenario-run.js';
@@ -19,6 +20,7 @@ export class ReplicaSuspect implements Suspect {
   private readonly exemption: string | undefined;
   private position: number;
   private furthest: number;
+  private readonly probes = { served: 0, failed: 0 };
   private movedAt: Micros = 0;
   private caughtUpAt: Micros | undefined;
 
@@ -36,6 +38,10 @@ export class ReplicaSuspect implements Suspect {
     this.exemption = lag.isListed ? undefined : whyNoMember(run, lag);
     this.position = position;
     this.furthest = furthest;
+  }
+
+  see(outcome: HistoryEvent): void {
+    this.probes[isServed(outcome) ? 'served' : 'failed']++;
   }
 
   poll(moment: Moment): boolean {
@@ -68,7 +74,9 @@ export class ReplicaSuspect implements Suspect {
         ? this.idleResult(`${behindAt(moment.probingSince)}, until clients sent more requests`)
         : this.result('late', 'is behind', `it caught up by ${roughly(caughtUpAt)}`);
     const sequel = behindAt(moment.now);
-    if (!this.hasRested(moment)) return this.result('not checked', 'is behind', sequel);
+    // A log that stands still because the requests fail is not idle.
+    const isOutage = !this.hasLogGrown && this.probes.failed > this.probes.served;
+    if (isOutage || !this.hasRested(moment)) return this.result('not checked', 'is behind', sequel);
     if (this.lagsByDesign(withoutFaults)) return this.result('by design', 'is behind', 'it also lags without faults');
     if (!this.hasLogGrown) return this.idleResult(sequel);
     const answer = allowsPartialOutage(run.scenario, run.result) ? 'by design' : 'stuck';
@@ -94,7 +102,7 @@ export class ReplicaSuspect implements Suspect {
 
   /** Some designs tell a follower of a commit only with the next write. */
   private idleResult(sequel: string): SubjectResult {
-    const result = this.result('by design', 'does not catch up while the log is idle', sequel);
+    const result = this.result('idle', 'does not catch up while the log is idle', sequel);
     return { ...result, cause: 'a replica lags while idle', isReported: true };
   }
 

@@ -38,9 +38,10 @@ export interface Moment {
  * - `late`: it was served after the limit, with the same faults in place.
  * - `stuck`: it was never served, although clients kept asking.
  * - `by design`: it was never served, but the scenario does not claim that it would be.
+ * - `idle`: a replica stayed behind only while nothing was added to the log.
  * - `not checked`: nobody asked often enough, or the continuation ended too soon.
  */
-export type Answer = 'late' | 'stuck' | 'by design' | 'not checked';
+export type Answer = 'late' | 'stuck' | 'by design' | 'idle' | 'not checked';
 
 export interface SubjectResult {
   readonly answer: Answer;

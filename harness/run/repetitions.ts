@@ -9,14 +9,16 @@ import {
 } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Watch } from '../check/watch.js';
+import type { Scenario } from '../schema/scenario.js';
 
 type Examine<T> = (aftermath: Aftermath) => T;
 type Services = Pick<HostServices, 'locatedWaits'>;
 
 interface UndisturbedOptions {
   readonly until: Micros;
-  readonly eventsMax: number;
-  readonly hasClients: boolean;
+  readonly eventsMax?: number;
+  /** Replaces the time at which the workload stops. With 0, the script is left out too. */
+  readonly clientsStop: Micros | undefined;
 }
 
 /** Makes a run again, without a trace or the caller's observer. The original run cannot be continued afterwards. */
@@ -43,35 +45,28 @@ export class Repetitions {
    * Runs the workload on a healthy system. The run is twice as long, so that a stock which the original has used up runs
    * out here too. Returns undefined if it cannot be simulated.
    */
-  withoutFaults(): RunResult | undefined {
-    const { finalPhase: _, observer: __, clients, ...config } = this.configure({}).config;
-    if (nodeKindOf(config.protocol).isRealTime === true) return undefined;
-    const until = 2 * config.until;
-    try {
-      return this.start({
-        ...healthy(config),
-        until,
-        ...(clients && { clients: { ...clients, stop: until } }),
-      }).runToEnd(false);
-    } catch (error) {
-      if (error instanceof UsageError) return undefined;
-      throw error;
-    }
+  withoutFaults({ until }: Scenario): RunResult | undefined {
+    return this.undisturbed({ until: 2 * until, clientsStop: 2 * until }, ({ result }) => result);
   }
 
   /** Runs a healthy system, whose standby nodes still start. Returns undefined if it cannot be simulated. */
-  undisturbed<T>({ until, eventsMax, hasClients }: UndisturbedOptions, examine: Examine<T>): T | undefined {
+  undisturbed<T>({ until, eventsMax, clientsStop }: UndisturbedOptions, examine: Examine<T>): T | undefined {
     const { finalPhase: _, observer: __, ...config } = this.configure({}).config;
-    const { clients, faults = [], budget } = config;
-    const idle = { script: [], ...(clients && { clients: { ...clients, stop: 0 } }) };
+    const { protocol, clients, faults = [], network, budget } = config;
+    if (nodeKindOf(protocol).isRealTime === true) return undefined;
+    const healthy = {
+      ...config,
+      until,
+      faults: faults.filter((fault) => fault.do === 'start'),
+      interventions: [],
+      choices: {},
+      network: { ...network, loss: 0, duplicate: 0 },
+      ...(clients && clientsStop !== undefined && { clients: { ...clients, stop: clientsStop } }),
+      ...(clientsStop === 0 && { script: [] }),
+      ...(eventsMax !== undefined && { budget: { ...budget, events: eventsMax } }),
+    };
     try {
-      return this.start({
-        ...healthy(config),
-        ...(!hasClients && idle),
-        faults: faults.filter((fault) => fault.do === 'start'),
-        budget: { ...budget, events: eventsMax },
-        until,
-      }).runAndExamine(false, examine);
+      return this.start(healthy).runAndExamine(false, examine);
     } catch (error) {
       if (error instanceof UsageError) return undefined;
       throw error;
@@ -82,9 +77,4 @@ export class Repetitions {
     this.original.close();
     return new Simulation(config);
   }
-}
-
-function healthy(config: SimulationConfig): SimulationConfig {
-  const network = { ...config.network, loss: 0, duplicate: 0 };
-  return { ...config, faults: [], interventions: [], choices: {}, network };
 }

@@ -22,6 +22,7 @@ import {
   drawWindow,
   FEW_NODES,
   hasOwnTimeline,
+  LEADING_ROLES,
   mayBeQuorumSize,
   SMALLER,
   trafficOf,
@@ -46,8 +47,6 @@ const ASYNCHRONOUS = { leaderless: 0.5, withLeader: 0.1 } as const;
 const LONE_OUTAGE = { withClients: 0.1, withoutClients: 0.3 } as const;
 /** The fraction of the seeds in which a restart resets the monotonic clock. */
 const CLOCK_RESETS = 0.3;
-/** The usual names of the role that leads a cluster. */
-export const LEADING_ROLES: readonly string[] = ['leader', 'primary'];
 
 /** The first decisions about a seed, from which the kinds of its faults follow. */
 interface PlanOutline {

@@ -21,7 +21,7 @@ import { findWarnings, isMerelyLong, lateViolation, type Findings } from './find
 import { followUp, type EndedRun } from './follow-up.js';
 import { lostCommits } from './lost-commits.js';
 import { roughly } from './warning-text.js';
-import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
+import { forbids, strictProperty, WARNING_KINDS, type Warning } from './warning.js';
 
 const WARNINGS_MAX = 50;
 
@@ -55,7 +55,9 @@ export function account(ended: EndedRun): ScenarioRun {
     violations: run.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
     coverage: [...run.coverage, ...accounts.coverage, ...livenessLimits(run, liveness)],
   };
-  return failsIfStuck ? failIfStuck(accounted, liveness) : accounted;
+  // A strict scenario keeps its own name for the failure.
+  const isStrict = options.warnings !== false && forbids(run.scenario, 'stall');
+  return failsIfStuck && !isStrict ? failIfStuck(accounted, liveness) : accounted;
 }
 
 function isWorthFollowing({ run, options }: EndedRun): boolean {
@@ -73,7 +75,7 @@ function allAccounts(ended: EndedRun): Accounts {
   const followed: Followed = isSeparate
     ? followSuspects(run, suspects, { unused: undefined, repetitions, isBrief: options.expectsStuck === true })
     : findings;
-  const liveness = followed.judge.conclude(() => repetitions.withoutFaults());
+  const liveness = followed.judge.conclude(() => repetitions.withoutFaults(run.scenario));
   const reported = liveness.subjects.filter(({ isReported, stall }) => isReported && !isMerelyLong(stall, findings));
   return {
     liveness,
@@ -93,8 +95,10 @@ function livenessAccounts({ run, options, aftermath, repetitions }: EndedRun): A
     repetitions,
     isBrief: options.expectsStuck === true,
   });
-  const liveness = followed.judge.conclude(() => repetitions.withoutFaults());
-  const reported = liveness.subjects.filter(({ isReported, answer }) => isReported && answer !== 'late');
+  const liveness = followed.judge.conclude(() => repetitions.withoutFaults(run.scenario));
+  const reported = liveness.subjects.filter(
+    ({ isReported, answer }) => isReported && answer !== 'late' && answer !== 'by design',
+  );
   const warnings = [...reported.map(warningOf), ...violationIn(followed, run)];
   return { liveness, stalls: reported.map(({ stall }) => stall), warnings, coverage: [] };
 }

@@ -64,7 +64,10 @@ export function findChatter(ended: EndedRun): Warning[] {
 function designedTypes({ run, repetitions }: EndedRun, suspect: MessageLoop): ReadonlySet<string> | undefined {
   const until = run.result.virtualTime + patienceOf(run.scenario);
   const eventsMax = 2 * run.result.events + ENDLESS_MESSAGES.changing;
-  const healthy = repetitions.undisturbed({ until, eventsMax, hasClients: suspect.isRing }, followBriefly);
+  const healthy = repetitions.undisturbed(
+    { until, eventsMax, clientsStop: suspect.isRing ? undefined : 0 },
+    followBriefly,
+  );
   if (healthy === undefined) return undefined;
   return healthy.isRunning ? healthy.sentTypes : new Set();
 }

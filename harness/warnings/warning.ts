@@ -52,3 +52,11 @@ export function isMinorProperty(property: string | null | undefined): boolean {
 export function warningKindOf(property: string | undefined): WarningKind | undefined {
   return property === STUCK ? 'stall' : WARNING_KINDS.find((kind) => strictProperty(kind) === property);
 }
+
+/** True if a scenario's `strict` turns this kind of warning into a violation. */
+export function forbids(
+  { strict = false }: { readonly strict?: boolean | readonly WarningKind[] | undefined },
+  kind: WarningKind,
+): boolean {
+  return typeof strict === 'boolean' ? strict : strict.includes(kind);
+}

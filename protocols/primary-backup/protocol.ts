@@ -133,6 +133,7 @@ export const primaryBackup = defineProtocol<PrimaryBackup>({
     'waited-for-earlier',
   ],
   role: ({ durable, volatile }) => ({ name: volatile.role, term: durable.vote.epoch }),
+  position: ({ durable, volatile }) => (volatile.role === 'witness' ? null : durable.replica.seq),
   invariants: primaryBackupInvariants,
   bugs: primaryBackupBugs,
 });

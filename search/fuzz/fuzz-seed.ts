@@ -304,7 +304,7 @@ function runOnce(
   const { endOnRecoveryFrom } = swarm;
   const { lasting } = options;
   const isSuperseded = (one: JudgedRun): boolean =>
-    hasEndedEarly(one, swarm) && hasEndedTooEarly(one, endOnRecoveryFrom!);
+    hasEndedEarly(one, swarm) && hasEndedTooEarly(one.scenario, one.result, endOnRecoveryFrom!);
   const run = runScenario(scenario, {
     seed,
     executionMode,

@@ -4,8 +4,7 @@ import type { Micros, NodeSelector, OpeningPhase, TraceLog } from '../../../engi
 import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../../harness/index.js';
-import { LEADING_ROLES } from '../../../harness/swarm/dense-plan.js';
-import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
+import { faultPeriodOf, LEADING_ROLES } from '../../../harness/swarm/plan-frame.js';
 import { planOf } from '../plan-of.js';
 import { observe } from '../probes/observe.js';
 import { mayVaryLoad } from '../probes/run-aimed.js';

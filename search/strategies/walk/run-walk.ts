@@ -6,6 +6,7 @@ import type { ScenarioRun } from '../../../harness/index.js';
 import { SERVICE_CAUSES } from '../../../harness/liveness/liveness-report.js';
 import { patienceOf } from '../../../harness/liveness/recovery-period.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+import { forbids } from '../../../harness/warnings/warning.js';
 import { sparingDesignedOutage } from '../designed-outage.js';
 import { planOf } from '../plan-of.js';
 import { lengthFor, runWithRecovery } from '../probes/run-aimed.js';
@@ -46,7 +47,11 @@ export function runWithEnding(context: SearchContext, walk: WalkPlan): WalkResul
   const ended = withEnding(walk);
   const runOf = (plan: EndedWalk): Attempt => runEnded(short, plan, walk.frame.end + 1);
   const first = sparingDesignedOutage(short, runOf(ended));
-  const attempt = mayWaitForDeafNode(ended, first.run) ? runOf(avoidingDeafNode(ended)) : first;
+  const judged = mayWaitForDeafNode(ended, first.run) ? runOf(avoidingDeafNode(ended)) : first;
+  // Only a run that looks for all warnings applies `strict`.
+  const isForbidden =
+    judged.run.verdict === 'ok' && judged.run.warnings.some(({ kind }) => forbids(context.scenario, kind));
+  const attempt = isForbidden ? context.run(judged.plan) : judged;
   return { attempt, isFinal: attempt.run.verdict === 'violation', ending: ended.ending };
 }
 

@@ -43,7 +43,21 @@ export function onCEpoch(node: ZabNode, message: MessageOfType<Zab, 'CEPOCH'>, f
   const { acceptedEpoch, session } = message;
   // A follower may finish the election before its leader does. In ZooKeeper it would retry the connection instead.
   if (volatile.state === 'looking') volatile.early.set(from, { session, acceptedEpoch });
-  if (volatile.state === 'leading') admit(node, from, acceptedEpoch, session);
+  if (volatile.state !== 'leading') return;
+  const isLockedOut = volatile.epoch > 0 && acceptedEpoch > volatile.epoch;
+  if (isLockedOut && node.options.yieldsToHigherEpoch === true) yieldEpoch(node, from, acceptedEpoch);
+  else admit(node, from, acceptedEpoch, session);
+}
+
+/**
+ * Deviation: a leader gives up if a follower could never join its epoch. Suppose that n3 chose epoch 3 and crashed
+ * before anyone else heard of it, and that n1 and n2 then established epoch 2. By step f.1.2, n3 refuses epoch 2, so it
+ * would stay behind for as long as that epoch lasts. Each election raises the epoch, so n3 is admitted eventually.
+ */
+function yieldEpoch(node: ZabNode, follower: NodeId, acceptedEpoch: number): void {
+  const { epoch } = node.volatile;
+  node.mark('refused-epoch', { epoch }, `${follower} has already accepted the higher epoch ${acceptedEpoch}`);
+  lookForLeader(node);
 }
 
 /** Step ℓ.1.1: after CEPOCH from a quorum, chooses an epoch higher than all of those reported. */

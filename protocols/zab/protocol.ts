@@ -49,6 +49,7 @@ export const zab = defineProtocol<Zab>({
     outstandingMax: 1_000,
     sessionsMax: 1_000,
     marksDeliveries: false,
+    yieldsToHigherEpoch: true,
   },
   validOptions: {
     tickMs: POSITIVE,

@@ -14,6 +14,8 @@ export interface ZabOptions {
   initLimit: number;
   /** The number of ticks of silence after which an established leader or a follower is presumed to have failed. */
   syncLimit: number;
+  /** If true, a leader starts an election when a follower cannot join because it has accepted a higher epoch. */
+  yieldsToHigherEpoch?: boolean;
   /** The time to wait for a better vote once a quorum has voted for the same node. */
   finalizeWaitMs: number;
   /**

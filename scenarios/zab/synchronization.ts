@@ -12,6 +12,7 @@ export const refusedEpoch: ScenarioInput = {
     'A node never follows an epoch lower than the one that it has accepted (step f.1.2), so n3 stays out until the ' +
     'next election. The next leader chooses an epoch higher than any accepted by its quorum (step ℓ.1.1).',
   nodes: 3,
+  options: { yieldsToHigherEpoch: false },
   until: '1500ms',
   script: [write('400ms', 'c1', 'n2', 1), read('1100ms', 'c2', 'n2')],
   faults: [

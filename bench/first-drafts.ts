@@ -17,7 +17,7 @@ import { cpuClock } from './timing/cpu-clock.js';
 
 const USAGE =
   'usage: npm run bench -- first-drafts [held-out | tuning | liveness-held-out | liveness-tuning | DRAFT …] ' +
-  '[--planner 7] [--campaigns 5] [--twins]';
+  '[--planner 8] [--campaigns 5] [--twins]';
 const SETS = {
   'held-out': HELD_OUT_DRAFTS,
   tuning: TUNING_DRAFTS,

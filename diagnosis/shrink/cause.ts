@@ -19,7 +19,7 @@ export function causeOf({ verdict, violations }: ScenarioRun): string | null {
   // A panic at one line is the same failure, whichever message or timer began its step.
   if (cause === undefined && stack.length > 0 && STEP.test(message))
     return `${causeIn(property, message.replace(STEP, ''))}${atLine(stack)}`;
-  // A diagnosis needs a continuation, which the shrinker's runs do not have.
+  // A diagnosis needs a continuation, which most of the shrinker's runs do not have.
   return cause === undefined || diagnosis !== undefined ? causeIn(property, message) : `${property}: ${cause}`;
 }
 

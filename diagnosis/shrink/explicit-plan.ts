@@ -13,7 +13,7 @@ import { nodesOf } from '../../harness/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 import { causalPast, type CausalPast } from './causal-past.js';
-import { checkOptions, outcomeOf, type ShrinkOutcome } from './outcome.js';
+import { outcomeOf, shrinkingOptions, type ShrinkOutcome } from './outcome.js';
 import { asPlanEntry } from './system-call-triggers.js';
 import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
@@ -83,7 +83,7 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   const revise = recordingInto(choices);
   const run = runRepro(scenario, repro, {
     ...options,
-    ...checkOptions(scenario),
+    ...shrinkingOptions(scenario, repro),
     choices: { revise },
     trace: 'events',
   });

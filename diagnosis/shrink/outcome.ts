@@ -6,6 +6,7 @@ import { isAboutService, isLivenessViolation } from '../../harness/check/livenes
 import { SERVICE_CAUSES } from '../../harness/liveness/liveness-report.js';
 import { recoveryStart as startOfRecovery } from '../../harness/liveness/recovery-period.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
+import type { Repro } from '../repro/repro.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
@@ -46,6 +47,11 @@ export interface ShrinkOutcome {
  */
 export function checkOptions(scenario: Scenario): Pick<RunOptions, 'evidence' | 'warnings'> {
   return { evidence: historyCheckOf(scenario)?.settle !== undefined, warnings: false };
+}
+
+/** Like `checkOptions`, but a violation of `progress` is also continued, to tell late from stuck. */
+export function shrinkingOptions(scenario: Scenario, { property }: Pick<Repro, 'property'>): Partial<RunOptions> {
+  return { ...checkOptions(scenario), ...(property === 'progress' && { failsIfStuck: true }) };
 }
 
 /** Summarizes a run for the shrinker. */

@@ -6,7 +6,7 @@ import { optionProblems } from '../../harness/schema/option-problems.js';
 import { planSchema } from '../../harness/schema/schema.js';
 import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
-import { checkOptions, outcomeOf, type ShrinkOutcome } from './outcome.js';
+import { outcomeOf, shrinkingOptions, type ShrinkOutcome } from './outcome.js';
 import { copyingByTime, nonDefaultStreams, recordingInto, type Candidate } from './timed-choices.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
 
@@ -32,10 +32,7 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const made = {};
   const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
-  const tellsLateFromStuck = repro.property === 'progress' && { failsIfStuck: true };
-  const outcome = outcomeOf(
-    runRepro(scenario, repro, { ...options, ...checkOptions(scenario), ...tellsLateFromStuck, choices }),
-  );
+  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, ...shrinkingOptions(scenario, repro), choices }));
   return isSeeded || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
 }
 

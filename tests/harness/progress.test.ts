@@ -63,16 +63,10 @@ describe('a progress violation', () => {
   });
 });
 
-it('a note suggests a property if only some request types make progress', () => {
+it('a request type that makes no progress is a warning, unless a property requires it', () => {
   const both = { ...clients, count: 4, operations: [{ request: 'ask' }, { request: 'tell' }] };
   const served = run({ clients: both, options: { answersUntilMs: 9_000 } });
-  expect([served.verdict, planNotes(served)]).toEqual([
-    'ok',
-    [
-      'no tell was answered after the last fault, but any request satisfies progress; to require this one, add the property ' +
-        '{ property: eventually, holds: { event: ok, name: tell }, within: 1s }',
-    ],
-  ]);
+  expect([served.verdict, served.warnings[0]]).toMatchObject(['ok', { kind: 'stall', cause: 'tell stalled' }]);
   const asked = { property: 'eventually', holds: { event: 'ok', name: 'tell' }, within: '1s' };
   expect(run({ clients: both, options: { answersUntilMs: 9_000 }, properties: [asked] }).verdict).toBe('violation');
 });

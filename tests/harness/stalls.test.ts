@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
 import { defineProtocol } from '../../engine/index.js';
 import { defineScenario, readYamlScenario, runScenario } from '../../harness/index.js';
-import { unansweredRequests } from '../../harness/liveness/progress.js';
+import { findStalls } from '../../harness/liveness/stalls.js';
 import { TallySum } from '../../search/fuzz/campaign-tally.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
 
@@ -58,8 +58,8 @@ describe('a kind of request', () => {
     });
   });
 
-  it('is reported by fuzzing, although the other requests would end the run early', () => {
-    const scenario = bare(['ping', 'put'], { faults: undefined, swarm: {}, until: '12s', progress: '1s' });
+  it('is a warning of planner 7, although the other requests would end the run early', () => {
+    const scenario = bare(['ping', 'put'], { faults: undefined, swarm: { planner: 7 }, until: '12s', progress: '1s' });
     const sum = new TallySum();
     let restarted = 0;
     for (const seed of ['1', '2', '3', '4', '5', '6']) {
@@ -84,7 +84,7 @@ describe('a kind of request', () => {
     const scenario = bare(['ping']);
     const { result } = run(scenario);
     const history = result.history.map(({ node: _, ...event }) => event);
-    expect(unansweredRequests(scenario, { ...result, history })).toEqual([]);
+    expect(findStalls(scenario, { ...result, history }, result.quietSince)).toEqual([]);
   });
 });
 

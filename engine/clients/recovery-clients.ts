@@ -1,6 +1,7 @@
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex } from '../kernel/numbers.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import { US_PER_MS, type Micros } from '../time.js';
 import type { ClientPool } from './client-pool.js';
 import type { ClientRequests } from './client-requests.js';
@@ -14,6 +15,8 @@ const PAUSE_MIN: Micros = 50 * US_PER_MS;
 const BACK_OFF = 1 / 5;
 const MINUTE: Micros = 60_000 * US_PER_MS;
 const PAUSE_MAX: Micros = 3 * MINUTE;
+/** Thousands of writes would grow a program's log until every step is slow, so its clients soon slow down anyway. */
+const SPARING = { after: 250, backOff: 1 / 10 };
 
 /** The light, closed-loop workload of a continuation. It shows whether service resumes, and wakes blocking calls. */
 export class RecoveryClients {
@@ -47,8 +50,15 @@ export class RecoveryClients {
     const wasServed = isServed({ type, error });
     this.completed++;
     if (wasServed && !this.servedAt.has(operation.request)) this.servedAt.set(operation.request, now);
+    this.plan(client, this.pauseAfter(wasServed));
+  }
+
+  private pauseAfter(wasServed: boolean): Micros {
+    const { now, config } = this.kernel;
     const elapsed = now - this.from;
-    this.plan(client, wasServed ? 0 : Math.min(PAUSE_MAX, Math.max(Math.floor(elapsed * BACK_OFF), elapsed - MINUTE)));
+    if (!wasServed) return Math.min(PAUSE_MAX, Math.max(Math.floor(elapsed * BACK_OFF), elapsed - MINUTE));
+    const isSparing = this.completed > SPARING.after && nodeKindOf(config.protocol).isCostly === true;
+    return isSparing ? Math.floor(elapsed * SPARING.backOff) : 0;
   }
 
   /** The wanted keys take turns. A random key follows them, because they may be waiting for an operation on another. */

@@ -113,3 +113,17 @@ describe('laws', () => {
     },
   );
 });
+
+it.each([
+  [true, []],
+  [false, ['n3']],
+])(
+  'with yieldsToHigherEpoch: %s, a node that alone accepted a higher epoch leaves these stalls: %j',
+  (yields, stalled) => {
+    const written = named('zab/refused-epoch');
+    const [hold, ...crashes] = written.faults.slice(0, -1);
+    const withoutLeaderCrash = { ...written, faults: [{ ...hold, for: ms(300) }, ...crashes], properties: [] };
+    const run = runScenario(withoutLeaderCrash, { seed: '1', options: { yieldsToHigherEpoch: yields } });
+    expect([run.violations, run.stalls.map(({ node }) => node)]).toEqual([[], stalled]);
+  },
+);

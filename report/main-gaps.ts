@@ -21,6 +21,7 @@ const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
   ['lasting partitions', { rank: 'minor' }],
   ['partial outages', { rank: 'minor' }],
   ['requests that nobody sent again', { rank: 'minor' }],
+  ['some permanent outages', { rank: 'minor' }],
   ['larger scale', { rank: 'minor' }],
   // These limits are the same in every result of their kind, and no change to a scenario removes them.
   ['data races', { rank: 'minor' }],

@@ -8,6 +8,8 @@ import type { Micros } from '../time.js';
 export interface RecoveryFacts {
   readonly lastingFaults: readonly LastingFault[];
   readonly lagging: readonly LaggingReplica[];
+  /** See `ReplicaPositions.lacksVoters`. */
+  readonly lacksVoters: boolean;
   /** See `OperationLedger.servedRetries`. */
   readonly servedRetries: ReadonlyMap<number, Micros>;
 }
@@ -17,6 +19,7 @@ export function recoveryFactsOf(kernel: Kernel, clients: Clients, periods: Fault
   return {
     lastingFaults: periods.lasting((node) => kernel.endpointName(node)),
     lagging: kernel.positions.lagging(),
+    lacksVoters: kernel.positions.lacksVoters,
     servedRetries: new Map(clients.seen.ledger.servedRetries),
   };
 }

@@ -83,6 +83,16 @@ export class ReplicaPositions {
     return [...this.replicas].flatMap(([node, replica]) => this.lagOf(node, replica) ?? []);
   }
 
+  /** True if, at the latest reading, some replica had no majority of its voters running. */
+  get lacksVoters(): boolean {
+    const { nodes } = this.kernel;
+    return [...this.replicas.values()].some(({ position }) => {
+      const voters = position?.voters ?? position?.members ?? [];
+      const running = voters.filter((voter) => nodes.isUp(nodes.index(voter)));
+      return voters.length > 0 && 2 * running.length <= voters.length;
+    });
+  }
+
   private lagOf(node: Endpoint, { position, currentAsOf }: Replica): LaggingReplica | null {
     const { nodes, network } = this.kernel;
     const hasLostData = this.damaged.has(node) || nodes.disks[node]?.disk.lostSynced === true;

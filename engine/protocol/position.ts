@@ -9,13 +9,15 @@ export interface ReplicaPosition {
    * of its removal, so a node need not catch up if a replica that is ahead of it does not list it.
    */
   readonly members?: readonly string[];
+  /** The members that count towards a majority. The fuzzer expects no service if most stay down. Default: `members`. */
+  readonly voters?: readonly string[];
 }
 
 /** @throws TypeError if `Protocol.position` has returned anything but a position or null */
 export function checkedPosition(given: number | ReplicaPosition | null): ReplicaPosition | null {
   if (given === null) return null;
   const position = typeof given === 'object' ? given : { index: given };
-  const { index, members = [] } = position;
-  if (Number.isFinite(index) && Array.isArray(members)) return position;
+  const { index, members = [], voters = [] } = position;
+  if (Number.isFinite(index) && Array.isArray(members) && Array.isArray(voters)) return position;
   throw new TypeError(`expected a number, { index, members } or null as the position, got ${formatValue(given)}`);
 }

@@ -164,7 +164,7 @@ export const raft = defineProtocol<Raft>({
   role: (node) => ({ name: node.volatile.role, term: node.durable.currentTerm }),
   position({ volatile: { lastApplied, configurations } }) {
     const { voters, learners } = configurations.at(-1)!.configuration;
-    return { index: lastApplied, members: [...voters, ...learners] };
+    return { index: lastApplied, members: [...voters, ...learners], voters };
   },
   exploration: {
     mergesIncarnations: true,

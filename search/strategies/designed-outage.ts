@@ -25,9 +25,16 @@ const soleServers = new WeakMap<Scenario, Map<string | undefined, NodeId | null>
  */
 export function sparingDesignedOutage(context: SearchContext, attempt: Attempt): Attempt {
   const { run, plan } = attempt;
-  if (!hasDefaultOutage(run) || !lacksService(run)) return attempt;
-  const limit = lostSoleServer(context, run) ?? partialOutage(run);
+  if (plan.added.faults?.some(isPermanentCrash) !== true || !lacksService(run)) return attempt;
+  const ofDefault = hasDefaultOutage(run) ? (lostSoleServer(context, run) ?? partialOutage(run)) : null;
+  const limit = lostVoters(run) ?? ofDefault;
   return limit === null ? attempt : withLimits(context.run(withoutOutage(plan)), [limit]);
+}
+
+/** Two of five nodes are a minority, but if three nodes vote and two only learn, they can be most of the voters. */
+function lostVoters({ result }: ScenarioRun): NotChecked | null {
+  if (result.recovery?.lacksVoters !== true) return null;
+  return { check: 'some permanent outages', reason: 'they left no majority of the voters' };
 }
 
 /** Returns a limit if the outage took away the only server of a system that has no code for a failover. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { openRun } from '../../../harness/index.js';
+import { raft } from '../../../protocols/raft/protocol.js';
 import { runPrograms } from '../../runtime/programs.js';
 import { campaign, counter, fuzz, lossOf, restartOf, run, scenarioOf } from './systems.js';
 
@@ -92,4 +93,12 @@ setInterval(() => {}, 1000);
 if (id === 'n1') { applied(1, 'a'); applied(2, 'b'); } else { ${second} }`;
   const { stalls } = await runPrograms(main, { nodes: 2, define: { consensus: ['order'] } });
   expect(stalls.map(({ node }) => node)).toEqual(stalled);
+});
+
+it('the loss of a minority of the nodes does not fail if they are most of the voters', () => {
+  const swarm = { strategies: 'walk', endings: ['crash'], nodesMin: 5 };
+  const more = { nodes: 5, options: { voters: ['n1', 'n2', 'n3'] }, progress: '2s', swarm };
+  const outcomes = campaign(scenarioOf(raft, more), 3);
+  expect(outcomes.flatMap(({ message }) => message ?? [])).toEqual([]);
+  expect(outcomes.flatMap(({ checks }) => checks.map(({ check }) => check))).toContain('some permanent outages');
 });

@@ -311,7 +311,7 @@ export class Simulation {
     const hasFinalChecks = isComplete && ending === 'finished';
     // A final phase makes these checks when it begins.
     if (hasFinalChecks && finalPhase === null) invariants.atEnd();
-    const recovery = finalPhase?.recovery ?? this.recoveryFacts();
+    const recovery = this.recoveryFacts();
     const invariantsNotChecked = invariants.notChecked(hasFinalChecks);
     const reportedNotChecked = [...kernel.reportedNotChecked].map(([check, reason]) => ({ check, reason }));
     const { environment } = kernel.config.host ?? {};
@@ -366,7 +366,8 @@ export class Simulation {
   }
 
   private recoveryFacts(): RecoveryFacts | undefined {
-    const { kernel, clients, faults } = this.system;
+    const { kernel, clients, faults, finalPhase } = this.system;
+    if (finalPhase?.recovery !== undefined) return finalPhase.recovery;
     if (kernel.recorder.violations.length > 0) return undefined;
     let facts: RecoveryFacts | undefined;
     this.driver.guarded(() => {

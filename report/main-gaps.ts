@@ -24,6 +24,7 @@ const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
   ['some permanent outages', { rank: 'minor' }],
   ['larger scale', { rank: 'minor' }],
   // These limits are the same in every result of their kind, and no change to a scenario removes them.
+  ['refusals by a single node', { rank: 'minor' }],
   ['data races', { rank: 'minor' }],
   ['task schedules', { rank: 'minor' }],
   ['blocked tasks', { rank: 'minor' }],

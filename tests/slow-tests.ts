@@ -168,6 +168,8 @@ const LONG_RUNNING = [
   'tests/harness/convergence.test.ts',
   'tests/harness/experiment-parameters.test.ts',
   'tests/harness/live-run.test.ts',
+  'tests/harness/liveness/replicas.test.ts',
+  'tests/harness/liveness/requests.test.ts',
   'tests/harness/load.test.ts',
   'tests/harness/parts.test.ts',
   'tests/harness/properties.test.ts',

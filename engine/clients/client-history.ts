@@ -86,9 +86,10 @@ export class ClientHistory {
     return kernel.recorder.recordOperation(kernel.nodes.count + open.client, from, cause, event);
   }
 
-  /** Notes that an operation's latest retry has got the reply that is about to complete it. */
-  noteServedRetry({ askedAt }: OpenOperation): void {
-    if (this.measured === null) this.ledger.servedRetries.set(this.count, askedAt);
+  /** Notes the attempt whose reply is about to complete an operation. Only the time of the latest attempt is known. */
+  noteServedAttempt(open: OpenOperation, attempt: number): void {
+    const isLatestRetry = attempt > 1 && attempt === open.attempt;
+    if (isLatestRetry && this.measured === null) this.ledger.servedRetries.set(this.count, open.askedAt);
   }
 
   /**

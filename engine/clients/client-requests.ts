@@ -116,7 +116,7 @@ export class ClientRequests {
     if (type === 'reply:ok') {
       client.leader = from;
       client.refusals = 0;
-      if (attempt > 1 && attempt === open.attempt) this.seen.noteServedRetry(open);
+      this.seen.noteServedAttempt(open, attempt);
       this.operations.succeed(open, (body as { readonly result: Plain }).result, from, event);
     } else if ((attempt === open.attempt || open.votes !== null) && open.waiting) {
       open.waiting = false;

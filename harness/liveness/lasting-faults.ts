@@ -15,7 +15,7 @@ export function lastingFaultsOf({ recovery }: RunResult): LastingFault[] {
 export function lastingFaultsText(result: RunResult): string | null {
   const lasting = lastingFaultsOf(result);
   const isOutage = ({ fault }: LastingFault): boolean => fault.do === 'crash' || fault.do === 'stop';
-  const down = [...new Set(lasting.filter(isOutage).flatMap(({ nodes }) => nodes))].sort();
+  const down = [...new Set(lasting.filter(isOutage).flatMap(({ nodes }) => nodes))].sort((a, b) => (a < b ? -1 : 1));
   const others = lasting.filter((one) => !isOutage(one)).map(({ fault }) => `the ${fault.do} fault lasts`);
   const outage = down.length === 0 ? [] : [`${nameList(down, 'and')} ${down.length === 1 ? 'is' : 'are'} down`];
   return lasting.length === 0 ? null : [...outage, ...new Set(others)].join(' and ');

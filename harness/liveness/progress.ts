@@ -72,14 +72,19 @@ function describeStall(
 ): string {
   const stays = describeActiveFaults(faults, result);
   const began = stays === null ? describeRecoveryStart(faults, result) : null;
-  const hasLoadChanged = [...loadChangesOf(scenario), scenario.clients?.opening?.until].includes(from);
-  const last = hasLoadChanged ? 'load last changed' : 'last administrative request was sent';
+  const last = lastChangeText(scenario, from);
   const asks =
     from === recoveryFrom && recoveryFrom > result.quietSince ? `when the ${last}` : 'when a client sent a request';
   const since = from === result.quietSince ? began : asks;
   const span = `between ${formatDuration(from)}${since === null ? '' : `, ${since},`} and ${formatDuration(to)}`;
   const hasOldReply = result.history.some((event) => isServed(event) && event.time > from && event.time <= to);
   return `no ${hasOldReply ? 'new ' : ''}operation succeeded ${span}${stays === null ? '' : `, while ${stays}`}`;
+}
+
+function lastChangeText(scenario: Scenario, time: Micros): string {
+  if (loadChangesOf(scenario).includes(time)) return 'load last changed';
+  const isOpeningOver = scenario.clients?.opening?.until === time;
+  return isOpeningOver ? "clients returned to the scenario's settings" : 'last administrative request was sent';
 }
 
 /** True if the scenario is meant to show that the protocol stalls, for example without a majority. */

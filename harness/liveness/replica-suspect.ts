@@ -77,7 +77,11 @@ export class ReplicaSuspect implements Suspect {
     // A log that stands still because the requests fail is not idle.
     const isOutage = !this.hasLogGrown && this.probes.failed > this.probes.served;
     if (isOutage || !this.hasRested(moment)) return this.result('not checked', 'is behind', sequel);
-    if (this.lagsByDesign(withoutFaults)) return this.result('by design', 'is behind', 'it also lags without faults');
+    if (this.lagsByDesign(withoutFaults)) {
+      const advice =
+        run.scenario.protocol.position === undefined ? '' : ', so if that is intended, let "position" return null';
+      return this.result('by design', 'is behind', `it also lags without faults${advice}`);
+    }
     if (!this.hasLogGrown) return this.idleResult(sequel);
     const answer = allowsPartialOutage(run.scenario, run.result) ? 'by design' : 'stuck';
     return this.result(answer, 'never catches up', sequel);

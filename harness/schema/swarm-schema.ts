@@ -85,7 +85,7 @@ export const swarm = z
   })
   .superRefine((profile, context) => {
     const families = swarmFamilies(profile);
-    const need = (key: 'byzantine' | 'late' | 'powerCutsAfter' | 'kinds' | 'endings', message: string): void =>
+    const need = (key: 'byzantine' | 'late' | 'powerCutsAfter' | 'kinds', message: string): void =>
       context.addIssue({ code: 'custom', path: [key], message, input: profile[key] });
     for (const kind of profile.kinds ?? []) {
       const { family } = kindOf({ do: kind });
@@ -93,10 +93,6 @@ export const swarm = z
     }
     if (profile.kinds !== undefined && !rulesOfPlanner(profile.planner).denseFaults)
       need('kinds', 'this setting requires planner 2 or later');
-    if (profile.endings !== undefined && !rulesOfPlanner(profile.planner).endings)
-      need('endings', 'this setting requires planner 8 or later');
-    for (const ending of LASTING_PARTITIONS.filter((lasting) => profile.endings?.includes(lasting)))
-      if (!families.includes('partition')) need('endings', `${ending} requires partition in swarm.families`);
     const asksForTwins = (profile.byzantine ?? Number(families.includes('byzantine'))) > 0;
     if (asksForTwins && profile.strategies !== undefined && ![profile.strategies].flat().includes('twins'))
       need('byzantine', 'Byzantine faults require twins in swarm.strategies');
@@ -106,6 +102,16 @@ export const swarm = z
       need('powerCutsAfter', 'this setting requires crash in swarm.families');
     if (profile.powerCutsAfter !== undefined && profile.disk === false)
       need('powerCutsAfter', 'power cuts require disks with delayed syncs, which disk: false turns off');
+  })
+  .superRefine((profile, context) => {
+    const { endings, planner } = profile;
+    if (endings === undefined) return;
+    const need = (message: string): void =>
+      context.addIssue({ code: 'custom', path: ['endings'], message, input: endings });
+    if (!rulesOfPlanner(planner).endings) need('this setting requires planner 8 or later');
+    const lasting = endings.find((ending) => LASTING_PARTITIONS.includes(ending));
+    if (lasting !== undefined && !swarmFamilies(profile).includes('partition'))
+      need(`${lasting} requires partition in swarm.families`);
   });
 
 /** Returns the fault families that the fuzzer may enable for a scenario. */

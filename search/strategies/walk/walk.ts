@@ -47,15 +47,18 @@ function hasEndings(scenario: Scenario): boolean {
   return plannerRulesOf(scenario).endings && (scenario.clients?.operations.length ?? 0) > 0;
 }
 
-/** Lists the lasting partitions that a scenario omits. An ending that it asks for is unchecked until a walk has it. */
+const REFUSING_NODE = optional('refusals by a single node', 'a kind or a key counts as served if any node serves it');
+
+/** Lists the stalls that a scenario's endings cannot show. An ending that it asks for is unchecked until a walk has it. */
 export function endingsCoverage(scenario: Scenario): CheckCoverage[] {
   const { swarm, progress } = scenario;
   const asked = swarm?.endings ?? [];
   const untried = asked.map((ending) => optional(endingCheck(ending), 'no walk had it; see the page "Liveness"'));
   const omitted = LASTING_PARTITIONS.filter((ending) => !asked.includes(ending));
   const couldHaveThem = progress !== undefined && nodesOf(scenario).length >= FEW_NODES && hasEndings(scenario);
-  if (omitted.length === 0 || !couldHaveThem || !allowsWalk(scenario)) return untried;
-  return [...untried, optional('lasting partitions', `swarm.endings does not list ${omitted.join(' or ')}`)];
+  if (!couldHaveThem || !allowsWalk(scenario)) return untried;
+  const partitions = optional('lasting partitions', `swarm.endings does not list ${omitted.join(' or ')}`);
+  return [...untried, ...(omitted.length > 0 ? [partitions] : []), REFUSING_NODE];
 }
 
 function endingCheck(ending: string): string {

@@ -80,6 +80,7 @@ it('a campaign lists the lasting partitions that it has not tried', () => {
   expect(unchecked({ strategies: 'as-written', endings: ['deaf', 'partial-partition'] })).toEqual([
     'the ending deaf',
     'the ending partial-partition',
+    'refusals by a single node',
   ]);
 });
 
@@ -101,4 +102,11 @@ it('the loss of a minority of the nodes does not fail if they are most of the vo
   const outcomes = campaign(scenarioOf(raft, more), 3);
   expect(outcomes.flatMap(({ message }) => message ?? [])).toEqual([]);
   expect(outcomes.flatMap(({ checks }) => checks.map(({ check }) => check))).toContain('some permanent outages');
+});
+
+it.each([
+  [{ planner: 7, endings: ['heal'] }, /swarm.endings.*planner 8/],
+  [{ families: ['crash'], endings: ['deaf'] }, /deaf requires partition/],
+])('the swarm %j is refused', (swarm, message) => {
+  expect(() => scenarioOf(counter, { swarm })).toThrow(message);
 });

@@ -89,6 +89,8 @@ export interface FinishedRun {
   readonly events: readonly ObservedEvent[] | undefined;
   /** The start of the recovery period; Infinity if there is none. */
   readonly recoveryFrom: Micros;
+  /** Returns that start for a property with a limit of its own. See `recoveryStart`. */
+  readonly recoveryFromFor: (within: Micros | undefined) => Micros;
   /** True if the run finished, or was ended because the system had recovered. */
   readonly isComplete: boolean;
   /** True if replicas that disagree are a violation only after a quiet period. */

@@ -32,13 +32,16 @@ export function patienceOf({ progress = PATIENCE }: Scenario): Micros {
  * - An opening phase. Clients that give up after 47 ms are never served by a server that takes 60 ms.
  *
  * @param quietSince the time at which the last fault began or ended
+ * @param within the limit of a property. Plans leave time only for `progress`, so an opening phase delays the deadline
+ *   of a property no further than to the end of the run, where it can still be checked.
  * @returns Infinity if there is no recovery period
  */
-export function recoveryStart(quietSince: Micros, scenario: Scenario, added: Added): Micros {
+export function recoveryStart(quietSince: Micros, scenario: Scenario, added: Added, within?: Micros): Micros {
   if ((added.network?.loss ?? 0) > (scenario.network?.loss ?? 0)) return Infinity;
   // An explicit plan has taken over the fuzzer's clients.
   const opening = added.clients?.opening ?? scenario.plan?.clients?.opening;
-  const undisturbed = Math.max(quietSince, opening?.until ?? 0, ...loadChangesOf(scenario));
+  const openingEnd = Math.min(opening?.until ?? 0, within === undefined ? Infinity : scenario.until - within - 1);
+  const undisturbed = Math.max(quietSince, openingEnd, ...loadChangesOf(scenario));
   return (added.script ?? []).reduce((last, { at }) => Math.max(last, at), undisturbed);
 }
 

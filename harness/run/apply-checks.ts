@@ -88,6 +88,7 @@ function finishedRun(
     workload,
     events: watch?.events,
     recoveryFrom: recoveryStart(workload.quietSince, scenario, options),
+    recoveryFromFor: (within) => recoveryStart(workload.quietSince, scenario, options, within),
     isComplete: result.ending === 'finished' || watch?.hasRecovered === true,
     needsQuietPeriod: options.explored === undefined && needsQuietPeriod(scenario, options.runtimeVersion),
     livenessWaived: explored?.cutShort ?? whyLivenessWaived(scenario, options, workload),

@@ -36,7 +36,8 @@ export class AwaitedCondition {
     const failed = run.scenario.properties?.find((one) => (one.name ?? one.property) === violation?.property);
     if (failed?.property !== 'eventually' && failed?.property !== 'leadsTo') return undefined;
     const { scenario, result, added } = run;
-    const quietSince = Math.min(recoveryStart(beforeFinalReads(result).quietSince, scenario, added), scenario.until);
+    const recoveryFrom = recoveryStart(beforeFinalReads(result).quietSince, scenario, added, failed.within);
+    const quietSince = Math.min(recoveryFrom, scenario.until);
     const [condition, from] =
       failed.property === 'leadsTo'
         ? [failed.then, Math.max(quietSince, violation!.time ?? 0)]

@@ -23,7 +23,7 @@ export function propertyChecks({ properties = [] }: Scenario): Check[] {
 function judge(name: string, property: Property, run: FinishedRun): CheckResult {
   if (run.events === undefined)
     return { violations: [], coverage: [optional(name, 'the events of the run were not collected')] };
-  const observation = observationOf(run, run.events);
+  const observation = observationOf(property, run, run.events);
   const judged = judgeProperty(property, observation);
   const { verdict, says, exhausted } = judged;
   return {
@@ -38,13 +38,14 @@ function judge(name: string, property: Property, run: FinishedRun): CheckResult 
 function corruptions(property: Property, run: FinishedRun): Corruptions {
   const ofEvents = corruptionsOf(property);
   function* copies(): Iterable<FinishedRun> {
-    for (const events of ofEvents.copies(observationOf(run, run.events!))) yield { ...run, events };
+    for (const events of ofEvents.copies(observationOf(property, run, run.events!))) yield { ...run, events };
   }
   return { copies: copies(), unnoticed: () => ({ reason: `it could not have failed: ${ofEvents.whyUnnoticed}` }) };
 }
 
-function observationOf(run: FinishedRun, events: readonly ObservedEvent[]): Observation {
-  const { scenario, result, workload, recoveryFrom, livenessWaived } = run;
+function observationOf(property: Property, run: FinishedRun, events: readonly ObservedEvent[]): Observation {
+  const { scenario, result, workload, livenessWaived } = run;
+  const recoveryFrom = run.recoveryFromFor('within' in property ? property.within : undefined);
   const finished = result.ending === 'finished';
   return {
     events,

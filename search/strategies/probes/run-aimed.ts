@@ -92,6 +92,7 @@ export function runWithRecovery(
   if (violation.property === STUCK || violation.cause === SERVICE_CAUSES.stuck) return attempt;
   // The scenario's time limits were chosen for shorter runs, and an exponential back-off can last as long again as the
   // outage. A `heal` that finds nothing to end restarts those limits, so that only a system that is stuck fails.
+  // It names a partition that does not exist if it would otherwise end a lasting one.
   const sparesLasting = faults.some(isEndless) && { name: 'none' };
   const patient = run(planFor([...faults, { do: 'heal', ...sparesLasting, at: 2 * end }], 2 * end));
   const { allowed, families, drawn } = attempt.plan;

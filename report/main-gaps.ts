@@ -22,6 +22,7 @@ const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
   ['partial outages', { rank: 'minor' }],
   ['requests that nobody sent again', { rank: 'minor' }],
   ['some permanent outages', { rank: 'minor' }],
+  ['positions of replicas', { rank: 'minor' }],
   ['larger scale', { rank: 'minor' }],
   // These limits are the same in every result of their kind, and no change to a scenario removes them.
   ['refusals by a single node', { rank: 'minor' }],

@@ -65,8 +65,13 @@ describe('the walk', () => {
     expect(runRepro(scenario, repro)).toMatchObject({ verdict: 'ok', progress: { unjudged: null } });
   });
 
-  it('does not claim to have checked progress', () => {
+  it('checks progress in its ending', () => {
     const { checks } = fuzzSeed(detector({ strategies: 'walk' }), '1', { settings: {} });
+    expect(checks.find(({ check }) => check === 'progress').runs).toBe(1);
+  });
+
+  it('does not claim to have checked progress with planner 7', () => {
+    const { checks } = fuzzSeed(detector({ strategies: 'walk', planner: 7 }), '1', { settings: {} });
     expect(checks.map(({ check }) => check)).not.toContain('progress');
   });
 

@@ -33,8 +33,9 @@ export function assertFailsWithoutGuarantee(
   const verdicts: string[] = [];
   for (const seed of seeds) {
     const swarm = drawSwarm(scenario, seed);
-    // With warnings, a stuck run would be continued for a diagnosis that is not read here.
-    const { verdict, violations } = runSwarm(scenario, seed, swarm, { warnings: false }, 'direct', false);
+    // The storm's own checks must notice the sabotage, so a stuck run is not continued.
+    const options = { warnings: false, liveness: false };
+    const { verdict, violations } = runSwarm(scenario, seed, swarm, options, 'direct', false);
     const [first] = violations;
     if (first && MISTAKES.includes(first.property)) throw new Error(`${scenario.name}, seed ${seed}: ${first.message}`);
     if (first !== undefined) return first.property;

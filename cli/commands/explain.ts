@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { Option, type Command } from 'commander';
 import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
+import type { KeyStory } from '../../report/text/explain-screen.js';
 import { label } from '../../report/text/layout.js';
 import { mermaidOf } from '../../diagnosis/explain/mermaid.js';
 import { relativePath } from '../../runtime/javascript/fs/native-paths.js';
@@ -55,20 +56,32 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const { workers, html } = flags;
   if (html !== undefined) checkOutputs([html], [file]);
   const { explainWithRepro } = await import('../../runner/tasks/campaign/explain.js');
-  const { explanation, repro } = await explainWithRepro(file, taskOptions(context, workers), flags.full === true);
+  const { furtherLines, keyStoryScreen, leftOutLines } = await import('../../report/text/explain-screen.js');
+  const isFull = flags.full === true;
+  const isText = flags.mermaid !== true && flags.json !== true;
+  const printStory = (story: KeyStory): void => terminal.out(keyStoryScreen(story, terminal, isFull));
+  // The key steps are the point of this command, so a pipe too gets provisional ones while shrinking goes on.
+  const options = taskOptions(
+    isText ? { ...context, terminal: { ...terminal, isInteractive: true } } : context,
+    workers,
+  );
+  const { explanation, repro, unfinished } = await explainWithRepro(file, options, {
+    isFull,
+    needsChain: isFull || !isText || html !== undefined,
+    ...(isText && { onStory: printStory }),
+  });
   if (html !== undefined) {
     const { explainPage } = await import('../../report/html/pages/explain-page.js');
     writeAtomically(html, [explainPage(explanation, repro, (source) => hrefFrom(html, source))]);
   }
-  const { explainScreen } = await import('../../report/text/explain-screen.js');
-  if (flags.mermaid === true) terminal.out(mermaidOf({ links: explanation.chain, message: explanation.message }));
-  else if (flags.json === true) terminal.out(JSON.stringify(explanation, null, 2));
-  else
-    terminal.out(
-      [
-        explainScreen(explanation, terminal, flags.full === true),
-        ...(html ? ['', label('wrote', html, terminal)] : []),
-      ].join('\n'),
-    );
+  const leftOut = leftOutLines(unfinished, context.signal.aborted, terminal);
+  if (isText) {
+    const wrote = html === undefined ? [] : ['', label('wrote', html, terminal)];
+    terminal.out([...furtherLines(explanation, terminal, isFull), ...leftOut, ...wrote].join('\n'));
+  } else {
+    const { chain: links, message } = explanation;
+    terminal.out(flags.json === true ? JSON.stringify(explanation, null, 2) : mermaidOf({ links, message }));
+    if (leftOut.length > 0) terminal.err(leftOut.join('\n'));
+  }
   return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
 }

@@ -16,8 +16,9 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
+import { countedRun, type CountedRun } from '../repro/counted-run.js';
 import type { Repro } from '../repro/repro.js';
-import { runRepro, scenarioOf } from '../repro/run-repro.js';
+import { scenarioOf } from '../repro/run-repro.js';
 import { EXPLAINED_EVENTS_MAX } from './data-flow/recorded-steps.js';
 import { decisiveBugStep } from './mistake.js';
 import { WITH_STATES } from './narrator.js';
@@ -46,6 +47,8 @@ export interface NearestPassing {
 const RUNS_MAX = 16;
 const COSTLY_RUNS_MAX = 6;
 const EVENTS_MAX = 300_000;
+/** The limit for all kinds together. Once it is reached, each remaining kind gets one run. */
+const TOTAL_EVENTS_MAX = 600_000;
 const DELAYS = [1, 10, 100, 1_000].map((delay) => ms(delay));
 const DELAYED_OPERATIONS_MAX = 4;
 const OTHER_SEEDS = 4;
@@ -63,9 +66,9 @@ export function nearestPassing(
   const planned = scenarioOf(scenario, repro);
   const { plan: _, ...rest } = repro;
   const budget = { ...planned.budget, events: Math.min(planned.budget?.events ?? Infinity, EXPLAINED_EVENTS_MAX) };
-  const runOf = (one: Omit<Variation, 'change'>, more: Partial<RunOptions> = {}): ScenarioRun =>
-    runRepro({ ...planned, ...one.scenario, budget }, rest, { ...options, evidence: false, ...one.options, ...more });
-  const failed = runOf({});
+  const runOf = (one: Omit<Variation, 'change'>, more: Partial<RunOptions> = {}): CountedRun =>
+    countedRun({ ...planned, ...one.scenario, budget }, rest, { ...options, evidence: false, ...one.options, ...more });
+  const failed = runOf({}).run;
   if (failed.verdict !== 'violation') return { tried: 0 };
   const bugStep = failed.bug === undefined ? null : decisiveBugStep(planned, rest, options);
   const fixed = bugStep === null ? [] : withoutBug(failed.bug!, bugStep);
@@ -84,18 +87,21 @@ export function nearestPassing(
   ];
   const runsMax = nodeKindOf(planned.protocol).isCostly === true ? COSTLY_RUNS_MAX : RUNS_MAX;
   let tried = 0;
+  let totalEvents = 0;
   for (const variations of kinds) {
-    let events = 0;
+    const eventsMax = Math.min(totalEvents + EVENTS_MAX, TOTAL_EVENTS_MAX);
     for (const variation of variations.slice(0, runsMax)) {
       tried++;
-      const run = unlessRefused(() => runOf(variation));
-      if (run !== null && passes(run, failed, variation)) {
+      const counted = unlessRefused(() => runOf(variation));
+      if (counted === null) continue;
+      const { run, laterEvents } = counted;
+      if (passes(run, failed, variation)) {
         const skipped = skippedCheck(run, failed);
         const caveat = skipped === undefined ? '' : `, but “${skipped.check}” is not checked: ${skipped.reason}`;
-        return { tried, passing: { change: variation.change + caveat, run: runOf(variation, WITH_STATES) } };
+        return { tried, passing: { change: variation.change + caveat, run: runOf(variation, WITH_STATES).run } };
       }
-      events += run?.result.events ?? 0;
-      if (events > EVENTS_MAX) break;
+      totalEvents += run.result.events + laterEvents;
+      if (totalEvents > eventsMax) break;
     }
   }
   return { tried };

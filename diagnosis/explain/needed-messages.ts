@@ -135,7 +135,10 @@ function runFiltered(
   const protocol = mapProtocols(scenario.protocol, selective);
   const versions = Object.fromEntries(Object.entries(scenario.versions).map(([name, one]) => [name, selective(one)]));
   return {
-    run: runScenario({ ...scenario, protocol, versions }, { ...options, ...optionsOf(repro), warnings: false }),
+    run: runScenario(
+      { ...scenario, protocol, versions },
+      { ...options, ...optionsOf(repro), warnings: false, expectsStuck: true },
+    ),
     arrived,
   };
 }

@@ -26,17 +26,23 @@ export async function sufficientSets(repro: Repro, cause: string, host: ShrinkHo
   const plan = repro.plan!;
   const all = plan.faults ?? [];
   let runs = 0;
+  let isStopped = false;
+  const fails = async (faults: readonly Fault[]): Promise<boolean> => {
+    const candidates = Array.from({ length: SEEDS_PER_CANDIDATE }, (_, roll): Repro => {
+      const seed = roll === 0 ? repro.seed : `${repro.seed}/${roll}`;
+      return { ...repro, seed, plan: { ...plan, faults } };
+    });
+    return (await host.run(candidates)).some((outcome) => outcome.cause === cause);
+  };
   const firstThatFails = async (lists: readonly (readonly Fault[])[]): Promise<number> => {
-    const candidates = lists.flatMap((faults) =>
-      Array.from({ length: SEEDS_PER_CANDIDATE }, (_, roll): Repro => {
-        const seed = roll === 0 ? repro.seed : `${repro.seed}/${roll}`;
-        return { ...repro, seed, plan: { ...plan, faults } };
-      }),
-    );
-    if (host.stopped() || runs + candidates.length > RUNS_MAX) return -1;
-    runs += candidates.length;
-    const found = (await host.run(candidates)).findIndex((outcome) => outcome.cause === cause);
-    return found < 0 ? found : Math.floor(found / SEEDS_PER_CANDIDATE);
+    if (runs + SEEDS_PER_CANDIDATE * lists.length > RUNS_MAX) return -1;
+    runs += SEEDS_PER_CANDIDATE * lists.length;
+    for (const [index, faults] of lists.entries()) {
+      isStopped = host.stopped();
+      if (isStopped) break;
+      if (await fails(faults)) return index;
+    }
+    return -1;
   };
   const sets: (readonly Fault[])[] = [];
   const withouts: (readonly Fault[])[] = [[]];
@@ -46,6 +52,8 @@ export async function sufficientSets(repro: Repro, cause: string, host: ShrinkHo
     const rest = all.filter((fault) => !without.includes(fault));
     if ((await firstThatFails([rest])) < 0) continue;
     const set = await ddmin(rest, firstThatFails);
+    // A set whose search was cut short is not minimal.
+    if (isStopped) break;
     sets.push(set);
     withouts.push(...set.map((fault) => [...without, fault]));
   }

@@ -61,7 +61,8 @@ export async function turningPoint(
     curve.push(await shareAt(event));
   }
   let [before, after] = steepest(curve);
-  while (after.event - before.event > 1 && !host.stopped()) {
+  while (after.event - before.event > 1) {
+    if (host.stopped()) return null;
     const middle = await shareAt(Math.floor((before.event + after.event) / 2));
     if (rise(before, middle) > rise(middle, after)) after = middle;
     else before = middle;

@@ -35,6 +35,12 @@ export interface ShrinkOutcome {
   /** The number of events in the run. */
   readonly events: number;
   /**
+   * The number of events in the run's continuation, if it had one.
+   *
+   * @internal
+   */
+  readonly laterEvents?: number;
+  /**
    * The random choices that the run made. This is set only if the candidate failed and did not draw its choices
    * from a seed.
    */

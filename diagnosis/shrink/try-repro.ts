@@ -4,7 +4,8 @@ import type { RunOptions, RunPlan, Scenario } from '../../harness/index.js';
 import { planFields } from '../../harness/run/plan.js';
 import { optionProblems } from '../../harness/schema/option-problems.js';
 import { planSchema } from '../../harness/schema/schema.js';
-import { runRepro, scenarioOf } from '../repro/run-repro.js';
+import { countedRun } from '../repro/counted-run.js';
+import { scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { outcomeOf, shrinkingOptions, type ShrinkOutcome } from './outcome.js';
 import { copyingByTime, nonDefaultStreams, recordingInto, type Candidate } from './timed-choices.js';
@@ -32,7 +33,12 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const made = {};
   const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
-  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, ...shrinkingOptions(scenario, repro), choices }));
+  const { run, laterEvents } = countedRun(scenario, repro, {
+    ...options,
+    ...shrinkingOptions(scenario, repro),
+    choices,
+  });
+  const outcome = { ...outcomeOf(run), ...(laterEvents > 0 && { laterEvents }) };
   return isSeeded || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
 }
 

@@ -25,21 +25,32 @@ const TEXT_INDENT = 12;
 const HANDLER_PATH = /^on(Start$|[A-Z]\w+\.)/;
 const BARS = '▁▂▃▄▅▆▇█';
 
+/** The searches that follow the key steps, because they take many runs. */
+const FURTHER_SEARCHES = {
+  sufficient: 'sufficient faults',
+  needed: 'the needed parts',
+  turning: 'the turning point',
+  chain: 'the causal chain',
+  mistake: 'the effect of the planted bug',
+};
+export type FurtherSearch = keyof typeof FURTHER_SEARCHES;
+
+/** The parts of an explanation that are known before the further searches. Its chain may still be empty. */
+export type KeyStory = Omit<Explanation, 'sufficient' | 'needed' | 'turning' | 'turned' | 'mistake'>;
+
 /**
- * Formats the output of `explain`, which shows the key steps of a failure, the faults needed to reproduce it, and the
- * event after which it became likely.
+ * Formats the beginning of the output of `explain`: the violation, its key steps and the suspects.
  *
- * @param isFull whether to include the full causal chain
+ * @param isFull whether to include the guesses
  */
-export function explainScreen(explanation: Explanation, terminal: Terminal, isFull = false): string {
-  const { file, property, message, details = [] } = explanation;
+export function keyStoryScreen(story: KeyStory, terminal: Terminal, isFull: boolean): string {
+  const { file, property, message, details = [] } = story;
   const { paint } = terminal;
   const title = `${paint('red', '✗')} ${paint('bold', legible(file))}   ${legible(property ?? '')}`;
   return [
     title,
     ...[message, ...details].flatMap((text) => paragraph(legible(text), 4, terminal)),
-    '',
-    ...explanationLines(explanation, terminal, isFull),
+    ...keyStoryLines(story, terminal, isFull),
   ].join('\n');
 }
 
@@ -48,26 +59,51 @@ export function explainScreen(explanation: Explanation, terminal: Terminal, isFu
  * run could not be traced, the end of the chain replaces the key steps.
  */
 export function explanationLines(explanation: Explanation, terminal: Terminal, isFull = false): string[] {
-  const { file, suspects = [], needed, sufficient, turning, turned, chain, mistake } = explanation;
+  return [...keyStoryLines(explanation, terminal, isFull), ...furtherLines(explanation, terminal, isFull)].slice(1);
+}
+
+function keyStoryLines(story: KeyStory, terminal: Terminal, isFull: boolean): string[] {
+  const { file, suspects = [] } = story;
   const guesses = suspects.filter(({ isWeak }) => isWeak === true);
-  const section = (title: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : ['', heading(title, terminal), ...lines];
-  const located = (links: readonly ChainLink[]): string[] =>
-    links.flatMap((link) => stepLines(link, link.source && sourceText(link.source), terminal));
   const more = `    ${terminal.paint('dim', 'full chain:')} npx splitbrain explain ${shellWord(file)} --full`;
-  return [
-    ...section('key steps', [...located(briefSteps(explanation)), ...(isFull || file === '' ? [] : [more])]),
-    ...section('suspects', suspectLines(withoutGuesses(suspects), terminal)),
-    ...section('guesses', isFull ? suspectLines(guesses, terminal) : []),
-    ...section(
-      'faults sufficient to cause the failure, before shrinking',
-      sufficient ? setLines(sufficient, terminal) : [],
-    ),
-    ...section('needed to reproduce', neededLines(needed, terminal)),
-    ...section('turning point', turning ? turningLines(turning, turned, terminal) : []),
-    ...section('causal chain', isFull ? located(chain) : []),
-    ...section('effect of the planted bug', mistake ? mistakeLines(mistake, terminal) : []),
-  ].slice(1);
+  return sections(terminal, {
+    'key steps': [...locatedLines(briefSteps(story), terminal), ...(isFull || file === '' ? [] : [more])],
+    suspects: suspectLines(withoutGuesses(suspects), terminal),
+    guesses: isFull ? suspectLines(guesses, terminal) : [],
+  });
+}
+
+/** Formats the results of the further searches. */
+export function furtherLines(explanation: Explanation, terminal: Terminal, isFull: boolean): string[] {
+  const { needed, sufficient, turning, turned, chain, mistake } = explanation;
+  return sections(terminal, {
+    'faults sufficient to cause the failure, before shrinking': sufficient ? setLines(sufficient, terminal) : [],
+    'needed to reproduce': neededLines(needed, terminal),
+    'turning point': turning ? turningLines(turning, turned, terminal) : [],
+    'causal chain': isFull ? locatedLines(chain, terminal) : [],
+    'effect of the planted bug': mistake ? mistakeLines(mistake, terminal) : [],
+  });
+}
+
+/** Names the searches that a limit or Ctrl-C has prevented or cut short. */
+export function leftOutLines(searches: readonly FurtherSearch[], isInterrupted: boolean, terminal: Terminal): string[] {
+  if (searches.length === 0) return [];
+  const names = searches.map((search) => FURTHER_SEARCHES[search]).join(', ');
+  const text = isInterrupted
+    ? `interrupted before these searches had finished: ${names}`
+    : `only --full finishes these searches: ${names}`;
+  return sections(terminal, { 'left out': paragraph(text, 4, terminal) });
+}
+
+/** Formats each section that has any lines, after an empty line. */
+function sections(terminal: Terminal, linesByTitle: Readonly<Record<string, readonly string[]>>): string[] {
+  return Object.entries(linesByTitle).flatMap(([title, lines]) =>
+    lines.length === 0 ? [] : ['', heading(title, terminal), ...lines],
+  );
+}
+
+function locatedLines(links: readonly ChainLink[], terminal: Terminal): string[] {
+  return links.flatMap((link) => stepLines(link, link.source && sourceText(link.source), terminal));
 }
 
 /** The parts of an explanation that the default report shows. */

@@ -3,16 +3,19 @@ import { neededParts, neededSettings } from '../../../diagnosis/explain/needed.j
 import { sufficientSets } from '../../../diagnosis/explain/sufficient.js';
 import { turningPoint } from '../../../diagnosis/explain/turning-point.js';
 import { DETERMINISM } from '../../../diagnosis/repro/determinism.js';
-import type { Repro } from '../../../diagnosis/index.js';
-import { SLOW } from '../../../diagnosis/shrink/search.js';
-import type { ShrinkHost } from '../../../diagnosis/shrink/workers.js';
-import { counted } from '../../../report/text/layout.js';
+import type { CausalChain, Needed, Repro, SufficientSet } from '../../../diagnosis/index.js';
+import type { ShrinkOutcome } from '../../../diagnosis/shrink/outcome.js';
+import { strictProperty, STUCK } from '../../../harness/warnings/warning.js';
+import type { FurtherSearch, KeyStory } from '../../../report/text/explain-screen.js';
 import { checkArgument, rules } from '../check-options.js';
 import { SHRINK_RUNS } from '../defaults.js';
+import { isScript } from '../../input/files/files.js';
 import { programFiles } from '../../input/loading/program-files.js';
+import { Interrupted } from '../../workers/pool/interruption.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
+import { FurtherSearches, reportStep } from './further-searches.js';
 import { ReportBudget } from './report-budget.js';
-import { readReproFile, readReproOrScript } from './repro-files.js';
+import { readReproFile, readReproOrScript, shrunkName, writeUnderFreeName } from './repro-files.js';
 import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.js';
 
 /** A grading report has a turning point only if the run has at most this many events, so that it takes seconds. */
@@ -21,21 +24,33 @@ export const QUICK_EVENTS = 300;
 /** Without `--full`, a longer run gets no turning point, because its 1,000 reruns would take more than a few seconds. */
 const TURNING_EVENTS_MAX = 2_000;
 
-const STEPS = [
-  'finding what the failure needs',
-  'tracing the causal chain',
-  'finding the turning point',
-  'finding sufficient faults',
-] as const;
-type Step = (typeof STEPS)[number];
+/** Without `--full`, the effect of a planted bug is not sought in a longer run, because it comes with the causal chain. */
+const MISTAKE_EVENTS_MAX = 10_000;
 
-interface Depth {
-  /** A run with more events gets no turning point, whose search takes about 1,000 reruns. Default: 0. */
+/** A stall is a state that lasts, so one event says little about it, and each of its reruns needs a continuation. */
+const STALLS: ReadonlySet<string | undefined> = new Set(['progress', STUCK, strictProperty('stall')]);
+
+interface ExplainRequest {
+  /** True to let every search run to its end. */
+  readonly isFull?: boolean;
+  /** False if the causal chain is needed only in place of missing key steps. Default: true. */
+  readonly needsChain?: boolean;
+  /** Receives the key steps before any further search begins. */
+  readonly onStory?: (story: KeyStory) => void;
+}
+
+interface Depth extends ExplainRequest {
+  /** Without `isFull`, a run with more events gets no turning point, which takes about 1,000 reruns. Default: 0. */
   readonly turningEventsMax?: number;
-  /** True if the causal chain is needed only in place of missing key steps, and only settings are tried. */
+  /** True if the only further search is that for the needed settings. */
   readonly isBrief?: boolean;
-  /** Limits the reruns of a slow failure. Default: no limit. */
-  readonly budget?: ReportBudget | undefined;
+}
+
+interface Explained {
+  readonly explanation: Explanation;
+  /** The minimized repro that the explanation refers to. */
+  readonly repro: Repro;
+  readonly unfinished: readonly FurtherSearch[];
 }
 
 /**
@@ -48,34 +63,46 @@ interface Depth {
  * @throws UsageError if an option or the repro is invalid, or the repro does not fail
  */
 export async function explain(file: string, options: TaskOptions = {}): Promise<Explanation> {
-  const { explanation } = await explainWithRepro(file, options);
+  const { explanation } = await explainWithRepro(file, options, { isFull: true, needsChain: true });
   options.signal?.throwIfAborted();
   return explanation;
 }
 
 /**
- * Like `explain`, but also returns the minimized repro that the explanation refers to. If the signal is aborted, the
- * explanation is that of the smallest repro so far, without the parts that need further runs.
- *
- * @param isFull false to limit the time, and to skip the search for a turning point in programs and in long runs
+ * Like `explain`, but if the signal is aborted, the explanation is that of the smallest repro so far, without the parts
+ * that need further runs.
  */
-export function explainWithRepro(
-  file: string,
-  options: TaskOptions,
-  isFull = true,
-): Promise<{ explanation: Explanation; repro: Repro }> {
+export function explainWithRepro(file: string, options: TaskOptions, request: ExplainRequest): Promise<Explained> {
   return runTask(options, {}, async (task) => {
     checkArgument('file', file, rules.string);
     const given = await readReproOrScript(file, task.executor);
-    const shared = new ReportBudget();
-    const small = given.plan === undefined ? await shrinkOnWorkers(given, SHRINK_RUNS, task, shared) : { repro: given };
-    const budget = isFull ? undefined : shared;
-    const turningEventsMax = isFull ? Infinity : (await hasPrograms(given, task)) ? 0 : TURNING_EVENTS_MAX;
-    const explanation = small && (await explainRepro(file, small.repro, { turningEventsMax, budget }, task));
-    if (small === null || explanation === null) throw noFailure(file, 'explain');
-    const sufficient = given.plan === undefined ? await sufficientFaults(given, task, budget) : undefined;
-    return { explanation: { ...explanation, ...(sufficient && { sufficient }) }, repro: small.repro };
+    const isShrunk = given.plan !== undefined;
+    const limits = { time: new ReportBudget(), hasPrograms: await hasPrograms(given, task) };
+    const repro = isShrunk ? given : (await shrinkOnWorkers(given, SHRINK_RUNS, task, limits.time))?.repro;
+    if (repro === undefined) throw noFailure(file, 'explain');
+
+    const searches = new FurtherSearches(task, request.isFull === true ? undefined : limits);
+    const depth = { ...request, turningEventsMax: limits.hasPrograms ? 0 : TURNING_EVENTS_MAX };
+    const explanation = await explainRepro(file, repro, depth, task, searches).catch((error: unknown) => {
+      if (error instanceof Interrupted && !isShrunk) saveShrunk(file, repro, task);
+      throw error;
+    });
+    if (explanation === null) throw noFailure(file, 'explain');
+    const sufficient = isShrunk
+      ? null
+      : await searches.attempt('sufficient', () => sufficientFaults(given, task, searches));
+    return {
+      explanation: { ...explanation, ...(sufficient && { sufficient }) },
+      repro,
+      unfinished: [...searches.unfinished],
+    };
   });
+}
+
+/** Keeps the work of shrinking, if Ctrl-C leaves no time to explain its result. */
+function saveShrunk(file: string, repro: Repro, { log }: Task): void {
+  const saved = writeUnderFreeName(shrunkName(file, isScript(file) ? '.yaml' : undefined), repro);
+  log(`the smallest repro so far is in ${saved}`);
 }
 
 /** Returns the explanation that `fuzz` and `shrink` print for a minimized repro, or null if none can be found. */
@@ -89,7 +116,8 @@ export function explainMinimized(
     const repro = await readReproFile(file);
     // A determinism failure means that the execution modes gave different results, so no single event explains it.
     if (repro.property === DETERMINISM) return null;
-    return explainRepro(file, repro, { isBrief, budget }, task).catch(ignoreRunaway);
+    const searches = new FurtherSearches(task, { time: budget, hasPrograms: await hasPrograms(repro, task) });
+    return explainRepro(file, repro, { isBrief, needsChain: !isBrief }, task, searches).catch(ignoreRunaway);
   });
 }
 
@@ -98,85 +126,97 @@ async function hasPrograms({ file }: Repro, { executor }: Task): Promise<boolean
   return file !== undefined && (await programFiles(file, executor)).length > 0;
 }
 
-/** Returns a host that shows its progress, and stops if the failure is slow and has used up the budget. */
-async function hostFor(
-  failure: { readonly repro: Repro; readonly events: number },
-  step: Step,
-  task: Task,
-  budget: ReportBudget | undefined,
-): Promise<ShrinkHost> {
-  const host = reproHost(task);
-  const limit = failure.events > SLOW.events && (await hasPrograms(failure.repro, task)) ? budget : undefined;
-  let runs = 0;
-  reportStep(task, step);
-  return {
-    ...host,
-    stopped: () => host.stopped() || limit?.isSpent('explaining') === true,
-    async run(repros) {
-      const outcomes = await host.run(repros);
-      reportStep(task, step, (runs += repros.length));
-      return outcomes;
-    },
-  };
-}
-
 /** Explains a repro that has an explicit plan. Returns null if the repro does not fail. */
 export async function explainRepro(
   file: string,
   repro: Repro,
-  { turningEventsMax = 0, isBrief = false, budget }: Depth,
+  depth: Depth,
   task: Task,
+  searches = new FurtherSearches(task),
 ): Promise<Explanation | null> {
-  const { executor } = task;
-  const host = reproHost(task);
-  reportStep(task, 'finding what the failure needs');
-  const [outcome] = await host.run([repro]);
+  const { isBrief = false, needsChain = true, onStory } = depth;
+  reportStep(task, 'keySteps');
+  const [outcome] = await reproHost(task).run([repro]);
   if (outcome === undefined || outcome.cause === null) return null;
-  const limited = await hostFor({ repro, events: outcome.events }, 'finding what the failure needs', task, budget);
-  const needed = await (isBrief ? neededSettings : neededParts)(repro, outcome.cause, limited);
-  reportStep(task, 'tracing the causal chain');
-  const traced = await executor.submit({ kind: 'chain', repro, isBrief });
-  const { events, links: chain, keySteps = [], suspects = [], message, details, mistake } = traced;
-  const seeksTurning = events <= turningEventsMax && !task.signal.aborted;
-  if (seeksTurning) reportStep(task, 'finding the turning point');
-  const found = seeksTurning ? await turningPoint(repro, outcome, events, host) : null;
-  const turning = task.signal.aborted ? null : found;
-  const turned = turning && (await executor.submit({ kind: 'event', repro, event: turning.after.event }));
-  return {
-    file,
-    property: repro.property ?? null,
-    message,
-    ...(details && { details }),
-    keySteps,
-    suspects,
-    needed,
-    turning,
-    turned,
-    chain,
-    mistake,
-  };
+  const { cause } = outcome;
+  const defersChain = !needsChain || onStory !== undefined;
+  const traced = await task.executor.submit({ kind: 'chain', repro, isBrief: defersChain });
+  const { events, links, keySteps = [], suspects = [], message, details } = traced;
+  const story = { file, property: repro.property ?? null, message, ...(details && { details }), keySteps, suspects };
+  onStory?.({ ...story, chain: links });
+
+  const failure = { repro, outcome, events };
+  const host = searches.hostFor('needed', outcome.events);
+  const findNeeded = (): Promise<Needed> => (isBrief ? neededSettings : neededParts)(repro, cause, host);
+  // After Ctrl-C the host has stopped, so the second call makes no runs, and lists every part as untested.
+  const needed = (await searches.attempt('needed', findNeeded)) ?? (await findNeeded());
+  const lacksChain = needsChain && links.length === 0;
+  const whole =
+    defersChain && !isBrief ? await deferredChain(failure, { lacksChain, depth }, task, searches) : undefined;
+  const { links: chain, mistake } = whole ?? traced;
+  return { ...story, needed, ...(await turningOf(failure, depth, task, searches)), chain, mistake };
 }
 
-/** Finds subsets of a run's faults that are sufficient to cause the failure, unless the search is cut short. */
+interface Failure {
+  readonly repro: Repro;
+  readonly outcome: ShrinkOutcome;
+  /** The number of events up to the violation. */
+  readonly events: number;
+}
+
+/** Traces a failure again, if its causal chain or the effect of its planted bug is still wanted. */
+async function deferredChain(
+  { repro, events }: Failure,
+  { lacksChain, depth }: { readonly lacksChain: boolean; readonly depth: Depth },
+  task: Task,
+  searches: FurtherSearches,
+): Promise<CausalChain | undefined> {
+  if (!lacksChain && repro.bug === undefined) return undefined;
+  if (!lacksChain && depth.isFull !== true && events > MISTAKE_EVENTS_MAX) {
+    searches.unfinished.add('mistake');
+    return undefined;
+  }
+  reportStep(task, 'chain');
+  return searches.attempt(lacksChain ? 'chain' : 'mistake', () => task.executor.submit({ kind: 'chain', repro }));
+}
+
+async function turningOf(
+  { repro, outcome, events }: Failure,
+  { isFull = false, turningEventsMax = 0 }: Depth,
+  { executor }: Task,
+  searches: FurtherSearches,
+): Promise<Pick<Explanation, 'turning' | 'turned'>> {
+  const none = { turning: null, turned: null };
+  if (!isFull && (events > turningEventsMax || STALLS.has(repro.property))) {
+    searches.unfinished.add('turning');
+    return none;
+  }
+  const found = await searches.attempt('turning', async () => {
+    const turning = await turningPoint(repro, outcome, events, searches.hostFor('turning', events));
+    const turned = turning && (await executor.submit({ kind: 'event', repro, event: turning.after.event }));
+    return { turning, turned };
+  });
+  return found ?? none;
+}
+
+/**
+ * Finds subsets of a run's faults that are sufficient to cause the failure. Returns null if the run's explicit plan does
+ * not repeat the failure, or if the search stops before the first subset.
+ */
 async function sufficientFaults(
   found: Repro,
   task: Task,
-  budget: ReportBudget | undefined,
-): Promise<Explanation['sufficient']> {
-  if (task.signal.aborted) return undefined;
-  reportStep(task, 'finding sufficient faults');
+  searches: FurtherSearches,
+): Promise<readonly SufficientSet[] | null> {
+  reportStep(task, 'sufficient');
   const { plan, outcome: { events = 0 } = {} } = await reproHost(task).writeOut(found);
-  const host = await hostFor({ repro: found, events }, 'finding sufficient faults', task, budget);
-  if (host.stopped()) return undefined;
+  const host = searches.hostFor('sufficient', events);
+  if (host.stopped()) return null;
   // The explicit plan already includes the faults, operations and settings that the fuzzer added, so clear them here.
   const explicit: Repro = { ...found, plan, faults: [], script: [], network: {}, disk: {} };
   const [before, outcome] = await host.run([found, explicit]);
   const same = outcome !== undefined && outcome.cause !== null && outcome.cause === before?.cause;
-  const sets = same ? await sufficientSets(explicit, outcome.cause!, host) : [];
-  return host.stopped() ? undefined : sets;
-}
-
-function reportStep({ progress }: Task, step: Step, runs?: number): void {
-  const text = ['explaining', step, ...(runs === undefined ? [] : [counted(runs, 'run')])].join('   ');
-  progress({ stage: 'explain', done: STEPS.indexOf(step), total: null, text });
+  if (!same) return null;
+  const sets = await sufficientSets(explicit, outcome.cause!, host);
+  return sets.length === 0 && searches.unfinished.has('sufficient') ? null : sets;
 }

@@ -20,6 +20,7 @@ import { addCommands } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { EXIT, type ExitCode } from './exit.js';
+import { Interrupts } from './interrupts.js';
 import { OptimizerTuning } from './optimizer-tuning.js';
 import { acceptedForm } from './option-hint.js';
 import { MORE_OPTIONS } from './options.js';
@@ -28,14 +29,8 @@ import { printInputError } from './print-input-error.js';
 // Exported for tests that run the built command in-process.
 export { terminalOf, WorkerPool };
 
-/** If the user presses Ctrl-C twice within this interval, the process exits immediately. */
-const SECOND_INTERRUPT_MS = 3_000;
-/** `npx` and `npm run` may forward a Ctrl-C that the terminal has delivered too. Such an echo comes within this time. */
-const ECHO_MS = 100;
 /** The virtual memory that any command needs. If `ulimit -v` leaves less, V8 aborts without naming the limit. */
 const COMMAND_BYTES = 128 * 2 ** 20;
-/** The signals sent by Ctrl-C, by `kill`, and by closing the terminal. */
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
  * Runs the `splitbrain` command.
@@ -48,48 +43,24 @@ export async function main(argv: readonly string[]): Promise<number> {
   const terminal = masking(terminalOf(process), argv);
   const observer = new OptimizerTuning();
   const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')), observer });
-  const interrupt = new AbortController();
-  let interruptedAt = 0;
-  let ended = false;
-  const end = (): void => {
-    terminal.settle();
-    ended = true;
-    // Exit on the next tick, after the command has cleaned up its temporary files.
-    const status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
-    const exit = (): void => void (pool.terminating > 0 ? exitWithThreads(status) : process.exit(status));
-    void pool.close().then(() => setImmediate(exit));
-  };
-  const onInterrupt = (signal: NodeJS.Signals): void => {
-    const now = performance.now();
-    if (signal === 'SIGINT' && interruptedAt > 0 && now - interruptedAt < ECHO_MS) return;
-    const again = interruptedAt > 0 && now - interruptedAt < SECOND_INTERRUPT_MS;
-    interruptedAt = now;
-    interrupt.abort();
-    // On the first Ctrl-C, searches and history checks shut down gracefully and report what they have found so far. All
-    // other commands exit immediately, and so does any command on a second Ctrl-C. A worker also shuts down gracefully
-    // on SIGTERM, which is how service managers stop it.
-    const isGraceful =
-      argv[0] === 'check'
-        ? pool.busy > 0
-        : argv[0] === 'worker' ||
-          (['fuzz', 'explore', 'shrink', 'explain', 'zoo', 'mutate', 'grade'].includes(argv[0]!) &&
-            signal === 'SIGINT');
-    if (again || signal === 'SIGHUP' || !isGraceful) end();
-  };
+  const interrupts = new Interrupts(argv[0] ?? '', terminal, pool);
   // A listener cannot run while a debugger has paused this thread, so leave Ctrl-C to end the process.
   const canPause = isDebugged() || argv.some((word) => word.startsWith('--break-at'));
-  for (const signal of canPause ? [] : SIGNALS) process.on(signal, onInterrupt);
+  if (!canPause) interrupts.listen();
   let status: ExitCode;
   try {
     if (addressSpaceUsed() + COMMAND_BYTES > addressSpaceLimit()) throw addressSpaceError('splitbrain');
-    status = await execute(argv, { terminal, pool, signal: interrupt.signal });
+    status = await execute(argv, { terminal, pool, signal: interrupts.signal });
   } catch (error) {
     // Errors caused by terminating the workers during shutdown are not worth reporting.
-    if (ended) status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
-    else status = report(asAddressSpaceError(error, 'splitbrain') ?? error, terminal);
+    if (interrupts.isExiting) status = interrupts.status;
+    else if (interrupts.hasCaused(error)) {
+      terminal.err('splitbrain: interrupted before there was a result');
+      status = interrupts.status;
+    } else status = report(asAddressSpaceError(error, 'splitbrain') ?? error, terminal);
   }
   terminal.settle();
-  for (const signal of SIGNALS) process.off(signal, onInterrupt);
+  interrupts.close();
   await pool.close();
   if (status === EXIT.ok || status === EXIT.violation) activeLoader?.save();
   if (pool.terminating > 0) await exitWithThreads(status);

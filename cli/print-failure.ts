@@ -4,6 +4,7 @@ import { widthOf } from '../report/text/layout.js';
 import { runScreen, withoutCauses } from '../report/text/run-screen.js';
 import type { ReportBudget } from '../runner/tasks/campaign/report-budget.js';
 import { taskOptions, type CommandContext } from './context.js';
+import { ignoreInterrupted } from '../runner/workers/pool/interruption.js';
 
 export const FULL_HELP = 'print the whole run and explanation of a failure, not only the short report';
 
@@ -53,5 +54,6 @@ export async function explanationOf(
 ): Promise<Explanation | null> {
   if (context.signal.aborted) return null;
   const { explainMinimized } = await import('../runner/tasks/campaign/explain.js');
-  return explainMinimized(file, taskOptions(context, workers), full !== true, budget);
+  const explanation = explainMinimized(file, taskOptions(context, workers), full !== true, budget);
+  return (await explanation.catch(ignoreInterrupted)) ?? null;
 }

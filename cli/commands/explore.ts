@@ -126,5 +126,5 @@ async function runExplore(target: string, flags: ExploreFlags, context: CommandC
     const { briefStoryLines } = await import('../../report/text/explain-screen.js');
     if (explanation !== null) terminal.out(['', ...briefStoryLines(explanation, terminal)].join('\n'));
   }
-  return report.interrupted ? EXIT.interrupted : EXIT[report.verdict];
+  return context.signal.aborted ? EXIT.interrupted : EXIT[report.verdict];
 }

@@ -33,6 +33,7 @@ import { printInputError } from '../print-input-error.js';
 import { MATRIX_HELP, writeMatrix } from '../write-matrix.js';
 import type { Settings } from '../../harness/index.js';
 import type { Repro } from '../../diagnosis/index.js';
+import { ignoreInterrupted } from '../../runner/workers/pool/interruption.js';
 
 /** The report of a longer run takes a while, so its violation is printed first. */
 const QUICK_REPORT_EVENTS_MAX = 10_000;
@@ -165,7 +166,7 @@ async function runFuzz(
   const isWritten = junit === undefined || (await writeJunit(junit, report, flags, context));
   const isDrawn = await writeMatrix(report, flags, context);
 
-  if (report.interrupted) return EXIT.interrupted;
+  if (context.signal.aborted) return EXIT.interrupted;
   return report.verdict === 'ok' && (writeErrors.length > 0 || !isWritten || !isDrawn)
     ? EXIT.usage
     : EXIT[report.verdict];
@@ -205,20 +206,28 @@ function worstFailure({ failures, causes }: FuzzReport): FuzzReport['failures'][
   return failures.find(({ seed }) => seed === causes[0]?.seeds[0]);
 }
 
-async function print(report: FuzzReport, flags: ReportFlags, context: CommandContext): Promise<void> {
+/** Returns the number of failures that it has printed. */
+async function printWorstFailure(report: FuzzReport, flags: ReportFlags, context: CommandContext): Promise<number> {
   const { terminal } = context;
   const first = worstFailure(report);
+  if (first === undefined) return 0;
   // Two kinds of failure cannot be replayed: one whose run never finished (so it has no digest), and one whose repro
   // file could not be written.
-  if (first?.digest === null || (first?.unwritten !== undefined && first.small === undefined)) {
+  if (first.digest === null || (first.unwritten !== undefined && first.small === undefined)) {
     const { seed, property, message, reproduce, added } = first;
     const violations = [{ property: property!, message: message ?? '' }];
     const what = { kind: 'stray', scenario: report.scenario, seed, verdict: 'violation' } as const;
     const screen = runawayScreen({ ...what, expected: false, digest: null, violations, reproduce }, terminal);
     terminal.out(`${[screen, ...addedLines(added, terminal)].join('\n')}\n`);
-  } else if (first?.small !== undefined) await printFailure(first.small.repro, [], flags, context);
-  else if (first !== undefined) await printRepro(first.repro, context);
-  terminal.out(fuzzScreen(report, terminal, 1, flags.full));
+  } else if (first.small !== undefined) await printFailure(first.small.repro, [], flags, context);
+  else await printRepro(first.repro, context);
+  return 1;
+}
+
+async function print(report: FuzzReport, flags: ReportFlags, context: CommandContext): Promise<void> {
+  const { terminal } = context;
+  const shown = (await printWorstFailure(report, flags, context).catch(ignoreInterrupted)) ?? 0;
+  terminal.out(fuzzScreen(report, terminal, shown, flags.full));
   if (!report.interrupted) return;
   const small = report.failures.findLast((failure) => failure.small !== undefined)?.small;
   if (small !== undefined) terminal.out(unfinishedLine(small.repro, terminal));

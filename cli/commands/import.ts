@@ -6,6 +6,7 @@ import type { ImportLine } from '../../runner/tasks/import/imported.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { COMMON_OPTIONS, countOption, instantOption, seedOption } from '../options.js';
+import { asBlockingWork } from '../../runner/input/blocking-work.js';
 
 interface ImportFlags extends ImportOptions {
   readonly out?: string;
@@ -154,9 +155,9 @@ async function runImport(
       `--figure: expected a file name that ends in .svg, got ${JSON.stringify(options.figure)}`,
     );
   checkOutputs([out, options.figure], options.scenario === undefined ? files : [...files, options.scenario]);
-  const base = await baseScenario(options.scenario);
+  const base = await asBlockingWork(() => baseScenario(options.scenario));
   const input = new InputFiles(files, out !== undefined);
-  const imported = await importFiles(input, options, base);
+  const imported = await asBlockingWork(() => importFiles(input, options, base));
   if (!json) terminal.out(imported.screen(terminal));
   const compared = options.compare === false ? undefined : await imported.compare?.(pool);
   if (json) terminal.out(JSON.stringify({ ...imported.summary, ...compared?.summary }, null, 2));

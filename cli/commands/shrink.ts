@@ -9,6 +9,7 @@ import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure, rememberFailure } from '../latest-failure.js';
 import { countOption, workersOption } from '../options.js';
 import { FULL_HELP, printFailure } from '../print-failure.js';
+import { Interrupted } from '../../runner/workers/pool/interruption.js';
 
 type ShrinkFlags = TaskFlags<ShrinkOptions> & { readonly full?: boolean };
 
@@ -52,7 +53,10 @@ async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandCont
       ...(report.repro === file ? [] : [`  ${shrunkText(report)}`]),
       ...(report.test === undefined ? [] : [label('wrote', report.test, terminal)]),
     ];
-    await printFailure(report.repro, details, { workers, full }, context);
+    await printFailure(report.repro, details, { workers, full }, context).catch((error: unknown) => {
+      if (!(error instanceof Interrupted)) throw error;
+      terminal.out([...details, label('repro', report.repro, terminal)].join('\n'));
+    });
     if (interrupted) terminal.out(unfinishedLine(report.repro, terminal));
   }
   return signal.aborted ? EXIT.interrupted : EXIT.ok;

@@ -53,8 +53,9 @@ function classLines({ students, goals, weights, seeds }: GradeReport, terminal: 
         `    ${i + 1}   ${goal} (${students.filter((one) => reaches(one, goal)).length} of ${students.length})`,
     ),
     ...(failed.length === 0 ? [] : [`    ✗   failed, with the number of failing seeds out of ${seeds}`]),
-    '',
-    ...paragraph(`feedback files, one per student: ${(failed[0] ?? students[0])?.feedback}, …`, 2, terminal),
+    ...(students.length === 0
+      ? []
+      : ['', ...paragraph(`feedback files, one per student: ${(failed[0] ?? students[0])?.feedback}, …`, 2, terminal)]),
   ];
 }
 

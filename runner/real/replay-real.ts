@@ -15,6 +15,7 @@ import { loadScenario } from '../input/loading/load.js';
 import { RealRun, type RealOutcome } from './real-run.js';
 import { isReal, simulateReference, type SimulatedReference } from './simulated-reference.js';
 import { missedIn, neverApplied } from './unapplied.js';
+import { asBlockingWork } from '../input/blocking-work.js';
 
 /** Shrinking ends a run just after its violation, and real processes are a little later. */
 const EXTRA_TIME: Micros = 500 * US_PER_MS;
@@ -44,15 +45,18 @@ export interface RealReplay {
  */
 export async function replayOnRealProcesses(replay: RealReplay): Promise<RealReport> {
   const { file, runs, traceFile, signal } = replay;
+  signal.throwIfAborted();
   if (process.platform === 'win32') throw new UsageError('real', '--real needs POSIX signals', 'run it in WSL');
-  const { repro, scenario: original } = await loadRepro(file, replay.text, replay.settings, loadScenario);
+  const { repro, scenario: original } = await asBlockingWork(() =>
+    loadRepro(file, replay.text, replay.settings, loadScenario),
+  );
   refuseRecording(original);
-  const reference = await referenceOfPrograms(original, optionsOf(repro));
+  const reference = await asBlockingWork(() => referenceOfPrograms(original, optionsOf(repro)));
   const { scenario, options } = forRealTime(original, optionsOf(repro), reference);
   const config = simulationConfig(scenario, options);
   const property = repro.property ?? reference.run.violations[0]?.property ?? null;
   const mayDiffer = replay.settings !== undefined && property === 'no-exceptions';
-  const expected = mayDiffer ? await failuresAsStored(replay) : reference.failures;
+  const expected = mayDiffer ? await asBlockingWork(() => failuresAsStored(replay)) : reference.failures;
   const always = neverApplied(reference, config);
   const notApplied = new Map<string, RealReport['notApplied'][number]>();
   const attempts: RealAttempt[] = [];

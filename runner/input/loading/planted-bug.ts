@@ -1,6 +1,7 @@
 import { firstThatNames, isBugScenario, NO_BUG } from '../../../report/planted-bug.js';
 import type { Settings } from '../../../harness/index.js';
 import { isScript } from '../files/files.js';
+import { asBlockingWork } from '../blocking-work.js';
 
 interface BugFlags {
   readonly bug?: string;
@@ -35,7 +36,7 @@ async function hasBugField(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;
   if (target === '-' || isScript(target)) return true;
   const { loadScenario } = await import('./load.js');
-  const loaded = await loadScenario(target);
+  const loaded = await asBlockingWork(() => loadScenario(target));
   return loaded.kind === 'scenario' && loaded.bug !== undefined;
 }
 

@@ -7,6 +7,7 @@ import type { SeedOutcome } from '../../../search/index.js';
 import { mapInParallel, type Task } from '../task.js';
 import { readReproFile } from './repro-files.js';
 import { ignoreRunaway, noFailure } from './shrink.js';
+import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 /** The number of failures that are sought in one run, and that are passed over in one run if their causes are known. */
 const FAILURES_MAX = 2;
@@ -29,7 +30,8 @@ export async function examineFailures(
     task.progress({ stage: 'explain', done, total: chosen.length, text });
     const job = { kind: 'causes', repro: repro!, failuresMax: FAILURES_MAX, skipsLongRuns } as const;
     const saved = Object.hasOwn(earlier, seed) ? earlier[seed] : undefined;
-    const found = saved?.length ? saved : await task.executor.submit(job).catch(ignoreRunaway);
+    const found = saved?.length ? saved : await task.executor.submit(job).catch(ignoreRunaway).catch(ignoreInterrupted);
+    if (found === undefined) return undefined;
     done++;
     return [seed, found ?? []] as const;
   });

@@ -18,7 +18,7 @@ import { coverageOfCampaign } from './campaign-coverage.js';
 import { examineFailures, knownCauses } from './examine-failures.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReportBudget } from './report-budget.js';
-import { ReproFiles } from './repro-files.js';
+import { ReproFiles, type SavedFailure } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
 import { TestProgress } from './test-progress.js';
 import { seedSeries, type SeedSeries } from './seeds.js';
@@ -27,6 +27,7 @@ import type { Repro } from '../../../diagnosis/repro/repro.js';
 import { withTimeLimit } from '../deadline.js';
 import { tryInvariants } from './try-invariants.js';
 import { withDoubts } from '../../../search/invariants/doubted-invariant.js';
+import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
 export interface FuzzOptions extends TaskOptions {
@@ -157,7 +158,8 @@ export function fuzzKnownFirst(
     }
     if (state.failed === 0 && !task.signal.aborted) {
       const { settings, bug } = file.key;
-      file.doubtedInvariants = await tryInvariants({ target: scenario, settings, bug, runs: state.runs }, task);
+      const doubted = tryInvariants({ target: scenario, settings, bug, runs: state.runs }, task);
+      file.doubtedInvariants = (await doubted.catch(ignoreInterrupted)) ?? [];
       if (file.doubtedInvariants.length > 0) save();
     }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
@@ -190,11 +192,23 @@ function failureReporter(repros: ReproFiles, options: FuzzOptions, task: Task): 
     if (onFailure === undefined || failures.length === reported.failures) return;
     const causes = byCause(failures);
     for (const [failure] of causes.slice(reported.causes)) {
-      const { seed, property, message, events, file, unwritten } = repros.save(failure);
-      onFailure({ seed, property, message, events, repro: unwritten === undefined ? file : null });
+      onFailure(asFound(repros.save(failure)));
     }
     Object.assign(reported, { failures: failures.length, causes: causes.length });
   };
+}
+
+function asFound({ seed, property, message, events, file, unwritten }: SavedFailure): FuzzFailure {
+  return { seed, property, message, events, repro: unwritten === undefined ? file : null };
+}
+
+/** A campaign's result ends before its first unfinished seed, but another worker may have seen a later seed fail. */
+function logLaterFailures(found: readonly SavedFailure[], { failures }: CampaignState, { log }: Task): void {
+  const reported = new Set(failures.map(({ seed }) => seed));
+  for (const alike of byCause(found)) {
+    if (alike.some(({ seed }) => reported.has(seed))) continue;
+    log(`${foundText(asFound(alike[0]))}   (not counted, because an earlier seed was interrupted)`);
+  }
 }
 
 async function keyOf(
@@ -277,9 +291,10 @@ async function search(
   const isRemote = task.executor.cluster !== undefined;
   const from = options.resume === true ? await resumeFrom(file, task) : undefined;
   const { key } = file;
+  const found: SavedFailure[] = [];
 
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
-  return withTimeLimit(task.signal, timeMs - 1_000 * (from?.seconds ?? 0), (signal, stop) => {
+  const result = await withTimeLimit(task.signal, timeMs - 1_000 * (from?.seconds ?? 0), (signal, stop) => {
     const coverageId = options.coverage === true ? randomUUID() : undefined;
     const total = runs === Infinity ? null : runs;
     const progress = new TestProgress(task, { stage: 'fuzz', done: from?.tally.runs ?? 0, total, text: key.scenario });
@@ -304,7 +319,7 @@ async function search(
         timeMs,
         failuresMax,
         ...(from !== undefined && { from }),
-        found: (failure) => void repros.save(failure),
+        found: (failure) => void found.push(repros.save(failure)),
         progress: (state) => {
           // The result is final, so do not wait for later batches, one of which may be with a dead worker.
           if (isRemote && countedFailures(state.tally) >= failuresMax) stop();
@@ -316,6 +331,8 @@ async function search(
       },
     );
   });
+  if (task.signal.aborted) logLaterFailures(found, result, task);
+  return result;
 }
 
 async function resumeFrom(file: CampaignFile, task: Task): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {

@@ -6,6 +6,7 @@ import { writeAtomically } from '../../input/files/files.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 import { namePart, writeRepro } from './repro-files.js';
 import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
+import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 /**
  * Writes the matrix of a campaign to `pairs.html`, and the run of each cell to the folder `pairs-runs`. A run can take
@@ -40,5 +41,5 @@ export async function writeMatrixPages(file: string, report: MatrixReport, optio
       if (run.files.length > 0) links.set(cell, `${path.map(encodeURIComponent).join('/')}.html`);
       write();
     }),
-  );
+  ).catch(ignoreInterrupted);
 }

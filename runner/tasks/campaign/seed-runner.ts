@@ -15,6 +15,7 @@ import type { Task } from '../task.js';
 import type { CampaignKey } from './campaign-key.js';
 import { pastKnownCauses } from './examine-failures.js';
 import type { TestProgress } from './test-progress.js';
+import { Interrupted } from '../../workers/pool/interruption.js';
 
 /**
  * The campaign stops once this many seeds have crashed their worker, because the problem is then unlikely to be
@@ -80,6 +81,7 @@ export class SeedRunner {
       if (isAlone && outcomes.length > 0) this.cleared(first);
       return await this.pastKnownCauses(outcomes);
     } catch (error) {
+      if (error instanceof Interrupted) return [];
       if (!isWorkerLost(error)) throw error;
 
       // The results of this batch were lost with the worker, so the seeds before the failing one must be run again.

@@ -5,6 +5,7 @@ import type { Task } from '../task.js';
 import type { ReportBudget } from './report-budget.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
 import { ignoreRunaway, shrinkOnWorkers } from './shrink.js';
+import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
   /** The path of the minimized repro. */
@@ -30,8 +31,10 @@ export async function shrinkFailures(
   for (const [failure] of byRankedCause(ended).slice(0, CAUSES_MAX)) {
     if (failure.repro === null || task.signal.aborted) continue;
     budget.renew();
-    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task, budget).catch(ignoreRunaway);
-    if (shrunk === null) continue;
+    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task, budget)
+      .catch(ignoreRunaway)
+      .catch(ignoreInterrupted);
+    if (!shrunk) continue;
     const { file, unwritten } = repros.write(shrunkName(failure.file), shrunk.repro);
     if (unwritten === undefined) small.set(failure, { ...shrunk, repro: file });
   }

@@ -13,6 +13,7 @@ import { SHRINK_RUNS } from '../defaults.js';
 import { isScript, checkOutputs } from '../../input/files/files.js';
 import { checkTestName, writeTest } from '../../input/files/test-file.js';
 import { RunawayHandler, type Executor } from '../../workers/pool/executor.js';
+import { ignoreInterrupted, Interrupted } from '../../workers/pool/interruption.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import { ReportBudget } from './report-budget.js';
 import { readReproFile, shrunkName, writeUnderFreeName, writeRepro } from './repro-files.js';
@@ -98,15 +99,22 @@ async function confirmedShrink(
     task.progress({ stage: 'shrink', done: state.runs, total: null, text, repro: smallest.repro });
   };
   task.progress({ stage: 'shrink', done: 0, total: null, text: 'shrinking' });
-  const last = await minimize(repro, host, { runsMax, progress });
+  const last = await minimize(repro, host, { runsMax, progress }).catch((error: unknown) => {
+    if (error instanceof Interrupted && smallest !== undefined) return smallest;
+    throw error;
+  });
   // The search sometimes returns to a larger repro to try another approach, and may have been interrupted there.
   const state =
     last !== null && smallest !== undefined && task.signal.aborted && sizeOf(smallest) < sizeOf(last)
       ? { ...smallest, runs: last.runs }
       : last;
 
-  const digest = state && (await confirmed(state.repro, task.executor));
-  return state === null || digest === null ? null : { ...state, repro: { ...state.repro, digest } };
+  if (state === null) return null;
+  const digest = await confirmed(state.repro, task.executor).catch(ignoreInterrupted);
+  if (digest === null) return null;
+  // Without the time for a replay, the only known digest is that of the original run.
+  const { digest: _, ...unconfirmed } = state.repro;
+  return { ...state, repro: digest === undefined ? unconfirmed : { ...state.repro, digest } };
 }
 
 /** Counts the lines that a reader has to understand. Without a plan, the faults and operations are still random. */

@@ -18,6 +18,7 @@ import { runSearches, type PlanResult } from './run-searches.js';
 import { sampleRuns } from './sample-runs.js';
 import { SearchWorkers, type WorkerSearchResult } from './search-on-workers.js';
 import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
+import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 /** Options for {@link explore}. They match the flags of `splitbrain explore`. */
 export interface ExploreOptions extends TaskOptions {
@@ -161,7 +162,9 @@ async function sampleFacts(
 ) {
   if (task.signal.aborted || end.msLeft <= 0) return {};
   const runs = unfinished.stopped === 'time' ? Infinity : FEW_SAMPLES;
-  const sampled = await end.race(sampleRuns(source, reportOf(main), { timeMs: end.msLeft, runs }, task));
+  const sampled = await end.race(
+    sampleRuns(source, reportOf(main), { timeMs: end.msLeft, runs }, task).catch(ignoreInterrupted),
+  );
   if (!sampled) return {};
   const { totals, failure, others } = sampled;
   const otherViolations = (failure === undefined ? others : []).map((one) => ({
@@ -243,7 +246,8 @@ async function confirmed(
   const described = counterexampleReport(counterexample!, endViolation);
   const path = { ...counterexample!, ...(counterexample!.kind === 'deadlock' && { violation: endViolation! }) };
   const job = { kind: 'counterexample', source: { ...source, bounds }, counterexample: path } as const;
-  const confirmation = await task.executor.submit(job);
+  const confirmation = await task.executor.submit(job).catch(ignoreInterrupted);
+  if (confirmation === undefined) return { ...described, unconfirmed: 'its run was interrupted' };
   if ('unconfirmed' in confirmation) return { ...described, ...confirmation };
   const { repro, ...timing } = confirmation;
   const saved = { ...described, ...timing, repro: writeUnderFreeName(file, repro) };
@@ -253,8 +257,9 @@ async function confirmed(
 
 /** Returns the name of a repro file and, if it can be shrunk, that of the smaller one. */
 async function withSmall(file: string, task: Task): Promise<{ readonly repro: string; readonly small?: string }> {
+  if (task.signal.aborted) return { repro: file };
   const repro = await readReproFile(file);
-  const small = await shrinkOnWorkers(repro, SHRINK_RUNS, task).catch(ignoreRunaway);
-  if (small === null || small.repro.digest === repro.digest) return { repro: file };
+  const small = await shrinkOnWorkers(repro, SHRINK_RUNS, task).catch(ignoreRunaway).catch(ignoreInterrupted);
+  if (!small || small.repro.digest === repro.digest) return { repro: file };
   return { repro: file, small: writeUnderFreeName(shrunkName(file), small.repro) };
 }

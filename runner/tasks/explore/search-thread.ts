@@ -99,6 +99,7 @@ export class SearchThread {
       const usage = threadUsage(at(SHARED.thread)) ?? share.use(threadCount, POLL_MS);
       const handler = at(SHARED.handler);
       const step = handler === 0 ? 0 : at(SHARED.steps) + 1;
+      if (signal?.aborted === true) Atomics.store(this.progress, SHARED.stop, 1);
       if (signal?.aborted === true && aborting.look(step, usage, POLL_MS) !== null) return this.fail(signal.reason);
       if (isDebugged()) return;
       if (loading.look(handler === LOADING ? 1 : 0, usage, POLL_MS) !== null) {

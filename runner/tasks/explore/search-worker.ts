@@ -65,6 +65,7 @@ async function build(request: Pick<ModelSource, 'bounds' | 'known'>): Promise<vo
   const searcher = new Searcher<unknown, unknown>(model, set, {
     end: (round) => Atomics.store(endedRound, 0, round),
     hasEnded: (round) => Atomics.load(endedRound, 0) === round,
+    isAborted: () => progress[SHARED.stop] === 1,
   });
   current = { model, searcher };
 }

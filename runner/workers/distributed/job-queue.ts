@@ -10,8 +10,9 @@ import { fromRemoteError, replySchema, type Offer, type Reply, type Request } fr
 import { disputesIn } from './read-check.js';
 import type { RedisConnection } from './redis-connection.js';
 import type { RemoteJob } from './remote-jobs.js';
-import { CANCELLED, checkResult } from './remote-results.js';
+import { checkResult } from './remote-results.js';
 import { Roster } from './roster.js';
+import { CANCELLED } from '../pool/interruption.js';
 
 const REPLIES_PER_READ = 256;
 const BLOCK_SECONDS = 5;

@@ -120,15 +120,6 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
     .min(1),
 };
 
-/** The result of a job that was cancelled before it achieved anything. A `measure` job has no partial result. */
-export const CANCELLED: Partial<JobResults> = {
-  seeds: [],
-  trials: [],
-  zoo: { campaigns: [], undecided: 0, failure: null },
-  'generic-bug': null,
-  'generic-control': { runs: 0, undecided: 0, falseAlarms: [] },
-};
-
 /** @throws UsageError if the result is malformed, or does not answer the job */
 export function checkResult(job: RemoteJob, result: unknown): void {
   validated(RESULTS[job.kind], result, 'result');

@@ -14,6 +14,7 @@ import { budgetOf, SHARED, type SerializedError, type Job, type ResultOf, type W
 import { smallHeapError, startThread } from './start-thread.js';
 import { coverageIdOf } from '../code-coverage/measured-job.js';
 import { ConcurrencyLimit, isMachineLimit } from './concurrency-limit.js';
+import { CANCELLED, Interrupted } from './interruption.js';
 
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const TERMINATE_MS = 500;
@@ -280,6 +281,8 @@ export class WorkerPool implements Executor {
     } catch (error) {
       // After a `UsageError`, the thread is still healthy and can be reused, but it may hold what other threads lack.
       if (!(error instanceof UsageError) || isMachineLimit(error)) await worker.end();
+      const isCancelled = error instanceof Interrupted && options.signal?.aborted === true;
+      if (isCancelled && job.kind in CANCELLED) return CANCELLED[job.kind] as ResultOf<J>;
       throw error;
     } finally {
       this.idle.push(worker);
@@ -290,6 +293,16 @@ export class WorkerPool implements Executor {
     const { closed, warn } = this.state;
     this.inThread ??= import('./in-thread-runner.js').then((loaded) => new loaded.InThreadRunner(closed, warn));
     return (await this.inThread).run(job, options);
+  }
+
+  /**
+   * Abandons the running jobs and all later ones. A cancelled job that supports partial results resolves with an empty
+   * one, and any other job rejects with `Interrupted`.
+   *
+   * @internal
+   */
+  interrupt(): void {
+    this.closing.abort(new Interrupted('the job was interrupted'));
   }
 
   /**

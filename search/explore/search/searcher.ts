@@ -54,6 +54,8 @@ export interface TaskProgress<Step, Violation> {
 export interface RoundSignal {
   end(round: number): void;
   hasEnded(round: number): boolean;
+  /** True if the search has been aborted. With slow handlers, a whole round could take minutes. */
+  isAborted(): boolean;
 }
 
 /** A round takes some tens of milliseconds. A call of the model counts as much as `MISS_WORK` states. */
@@ -144,7 +146,7 @@ export class Searcher<Step, Violation> {
     const hadWork = current.count > 0;
     for (let work = 1; current.count > 0 && round.states < statesMax && round.failure === undefined; work++) {
       this.expandOne(round);
-      if (work + MISS_WORK * tables.misses > workMax) break;
+      if (work + MISS_WORK * tables.misses > workMax || signal?.isAborted() === true) break;
       if (work % 64 === 0 && current.count > SHARE_MIN && signal?.hasEnded(roundNumber) === true) break;
     }
     if (hadWork) signal?.end(roundNumber);

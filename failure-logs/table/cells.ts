@@ -89,5 +89,5 @@ export function quoted(cell: string): string {
 
 /** Copies a cell. In V8 a substring keeps its parent string alive, so a cell that is stored must be copied. */
 export function copyOf(cell: string): string {
-  return cell.split('').join('');
+  return JSON.parse(JSON.stringify(cell)) as string;
 }

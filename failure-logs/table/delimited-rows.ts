@@ -3,8 +3,8 @@ import type { InputLog } from './input-log.js';
 import { isMarkdownRow, MARKDOWN } from './markdown.js';
 import type { Row } from './row.js';
 
-/** The maximum line length. A file with a longer line is assumed not to be a table. */
-export const LINE_CHARS_MAX = 1 << 26;
+/** The maximum length of a row. Splitting one, and storing its cells, can take many times its size in memory. */
+const ROW_CHARS_MAX = 1 << 24;
 /** The maximum number of lines in one row. A row has several lines if a quoted cell contains line breaks. */
 const ROW_LINES_MAX = 1_000;
 const HASH = 35;
@@ -24,6 +24,7 @@ export class DelimitedRows {
   private rest = '';
   /** The lines read so far of a row whose quoted cell has not been closed yet. */
   private open: string[] = [];
+  private openChars = 0;
   private previous = '';
 
   /**
@@ -49,8 +50,7 @@ export class DelimitedRows {
       else this.lines(piece, first + 1);
     } else if (first >= 0 || piece.includes('\r')) this.lines(withLineFeeds(this.rest + piece));
     else this.rest += piece;
-    if (this.rest.length > LINE_CHARS_MAX)
-      this.log.fail(this.line + 1, `the line has more than ${LINE_CHARS_MAX} characters`);
+    this.checkLength(this.rest.length, this.line + 1);
   }
 
   /** @throws UsageError if the text ends inside a quoted cell */
@@ -70,6 +70,7 @@ export class DelimitedRows {
 
   private read(text: string, from: number, to: number): void {
     const { row, sink, line } = this;
+    this.checkLength(to - from, line);
     if (this.open.length > 0) return this.readOpen(text.slice(from, to));
     if (from === to) return;
     const isComment = text.charCodeAt(from) === HASH && !NOT_A_COMMENT.test(text.slice(from, to));
@@ -81,14 +82,15 @@ export class DelimitedRows {
       this.previous = whole;
     }
     row.take(text, from, to);
-    if (row.isOpen) this.open.push(text.slice(from, to));
+    if (row.isOpen) this.keepOpen(text.slice(from, to));
     else if (!row.isEmpty()) sink.row(row, line);
   }
 
   /** Continues a quoted cell that spans several lines. */
   private readOpen(text: string): void {
     const first = this.line - this.open.length;
-    if (this.open.push(text) > ROW_LINES_MAX) this.failOpen(first);
+    this.keepOpen(text);
+    if (this.open.length > ROW_LINES_MAX) this.failOpen(first);
     if (closingQuote(text, 0) < 0) return;
     const whole = this.open.join('\n');
     this.row.take(whole, 0, whole.length);
@@ -96,7 +98,20 @@ export class DelimitedRows {
     if (this.row.isMalformed) this.failOpen(first);
     if (this.row.isOpen) return;
     this.open = [];
+    this.openChars = 0;
     this.sink.row(this.row, first);
+  }
+
+  private keepOpen(text: string): void {
+    this.open.push(text);
+    this.openChars += text.length;
+  }
+
+  /** @throws UsageError if a line of this length makes its row too long */
+  private checkLength(chars: number, line: number): void {
+    if (this.openChars + chars <= ROW_CHARS_MAX) return;
+    const hint = 'shorten or remove its longest cell, and check that its quotes are closed';
+    this.log.fail(line - this.open.length, `the row has more than ${ROW_CHARS_MAX} characters`, hint);
   }
 
   private failOpen(line: number): never {

@@ -1,8 +1,10 @@
 import { jsonFault } from '../../checkers/formats/json-fault.js';
 import { jsonOr } from '../../checkers/values.js';
 import { quoted } from './cells.js';
-import { LINE_CHARS_MAX } from './delimited-rows.js';
 import type { InputLog } from './input-log.js';
+
+/** One record can hold a whole time series. */
+const RECORD_CHARS_MAX = 1 << 26;
 
 const [QUOTE, BACKSLASH, NEW_LINE, BLANK] = [34, 92, 10, 32];
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [91, 93, 123, 125];
@@ -139,8 +141,8 @@ export class JsonSplitter {
       }
     }
     if (this.depth === 0) this.cut(text.slice(from, at));
-    else if ((this.held += text.slice(from)).length > LINE_CHARS_MAX)
-      this.log.fail(this.startLine, `the record has more than ${LINE_CHARS_MAX} characters`);
+    else if ((this.held += text.slice(from)).length > RECORD_CHARS_MAX)
+      this.log.fail(this.startLine, `the record has more than ${RECORD_CHARS_MAX} characters`);
     return at;
   }
 

@@ -1,5 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
+import { goalName } from './goal-names.js';
 import { withStateChecks, type StateChecks } from './state-checks.js';
 
 /** A programming exercise: a protocol for students to implement, and the goals it must reach. */
@@ -42,11 +43,6 @@ export interface Goal {
 
 /** The default event budget, which is far more than a correct solution needs. A goal can override it. */
 const BUDGET = { events: 200_000 };
-
-/** Returns the scenario name for a goal, such as `election/elects-a-leader`. */
-export function goalName(exercise: string, goal: string): string {
-  return `${exercise}/${goal.replaceAll(/[^a-z0-9]+/gi, '-')}`;
-}
 
 /** Returns the scenario that tests `protocol` against one goal. */
 export function scenarioOfGoal(exercise: Exercise, goal: Goal, protocol: AnyProtocol): Scenario {

@@ -7,7 +7,8 @@ import { snapshots } from './labs/snapshots.js';
 import { register } from './register.js';
 import { twoPhaseCommit } from './two-phase-commit.js';
 
-export { goalName, inputOfGoal, scenarioOfGoal, type Exercise, type Goal, type ProgramExercise } from './exercise.js';
+export { inputOfGoal, scenarioOfGoal, type Exercise, type Goal, type ProgramExercise } from './exercise.js';
+export { goalName } from './goal-names.js';
 export { withStateChecks, type StateChecks } from './state-checks.js';
 
 /** The built-in exercises. */

@@ -12,7 +12,7 @@ import { readRepro, type Repro } from '../../diagnosis/index.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
 import { thumbnailOf, type ThumbnailLine } from '../../teaching/catalogue/thumbnail.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
-import { goalName } from '../../teaching/exercises/index.js';
+import { goalName, presentGoalName } from '../../teaching/exercises/goal-names.js';
 import { keyStepsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { reproOfTrace } from '../../diagnosis/repro/repro-of-trace.js';
@@ -269,7 +269,8 @@ export class LiveEngine {
 
   private readRun(text: string): { readonly scenario: Scenario; readonly repro: Repro } {
     const repro = readRepro(text, 'the run');
-    const known = this.own.get(repro.scenario) ?? scenarioNamed(repro.scenario);
+    const own = this.own.get(repro.scenario) ?? this.own.get(presentGoalName(repro.scenario));
+    const known = own ?? scenarioNamed(repro.scenario);
     if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
     const scenario = scenarioOf(withSettings(known, repro.settings ?? {}), repro);
     // A stored run without a version is an old one. A link or a lesson has no digest, and means the scenario as it is now.

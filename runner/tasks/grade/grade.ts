@@ -6,6 +6,7 @@ import type { GradedStudent, GradeReport } from '../../../report/json/grade-repo
 import { commandLine, fileLines } from '../../../report/reproduce.js';
 import { shellWord } from '../../../report/shell-words.js';
 import { feedbackText } from '../../../report/text/grade-screen.js';
+import { formerDescription } from '../../../teaching/exercises/goal-names.js';
 import { GOAL_SEEDS } from '../../../teaching/exercises/goal-seeds.js';
 import type { Exercise, Goal } from '../../../teaching/exercises/index.js';
 import { writeRepro } from '../campaign/repro-files.js';
@@ -265,11 +266,17 @@ function writeGoals(
   folder: string,
 ): readonly GoalFile[] {
   return goals.map((goal, i) => {
-    const words = goal.says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60);
-    const scenario = joinPath(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
-    if (isProgram) writeProgramScenario(scenario, exercise, goal, runnableOf(file));
-    else writeScenario(scenario, exercise, goal, file);
-    return { goal: goal.says, scenario };
+    const writeAs = (says: string): string => {
+      const words = says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60);
+      const scenario = joinPath(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
+      if (isProgram) writeProgramScenario(scenario, exercise, goal, runnableOf(file));
+      else writeScenario(scenario, exercise, goal, file);
+      return scenario;
+    };
+    // Scripts and stored repros may name the file of a renamed goal.
+    const former = formerDescription(exercise.name, goal.says);
+    if (former !== undefined) writeAs(former);
+    return { goal: goal.says, scenario: writeAs(goal.says) };
   });
 }
 

@@ -240,8 +240,12 @@ export interface NodeView<P = Shape> {
   /**
    * The number of times that the node has gone down, by a crash, a halt, a restart or an upgrade. If it differs between two
    * calls of an invariant, the node has lost its volatile state in between.
+   *
+   * A view from the engine always has this number, and one that a test builds may omit it. The type is `any`, because no
+   * other optional field can be read as a number without a check for undefined.
    */
-  readonly incarnation: number;
+  // oxlint-disable-next-line typescript/no-explicit-any
+  readonly incarnation?: any;
   /**
    * The `instance` of the node's protocol.
    *

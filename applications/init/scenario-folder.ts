@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { namesIn, readText, shown, writeNew } from '../../runner/input/files/files.js';
+import { DEFAULT_MODE } from '../../runtime/private-output.js';
 import { FOLDER } from './draft.js';
 import type { Project } from './project.js';
 
@@ -48,9 +49,10 @@ export class ScenarioFolder {
     return shown(this.project.path(join(FOLDER, name)));
   }
 
+  /** These files are meant to be committed, and have no recorded values. */
   write(name: string, text: string): void {
     const file = this.pathOf(name);
-    const list = !existsSync(file) && writeNew(file, text) ? this.written : this.kept;
+    const list = !existsSync(file) && writeNew(file, text, DEFAULT_MODE) ? this.written : this.kept;
     if (!this.written.includes(file) || list === this.written) list.push(file);
   }
 

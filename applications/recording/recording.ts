@@ -6,6 +6,7 @@ import type { Machine } from '../../engine/programs/operating-system.js';
 import type { RecordedStates } from '../../engine/protocol/node-kind.js';
 import { shownPath } from '../../runtime/javascript/process/call-site.js';
 import { outsideProcess } from '../../runtime/javascript/process/simulated-process.js';
+import { keepOutputPrivate } from '../../runtime/private-output.js';
 import type { OpenRecording } from '../../runtime/runtime-extension.js';
 import type { RecordedState } from '../../runtime/system/recorded-state.js';
 import { DATA_FOLDER, readRecordingFile, RECORDING_FILE, type RecordingData } from './recording-file.js';
@@ -32,6 +33,7 @@ export class Recording implements OpenRecording {
   ) {
     this.file = join(folder, RECORDING_FILE);
     this.data = readRecordingFile(folder, command);
+    keepOutputPrivate();
     this.pathValues = new Set(this.data.pathValues);
   }
 

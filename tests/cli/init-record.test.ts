@@ -346,3 +346,22 @@ it('gives no plain ✓ if sessions in memory make a route fail, and names the re
   );
   expect(status).toBe(0);
 });
+
+it('keeps the token of each request if the server stores nothing, and only in the private folder', async () => {
+  const { place } = application();
+  place.write(
+    'app.js',
+    `exports.server = require('http').createServer((request, response) => {
+      const token = request.url === '/resets' ? 'Bearer hush-admin' : 'Bearer hush-guest';
+      request.resume().on('end', () => response.writeHead(request.headers.authorization === token ? 200 : 401).end('{}'));
+    });`,
+  );
+  place.write(
+    'use.js',
+    `const call = require('./call.js');
+    call('POST /visits', {}, 'hush-guest').then(() => call('POST /resets', {}, 'hush-admin'));`,
+  );
+  const { stdout } = await place.run(['init', '--json', '--record', 'node use.js']);
+  expect(JSON.parse(stdout)).toMatchObject({ served: ['postResets', 'postVisits'], failed: [] });
+  expect(stdout + readFileSync(place.path('splitbrain/scenario.yaml'), 'utf8')).not.toContain('hush');
+});

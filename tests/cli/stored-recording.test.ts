@@ -1,4 +1,4 @@
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Workplace } from './workplace.js';
 
@@ -64,4 +64,24 @@ test('a request that fails as a duplicate is no stall, but one that a crash keep
   expect([duplicate.includes('crash ×'), duplicate.includes('stall')]).toEqual([true, false]);
   const lock = "fs.mkdirSync('lock'); fs.appendFileSync('bookings', 'x'); fs.rmdirSync('lock')";
   expect(await findingsWith(lock)).toContain('no recovery in postBookings');
+});
+
+test('the files of a recorded run, and those derived from them, are private to their owner', () => {
+  const place = application();
+  const modeOf = (file) => (statSync(place.path(file)).mode & 0o777).toString(8);
+  place.write('out/page.html', 'an earlier page');
+  const ordinaryMode = modeOf('out/page.html');
+  // Each command needs a process of its own, because a process stays private.
+  const commands = [
+    'run splitbrain/scenario.yaml --html out/page.html --trace out/run.jsonl',
+    'fuzz splitbrain/scenario.yaml --runs 1 --no-shrink --out out --junit out/junit.xml',
+    'export out/run.jsonl --to svg --out out/run.svg',
+    'run raft/intro --trace ordinary.jsonl',
+  ];
+  for (const command of commands) place.spawn(command.split(' '));
+  const files = readdirSync(place.path('out'));
+  const expected = ['run.jsonl', 'run.svg', 'junit.xml', expect.stringMatching(/\.campaign$/)];
+  expect(files).toEqual(expect.arrayContaining(expected));
+  expect(files.filter((file) => modeOf(`out/${file}`) !== '600')).toEqual([]);
+  expect(modeOf('ordinary.jsonl')).toBe(ordinaryMode);
 });

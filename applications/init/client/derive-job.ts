@@ -144,11 +144,13 @@ function derive(
   notes: string[],
 ): DerivedClient {
   const sources = job.hasLogin ? [LOGIN_FILE] : [];
+  // The client of `--record` is private, whereas that of a HAR file is meant to be committed.
+  const isPrivate = job.har === undefined;
   const parts: Proposals[] = [];
   const documented = api && new FromOpenApi(rehearsal, api);
   const register: Register = (...user) => documented?.register(...user);
   if (recording !== undefined) {
-    parts.push(new FromHar(rehearsal, recording, job.hasLogin, register).derive());
+    parts.push(new FromHar(rehearsal, recording, job.hasLogin, register, isPrivate).derive());
     sources.push(job.har ?? RECORDED);
   }
   const recordedRoutes = new Set(parts[0]?.proposals.map(routeShape));
@@ -163,8 +165,7 @@ function derive(
   const proposals = parts.flatMap((part) => part.proposals);
   const tried = tryRequests(rehearsal, proposals, parts.at(-1)!.isLoggedIn, register);
   notes.push(...parts.flatMap((part) => part.notes));
-  // The client of `--record` is private, whereas that of a HAR file is meant to be committed.
-  if (job.har !== undefined) notes.push(...parts.flatMap((part) => part.commitNotes ?? []));
+  if (!isPrivate) notes.push(...parts.flatMap((part) => part.commitNotes ?? []));
   return {
     ...tried,
     sources,

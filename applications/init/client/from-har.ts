@@ -42,12 +42,16 @@ export class FromHar {
   private readonly sessionHeaders = new Map<string, string>();
   private readonly notes: string[];
 
-  /** @param wasLoggedIn true if the user's own code has logged the first user in */
+  /**
+   * @param wasLoggedIn true if the user's own code has logged the first user in
+   * @param isPrivate true if the client may contain recorded credentials
+   */
   constructor(
     private readonly rehearsal: Rehearsal,
     recording: Recording,
     private readonly wasLoggedIn: boolean,
     register: Register,
+    private readonly isPrivate = false,
   ) {
     this.setup = new RecordedSetup(rehearsal, recording, register);
     this.steps = recordedSteps(recording.exchanges, this.setup.credentials).filter(
@@ -150,15 +154,28 @@ export class FromHar {
       );
   }
 
-  /** Moves the credentials in a request's headers to its session. Those of unknown origin are dropped. */
+  /** Moves the credentials in a request's headers to its session. Only a private client keeps those of unknown origin. */
   private shareHeaders(step: RecordedStep): void {
     for (const [name, value] of Object.entries(this.setup.rewritten(step).headers!)) {
       const key = `${step.user} ${name}`;
-      if (!names.isSessionHeader(name) || this.sessionHeaders.get(key) === step.exchange.headers[name]) continue;
-      this.sessionHeaders.set(key, step.exchange.headers[name]!);
-      if (value instanceof Code) this.rehearsal.setHeader(this.setup.session(step), name, value);
+      if (!names.isSessionHeader(name)) continue;
+      const recorded = step.exchange.headers[name]!;
+      const isKept = this.isPrivate && this.isFixedCredential(step, name);
+      if (isKept) this.setup.keepHeader(step, name);
+      if (this.sessionHeaders.get(key) === recorded) continue;
+      this.sessionHeaders.set(key, recorded);
+      if (isKept) this.rehearsal.setHeader(this.setup.session(step), name, recorded);
+      else if (value instanceof Code) this.rehearsal.setHeader(this.setup.session(step), name, value);
       else offerConfiguredKeys(this.rehearsal, name, this.setup.session(step));
     }
+  }
+
+  /** True for a header such as an API key, whose value comes neither from a reply nor from a login. */
+  private isFixedCredential({ links, user }: RecordedStep, header: string): boolean {
+    const isLinked = [...links.keys()].some((key) => key.startsWith(useKey({ name: header, value: '' })));
+    const opensSession = (step: RecordedStep): boolean => step.identity !== undefined || givesToken(step);
+    const hasSession = [...this.setup.prepared.keys()].some((step) => step.user === user && opensSession(step));
+    return !(isLinked || hasSession || this.wasLoggedIn || names.isCsrf(header));
   }
 
   private writesBefore(step: RecordedStep): RecordedStep[] {

@@ -2,7 +2,7 @@ import { getOrInsert } from '../../../collections/maps.js';
 import { configuredAccounts, cookieValue, type Account, type Register } from './accounts.js';
 import { ANONYMOUS, Code, PASSWORD, type Call, type Text } from './code.js';
 import { Credentials } from './credentials.js';
-import { cookiesIn, fieldsOf, type Recording } from './har.js';
+import { cookiesIn, fieldsOf, type Exchange, type Recording } from './har.js';
 import * as names from './names.js';
 import { newPasswordIn, recordedCall, type Replacements, type Use } from './recorded-call.js';
 import { useKey, type Link, type RecordedStep } from './recorded-steps.js';
@@ -58,6 +58,7 @@ export class RecordedSetup {
   private readonly meanings = new Map<Code, unknown>();
   /** The words of session requests without which the set-up has failed. */
   private readonly neededWords = new Set<string>();
+  private readonly keptHeaders = new Map<Exchange, [name: string, value: unknown][]>();
 
   constructor(
     private readonly rehearsal: Rehearsal,
@@ -141,11 +142,17 @@ export class RecordedSetup {
     );
   }
 
+  /** Lets a request send a header as it was recorded. Its session has only one value, but each role may have its own key. */
+  keepHeader({ exchange }: RecordedStep, name: string): void {
+    getOrInsert(this.keptHeaders, exchange, () => []).push([name, exchange.headers[name]]);
+  }
+
   /** Returns the request without the credentials that its session provides. */
   call(step: RecordedStep, variation: Variation = {}): Call {
     const call = this.rewritten(step, variation);
     const headers = Object.entries(call.headers!).filter(([name]) => !names.isSessionHeader(name));
-    return { ...call, headers: Object.fromEntries(headers), session: this.session(step) };
+    const kept = this.keptHeaders.get(step.exchange) ?? [];
+    return { ...call, headers: Object.fromEntries([...headers, ...kept]), session: this.session(step) };
   }
 
   rewritten(step: RecordedStep, { unique, suffix, words = [] }: Variation = {}): Call {

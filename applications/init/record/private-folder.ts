@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import { fileProblem, shown } from '../../../runner/input/files/files.js';
 import { CAMPAIGN_FOLDER } from '../../../runner/tasks/defaults.js';
+import { OWNER_ONLY_MODE } from '../../../runtime/private-output.js';
 import { DATA_FOLDER, RECORDING_VERSION, serverStateSchema } from '../../recording/recording-file.js';
 import { FOLDER } from '../draft.js';
 import type { Project } from '../project.js';
@@ -103,7 +104,7 @@ export class PrivateFolder {
 function writePrivately(file: string, content: string | Buffer): void {
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    writeFileSync(file, content, { mode: 0o600 });
+    writeFileSync(file, content, { mode: OWNER_ONLY_MODE });
   } catch (error) {
     throw fileProblem('cannot write', file, error);
   }

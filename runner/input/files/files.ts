@@ -21,6 +21,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { UsageError } from '../../../engine/errors.js';
+import { inheritPrivacy, outputMode } from '../../../runtime/private-output.js';
 import { gunzip, isGzip } from './compression.js';
 import { TextDecoding } from './text-decoding.js';
 import { withSlashes } from '../../../runtime/javascript/fs/native-paths.js';
@@ -37,7 +38,9 @@ const GZIP_NAME = /\.gz$/i;
  */
 export function readText(file: string): string {
   try {
-    checkSize(file, statSync(file).size);
+    const stats = statSync(file);
+    checkSize(file, stats.size);
+    inheritPrivacy(stats);
     const decoding = new TextDecoding(file);
     const bytes = readFileSync(file);
     return (
@@ -169,7 +172,7 @@ export function writeAtomically(
   try {
     mkdirSync(dirname(file), { recursive: true });
     const content = pieces instanceof Uint8Array ? [pieces] : pieces;
-    writePieces(partial ?? file, isCompressed ? [gzipped(content)] : content);
+    writePieces(partial ?? file, isCompressed ? [gzipped(content)] : content, outputMode());
     if (partial !== undefined) renameSync(partial, resolvedName(file));
   } catch (error) {
     if (partial !== undefined) removeIfExists(partial);
@@ -184,7 +187,7 @@ export function writeAtomically(
  * @throws UsageError if the file cannot be written
  */
 export function writeDurably(file: string, text: string): void {
-  viaTemporaryFile(file, text, (partial) => renameSync(partial, resolvedName(file)));
+  viaTemporaryFile(file, text, outputMode(), (partial) => renameSync(partial, resolvedName(file)));
 }
 
 /**
@@ -193,8 +196,8 @@ export function writeDurably(file: string, text: string): void {
  * @returns false if the file already exists
  * @throws UsageError if the file cannot be written
  */
-export function writeNew(file: string, text: string): boolean {
-  return viaTemporaryFile(file, text, (partial) => {
+export function writeNew(file: string, text: string, mode = outputMode()): boolean {
+  return viaTemporaryFile(file, text, mode, (partial) => {
     try {
       linkSync(partial, file);
     } catch {
@@ -206,11 +209,11 @@ export function writeNew(file: string, text: string): boolean {
   });
 }
 
-function viaTemporaryFile<T>(file: string, text: string, place: (partial: string) => T): T {
+function viaTemporaryFile<T>(file: string, text: string, mode: number, place: (partial: string) => T): T {
   const partial = partialName(file);
   try {
     mkdirSync(dirname(file), { recursive: true });
-    writePieces(partial, [text], true);
+    writePieces(partial, [text], mode, true);
     return place(partial);
   } catch (error) {
     throw fileProblem('cannot write', file, error);
@@ -225,8 +228,8 @@ function gzipped(pieces: Iterable<string | Uint8Array>): Uint8Array {
 }
 
 /** @param isDurable whether to call fsync before closing the file */
-function writePieces(file: string, pieces: Iterable<string | Uint8Array>, isDurable = false): void {
-  const handle = openSync(file, 'w');
+function writePieces(file: string, pieces: Iterable<string | Uint8Array>, mode: number, isDurable = false): void {
+  const handle = openSync(file, 'w', mode);
   try {
     let waiting = '';
     for (const piece of pieces) {

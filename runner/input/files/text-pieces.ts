@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
+import { inheritPrivacy } from '../../../runtime/private-output.js';
 import { gunzip, isGzip } from './compression.js';
 import { checkSize, fileProblem, READ_MAX_BYTES } from './files.js';
 import { TextDecoding, type StrayBytes } from './text-decoding.js';
@@ -22,7 +23,9 @@ export class TextPieces implements Iterable<string> {
     let handle: number | null = null;
     try {
       handle = openSync(this.file, 'r');
-      checkSize(this.file, fstatSync(handle).size);
+      const stats = fstatSync(handle);
+      checkSize(this.file, stats.size);
+      inheritPrivacy(stats);
       yield* this.read(handle);
     } catch (error) {
       throw error instanceof Error && 'syscall' in error ? fileProblem('cannot read', this.file, error) : error;

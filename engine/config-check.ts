@@ -92,11 +92,6 @@ function checkWindow({ latencyWindow, until }: SimulationInput): void {
 }
 
 function checkName(name: string): void {
-  // Protocols index plain objects by node names.
-  if (name in Object.prototype) {
-    const message = `invalid node name ${JSON.stringify(name)}: every JavaScript object has a property of that name`;
-    throw new UsageError('node-name', message, `choose another name, such as ${name}1`);
-  }
   // Names are restricted because they appear in the keys that identify random choices, and because c1, c2, … are
   // reserved for clients.
   if (!/^[A-Za-z][\w.-]*$/.test(name) || /^c\d+$/.test(name) || RESERVED.has(name)) {

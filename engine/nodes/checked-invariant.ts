@@ -52,13 +52,18 @@ export function checkedBy(invariants: readonly Invariant<object>[], code: Protoc
   });
 }
 
+/** In JavaScript, an invariant that remembers nothing may have no `memory`. */
+export function initialMemory(invariant: Partial<Pick<Invariant<object>, 'memory'>>): unknown {
+  return invariant.memory === undefined ? null : invariant.memory();
+}
+
 /** Creates the initial state of each invariant. Invariants with the same `note` function share one state object. */
 export function memoriesOf(all: readonly CheckedInvariant[], code: ProtocolCode): unknown[] {
   const shared = new Map<unknown, unknown>();
   return all.map(({ invariant, title, notes }) => {
     const note: unknown = Reflect.get(invariant, 'note');
     if (note !== undefined && !notes) return shared.get(note);
-    const memory = code.call(title, () => invariant.memory());
+    const memory = code.call(title, () => initialMemory(invariant));
     if (notes) shared.set(note, memory);
     return memory;
   });

@@ -40,6 +40,6 @@ export function hasVersionedKeys({ clients, finalReads, faults = [] }: Versioned
   return targets.includes('failover') || faults.some(isConstrainedPartition);
 }
 
-function isConstrainedPartition(action: Fault | Intervention): boolean {
+export function isConstrainedPartition(action: Fault | Intervention): boolean {
   return action.do === 'partition' && 'constrained' in action.shape;
 }

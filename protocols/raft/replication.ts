@@ -40,7 +40,7 @@ export function appendToOwnLog(node: RaftNode, command: Entry['command'], sessio
 export function trackFollowers(node: RaftNode): void {
   const { progress } = node.volatile;
   const others = new Set(node.volatile.others);
-  for (const other of others) progress[other] ??= freshProgress(node);
+  for (const other of others) if (!Object.hasOwn(progress, other)) progress[other] = freshProgress(node);
   for (const follower of Object.keys(progress) as NodeId[]) if (!others.has(follower)) delete progress[follower];
 }
 

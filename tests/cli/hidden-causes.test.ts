@@ -35,10 +35,40 @@ test('a write that a concurrent one has replaced is not blamed on the clocks', a
   expect(stdout).not.toContain('skew');
 });
 
-test.each(['constructor', 'toString'])('a node named %s is refused, and the protocol is not blamed', async (name) => {
+test.each(['constructor', 'toString'])('a node named %s runs, with a warning', async (name) => {
   place.write('names.yaml', `{ name: names, summary: Names., protocol: raft, nodes: [${name}, b, c], until: 1s }`);
-  expect(await place.refusal(['run', 'names.yaml'])).toContain(`invalid node name "${name}"`);
+  const { status, stderr } = await place.run(['run', 'names.yaml']);
+  expect([status, stderr]).toEqual([0, expect.stringContaining(`every JavaScript object has a property "${name}"`)]);
 });
+
+test('the partition constrained gets one line about its former shape, unless the scenario has a version', async () => {
+  const faults = '[{ at: 50ms, do: partition, shape: { constrained: { leader: n1, hub: n2 } } }]';
+  const scenario = `name: cut\nsummary: Cut.\nprotocol: raft\nnodes: 5\nuntil: 100ms\nfaults: ${faults}\n`;
+  place.write('versioned.yaml', `${scenario}runtimeVersion: 7`);
+  expect((await place.run(['run', 'versioned.yaml'])).stderr).toBe('');
+  place.write('cut.yaml', scenario);
+  expect((await place.run(['fuzz', 'cut.yaml', '--runs', '2'])).stderr.match(/pendant/g)).toHaveLength(1);
+});
+
+test.each([['run'], ['explore', '--bound', 'faults=1'], ['fuzz', '--runs', '2']])(
+  '%s checks an invariant without memory',
+  async (...command) => {
+    const resultWith = (count: number) => {
+      place.write(
+        `count-${count}.mjs`,
+        `import { defineProtocol } from 'splitbrain';
+      import { defineScenario } from 'splitbrain/scenarios';
+      const afterStep = (_, node) => (node.volatile.count > 0 ? null : 'the count is 0');
+      const invariants = [{ name: 'Positive', says: 'The count is positive.', afterStep }];
+      const protocol = defineProtocol({ name: 'count', volatile: () => ({ count: ${count} }), invariants });
+      export const scenario = defineScenario({ protocol, name: 'count', summary: 'Idle.', nodes: 2, until: '100ms' });`,
+      );
+      return place.run([...command, `count-${count}.mjs`]);
+    };
+    expect(await resultWith(1)).toMatchObject({ status: 0 });
+    expect(await resultWith(0)).toMatchObject({ status: 1, stdout: expect.stringContaining('the count is 0') });
+  },
+);
 
 test('a billion messengers are refused', async () => {
   const message = await place.refusal(['run', 'two-generals/intro', '--set', 'options.messengers=1000000000']);

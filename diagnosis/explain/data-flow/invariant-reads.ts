@@ -1,5 +1,6 @@
 import { isObject } from '../../../collections/objects.js';
 import type { Invariant, NodeView, World } from '../../../engine/index.js';
+import { initialMemory } from '../../../engine/nodes/checked-invariant.js';
 import type { Observer } from './recorded-steps.js';
 import type { Path } from './state-reads.js';
 import { SHAPE, Watcher, type AccessListener } from './watcher.js';
@@ -60,7 +61,7 @@ export class InvariantReads implements AccessListener {
       says: `Records what "${broken.name}" reads.`,
       ...(sharing[0]!.whileDown !== undefined && { whileDown: sharing[0]!.whileDown }),
       // The engine gets the memory without its proxy, because undoing a call must not count as a write.
-      memory: () => sharing[0]!.memory(),
+      memory: () => initialMemory(sharing[0]!),
       afterStep: (plain, real, realWorld) => {
         this.begin(current());
         const [memory, node, world] = [this.watcher.wrap(plain), this.view(real), this.world(realWorld)];

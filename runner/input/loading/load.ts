@@ -5,6 +5,7 @@ import type { Experiment, Scenario } from '../../../harness/index.js';
 import type { ProtocolSources } from '../../../harness/schema/yaml.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
 import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';
+import { warnOfPitfalls } from './scenario-warnings.js';
 import { shippedScenario } from './shipped-scenario.js';
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
@@ -34,6 +35,12 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
  */
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
   checkArgument('target', target, rules.string);
+  const found = await loadTarget(target, source);
+  if (found.kind === 'scenario') warnOfPitfalls(found);
+  return found;
+}
+
+async function loadTarget(target: string, source: string | undefined): Promise<Scenario | Experiment> {
   if (target === STDIN) return loadYaml(source ?? '', 'standard input');
   const file = storedPath(target);
   if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file));

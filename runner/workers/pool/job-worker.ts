@@ -1,6 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { hashActivity, loadActivity, testActivity } from '../../../runtime/system/tool-activity.js';
 import { ReadRecorder } from '../../input/loading/read-recorder.js';
+import { scenarioWarnings } from '../../input/loading/scenario-warnings.js';
 import { activeLoader } from '../code-cache/active-loader.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
@@ -36,6 +37,7 @@ Atomics.store(progress, SHARED.thread, threadId());
 hashActivity.subscribe(() => void Atomics.store(progress, SHARED.hashing, Atomics.load(progress, SHARED.steps) + 1));
 loadActivity.subscribe(() => void Atomics.add(progress, SHARED.files, 1));
 testActivity.subscribe((test) => post({ type: 'test', test: String(test) }));
+scenarioWarnings.subscribe((text) => post({ type: 'warning', text: String(text) }));
 restrictProcess(() => Atomics.load(progress, SHARED.handler) !== 0, print);
 watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
 listenForLateHandlers();

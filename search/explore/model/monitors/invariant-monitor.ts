@@ -1,5 +1,5 @@
 import type { Invariant, NodeView, NotChecked } from '../../../../engine/index.js';
-import { usesNode } from '../../../../engine/nodes/checked-invariant.js';
+import { initialMemory, usesNode } from '../../../../engine/nodes/checked-invariant.js';
 import { tryWhileDown } from '../../../../engine/nodes/try-while-down.js';
 import { MISSING } from '../../search/pair-table.js';
 import { ReadTree } from '../../search/read-tree.js';
@@ -135,7 +135,7 @@ export class InvariantMonitor {
     const { name } = invariant;
     let group = this.groups.find(({ owner }) => sharesMemory(owner, invariant));
     if (group === undefined) {
-      const fresh = invariant.memory();
+      const fresh = initialMemory(invariant);
       const memories = this.model.parts.define<unknown>({
         name: `memory ${protocol.invariants!.indexOf(invariant)}`,
         encode: (memory, rules) => encode(memory, rules.at('memory').at(name)),

@@ -76,7 +76,10 @@ export function programsProtocol<State extends object>(
   const { client, env } = table;
   const logMarks = table.logRules.map(({ mark }) => mark);
   const ofPrograms = new Set(table.all.flatMap((program) => program.invariants ?? []));
-  const readyMade = [...consensusChecks(definition.consensus), ...convergenceChecks(definition.convergence)];
+  const readyMade = [
+    ...consensusChecks(definition.consensus),
+    ...convergenceChecks(definition.convergence, definition.requests),
+  ];
   const invariants = [...readyMade, ...(definition.invariants ?? []), ...ofPrograms];
   // The application's own roles keep the default name, because all nodes share one.
   const hasOwnRoles = table.logRules.some(({ role }) => role !== undefined);

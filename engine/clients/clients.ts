@@ -21,6 +21,7 @@ import type { Client, Completion } from './open-operation.js';
 import { RecoveryClients } from './recovery-clients.js';
 import type { Reader, ReadTask } from './read-round.js';
 import { BY_POLICY, routeOf } from './script-route.js';
+import { uniqueBaseOf } from './unique-base.js';
 import { WarmUp } from './warm-up.js';
 import { hasKeylessSeen } from './keyless-seen.js';
 import { RequestGenerator } from './workload.js';
@@ -89,6 +90,7 @@ export class Clients {
       isOpen,
       (name, client) => kernel.os?.variable(name, client),
       engineRules(kernel.config.runtimeVersion).keylessSeen && hasKeylessSeen(kernel.config),
+      uniqueBaseOf(kernel.config.protocol, kernel.config.runtimeVersion),
     ));
     const { keepsReplies = false, keepsCheckpoints = false, faults = [], protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {

@@ -76,7 +76,6 @@ export class RequestGenerator {
   private readonly contexts = new Map<string, Plain>();
   /** The Zipf distribution of keys, or null if all keys are equally likely. */
   private readonly popular: ZipfKeys | null;
-  private uniques = 0;
 
   constructor(
     config: Pick<ClientsConfig, 'operations' | 'keys' | 'skew'>,
@@ -90,6 +89,8 @@ export class RequestGenerator {
     private readonly programVariable: (name: string, client: string) => Plain,
     /** True if `$seen` does not depend on a key. */
     private readonly isKeyless: boolean,
+    /** The number that precedes the next value of `$unique`. */
+    private uniques: number,
   ) {
     this.courses = config.operations.map((spec) =>
       compileOperation(spec, (request) => usualArguments(request, kindsOf(protocol, request))),

@@ -6,6 +6,9 @@ import type { Plain } from '../protocol/shape.js';
 import { formatPath } from '../trace/changes.js';
 import type { Difference, DocumentPart } from './document-observer.js';
 
+/** The name of the invariant that looks for the clients' values in the documents. */
+export const ACKNOWLEDGED_EDITS = 'Acknowledged Edits';
+
 /** Longer strings are compared as text, in which only a passage differs. */
 const WHOLE_STRING_MAX = 24;
 const VALUE_LENGTH_MAX = 60;
@@ -108,14 +111,19 @@ export function partInWords(part: DocumentPart): string {
 /** Returns a test of whether every number and string of a value occurs in a document: as a value, a key or a word. */
 export function occurrenceTest(document: Plain): (value: Plain) => boolean {
   const scalars = scalarsIn(document, true);
-  const whole = new Set(scalars.flatMap((scalar) => [scalar, ...scalar.split(/[^\p{L}\p{N}]+/u)]));
+  const whole = new Set(scalars.flatMap((scalar) => [scalar, ...wordsIn(scalar)]));
   const isPhrase = (scalar: string): boolean => /[^\p{L}\p{N}]/u.test(scalar);
   const occurs = (scalar: string): boolean =>
     whole.has(scalar) || (isPhrase(scalar) && scalars.some((text) => text.includes(scalar)));
   return (value) => scalarsIn(value, false).every(occurs);
 }
 
-function scalarsIn(value: Plain, withKeys: boolean): string[] {
+export function wordsIn(text: string): string[] {
+  return text.split(/[^\p{L}\p{N}]+/u);
+}
+
+/** Returns the strings, numbers and booleans of a value, each as a string. */
+export function scalarsIn(value: Plain, withKeys: boolean): string[] {
   if (!isObject(value)) return value === undefined || value === null ? [] : [String(value)];
   const nested = Object.values(value).flatMap((part: Plain) => scalarsIn(part, withKeys));
   return withKeys && hasFields(value) ? [...Object.keys(value), ...nested] : nested;

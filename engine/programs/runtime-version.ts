@@ -1,10 +1,10 @@
 import { versionedRules, type Rules } from '../../collections/versioned-rules.js';
 
 /** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
-export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7;
+export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
 /** The version that new runs use. */
-export const RUNTIME_VERSION: RuntimeVersion = 7;
+export const RUNTIME_VERSION: RuntimeVersion = 8;
 
 /** Declares the rules of one module, each with the version in which it first applies. */
 export function defineRules<Name extends string>(
@@ -37,6 +37,8 @@ export const engineRules = defineRules({
   clientFailover: 7,
   /** A library has steps for the events of its connections, and its first messages wait until it has tried to connect. */
   libraryConnections: 7,
+  /** `$unique` begins above the `uniqueBase` of the invariants. Otherwise, it always begins at 1. */
+  distinctiveUniques: 8,
 });
 
 export type EngineRules = ReturnType<typeof engineRules>;

@@ -105,6 +105,12 @@ export interface Invariant<P, Memory = unknown> {
   afterRecovery?(memory: Memory, world: World<P>, operations: readonly EndedOperation[]): string | null | undefined;
   /** @internal */
   readonly recoveryMax?: Micros;
+  /**
+   * The number above which `$unique` begins, for an invariant that must tell the clients' values from the nodes' counters.
+   *
+   * @internal
+   */
+  readonly uniqueBase?: number;
   /** True if a run that does not check the invariant is undecided. A campaign then needs one run that checks it. */
   readonly isRequired?: boolean;
   /**

@@ -143,4 +143,4 @@ export const linkRule = {
 
 export const types = z.array(name).optional().describe('Applies only to messages of these types');
 
-export const runtimeVersion = z.literal([1, 2, 3, 4, 5, 6, 7]).optional();
+export const runtimeVersion = z.literal([1, 2, 3, 4, 5, 6, 7, 8]).optional();

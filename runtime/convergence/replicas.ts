@@ -2,17 +2,26 @@ import type { Plain } from '../../engine/index.js';
 import type { Difference } from '../../engine/programs/document-observer.js';
 import { differenceOf, partInWords } from '../../engine/programs/documents.js';
 import { documentOf, type Reading } from '../javascript/library/document.js';
+import type { OpaqueObject } from '../javascript/library/opaque-object.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
+
+/** The documents of replicas among which no difference was found. */
+export interface Agreement {
+  readonly kind: 'equal';
+  readonly documents: readonly Plain[];
+  readonly opaque: readonly OpaqueObject[];
+}
 
 /** The result of comparing the documents of a group's running nodes. */
 export type Comparison =
-  | { readonly kind: 'equal'; readonly documents: readonly Plain[] }
+  | Agreement
   | { readonly kind: 'different'; readonly message: string }
   | { readonly kind: 'impossible'; readonly reason: string };
 
 interface Replica {
   readonly process: SimulatedProcess;
   readonly document: Plain;
+  readonly opaque: readonly OpaqueObject[];
 }
 
 /**
@@ -31,7 +40,7 @@ export function compareReplicas(running: readonly SimulatedProcess[]): Compariso
     const reading = readings[i];
     if (reading?.kind === 'threw') throw reading.error;
     if (reading?.kind !== 'read') return { kind: 'different', message: whyUnread(process, reading) };
-    replicas.push({ process, document: reading.document });
+    replicas.push({ process, document: reading.document, opaque: reading.opaque });
   }
   const pairs = replicas.flatMap((first, i) =>
     replicas.slice(i + 1).flatMap((second) => (canExchange(first, second) ? { first, second } : [])),
@@ -44,7 +53,11 @@ export function compareReplicas(running: readonly SimulatedProcess[]): Compariso
     first.process.host.cluster.documentObserver?.onFinding({ kind: 'diverged', nodes, difference });
     return { kind: 'different', message: differenceInWords(nodes, difference) };
   }
-  return { kind: 'equal', documents: replicas.map(({ document }) => document) };
+  return {
+    kind: 'equal',
+    documents: replicas.map(({ document }) => document),
+    opaque: replicas.flatMap(({ opaque }) => opaque),
+  };
 }
 
 /** Reports a node's document after one of its steps, if the run is being explained. */

@@ -1,3 +1,4 @@
+import { ACKNOWLEDGED_EDITS } from '../../../engine/programs/documents.js';
 import type { Repro } from '../../repro/repro.js';
 import { withoutIdleTimes } from '../idle-times.js';
 import { asNetworkSetting, mergedLinks, withoutTypeFilter } from '../merged-links.js';
@@ -160,7 +161,9 @@ export function roundEachValue(search: ShrinkSearch): Promise<void> {
 /** Renames keys and values, rounds all choices together, and restores the protocol's options if possible. */
 export function makeReadable(search: ShrinkSearch): Promise<void> {
   return search.checkingLast(async () => {
-    await simplify(search, [simpleKeys, smallValues]);
+    // A document can have a small number by accident, so a repro with such values could not confirm a fix.
+    const keepsValues = search.best.property === ACKNOWLEDGED_EDITS;
+    await simplify(search, keepsValues ? [simpleKeys] : [simpleKeys, smallValues]);
     await roundAllChoices(search);
     const { options: smaller, ...rest } = search.plan;
     const { options } = search.original.plan;

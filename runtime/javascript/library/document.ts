@@ -6,11 +6,12 @@ import type { Plain } from '../../../engine/protocol/shape.js';
 import { callSite } from '../process/call-site.js';
 import { hookMistake } from '../process/hook-mistake.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { asOpaque, type OpaqueObject } from './opaque-object.js';
 import { serialize } from './serialize.js';
 
 /** The result of asking a process for its document. */
 export type Reading =
-  | { readonly kind: 'read'; readonly document: Plain }
+  | { readonly kind: 'read'; readonly document: Plain; readonly opaque: readonly OpaqueObject[] }
   | { readonly kind: 'threw'; readonly error: unknown }
   | { readonly kind: 'pending' };
 
@@ -64,7 +65,12 @@ class ExposedDocument {
     try {
       const document = await read();
       if (document === undefined) throw refuse('is undefined');
-      this.latest = { kind: 'read', document: canonical(serialize(document, refuse)) };
+      const opaque: OpaqueObject[] = [];
+      const copy = serialize(document, refuse, (original, fields) => {
+        const found = asOpaque(original, fields);
+        if (found !== undefined) opaque.push(found);
+      });
+      this.latest = { kind: 'read', document: canonical(copy), opaque };
     } catch (error) {
       this.latest = { kind: 'threw', error };
     }

@@ -11,15 +11,22 @@ class Unserializable extends Error {
   readonly path: string[] = [];
 }
 
+/** Receives each object that is copied field by field, with its copy. */
+type FieldsListener = (original: object, fields: object) => void;
+
 /**
  * Copies a value as a serializing transport would. As in JSON, an instance of a class becomes its `toJSON` or its own
  * enumerable fields, and fields that are functions or undefined are dropped. Bytes, maps, sets and big integers are kept.
  *
  * @param refuse creates the error for a problem such as `has a Promise at entry.data`
  */
-export function serialize(value: unknown, refuse: (problem: string) => Error = (text) => new TypeError(text)): Plain {
+export function serialize(
+  value: unknown,
+  refuse: (problem: string) => Error = (text) => new TypeError(text),
+  onFields?: FieldsListener,
+): Plain {
   try {
-    return copy(value, 0);
+    return copy(value, 0, onFields);
   } catch (error) {
     if (!(error instanceof Unserializable)) throw error;
     const { path, message } = error;
@@ -27,10 +34,10 @@ export function serialize(value: unknown, refuse: (problem: string) => Error = (
   }
 }
 
-function copy(value: unknown, depth: number): Plain {
+function copy(value: unknown, depth: number, onFields?: FieldsListener): Plain {
   switch (typeof value) {
     case 'object':
-      return value === null ? null : copyObject(value, depth + 1);
+      return value === null ? null : copyObject(value, depth + 1, onFields);
     case 'number':
       if (Number.isFinite(value)) return value;
       throw new Unserializable(String(value));
@@ -42,43 +49,47 @@ function copy(value: unknown, depth: number): Plain {
   }
 }
 
-function copyObject(value: object, depth: number): Plain {
+function copyObject(value: object, depth: number, onFields?: FieldsListener): Plain {
   if (depth > DEPTH_MAX) throw new Unserializable(`a cycle, or more than ${DEPTH_MAX} levels,`);
   if (Array.isArray(value)) {
     const items: Plain[] = [];
-    for (const item of value) items.push(copyPart(items.length, item ?? null, depth));
+    for (const item of value) items.push(copyPart(items.length, item ?? null, depth, onFields));
     return items;
   }
   if (isBytes(value)) return copyBytes(value);
   const { toJSON } = value as { readonly toJSON?: unknown };
   const json: unknown = typeof toJSON === 'function' ? toJSON.call(value) : value;
-  if (json !== value) return copy(json, depth);
-  return value.constructor === Object ? copyFields(value, depth) : copyInstance(value, depth);
+  if (json !== value) return copy(json, depth, onFields);
+  return value.constructor === Object ? copyFields(value, depth, onFields) : copyInstance(value, depth, onFields);
 }
 
-function copyInstance(value: object, depth: number): Plain {
+function copyInstance(value: object, depth: number, onFields?: FieldsListener): Plain {
   const tag = Object.prototype.toString.call(value);
-  if (tag === '[object Object]') return copyFields(value, depth);
+  if (tag === '[object Object]') return copyFields(value, depth, onFields);
   if (value instanceof Set) return new Set(Array.from(value, checkedKey));
   if (value instanceof Map)
-    return new Map(Array.from(value, ([key, item]) => [checkedKey(key), copyPart(key as string, item, depth)]));
+    return new Map(
+      Array.from(value, ([key, item]) => [checkedKey(key), copyPart(key as string, item, depth, onFields)]),
+    );
   if (value instanceof Error) return { name: value.name, message: value.message, ...copyFields(value, depth) };
   throw new Unserializable(`an instance of ${tag.slice('[object '.length, -1)}`);
 }
 
-function copyFields(value: object, depth: number): Record<string, Plain> {
+function copyFields(value: object, depth: number, onFields?: FieldsListener): Record<string, Plain> {
   const fields: Record<string, Plain> = {};
   for (const key of Object.keys(value)) {
     const field = (value as Record<string, unknown>)[key];
     if (typeof field === 'string' || Number.isFinite(field)) put(fields, key, field as Plain);
-    else if (field !== undefined && typeof field !== 'function') put(fields, key, copyPart(key, field, depth));
+    else if (field !== undefined && typeof field !== 'function')
+      put(fields, key, copyPart(key, field, depth, onFields));
   }
+  onFields?.(value, fields);
   return fields;
 }
 
-function copyPart(key: string | number, part: unknown, depth: number): Plain {
+function copyPart(key: string | number, part: unknown, depth: number, onFields?: FieldsListener): Plain {
   try {
-    return copy(part, depth);
+    return copy(part, depth, onFields);
   } catch (error) {
     if (error instanceof Unserializable) error.path.unshift(String(key));
     throw error;

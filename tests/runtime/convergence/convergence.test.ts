@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { runScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../runtime/index.js';
 import { fuzzSeed } from '../../../search/index.js';
@@ -111,4 +111,54 @@ test.each(['dense', 'walk', 'phases'])('every seed of the strategy %s is judged'
     const { runs } = checks.find(({ check }) => check === 'Convergence');
     expect({ seed, property, runs }).toEqual({ seed, property: null, runs: 1 });
   }
+});
+
+const KEEPS_ADD = { convergence: { keeps: ['add'], withinMs: 1_000 } };
+const UNIQUE_ADDS = adds(1, 2, 3).map((add) => ({ ...add, args: { value: '$unique' } }));
+
+describe.each([
+  ['a key', '() => Object.fromEntries([...set].map((value, i) => [`n1-${i + 1}`, `buy ${value}`]))'],
+  ['a position', '() => [...set].map((value, position) => ({ position, value }))'],
+  ['a counter', '() => ({ items: set, version: 1 })'],
+])('a document that has the number 1 as %s', (_, document) => {
+  const correct = { document, script: UNIQUE_ADDS, define: KEEPS_ADD };
+  const losesFirst = { ...correct, bug: 'volatile', faults: ALL_RESTART } as const;
+
+  test('passes if it has all edits, and fails if it has lost the first', async () => {
+    const run = await runSet(correct);
+    expect([run.verdict, reasonOf(run, 'Acknowledged Edits')]).toEqual(['ok', null]);
+    expect(failuresOf(await runSet(losesFirst))[0]).toMatch(/^Acknowledged Edits: n1 acknowledged add 50001,/);
+  });
+
+  test('is no evidence for small values, which stored runs keep', async () => {
+    const written = await runSet({ ...losesFirst, script: adds(1, 2, 3) });
+    const stored = await runSet({ ...losesFirst, runtimeVersion: 7 });
+    expect(stored.result.digest).toBe(written.result.digest);
+    expect(reasonOf(stored, 'Acknowledged Edits')).toContain('as a key, a position or a counter');
+  });
+});
+
+const HIDING = 'new (class Todos { #items = set; has(value) { return this.#items.has(value); } })()';
+const PARTLY_HIDING = HIDING.replace('#items', 'title = "list"; #items');
+
+test.each([
+  [HIDING, 'empty after acknowledged edits, because the private state of an instance of Todos is not copied'],
+  [`{ title: 'list', todos: ${HIDING} }`, 'an instance of Todos'],
+  [PARTLY_HIDING, 'an instance of Todos'],
+  ['{ has: (value) => set.has(value) }', 'an object with methods'],
+  [`{ todos: { ...${HIDING} } }`, 'the documents are empty after acknowledged edits'],
+  ['[]', 'the documents are empty after acknowledged edits'],
+])('replicas that differ do not converge on the document %s', async (document, reason) => {
+  const run = await runSet({ bug: 'ignores-even', document: `() => (${document})` });
+  expect([run.verdict, reasonOf(run, 'Convergence')]).toEqual(['undecided', expect.stringContaining(reason)]);
+});
+
+test('a library is not blamed for the edits that the copy of its document lacks', async () => {
+  expect((await runSet({ document: `() => ${HIDING}`, define: KEEPS_ADD })).verdict).toBe('undecided');
+});
+
+test('private fields beside the data, and a list that removals may have emptied, are compared', async () => {
+  expect((await runSet({ document: `() => Object.assign(${HIDING}, { set })` })).verdict).toBe('ok');
+  const script = [...adds(1), { at: '500ms', client: 'c1', request: 'remove', args: { value: 1 } }];
+  expect((await runSet({ document: '() => []', script })).verdict).toBe('ok');
 });

@@ -13,7 +13,7 @@ import { checkArgument, checkOptions, rules } from '../runner/tasks/check-option
 import { withSettings, type Scenario, type ScenarioRun } from '../harness/index.js';
 import { expectCoverage } from './test-support/expect-coverage.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
-import { testFix, type FixOptions } from './test-support/fix-test.js';
+import { testFix, testOneRun, type FixOptions } from './test-support/fix-test.js';
 import { failureText, type Advice } from './test-support/failure-text.js';
 import { fails, reproOfRun, type OneRun, type SavedRun } from './test-support/one-run.js';
 import { withCallerStack, callersOf, ScenarioFailure } from './test-support/scenario-failure.js';
@@ -116,7 +116,7 @@ export async function expectHoldsAsync(
  * It prints a warning if the search is too short for this failure, or meets a violation of another property.
  *
  * @throws ScenarioFailure if the saved run fails, if another run violates `run.property`, or if the runs could not have
- *   failed, for example because every request was refused
+ *   failed, for example because the check was deleted or every request was refused
  * @example
  * ```ts
  * import { scenarioNamed, type Scenario } from 'splitbrain/scenarios';
@@ -136,8 +136,9 @@ export async function expectFixed(scenario: Scenario, run: SavedRun, options: Fi
     const asSaved = withSettings(scenario, saved.settings ?? {});
     const { repro, notes } = withoutOutdatedFaults(asSaved, saved);
     for (const note of notes) testConsole().warn(`${scenario.name}: ${note}`);
-    await simulate(asSaved, () => passingRun(asSaved, repro, advice));
+    const passed = await simulate(asSaved, () => passingRun(asSaved, repro, advice));
     if (runs > 1) await testFix(scenario, repro, runs, advice);
+    else testOneRun(asSaved, repro, passed);
   } catch (error) {
     throw withCallerStack(callers, error);
   }

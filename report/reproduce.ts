@@ -2,7 +2,9 @@ import type { Settings } from '../harness/index.js';
 import { bugFlagValue } from './planted-bug.js';
 import { shellWord } from './shell-words.js';
 
-export function settingWords(settings: Settings): string[] {
+const STANDARD_INPUT = '-';
+
+function settingWords(settings: Settings): string[] {
   return Object.entries(settings).flatMap(([key, value]) => ['--set', shellWord(`${key}=${value}`)]);
 }
 
@@ -11,7 +13,7 @@ export function settingWords(settings: Settings): string[] {
  * also applies the random faults and settings that swarm testing generates from the seed.
  */
 export function commandLine(
-  verb: 'run' | 'open' | 'fuzz',
+  verb: 'run' | 'open' | 'fuzz' | 'verify',
   target: string,
   seed: string,
   settings: Settings,
@@ -44,8 +46,18 @@ function bugWords(target: string, bug: string | undefined): string[] {
 }
 
 /** Returns the commands that replay and visualize a repro or trace file. */
-export function fileLines(file: string): { readonly reproduce: string; readonly look: string } {
-  return { reproduce: `npx splitbrain replay ${shellWord(file)}`, look: `npx splitbrain open ${shellWord(file)}` };
+export function fileLines(
+  file: string,
+  settings: Settings = {},
+): { readonly reproduce: string; readonly look: string } {
+  const words = [shellWord(file), ...settingWords(settings)].join(' ');
+  const reproduce = `npx splitbrain replay ${words}`;
+  return { reproduce, look: file === STANDARD_INPUT ? pageLine(reproduce) : `npx splitbrain open ${words}` };
+}
+
+/** `open` cannot read standard input, so the command that can writes the page. */
+function pageLine(reproduce: string): string {
+  return `${reproduce} --html run.html`;
 }
 
 /**
@@ -58,8 +70,9 @@ export function runLines(
   bug?: string,
   online?: boolean,
 ): { readonly reproduce: string; readonly look: string } {
+  const reproduce = commandLine('run', target, seed, settings, bug, online);
   return {
-    reproduce: commandLine('run', target, seed, settings, bug, online),
-    look: commandLine('open', target, seed, settings, bug),
+    reproduce,
+    look: target === STANDARD_INPUT ? pageLine(reproduce) : commandLine('open', target, seed, settings, bug),
   };
 }

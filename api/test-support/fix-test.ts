@@ -1,11 +1,13 @@
 import { originOf, originText } from '../../diagnosis/repro/origin.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
-import { withSettings, type Scenario } from '../../harness/index.js';
+import type { NotChecked } from '../../engine/index.js';
+import { withSettings, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { searchVerdict } from '../../report/text/fix-search-lines.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { confirmFix } from '../../search/fixes/confirm-fix.js';
 import { withCurrentRules } from '../../harness/swarm/earlier-rules.js';
 import { localFixHost } from '../../search/fixes/local-fix-host.js';
+import { runEvidence } from '../../search/fixes/run-evidence.js';
 import { failureText, type Advice } from './failure-text.js';
 import { shrunk } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
@@ -42,9 +44,28 @@ export async function testFix(written: Scenario, saved: Repro, runs: number, adv
   const text = [
     verdict,
     ...search.failures.map((failure) => `${originText(originOf(failure.repro))}: ${failure.message}`),
-    ...search.notChecked.map(({ check, reason }) => `not checked: ${check}: ${reason}`),
+    ...search.notChecked.map(gapText),
     ...(search.result === 'too-short' ? [`to search longer, pass { runs: ${search.longerRuns} }`] : []),
   ].join('\n  ');
   if (search.result === 'unchecked') throw new ScenarioFailure(text);
   if (text !== verdict) testConsole().warn(text);
+}
+
+/**
+ * Judges the passing run of a repro, if no search follows it.
+ *
+ * @throws ScenarioFailure if the run could not have shown the failure
+ */
+export function testOneRun(scenario: Scenario, repro: Repro, run: ScenarioRun): void {
+  const { isChecked, notChecked } = runEvidence(scenario, repro, run);
+  const gaps = notChecked.map(gapText).join('\n  ');
+  if (!isChecked)
+    throw new ScenarioFailure(
+      `? ${scenario.name}: undecided: the saved run could not have shown the failure\n  ${gaps}`,
+    );
+  if (notChecked.length > 0) testConsole().warn(`! ${scenario.name}: a gap could hide the failure\n  ${gaps}`);
+}
+
+function gapText({ check, reason }: NotChecked): string {
+  return `not checked: ${check}: ${reason}`;
 }

@@ -8,6 +8,7 @@ import { chosenProtocolOrScenario } from '../chosen-scenario.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, POOL_HELP, workersOption } from '../options.js';
+import { shellWord } from '../../report/shell-words.js';
 
 interface MutateFlags extends MutationPlan {
   readonly workers: number;
@@ -55,7 +56,7 @@ async function runMutate(targets: readonly string[], flags: MutateFlags, context
     if (!(error instanceof BaselineFailure)) throw error;
     const { scenario, seed } = error.killer;
     terminal.err(`${terminal.paint('red', '✗')} ${error.message}`);
-    terminal.err(`  Fix this failure before testing mutants: splitbrain fuzz ${scenario} --seed ${seed}`);
+    terminal.err(`  Fix this failure before testing mutants: splitbrain fuzz ${shellWord(scenario)} --seed ${seed}`);
     return EXIT.violation;
   }
   const { mutateScreen } = await import('../../report/text/mutate-screen.js');

@@ -1,5 +1,4 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { legible } from '../../checkers/report/legible.js';
 import type { Repro } from '../../diagnosis/index.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Settings } from '../../harness/index.js';
@@ -7,11 +6,10 @@ import { checkOutputs } from '../../runner/input/files/files.js';
 import { standardInput, TextPieces } from '../../runner/input/files/text-pieces.js';
 import { RunawayHandler } from '../../runner/workers/pool/executor.js';
 import type { ReplayReport } from '../../report/json/reports.js';
-import { fileLines, settingWords } from '../../report/reproduce.js';
-import { fixSearchLines, verdictLines, type ReplayVerdict } from '../../report/text/fix-search-lines.js';
+import { fileLines } from '../../report/reproduce.js';
+import { fixSearchLines } from '../../report/text/fix-search-lines.js';
 import { grouped, widthOf } from '../../report/text/layout.js';
-import { legibleReport } from '../../report/text/legible-report.js';
-import { noteLines, runScreen } from '../../report/text/run-screen.js';
+import { oneRunLines, savedRunLines } from '../../report/text/replay-screen.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -28,6 +26,7 @@ interface ReplayFlags {
   readonly real?: boolean;
   readonly runs?: number;
   readonly workers?: number;
+  readonly full?: boolean;
   readonly logs?: boolean;
   readonly trace?: string;
   readonly history?: string;
@@ -47,13 +46,14 @@ export function addReplay(program: Command, context: CommandContext, done: (code
     )
     .argument('[file]', 'a trace, a repro, or - for standard input (default: the latest failure)')
     .optionsGroup(COMMON_OPTIONS)
+    .option('--full', "also print the saved run's timeline and tables, and its unused overrides")
     .option('--logs', LOGS_HELP)
     .option('--set <key=value>', "override a field of a repro's scenario (repeatable)", settingOption)
     .addOption(
       new Option(
         '--real',
         "run a repro's programs as real processes on loopback, and count how often its check fails",
-      ).conflicts(['logs', 'history', 'html', 'breakAt']),
+      ).conflicts(['full', 'logs', 'history', 'html', 'breakAt']),
     )
     .option(
       '-n, --runs <n>',
@@ -99,12 +99,15 @@ function breakAtOption(text: string): number | 'violation' {
 
 async function replay(file: string, flags: ReplayFlags, context: CommandContext): Promise<ExitCode> {
   const { terminal, pool } = context;
+  const logs = flags.logs === true;
+  const isFull = logs || flags.full === true;
   const job = {
     kind: 'replay',
     file,
     ...(file === '-' && { source: await standardInput() }),
     settings: flags.set,
     maySearch: flags.runs !== 1 && flags.breakAt === undefined,
+    isBrief: !isFull && flags.json !== true,
     colour: terminal.colour && flags.json !== true,
     columns: widthOf(terminal, 4),
     ...(flags.breakAt === undefined ? {} : { breakAt: flags.breakAt }),
@@ -122,11 +125,13 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     return await replayRunaway(file, flags, error, context);
   }
   terminal.settle();
-  const { searchFrom, ...exact } = replayed;
-  const { report, lines } =
+  const { searchFrom, ...saved } = replayed;
+  const exact = withRunsInCommand(saved, flags);
+  const { report, verdict } =
     searchFrom === undefined
       ? withoutSearch(exact, flags, context)
       : await withSearch(exact, searchFrom, flags, context);
+  const lines = [...verdict, ...savedRunLines(report, { isFull, logs }, terminal)];
   terminal.out(
     flags.json === true ? JSON.stringify({ ...report, run: publicReport(report.run) }, null, 2) : lines.join('\n'),
   );
@@ -134,22 +139,25 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   return status === EXIT.ok && report.run.notWritten !== undefined ? EXIT.usage : status;
 }
 
-/** The final report, and the lines of its text. */
-interface ReplayEnding {
-  readonly report: ReplayReport;
-  readonly lines: readonly string[];
+/** Without the same `--runs`, the command would make another search, which may have another result. */
+function withRunsInCommand(report: ReplayReport, { runs, breakAt }: ReplayFlags): ReplayReport {
+  const count = breakAt === undefined ? runs : 1;
+  if (count === undefined || report.same || report.of === 'trace') return report;
+  return { ...report, run: { ...report.run, reproduce: `${report.run.reproduce} --runs ${count}` } };
 }
 
-function withoutSearch(
-  report: ReplayReport,
-  { runs = 1, logs }: ReplayFlags,
-  { terminal }: CommandContext,
-): ReplayEnding {
+/** The final report, and the lines with which its text begins. */
+interface ReplayEnding {
+  readonly report: ReplayReport;
+  readonly verdict: readonly string[];
+}
+
+function withoutSearch(report: ReplayReport, { runs = 1 }: ReplayFlags, { terminal }: CommandContext): ReplayEnding {
   if (runs > 1 && (report.of === 'trace' || report.failure === 'gone'))
     terminal.err(
       'splitbrain: warning: --runs has no effect on a trace, on the repro of a passing run, or with --break-at',
     );
-  return { report, lines: [runScreen(report.run, terminal, logs), ...verdictLines(verdictOf(report), terminal)] };
+  return { report, verdict: oneRunLines(report, terminal) };
 }
 
 const FAILURE_AFTER_SEARCH = { found: 'there', unchecked: null, 'too-short': 'gone', gone: 'gone' } as const;
@@ -167,16 +175,11 @@ async function withSearch(
     onProgress: ({ text }) => terminal.progress(text, true),
   });
   terminal.settle();
-  const command = [fileLines(exact.file).reproduce, ...settingWords(flags.set ?? {})].join(' ');
-  const failure = FAILURE_AFTER_SEARCH[search.result];
-  const verdict = fixSearchLines(search, repro.property ?? '', command, terminal);
-  // A report that began with the saved run's ✓ would look like a success.
-  const beginsWithRun = failure === 'gone' && search.failures.length === 0;
-  const runLines = [runScreen(exact.run, terminal, flags.logs)];
-  const details = flags.logs === true ? runLines : noteLines(legibleReport(exact.run), terminal);
+  const command = fileLines(exact.file, flags.set).reproduce;
+  const failure = search.interrupted && search.result !== 'found' ? null : FAILURE_AFTER_SEARCH[search.result];
   return {
     report: { ...exact, failure, search },
-    lines: beginsWithRun ? [...runLines, ...verdict] : [...verdict, ...details],
+    verdict: fixSearchLines(search, repro.property ?? '', command, terminal),
   };
 }
 
@@ -186,32 +189,9 @@ async function withSearch(
  */
 function exitOf({ of, same, failure, search }: ReplayReport): ExitCode {
   if (of === 'trace') return same ? EXIT.ok : EXIT.violation;
+  if (search?.interrupted) return EXIT.interrupted;
   if (failure === null) return EXIT.undecided;
   return failure === 'gone' && search?.failsStrict !== true ? EXIT.ok : EXIT.violation;
-}
-
-/** The symbol and the message for each outcome. The first difference, if any, is appended to the message. */
-const OUTCOMES = {
-  same: ['✓', 'identical to the recorded run'],
-  different: ['✗', 'the run differs from the trace'],
-  there: ['✗', 'the failure still occurs'],
-  another: ['✗', 'a different failure occurs'],
-  gone: ['✓', 'the failure is gone from this one run'],
-  saved: ['✓', 'identical to the saved run: the digests match'],
-  undecided: ['?', 'undecided: this run does not show whether the failure is gone'],
-} as const;
-
-function verdictOf(report: ReplayReport): ReplayVerdict {
-  const { difference } = report;
-  const [sign, says] = OUTCOMES[outcomeOf(report)];
-  return [sign, difference === null ? says : `${says}: ${legible(difference)}`];
-}
-
-function outcomeOf({ of, same, difference, failure, digest, recorded }: ReplayReport): keyof typeof OUTCOMES {
-  if (of === 'trace') return same ? 'same' : 'different';
-  // A repro does not always describe a failure: the visualizer can also save a passing run as a repro.
-  if (failure === 'gone' && difference === null && digest === recorded) return 'saved';
-  return failure ?? 'undecided';
 }
 
 async function replayRunaway(
@@ -224,7 +204,7 @@ async function replayRunaway(
   const origin = repro && originOf(repro);
   const shown = repro?.property;
   const about = { scenario: file, seed: origin?.seed ?? '?', settings: {} };
-  const run = { ...runawayReport(error, about, fileLines(file).reproduce), ...(origin && { origin }) };
+  const run = { ...runawayReport(error, about, fileLines(file, flags.set).reproduce), ...(origin && { origin }) };
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
   const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };
   terminal.settle();

@@ -81,7 +81,7 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
       '--html <file>',
       'write a single HTML file that works offline: the visualizer, or the plots of an experiment',
     )
-    .option('--full', 'for a run that passes, also print its timeline, its statistics and every gap in its checks')
+    .option('--full', 'without a violation, also print the timeline, the statistics and every gap in the checks')
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
     .option('--online', 'check during the run and stop at the first violation, as fuzz does')
@@ -153,16 +153,12 @@ async function runOne(
     evidenceFile: evidence,
     htmlFile: html,
   };
+  const command = commandLine('run', target, seed, settings, bug, flags.online);
+  const reproduce = flags.skipSteady === true ? `${command} --skip-steady` : command;
   const progress = new RunProgress(target, terminal, json === true);
   const ended = await pool
     .submit(job, { onProgress: (...soFar) => progress.update(...soFar), onTest: (test) => progress.noteTest(test) })
-    .catch((error: unknown) =>
-      runawayReport(
-        error,
-        { scenario: target, ...given },
-        commandLine('run', target, seed, settings, bug, flags.online),
-      ),
-    );
+    .catch((error: unknown) => runawayReport(error, { scenario: target, ...given }, reproduce));
   if (ended.kind === 'scenario' && ended.repro !== undefined) await rememberRun(ended.repro);
   if (ended.kind === 'experiment' && flags.coverage === true)
     terminal.err('splitbrain: warning: --coverage does not apply to an experiment');

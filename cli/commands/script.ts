@@ -10,6 +10,7 @@ import type { Terminal } from '../../report/text/terminal.js';
 import { ACTIONS, MESSAGES } from '../../harness/script/actions.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
+import { shellWord } from '../../report/shell-words.js';
 
 interface ScriptFlags {
   readonly update?: boolean;
@@ -117,7 +118,7 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
   return [
     `${terminal.paint('red', '✗')} ${name}:${line}   ${legible(action)}`,
     ...lines.map((text) => `  ${text}`),
-    `  (- expected, + actual; to accept the change, run: splitbrain script --update ${legible(file)})`,
+    `  (- expected, + actual; to accept the change, run: splitbrain script --update ${shellWord(file)})`,
   ].join('\n');
 }
 

@@ -15,12 +15,7 @@ import { didYouMean } from '../nearest.js';
  *   fuzzer's, share one note.
  */
 export function notesOf(result: RunResult, faultCount = Infinity): string[] {
-  const notes = result.unusedOverrides.map((key) => `the override ${key} was not used: the run never made that choice`);
-  for (const { intervention, why } of result.unusedInterventions) {
-    const { do: what, afterEvent, afterTime } = intervention;
-    const place = afterEvent === undefined ? `at ${formatDuration(afterTime)}` : `after event ${afterEvent}`;
-    notes.push(`the intervention ${place} (${what}) had no effect: ${why}`);
-  }
+  const notes = unusedChoiceNotes(result);
   const added = result.idleFaults.filter(({ number }) => number >= faultCount).length;
   for (const idle of result.idleFaults)
     if (idle.number < faultCount || added === 1)
@@ -33,6 +28,17 @@ export function notesOf(result: RunResult, faultCount = Infinity): string[] {
     );
   const unhandled = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
   if (unhandled.length > 0) notes.push(`dropped because the receiver has no handler: ${unhandled.join(', ')}`);
+  return notes;
+}
+
+/** Returns a note for each override and intervention that had no effect. After an edit, a repro can have dozens. */
+export function unusedChoiceNotes(result: RunResult): string[] {
+  const notes = result.unusedOverrides.map((key) => `the override ${key} was not used: the run never made that choice`);
+  for (const { intervention, why } of result.unusedInterventions) {
+    const { do: what, afterEvent, afterTime } = intervention;
+    const place = afterEvent === undefined ? `at ${formatDuration(afterTime)}` : `after event ${afterEvent}`;
+    notes.push(`the intervention ${place} (${what}) had no effect: ${why}`);
+  }
   return notes;
 }
 

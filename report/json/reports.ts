@@ -357,6 +357,7 @@ export const replayShape = z.object({
   digest: z.string().nullable(),
   recorded: z.string().nullable().describe('The digest stored in the file'),
   run: z.union([runShape, runawayShape]),
+  notChecked: fixSearchShape.shape.notChecked.optional().describe('Without a search: gaps that could hide the failure'),
   search: fixSearchShape.optional().describe("The search that follows if the run of a failure's repro passes"),
 });
 

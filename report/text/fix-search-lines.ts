@@ -16,7 +16,7 @@ export type ReplayVerdict = readonly [sign: keyof typeof COLOURS, sentence: stri
 
 export function verdictLines([sign, sentence]: ReplayVerdict, terminal: Terminal): string[] {
   const [first = '', ...rest] = paragraph(sentence, 4, terminal);
-  return [`  ${terminal.paint(COLOURS[sign], sign)} ${first.trimStart()}`, ...rest];
+  return [`${terminal.paint(COLOURS[sign], sign)} ${first.trimStart()}`, ...rest];
 }
 
 export function triedText({ variations, seeds }: Pick<FixSearchReport, 'variations' | 'seeds'>): string {
@@ -44,6 +44,7 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
     const others = failures.map((failure) => failure.property).join(', ');
     return [search.failsStrict ? '✗' : '!', `other runs violate ${others}, although there is ${notFound}`];
   }
+  if (search.interrupted) return ['?', `undecided: so far, there is ${notFound}`];
   if (result === 'gone' && search.notChecked.length > 0) return ['!', `${notFound}, but a gap could hide the failure`];
   if (result === 'gone') return ['✓', `the failure is gone: ${notFound}`];
   const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
@@ -70,8 +71,9 @@ export function fixSearchLines(
       prose(i === 0 ? 'not checked' : '', `${check}: ${reason}`, terminal),
     ),
     ...(result === 'found' ? prose('tried', triedText(search), terminal) : []),
+    ...(search.interrupted ? [label('interrupted', 'the search is incomplete', terminal)] : []),
     ...prose('first found', effortText(search), terminal),
-    ...(result === 'too-short' && failures.length === 0
+    ...(result === 'too-short' && failures.length === 0 && !search.interrupted
       ? [label('search more', `${command} --runs ${longerRuns}`, terminal)]
       : []),
   ];

@@ -34,7 +34,7 @@ const PHASES_MAX = 12;
 /** The width of a row of the availability table without its faults, and their indent if they need their own line. */
 const PHASE_COLUMNS = 62;
 const PHASE_FAULTS_INDENT = 17;
-const WARNINGS_MAX = 8;
+const WARNINGS_MAX = { brief: 3, full: 8 };
 /** A gap between responses is highlighted if it takes up more than this fraction of the phase in which it occurs. */
 const LONG_SILENCE = 0.15;
 
@@ -52,21 +52,29 @@ export function runScreen(
 ): string {
   const shown = legibleReport(report);
   const failed = shown.verdict === 'violation';
-  const lines = failed ? failureScreen(shown, terminal, logs) : summaryScreen(shown, terminal, logs);
+  const lines = failed ? failureScreen(shown, terminal, logs, true) : summaryScreen(shown, terminal, logs);
   return [...lines, ...details, ...closing(shown, terminal)].join('\n');
 }
 
+/** Formats a failed run without its tables. */
+export function briefFailureScreen(report: RunReport, terminal: Terminal): string {
+  const shown = legibleReport(report);
+  return [...failureScreen(shown, terminal, false, false), ...closing(shown, terminal)].join('\n');
+}
+
 /**
- * Formats the output of `run` without `--full`. Only a run that simply passed is shortened. The timeline and the
- * statistics are needed to understand any other result, and are the point of a scenario that reproduces an outage.
+ * Formats the output of `run` without `--full`. A run that passed is shortened, also if it has warnings. The timeline and
+ * the statistics are needed to understand any other result, and are the point of a scenario that reproduces an outage.
  */
 export function briefRunScreen(report: RunReport, terminal: Terminal): string {
   const { verdict, expected, warnings, service, published } = report;
-  const hasPassed = verdict === 'ok' && expected && warnings === undefined && !service?.stopped;
+  const hasUnexplainedStop = Boolean(service?.stopped) && warnings === undefined;
+  const hasPassed = verdict === 'ok' && expected && !hasUnexplainedStop;
   if (!hasPassed || published !== undefined) return runScreen(report, terminal);
   const shown = legibleReport(report);
   return [
     headline(shown, terminal),
+    ...warningLines(shown, terminal, false),
     ...dimParagraph(shown.summary, 2, terminal),
     ...briefTimelineLines(shown.story, terminal),
     ...mainCheckedLines(shown.checked, terminal),
@@ -75,6 +83,7 @@ export function briefRunScreen(report: RunReport, terminal: Terminal): string {
     ...briefClientLines(shown, terminal),
     ...flowed('run', figures(shown, terminal), terminal),
     ...additions(shown, terminal),
+    ...adviceLines(shown, terminal),
     ...(shown.look === null ? [] : [`  ${terminal.paint('dim', 'visualize:')} ${shown.look}`]),
   ].join('\n');
 }
@@ -137,7 +146,7 @@ export function violationLines(report: RunReport, terminal: Terminal): string[] 
   return lines;
 }
 
-function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
+function failureScreen(report: RunReport, terminal: Terminal, logs: boolean, hasTables: boolean): string[] {
   const { paint } = terminal;
   const lines = violationLines(report, terminal);
   const described = report.published === undefined && !logs ? beforeViolation(report) : report.story;
@@ -147,10 +156,10 @@ function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): st
   // If the scenario reproduces a real outage and clients had to wait a long time, include the client statistics, since
   // they help to describe the failure.
   const waited = report.availability.some(({ from, to, longestSilence }) => longestSilence > (to - from) / 2);
-  if (report.published !== undefined && waited) lines.push('', ...clientLines(report, terminal));
+  if (hasTables && report.published !== undefined && waited) lines.push('', ...clientLines(report, terminal));
   if (report.causes !== undefined)
     lines.push('', `  ${paint('bold', 'causal chain')}`, ...report.causes.flatMap((one) => eventLines(one, terminal)));
-  if (report.parts !== undefined) lines.push('', ...partLines(report.parts, terminal));
+  if (hasTables && report.parts !== undefined) lines.push('', ...partLines(report.parts, terminal));
   lines.push('', failureFigures(report, terminal), ...onlineLines(report, terminal));
   return lines;
 }
@@ -188,12 +197,13 @@ function failureFigures(report: RunReport, terminal: Terminal): string {
   return `${figures}${wide ? '      ' : '\n  '}digest ${terminal.paint('bold', report.digest)}`;
 }
 
-function warningLines({ warnings = [], violations }: RunReport, terminal: Terminal): string[] {
+export function warningLines({ warnings = [], violations }: RunReport, terminal: Terminal, isFull = true): string[] {
   const texts = warnings
     .filter(({ message }) => message !== violations[0]?.diagnosis)
     .map(({ kind, message }) => `${kind}: ${message}`);
-  if (texts.length > WARNINGS_MAX)
-    texts.splice(WARNINGS_MAX, Infinity, `and ${texts.length - WARNINGS_MAX} more; --json lists them`);
+  const max = isFull ? WARNINGS_MAX.full : WARNINGS_MAX.brief;
+  const flag = texts.length > WARNINGS_MAX.full ? '--json' : '--full';
+  if (texts.length > max) texts.splice(max, Infinity, `and ${texts.length - max} more; ${flag} lists them`);
   return texts.flatMap((text) => paragraph(text, 4, terminal));
 }
 
@@ -211,12 +221,12 @@ function publishedLines({ published, teaches }: RunReport, terminal: Terminal): 
 }
 
 function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
-  const lines = [
-    headline(report, terminal),
-    ...warningLines(report, terminal),
-    ...dimParagraph(report.summary, 2, terminal),
-    '',
-  ];
+  return [headline(report, terminal), ...warningLines(report, terminal), ...summaryLines(report, terminal, logs)];
+}
+
+/** Formats the timeline, the checks and the statistics of a run. */
+export function summaryLines(report: RunReport, terminal: Terminal, logs: boolean): string[] {
+  const lines = [...dimParagraph(report.summary, 2, terminal), ''];
   const story = storyLines(report.story, report.published, terminal, logs);
   if (story.length > 0) lines.push(...story, ...publishedLines(report, terminal), '');
   lines.push(...coverageLines(report.checked, report.notChecked, terminal));
@@ -344,7 +354,7 @@ export function noteLines({ files, notes }: RunReport, terminal: Terminal): stri
   ];
 }
 
-function additions(report: RunReport, terminal: Terminal): string[] {
+export function additions(report: RunReport, terminal: Terminal): string[] {
   return [
     ...addedLines(report.added, terminal),
     ...codeCoverageLines(report.coverage, 1, terminal),
@@ -352,8 +362,11 @@ function additions(report: RunReport, terminal: Terminal): string[] {
   ];
 }
 
+function adviceLines(report: RunReport, terminal: Terminal): string[] {
+  return 'repro' in report && report.verdict !== 'violation' ? warningAdvice(terminal) : [];
+}
+
 function closing(report: RunReport, terminal: Terminal): string[] {
-  const lines = additions(report, terminal);
-  if ('repro' in report && report.verdict !== 'violation') lines.push(...warningAdvice(terminal));
+  const lines = [...additions(report, terminal), ...adviceLines(report, terminal)];
   return [...lines, ...copyLines(report.reproduce, report.look, terminal)];
 }

@@ -14,6 +14,7 @@ import { OtherRequests } from './other-requests.js';
 import { FixBudget, SEEDS_MIN } from './fix-budget.js';
 import type { FixPlan } from './fix-plan.js';
 import { inOrder } from './in-order.js';
+import { missingCheck } from './reporting-checks.js';
 import { SeedSequence } from './seed-sequence.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
 import { variationOf } from './variation.js';
@@ -29,6 +30,8 @@ export interface FixHost {
   fuzzSeed(seed: string): Promise<SeedOutcome>;
   /** See `doubtInvariants`. */
   doubtInvariants(passed: PassedRuns): Promise<readonly DoubtedInvariant[]>;
+  /** True once the user has stopped the search. The runs in progress may then reject. */
+  isInterrupted?(): boolean;
   /** @param seedsExpected see `FixBudget` */
   progress?(tried: Tried, seedsExpected: number): void;
 }
@@ -44,14 +47,15 @@ export interface Tried {
 export interface FixResult extends Tried {
   /**
    * - `found`: another run violates the repro's property.
-   * - `unchecked`: the runs could not have failed, for example because every request was refused.
-   * - `too-short`: fewer than `seedsNeeded` seeds passed.
+   * - `unchecked`: the runs could not have failed, for example because the check was deleted or every request refused.
+   * - `too-short`: fewer than `seedsNeeded` seeds passed, or the search was interrupted.
    */
   readonly result: 'found' | 'unchecked' | 'too-short' | 'gone';
   /** Set if the result would be `gone`, but for experiments that fail without the repro's requests. */
   readonly onlyOtherRequests?: true;
   /** Set if the scenario is `strict`, and the search met a violation of another safety property. */
   readonly failsStrict?: true;
+  readonly interrupted?: true;
   readonly seedsNeeded: number;
   /** A budget for a longer search. */
   readonly longerRuns: number;
@@ -71,11 +75,15 @@ const HUNG = 'handlers-return';
  */
 export async function confirmFix(repro: Repro, host: FixHost, runsMax?: number): Promise<FixResult> {
   const search = new FixSearch(repro, host, runsMax);
-  await search.tryVariations();
-  await search.trySeeds();
-  await search.classifyOthers();
-  await search.tryInvariant();
-  return search.result();
+  try {
+    await search.tryVariations();
+    await search.trySeeds();
+    await search.classifyOthers();
+    await search.tryInvariant();
+  } catch (error) {
+    if (!search.isInterrupted) throw error;
+  }
+  return { ...search.result(), ...(search.isInterrupted && { interrupted: true }) };
 }
 
 class FixSearch {
@@ -89,6 +97,7 @@ class FixSearch {
   private unrelated: MetFailure | undefined;
   private readonly otherRequests: OtherRequests;
   private checks: readonly CheckTotal[] = [];
+  private checksOfVariations: readonly CheckTotal[] = [];
   private reach: Reach | undefined;
   /** The first reason why a seed had no verdict. */
   private obstacle: NotChecked | undefined;
@@ -106,12 +115,17 @@ class FixSearch {
     this.budget = new FixBudget(host.plan.kind, this.origin, runsMax, this.seeds.campaignLength);
   }
 
+  get isInterrupted(): boolean {
+    return this.host.isInterrupted?.() === true;
+  }
+
   async tryVariations(): Promise<void> {
     const { freedom } = this.plan;
     if (freedom === null) return;
     for (let number = 1; !this.isOver && this.budget.allowsVariation; number++) {
       const outcome = await this.host.tryVariation(variationOf(this.repro, freedom, number));
       this.budget.spend('variations', outcome?.events ?? 0);
+      this.checksOfVariations = addedTotals(this.checksOfVariations, outcome?.checks ?? []);
       if (outcome !== null) this.count('variations', outcome.events, outcome.failure);
     }
   }
@@ -133,7 +147,7 @@ class FixSearch {
 
   /** The outcome of a seed does not say whether it violates safety, so each of the other failures runs once more. */
   async classifyOthers(): Promise<void> {
-    if (this.failures.has(this.repro.property)) return;
+    if (this.isInterrupted || this.failures.has(this.repro.property)) return;
     for (const [property, failure] of this.failures) {
       if (property === HUNG || failure.isSafety !== undefined) continue;
       const again = await this.host.tryVariation(failure.repro);
@@ -159,7 +173,12 @@ class FixSearch {
     if (own !== undefined) return { ...counts, result: 'found', failures: [own, ...others], notChecked: [] };
     const totals = [...concludedTotals(this.checks), ...this.refusedRequests()];
     const idle = totals.filter((total) => total.runs === 0 && this.mayHideFailure(total));
-    const notChecked = [...this.doubts, ...notCheckedIn(idle), ...(this.obstacle ? [this.obstacle] : [])];
+    const notChecked = [
+      ...this.propertyGaps(),
+      ...this.doubts,
+      ...notCheckedIn(idle),
+      ...(this.obstacle ? [this.obstacle] : []),
+    ];
     const result = this.conclusion(idle);
     const failsStrict = this.plan.isStrict && others.some(({ isSafety }) => isSafety === true);
     if (this.unrelated === undefined)
@@ -176,22 +195,40 @@ class FixSearch {
     return refused.map((check) => ({ check, reason, runs: 0, isRequired: true }));
   }
 
+  /** The totals of the checks that can report the repro's property; null if the search needs no such check. */
+  private get ownChecks(): readonly CheckTotal[] | null {
+    const { reportingChecks, needsExploration } = this.plan;
+    if (reportingChecks === null || needsExploration) return null;
+    return [...this.checks, ...this.checksOfVariations].filter(({ check }) => reportingChecks.includes(check));
+  }
+
+  private get lacksCheck(): boolean {
+    return this.tried.seedsPassed > 0 && this.ownChecks?.length === 0;
+  }
+
+  private propertyGaps(): NotChecked[] {
+    const { property = '' } = this.repro;
+    if (this.plan.needsExploration) return [{ check: property, reason: 'seeds do not check it; run explore again' }];
+    return this.lacksCheck ? [missingCheck(property)] : [];
+  }
+
   private conclusion(idle: readonly CheckTotal[]): FixResult['result'] {
     const required = idle.filter(({ isRequired }) => isRequired);
-    if (required.some(isRequestCoverage)) return 'unchecked';
+    if (this.lacksCheck || required.some(isRequestCoverage)) return 'unchecked';
+    const isOwnIdle = this.tried.seedsPassed > 0 && this.ownChecks?.every(({ runs }) => runs === 0) === true;
     // A few seeds may leave a check without input by bad luck.
-    if (required.length > 0 && this.tried.seeds >= SEEDS_MIN) return 'unchecked';
-    return this.tried.seedsPassed < this.budget.seedsNeeded ? 'too-short' : 'gone';
+    if ((required.length > 0 || isOwnIdle) && this.tried.seeds >= SEEDS_MIN) return 'unchecked';
+    return this.isInterrupted || this.tried.seedsPassed < this.budget.seedsNeeded ? 'too-short' : 'gone';
   }
 
   private mayHideFailure(total: CheckTotal): boolean {
-    if (total.check === this.repro.property || isRequestCoverage(total)) return true;
-    // The property of a violation can differ from the name of its check, as `lost` does from `set`.
+    if (this.plan.reportingChecks?.includes(total.check) === true || isRequestCoverage(total)) return true;
     return total.isRequired && !isAboutService(total.check);
   }
 
   private get isOver(): boolean {
-    return this.failures.has(this.repro.property) || this.failures.has(HUNG);
+    const isFutile = this.tried.seedsPassed >= SEEDS_MIN && this.lacksCheck;
+    return this.isInterrupted || isFutile || this.failures.has(this.repro.property) || this.failures.has(HUNG);
   }
 
   private takeSeed(outcome: SeedOutcome): void {

@@ -7,6 +7,7 @@ import type { HostServices } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../../harness/index.js';
 import { experimentsOf } from '../../harness/check/checks.js';
+import { exploredProperties } from '../../harness/check/explored-run.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 import type { FuzzOptions } from '../fuzz/fuzz-seed.js';
 import { seedIndex } from '../fuzz/seed-index.js';
@@ -15,6 +16,7 @@ import { strategyOf } from '../strategies/portfolio.js';
 import type { RunKind } from './fix-budget.js';
 import { dependsOnRecordedReplies } from './recorded-replies.js';
 import { freedomOf, type Freedom } from './variation.js';
+import { reportingChecks } from './reporting-checks.js';
 
 /** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
 export interface FixPlan {
@@ -27,6 +29,10 @@ export interface FixPlan {
   readonly seedOptions: Pick<FuzzOptions, 'both' | 'warnings'>;
   /** The requests that must succeed in some seed. Otherwise, an edit may have hidden the failure by refusing them. */
   readonly neededRequests: readonly string[];
+  /** See `reportingChecks`. */
+  readonly reportingChecks: readonly string[] | null;
+  /** True if the repro's property is a goal or a deadlock, for which only `explore` searches. */
+  readonly needsExploration: boolean;
   /** The property that the scenario expects to be violated. */
   readonly expected: string | undefined;
   /** True if a violation of another safety property fails the search. */
@@ -50,15 +56,19 @@ export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices):
       both: repro.property === DETERMINISM,
       warnings: strict !== false || warningKindOf(repro.property) !== undefined,
     },
-    neededRequests: kind === 'experiments' ? [] : neededRequests(scenario, repro),
+    neededRequests: neededRequests(scenario, repro),
+    reportingChecks: reportingChecks(scenario, repro.property),
+    needsExploration:
+      repro.explored !== undefined && exploredProperties(scenario.protocol).includes(repro.property ?? ''),
     expected: typeof expects === 'object' ? expects.violation : undefined,
     isStrict: strict === true,
   };
 }
 
 /** Only the random workload counts, because a script may consist of requests that a correct system refuses. */
-function neededRequests({ clients, check }: Scenario, { plan, interventions = [] }: Repro): string[] {
-  if (clients === undefined || check?.requireInput === false) return [];
+export function neededRequests(scenario: Scenario, { plan, interventions = [] }: Repro): string[] {
+  const { clients, check } = scenario;
+  if (clients === undefined || check?.requireInput === false || runKindOf(scenario) === 'experiments') return [];
   const workload = requestsOf(clients.operations).map(({ request }) => request);
   if (plan === undefined || hasRandomWorkload(plan)) return workload;
   const sent = [...(plan.script ?? []), ...interventions.filter((action) => action.do === 'request')];

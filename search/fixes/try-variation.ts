@@ -8,6 +8,7 @@ import type { Scenario } from '../../harness/index.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
+import { totalsOfRun, type CheckTotal } from '../fuzz/check-tally.js';
 
 /** A failing run that the search for a repro's failure has met. */
 export interface MetFailure {
@@ -20,6 +21,8 @@ export interface MetFailure {
 
 export interface VariationOutcome {
   readonly events: number;
+  /** The coverage of a run that has passed. */
+  readonly checks?: readonly CheckTotal[];
   readonly failure?: MetFailure;
 }
 
@@ -31,7 +34,7 @@ export function tryVariation(scenario: Scenario, variation: Repro, host: HostSer
     const { events, digest } = run.result;
     const violations = run.violations.filter((violation) => !mayBeDueToShrinking(violation, run, repro));
     const violation = violations.find(({ property }) => property === repro.property) ?? violations[0];
-    if (violation === undefined) return { events };
+    if (violation === undefined) return { events, checks: totalsOfRun(run.coverage) };
     const { property } = violation;
     const isSafety = !isLivenessViolation(run, violation) && warningKindOf(property) === undefined;
     return {

@@ -22,9 +22,10 @@ const careless = { scenario: 'raft/unsynced-disk-careless' };
 describe('the saved run of a repro', () => {
   it.each([
     ['still fails', stale, 1, 'there', '✗ the failure still occurs'],
+    ['passes without a read to check', { property: 'linearizable' }, 0, 'gone', '! the saved run passes, but a gap'],
     [
       'no longer fails',
-      { property: 'linearizable' },
+      { property: 'Election Safety' },
       0,
       'gone',
       '✓ the failure is gone from this one run: the repro expects a violation',
@@ -51,7 +52,7 @@ describe('the saved run of a repro', () => {
   ])('that %s is reported in the output and the exit status', async (_, fields, status, failure, says) => {
     const file = repro(fields);
     const replayed = await place.run(['replay', file, '--runs', '1']);
-    expect([replayed.status, replayed.stdout]).toEqual([status, expect.stringContaining(`\n  ${says}`)]);
+    expect([replayed.status, replayed.stdout.slice(0, says.length)]).toEqual([status, says]);
     expect(JSON.parse((await place.run(['replay', file, '--runs', '1', '--json'])).stdout)).toMatchObject({
       of: 'repro',
       failure,

@@ -95,13 +95,49 @@ describe('after an edit that fixes nothing', () => {
   it('refusing only the writes is undecided', async () => {
     writeRepro();
     const { status, text } = await textOf('replay repro.json --set options.refusesWrites=true --runs 41');
-    expect([status, text]).toEqual([3, expect.stringMatching(/^ \? undecided: .*write: it never succeeded/)]);
+    expect([status, text]).toEqual([3, expect.stringMatching(/^\? undecided: .*write: it never succeeded/)]);
   });
 
   it('refusing every request is undecided', async () => {
     writeRepro();
     const { status, text } = await textOf('replay repro.json --set options.refuses=true --runs 10');
     expect([status, text]).toEqual([3, expect.stringMatching(/\? undecided: .*never succeeded \(closed\)/)]);
+  });
+});
+
+describe('a property that was not checked', () => {
+  const CHECK = "check: { consistency: 'linearizable', model: 'register' },";
+  const LEVEL = '--set check.consistency';
+
+  it.each(['linearizable', 'lost', 'An Invariant', 'progress', 'progress/stuck', 'strict/lost-commit'])(
+    'is undecided if the check for %s was deleted',
+    async (property) => {
+      writeRepro({ property, file: place.write('unchecked.mjs', SOURCE.replace(CHECK, '')) });
+      for (const flags of ['--runs 1', '--runs 3 --full']) {
+        const { status, text } = await textOf(`replay repro.json ${flags}`);
+        expect([status, text]).toEqual([3, expect.stringMatching(/^\? undecided[^✓]*no check reports it[^✓]*$/)]);
+      }
+    },
+  );
+
+  it('ends the search early', async () => {
+    writeRepro({ property: 'An Invariant' });
+    expect((await reportOf(`replay repro.json ${FIX}`)).search).toMatchObject({ result: 'unchecked', seeds: 20 });
+  });
+
+  it.each([
+    ['linearizable', `${FIX} ${LEVEL}=sequential`, '?'],
+    ['sequential', `${FIX} ${LEVEL}=linearizable`, '✓'],
+    ['linearizable', '--set options.refuses=true', '?'],
+    ['linearizable', '--set options.refusesWrites=true', '!'],
+    ['no-exceptions', '--set options.refusesWrites=true', '!'],
+    ['no-exceptions', '--set options.refuses=true', '?'],
+    ['no-exceptions', FIX, '✓'],
+    ['strict/timeout', '--set options.refuses=true', '?'],
+    ['strict/timeout', FIX, '✓'],
+  ])('one run for %s with %s gets %s', async (property, flags, sign) => {
+    writeRepro({ property });
+    expect((await textOf(`replay repro.json ${flags} --runs 1`)).text[0]).toBe(sign);
   });
 });
 
@@ -118,14 +154,14 @@ describe('after a fix', () => {
     const { status, text } = await textOf(`replay repro.json ${FIX} --runs 41`);
     expect([status, text.includes('gone')]).toEqual([0, false]);
     expect(text).toContain('too little to confirm a fix: 20 seeds passed, and 27 are needed');
-    const longer = /search more npx splitbrain (.*\d)/.exec(text)![1]!;
+    const longer = /search more npx splitbrain (.*?--runs \d+)/.exec(text)![1]!;
     expect(await reportOf(longer)).toMatchObject({ search: { result: 'gone' } });
   });
 
   it('a violation of another property gives a warning and its repro', async () => {
     writeRepro();
     const { status, text } = await textOf(`replay repro.json ${FIX} --set options.throwsAfter=2 --runs 10`);
-    expect([status, text]).toEqual([0, expect.stringMatching(/^ ! other runs violate no-exceptions[^✓]*$/)]);
+    expect([status, text]).toEqual([0, expect.stringMatching(/^! other runs violate no-exceptions[^✓]*$/)]);
     expect(await reportOf(/reproduce npx splitbrain (\S+ \S+)/.exec(text)![1]!)).toMatchObject({ status: 1 });
   });
 
@@ -134,7 +170,7 @@ describe('after a fix', () => {
     const { status, text } = await textOf(
       `replay repro.json ${FIX} --set options.throwsAfter=2 --set strict=true --runs 10`,
     );
-    expect([status, text]).toEqual([1, expect.stringMatching(/^ ✗ other runs violate no-exceptions/)]);
+    expect([status, text]).toEqual([1, expect.stringMatching(/^✗ other runs violate no-exceptions/)]);
   });
 
   it('the default search covers a default campaign, with the same result on one worker and on two', async () => {
@@ -148,6 +184,25 @@ describe('after a fix', () => {
   it('a passing campaign names a longer one with the same settings', async () => {
     const { text } = await textOf(`fuzz register.mjs ${FIX} --runs 3`);
     expect(await reportOf(/search more npx splitbrain (.*\d)/.exec(text)![1]!)).toMatchObject({ status: 0, runs: 30 });
+  });
+
+  it('the verdict comes first, and only --full and --json have the tables and the unused overrides', async () => {
+    writeRepro({ overrides: { 'net.loss n1>n4 Old#2': 0 } });
+    const command = `replay repro.json ${FIX} --runs 1`;
+    const { text } = await textOf(command);
+    expect(text).toMatch(/^✓ the failure is gone/);
+    expect(text).not.toMatch(/latency|override/);
+    expect((await textOf(`${command} --full`)).text).toMatch(/^✓ the failure is gone.*latency.*the override/);
+    expect((await reportOf(command)).run.notes).toEqual([expect.stringContaining('the override')]);
+  });
+
+  // Twenty seeds would be enough for a ✓.
+  it.each(['3 variations', '30 variations and 25 seeds'])('Ctrl-C after %s gives the result so far', async (tried) => {
+    writeRepro();
+    const argv = `replay repro.json ${FIX} --runs 61`.split(' ');
+    const { status, stdout } = await place.run(argv, { interruptAt: new RegExp(tried) });
+    const verdict = new RegExp(`^\\? undecided: so far.* ${tried} interrupted[^✓]*$`);
+    expect([status, stdout.replace(/\s+/g, ' ')]).toEqual([130, expect.stringMatching(verdict)]);
   });
 
   it('the search shows its progress', async () => {
@@ -178,6 +233,7 @@ const protocol = defineProtocol({
     },
   },
   invariants: [{ name: 'Bound', says: 'The count stays 0.', memory: () => null,
+    disabled: ({ cap }) => (cap === 5 ? 'it is switched off' : null),
     afterStep: (_, { volatile }) => (volatile.count > 0 ? 'too many' : null) }],
 });
 
@@ -199,6 +255,16 @@ export const scenario = defineScenario({ protocol, name: 'counter', summary: 'A 
       text: expect.stringMatching(verdict),
     });
   });
+
+  it.each([
+    { runs: 1, sign: '!' },
+    { runs: 41, sign: '?' },
+  ])('is no longer examined gets $sign from $runs runs', async ({ runs, sign }) => {
+    place.write('counter.mjs', COUNTER);
+    writeRepro({ scenario: 'counter', file: 'counter.mjs', property: 'Bound', plan: { nodes: 1, until: '50ms' } });
+    const { text } = await textOf(`replay repro.json --set options.cap=5 --runs ${runs}`);
+    expect([text[0], text]).toEqual([sign, expect.stringMatching(/Bound: .*it is switched off/)]);
+  });
 });
 
 describe('the seed in a report', () => {
@@ -211,7 +277,7 @@ describe('the seed in a report', () => {
 
   it('is that of the campaign, and not one that the shrinker derived', async () => {
     writeRepro();
-    expect((await textOf('replay repro.json')).text).toMatch(/^✗ register seed 2 violation/);
+    expect((await textOf('replay repro.json')).text).toMatch(/^✗ the failure still occurs ✗ register seed 2 violation/);
   });
 
   it('repeats its failure also if it has a suffix, and stays in the shrunk repro', async () => {

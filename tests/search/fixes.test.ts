@@ -126,6 +126,12 @@ describe('expectFixed', () => {
     );
   });
 
+  it.each([1, 3])('fails after %i runs if no check reports the property', async (runs) => {
+    await expect(expectFixed(scenario, { ...run, property: 'A Deleted Invariant' }, { runs })).rejects.toThrow(
+      /undecided[^]*A Deleted Invariant: no check reports it/,
+    );
+  });
+
   it('passes without the bug, and warns of a short search', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());

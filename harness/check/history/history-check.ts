@@ -9,6 +9,8 @@ import type { UpdateRemoval } from './history-corruptions.js';
 export interface HistoryCheck {
   /** The level or the workload, such as `linearizable` or `bank`. */
   readonly name: string;
+  /** The properties that hold if the check passes: its level and all weaker ones, or the anomalies of its workload. */
+  readonly covers: readonly string[];
   /** The name of the specification that the operations must fit, such as `kv` or `bank`. */
   readonly specification: string;
   /** The sequential specification, if the check has one. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/index.js';
+import { impliesLevel, ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/index.js';
 import { checkTransactions } from '../../../checkers/verdict/check.js';
 import { commonFields, type HistoryCheckKind } from './history-check.js';
 import { hasWriteStep, withoutUpdates } from './history-corruptions.js';
@@ -17,6 +17,7 @@ export const isolationCheck: HistoryCheckKind<typeof schema> = {
   schema,
   create: ({ isolation }) => ({
     name: isolation,
+    covers: ISOLATION_LEVELS.filter((other) => impliesLevel(isolation, other)),
     specification: isolation,
     reads: { names: ['txn'], removals: [] },
     judge: (history) => checkTransactions(history, { consistency: isolation }),

@@ -71,6 +71,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
       model.rule(request) !== undefined && model.rule(request)!.pure !== true;
     return {
       name: level,
+      covers: LEVEL_NAMES.filter((other) => impliesConsistency(level, other)),
       specification,
       model,
       reads: {

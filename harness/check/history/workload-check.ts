@@ -48,6 +48,7 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
     const isUpdate = ({ f }: Operation): boolean => workload.reads?.includes(f) !== true;
     return {
       name: specification,
+      covers: Object.keys(workload.anomalies),
       specification,
       reads: { names: workload.reads ?? [], removals: REMOVALS },
       divergence: workload.divergence,

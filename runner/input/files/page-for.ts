@@ -20,6 +20,7 @@ export interface PageOptions {
 /** The built-in lesson that `open` accepts by its name. */
 export const CAP_LESSON = 'cap';
 const TRACES = new Set(['.jsonl', '.json', '.trace']);
+const YAML = new Set(['.yaml', '.yml']);
 
 /**
  * Returns a function that renders the page. A lesson is re-read on each call, so that a reload shows the author's
@@ -74,6 +75,15 @@ function isRealTimeTrace(file: string): boolean {
   return /^.*"realTime":true,"level"/.test(beginning);
 }
 
+/** True for a trace or a repro. A YAML file may be a scenario too, so its content decides. */
+async function isReplayed(target: string): Promise<boolean> {
+  const extension = formatExtensionOf(target);
+  if (!YAML.has(extension) || !existsSync(target)) return TRACES.has(extension);
+  const { looksLikeRepro } = await import('../../workers/jobs/replay-job.js');
+  const [beginning = ''] = new TextPieces(target);
+  return looksLikeRepro(beginning);
+}
+
 async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
   if (TRACES.has(formatExtensionOf(target)) && isRealTimeTrace(target))
     return (await import('../../real/maelstrom/real-time-page.js')).pageOfRealTimeTrace(target);
@@ -82,8 +92,8 @@ async function pageOf(target: string, options: PageOptions, executor: Executor):
   const shape = { htmlFile, colour: false, columns: 100 };
   try {
     const bug = options.bug === undefined ? {} : { bug: options.bug };
-    const report = TRACES.has(formatExtensionOf(target))
-      ? (await executor.submit({ kind: 'replay', file: target, ...shape })).run
+    const report = (await isReplayed(target))
+      ? (await executor.submit({ kind: 'replay', file: target, settings: options.set, ...shape })).run
       : await executor.submit({
           kind: 'run',
           target,

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createJiti } from 'jiti';
 import { asFunction } from '../../../harness/instances/instrument.js';
@@ -18,6 +19,8 @@ const OURS = /^splitbrain(\/(engine|checkers|scenarios|fuzz|exercises|protocols\
  *   viewed but not re-run
  */
 export function ownProgram(file: string): string | undefined {
+  // A scenario from standard input has no file.
+  if (!existsSync(file)) return undefined;
   const yaml = isYaml(file) ? readText(file) : isScript(file) ? yamlOfScript(file) : null;
   if (yaml === undefined) return undefined;
   const name = JSON.stringify(shown(file));

@@ -2,6 +2,7 @@ import { join, parse } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
 import { isFolder, isYaml, namesIn, textIfReadable } from '../files/files.js';
 import { isCode } from './load.js';
+import { shellWord } from '../../../report/shell-words.js';
 
 /** The folder into which `init` writes its scenario. */
 const INIT_FOLDER = 'splitbrain';
@@ -26,7 +27,7 @@ export function scenarioInFolder(target: string, { mayBeEmpty = false } = {}): s
     throw new UsageError(
       'scenario-file',
       `the folder ${target} has no scenario file`,
-      `to write one for an application or for Go tests, run: splitbrain init ${target}`,
+      `to write one for an application or for Go tests, run: splitbrain init ${shellWord(target)}`,
     );
   throw new UsageError(
     'scenario-file',

@@ -35,7 +35,7 @@ export function searchAgain(repro: Repro, runsMax: number | undefined, options: 
 }
 
 async function hostOnWorkers(repro: Repro, key: CampaignKey, task: Task): Promise<FixHost> {
-  const { executor } = task;
+  const { executor, signal } = task;
   const plan = await executor.submit({ kind: 'fix-plan', repro });
   const seeds = new SeedRunner(key, task, plan.seedOptions);
   return {
@@ -44,7 +44,7 @@ async function hostOnWorkers(repro: Repro, key: CampaignKey, task: Task): Promis
     workers: plan.kind === 'handlers' ? task.workers : 1,
     tryVariation: (variation) =>
       executor
-        .submit({ kind: 'variation', repro: variation })
+        .submit({ kind: 'variation', repro: variation }, { signal })
         .catch((error: unknown) => runawayVariation(variation, error)),
     async fuzzSeed(seed) {
       const [outcome] = await seeds.run([seed]);
@@ -52,6 +52,7 @@ async function hostOnWorkers(repro: Repro, key: CampaignKey, task: Task): Promis
       return outcome;
     },
     doubtInvariants: (passed) => tryInvariants({ ...passed, target: key.scenario, settings: key.settings }, task),
+    isInterrupted: () => signal.aborted,
     progress(tried, seedsExpected) {
       const total = tried.seeds === 0 ? '' : ` of about ${grouped(seedsExpected)}`;
       const text = `the saved run passes; tried ${triedText(tried)}${total}`;

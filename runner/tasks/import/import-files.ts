@@ -27,6 +27,7 @@ import { DEFAULT_NODES, type ImportOptions } from './import-options.js';
 import type { Imported, ImportLine } from './imported.js';
 import type { InputFiles } from './input-files.js';
 import { readOptions } from './read-flags.js';
+import { shellWord } from '../../../report/shell-words.js';
 
 /**
  * Detects whether the input is a failure log, a Jepsen history or a latency table, and reads it.
@@ -66,7 +67,7 @@ export function writeImported(
   return [
     ['wrote', `${out}: ${description}`],
     ...notes.map((note): ImportLine => ['note', note]),
-    ['run it', `npx splitbrain run ${out}`],
+    ['run it', `npx splitbrain run ${shellWord(out)}`],
   ];
 }
 

@@ -18,6 +18,7 @@ import { checkTestName, testFileOf, writeTest } from '../../input/files/test-fil
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import type { Executor } from '../pool/executor.js';
 import { looksLikeRepro } from './replay-job.js';
+import { shellWord } from '../../../report/shell-words.js';
 
 export interface ExportFlags {
   readonly to: string;
@@ -94,7 +95,7 @@ async function teachingPage(file: string, to: string, onNote: (note: string) => 
     throw new UsageError(
       'exercise',
       `${shown(file)} exports no exercise`,
-      `to export a scenario, record a run: splitbrain run ${shown(file)} --trace run.jsonl, or --html run.html`,
+      `to export a scenario, record a run: splitbrain run ${shellWord(shown(file))} --trace run.jsonl, or --html run.html`,
     );
   if (to !== 'html') throw new UsageError('option', `--to: expected html for a lesson or an exercise, got ${to}`);
   return html;
@@ -191,6 +192,6 @@ async function reproIn(file: string, executor: Executor): Promise<Repro> {
   throw new UsageError(
     'trace',
     `cannot build a repro that reproduces ${shown(file)}`,
-    `run \`splitbrain replay ${shown(file)}\` to see where it differs`,
+    `run \`splitbrain replay ${shellWord(shown(file))}\` to see where it differs`,
   );
 }

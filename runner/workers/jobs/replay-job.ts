@@ -44,6 +44,8 @@ import { isScript, storedPath } from '../../input/files/files.js';
 import { finalReadsOf } from '../../../harness/run/final-reads.js';
 import type { ExecutionMode } from '../../../engine/config.js';
 import { differenceFrom, environmentNote } from './replay-difference.js';
+import { unusedChoiceNotes } from '../../../harness/run/notes.js';
+import { runEvidence } from '../../../search/fixes/run-evidence.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -259,9 +261,10 @@ async function replayRepro(
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
   const written = { ...outputs, ...page, choices: repro, notes: [...loaded.notes, ...changes, ...notes] };
   const report = await inMacrotask(() =>
-    reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file)),
+    reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file, job.settings)),
   );
   const needsSearch = job.maySearch === true && failure === 'gone' && repro.property !== undefined;
+  const omitted = new Set(job.isBrief === true ? unusedChoiceNotes(run.result) : []);
   return {
     file: job.file,
     of: 'repro',
@@ -269,10 +272,10 @@ async function replayRepro(
     difference: shown
       ? null
       : `the repro expects a violation of ${repro.property!}, but this run ${describeOutcome(run)}`,
-    failure,
+    ...(failure === 'gone' && !needsSearch ? resultOfPass(loaded, run) : { failure }),
     digest: run.result.digest,
     recorded: repro.digest ?? null,
-    run: { ...report, origin: originOf(repro) },
+    run: { ...report, origin: originOf(repro), notes: report.notes.filter((note) => !omitted.has(note)) },
     ...(needsSearch && {
       searchFrom: { ...repro, settings: { ...withCurrentRules(repro.settings), ...job.settings } },
     }),
@@ -288,6 +291,11 @@ function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport
   if (run.violations.some((violation) => violation.property === property)) return 'there';
   if (run.verdict === 'ok' || run.expected) return 'gone';
   return property === undefined ? 'there' : 'another';
+}
+
+function resultOfPass({ known, repro }: LoadedRepro, run: ScenarioRun): Pick<ReplayReport, 'failure' | 'notChecked'> {
+  const { isChecked, notChecked } = runEvidence(known, repro, run);
+  return { failure: isChecked ? 'gone' : null, ...(notChecked.length > 0 && { notChecked }) };
 }
 
 function describeOutcome({ verdict, violations }: ScenarioRun): string {

@@ -100,6 +100,8 @@ export type Job =
       readonly breakAt?: number | 'violation';
       /** True if a search follows when the repro of a failure passes. */
       readonly maySearch?: boolean;
+      /** True to omit the notes on a repro's unused overrides and interventions. */
+      readonly isBrief?: boolean;
     })
   | {
       readonly kind: 'seeds';

@@ -137,7 +137,8 @@ describe('a property that was not checked', () => {
     ['strict/timeout', FIX, '✓'],
   ])('one run for %s with %s gets %s', async (property, flags, sign) => {
     writeRepro({ property });
-    expect((await textOf(`replay repro.json ${flags} --runs 1`)).text[0]).toBe(sign);
+    const { text } = await textOf(`replay repro.json ${flags} --runs 1`);
+    expect(text.match(/[✓✗!?]/g)).toEqual([sign]);
   });
 });
 
@@ -263,7 +264,7 @@ export const scenario = defineScenario({ protocol, name: 'counter', summary: 'A 
     place.write('counter.mjs', COUNTER);
     writeRepro({ scenario: 'counter', file: 'counter.mjs', property: 'Bound', plan: { nodes: 1, until: '50ms' } });
     const { text } = await textOf(`replay repro.json --set options.cap=5 --runs ${runs}`);
-    expect([text[0], text]).toEqual([sign, expect.stringMatching(/Bound: .*it is switched off/)]);
+    expect([text.match(/[✓✗!?]/g), text]).toEqual([[sign], expect.stringMatching(/Bound: .*it is switched off/)]);
   });
 });
 

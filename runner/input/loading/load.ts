@@ -7,6 +7,7 @@ import { checkArgument, rules } from '../../tasks/check-options.js';
 import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';
 import { warnOfPitfalls } from './scenario-warnings.js';
 import { shippedScenario } from './shipped-scenario.js';
+import { shellWord } from '../../../report/shell-words.js';
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
 const STDIN = '-';
@@ -53,9 +54,9 @@ async function loadTarget(target: string, source: string | undefined): Promise<S
       'scenario-file',
       `${target} is not a scenario file`,
       /\.jsonl?$/.test(target)
-        ? `to run a repro or a trace, use: splitbrain replay ${target}`
+        ? `to run a repro or a trace, use: splitbrain replay ${shellWord(target)}`
         : target.endsWith('.txt')
-          ? `to run a script, use: splitbrain script ${target}`
+          ? `to run a script, use: splitbrain script ${shellWord(target)}`
           : 'expected a file ending in .yaml, .yml, .ts, .mts, .js or .mjs',
     );
   }

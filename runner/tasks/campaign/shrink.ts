@@ -17,6 +17,8 @@ import { ignoreInterrupted, Interrupted } from '../../workers/pool/interruption.
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import { ReportBudget } from './report-budget.js';
 import { readReproFile, shrunkName, writeUnderFreeName, writeRepro } from './repro-files.js';
+import { shellWord } from '../../../report/shell-words.js';
+import { commandLine } from '../../../report/reproduce.js';
 
 /** Options for {@link shrink}. */
 export interface ShrinkOptions extends TaskOptions {
@@ -137,10 +139,11 @@ function confirmed(repro: Repro, executor: Executor): Promise<string | null> {
 /** Returns the error that explains why a repro could not be shrunk. */
 async function shrinkError(file: string, repro: Repro, { executor }: Task): Promise<UsageError> {
   if ((await confirmed({ ...repro, property: DETERMINISM }, executor)) === null) return noFailure(file, 'shrink');
+  const verify = commandLine('verify', repro.file ?? repro.scenario, repro.seed, repro.settings ?? {}, repro.bug);
   return new UsageError(
     'unsteady',
     `cannot shrink ${file}: the protocol keeps state outside its nodes, so each run affects the next`,
-    `to find the first event that differs, run: splitbrain verify ${repro.file ?? repro.scenario}`,
+    `to find the first event that differs, run: ${verify}`,
   );
 }
 
@@ -148,7 +151,7 @@ export function noFailure(file: string, to: 'shrink' | 'explain' | 'set aside'):
   return new UsageError(
     'no-failure',
     `${file} does not fail, so there is nothing to ${to}`,
-    `to see its run: splitbrain ${isScript(file) ? 'script' : 'replay'} ${file}`,
+    `to see its run: splitbrain ${isScript(file) ? 'script' : 'replay'} ${shellWord(file)}`,
   );
 }
 

@@ -19,6 +19,7 @@ import { sampleRuns } from './sample-runs.js';
 import { SearchWorkers, type WorkerSearchResult } from './search-on-workers.js';
 import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
+import { shellWord } from '../../../report/shell-words.js';
 
 /** Options for {@link explore}. They match the flags of `splitbrain explore`. */
 export interface ExploreOptions extends TaskOptions {
@@ -197,7 +198,7 @@ async function sourceOf(
       throw new UsageError(
         'not-explorable',
         `${target} already violates ${violated}`,
-        `remove its last actions, or use: splitbrain explain ${target}`,
+        `remove its last actions, or use: splitbrain explain ${shellWord(target)}`,
       );
     return { ...named, ...(repro.bug !== undefined && { bug: repro.bug }), bounds, from: { repro, at: at ?? last } };
   }

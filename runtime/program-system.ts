@@ -115,6 +115,10 @@ export class ProgramSystem implements OperatingSystem {
     });
   }
 
+  writtenBytes(): number {
+    return this.hosts.reduce((sum, host) => sum + (host.usedDevice(FileSystem)?.writtenBytes ?? 0), 0);
+  }
+
   trouble(): ProgramTrouble {
     return {
       waits: [

@@ -18,9 +18,16 @@ import { MessageChains } from './message-chains.js';
 import type { StoredState } from '../programs/stored-state.js';
 
 /** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
-export const DURATION_MAX: Micros = 20 * 60 * US_PER_SECOND;
+const DURATION_MAX: Micros = 20 * 60 * US_PER_SECOND;
 /** A continuation may have this many events, or as many as its run. */
 const EVENTS_MAX = 50_000;
+/**
+ * It may also send and store this many bytes, or this many times those of its run. A node that encodes its whole log at
+ * every heartbeat makes each event slower than the one before, so events alone do not bound the work.
+ */
+const BYTES_MAX = { least: 4_000_000, factor: 6 };
+/** The bytes are counted after this many events. */
+const SLICE_EVENTS = 200;
 const POLL_INTERVAL_MIN: Micros = 10 * US_PER_MS;
 const NO_TROUBLE: ProgramTrouble = { waits: [], assertions: [], faultEffects: [] };
 
@@ -52,7 +59,7 @@ export interface ContinuationOptions {
   readonly keepsFaults?: boolean;
   /** Returns the keys that most probes should use. */
   readonly wantedKeys?: () => readonly string[];
-  /** Returns the factor by which the continuation may at present exceed its limit of events. */
+  /** Returns the factor by which the continuation may at present exceed its fixed limits of events and bytes. */
   readonly budgetFactor?: () => number;
 }
 
@@ -150,6 +157,7 @@ export class Aftermath {
     driver.loop.reopen();
     const probes = system.clients.startRecoveryClients(wantedKeys);
     const { now: from, events } = kernel;
+    const { bytes } = this;
     const known = kernel.recorder.violations.length;
     const run = (): boolean => {
       if (keepsFaults) faults.stopInjecting();
@@ -157,12 +165,13 @@ export class Aftermath {
       for (;;) {
         const next = steer(this.trouble(), probes);
         const eventsMax = events + Math.max(EVENTS_MAX * budgetFactor(), events);
-        if (next === 'end' || kernel.now >= from + DURATION_MAX || kernel.events >= eventsMax) break;
+        const bytesMax = bytes + Math.max(BYTES_MAX.least * budgetFactor(), BYTES_MAX.factor * bytes);
+        const isSpent = kernel.now >= from + DURATION_MAX || kernel.events >= eventsMax || this.bytes >= bytesMax;
+        if (next === 'end' || isSpent) break;
         probes.switch(next === 'probe');
         const interval = Math.max(POLL_INTERVAL_MIN, Math.floor((kernel.now - from) / 4));
         const time = Math.min(from + DURATION_MAX, kernel.now + interval);
-        if (!driver.loop.advance(eventsMax, time)) break;
-        if (kernel.events < eventsMax) kernel.rest(time);
+        if (!this.advance(time, eventsMax, bytesMax)) break;
       }
       return true;
     };
@@ -178,5 +187,25 @@ export class Aftermath {
     const trouble = this.trouble();
     this.close();
     return { trouble, probes, violation: kernel.recorder.violations[known], obstacle };
+  }
+
+  /** Runs up to a time, or until a limit is reached. Returns false if the run cannot go on. */
+  private advance(time: Micros, eventsMax: number, bytesMax: number): boolean {
+    const { kernel } = this.system;
+    while (kernel.events < eventsMax && this.bytes < bytesMax) {
+      const sliceEnd = Math.min(eventsMax, kernel.events + SLICE_EVENTS);
+      if (!this.driver.loop.advance(sliceEnd, time)) return false;
+      if (kernel.events < sliceEnd) {
+        kernel.rest(time);
+        break;
+      }
+    }
+    return true;
+  }
+
+  /** The bytes that have been sent, and written to files. */
+  private get bytes(): number {
+    const { kernel, os } = this.system;
+    return kernel.statistics.bytes + (os?.writtenBytes() ?? 0);
   }
 }

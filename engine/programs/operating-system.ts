@@ -234,6 +234,8 @@ export interface OperatingSystem {
   /** Called between steps, after the run has ended. */
   trouble?(): ProgramTrouble;
   writtenDisks?(): WrittenDisk[];
+  /** The number of bytes that all programs have written to files. */
+  writtenBytes?(): number;
   crashed(node: Machine, scope: CrashScope): void;
   wiped?(node: Machine): void;
   /** Returns false if the node does not replicate. */

@@ -103,6 +103,10 @@ export class ProgramBridge implements OsHooks, MachineContext {
     return this.booted?.writtenDisks?.() ?? [];
   }
 
+  writtenBytes(): number {
+    return this.booted?.writtenBytes?.() ?? 0;
+  }
+
   runsOn(endpoint: Endpoint): boolean {
     return endpoint >= this.kernel.nodes.count || this.kindAt(endpoint).boot !== undefined;
   }

@@ -26,6 +26,8 @@ export class EarlyEnd {
   /** The run's engine. Without it, only the number of operations counts. */
   system: System | undefined;
   private readonly open = new Set<HistoryEvent['process']>();
+  /** The requests that the clients send without a limit. */
+  private readonly repeated: ReadonlySet<string>;
   private served = 0;
   private log: ServiceLog | undefined;
 
@@ -33,7 +35,10 @@ export class EarlyEnd {
     private readonly scenario: Scenario,
     private readonly from: Micros,
     private readonly usualRefusals: readonly string[] = [],
-  ) {}
+  ) {
+    const unlimited = scenario.clients?.operations.filter(({ times }) => times === undefined);
+    this.repeated = new Set(requestsOf(unlimited).map(({ request }) => request));
+  }
 
   see(event: HistoryEvent): void {
     if (event.time <= this.from || this.isReached) return;
@@ -58,12 +63,11 @@ export class EarlyEnd {
   }
 
   private isAwaited({ request, key, record }: RequestSubject, log: ServiceLog): boolean {
-    const { clients, progress } = this.scenario;
+    const { progress } = this.scenario;
     const failure = record.failures.at(-1);
     if (this.usualRefusals.includes(request) && failure !== undefined && isRefusal(failure)) return false;
     // Waiting does not help a request that the clients may never send again.
-    const repeated = requestsOf(clients?.operations.filter(({ times }) => times === undefined));
-    if (key === undefined && record.isInDoubt && repeated.some((sent) => sent.request === request)) return true;
+    if (key === undefined && record.isInDoubt && this.repeated.has(request)) return true;
     return progress !== undefined && mayBeStuck(record, log);
   }
 }

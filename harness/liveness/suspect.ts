@@ -48,7 +48,7 @@ export interface SubjectResult {
   readonly cause: string;
   /** The subject, and what the run itself has shown. */
   readonly stall: Stall;
-  /** What the continuation has shown, as a clause. Null if no probe asked for the subject. */
+  /** The result of the continuation, as a clause. Null if no probe asked for the subject. */
   readonly sequel: string | null;
   /** True if the result deserves a warning. */
   readonly isReported: boolean;

@@ -70,8 +70,10 @@ function allAccounts(ended: EndedRun): Accounts {
   const { run, options, repetitions } = ended;
   const suspects = findSuspects(run);
   const isSeparate = needsUndisturbedEnd(run, suspects);
-  const newSuspects = isSeparate || suspects.length === 0 ? () => [] : () => findSuspects(run);
-  const { symptoms, ...findings } = followUp(ended, shortcutsFor(run, options), newSuspects);
+  const isJoint = !isSeparate && suspects.length > 0;
+  const mayFail = isJoint && options.failsIfStuck === true && run.scenario.progress !== undefined;
+  const shortcuts = mayFail ? undefined : shortcutsFor(run, options);
+  const { symptoms, ...findings } = followUp(ended, shortcuts, () => (isJoint ? findSuspects(run) : []));
   const followed: Followed = isSeparate
     ? followSuspects(run, suspects, { unused: undefined, repetitions, isBrief: options.expectsStuck === true })
     : findings;
@@ -122,7 +124,7 @@ export function withStallWarnings(run: JudgedRun, others: readonly Warning[] = [
 function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle }: Findings): CheckCoverage[] {
   const limits: CheckCoverage[] = [];
   if (!isConclusive) {
-    const why = violation?.message ?? obstacle ?? 'it reached its limit of events';
+    const why = violation?.message ?? obstacle ?? 'it reached its limit of work';
     const reason = `work was still outstanding when the continuation ended after ${roughly(trouble.now - outstanding.end)}: ${why}`;
     limits.push({ check: 'hangs', reason, isRequired: false });
   }

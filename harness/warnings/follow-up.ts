@@ -11,7 +11,7 @@ import type { Findings } from './find-warnings.js';
 import { NO_PROBES, Outstanding } from './outstanding.js';
 import { SteadyState } from './steady-state.js';
 
-/** A continuation that reaches its limit of events sooner than this cannot tell late from never. */
+/** A continuation that reaches its limit of work sooner than this cannot tell late from never. */
 const CONCLUSIVE_MIN = seconds(5);
 
 /** A run that has ended, with the means to continue or repeat it. */

@@ -186,7 +186,9 @@ export class Descriptors {
   writeCache(file: RegularFile, start: number, bytes: Uint8Array): void {
     this.prepareChange(file, start + bytes.length);
     this.takeSpace(file, start + bytes.length);
-    file.write(start, bytes, this.process.host.cluster.now());
+    const { host } = this.process;
+    file.write(start, bytes, host.cluster.now());
+    host.device(FileSystem).writtenBytes += bytes.length;
   }
 
   /** Reserves space for the start of a file, without changing its size. */

@@ -24,6 +24,7 @@ export class FileSystem implements Device {
   tree: FileTree | null = null;
   /** True once the machine has crashed, and not only its process. */
   hasLostPower = false;
+  writtenBytes = 0;
   private readonly tracer = new FileTracer();
   /** The `fsync` faults that are waiting for a sync. */
   private readonly syncFaults = new Set<{ readonly pattern: string }>();

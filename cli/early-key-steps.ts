@@ -22,10 +22,8 @@ export function earlyKeySteps(terminal: Terminal, executor: Executor): (progress
 }
 
 async function show(repro: Repro, terminal: Terminal, executor: Executor): Promise<void> {
-  const keySteps = await executor.submit({ kind: 'key-steps', repro });
+  const { suspects: _, ...story } = await executor.submit({ kind: 'key-steps', repro });
   const { briefStoryLines } = await import('../report/text/explain-screen.js');
-  if (keySteps.length > 0)
-    terminal.err(
-      ['still shrinking; the smallest failure so far:', ...briefStoryLines({ keySteps }, terminal), ''].join('\n'),
-    );
+  if (story.keySteps.length > 0)
+    terminal.err(['still shrinking; the smallest failure so far:', ...briefStoryLines(story, terminal), ''].join('\n'));
 }

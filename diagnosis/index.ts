@@ -18,6 +18,7 @@ export type { Mistake } from './explain/mistake.js';
 export { chainOf, eventInWords, type CausalChain } from './explain/chain.js';
 export type { ChainLink, PlacedEvent } from './explain/narrator.js';
 export type { SourcePosition, StepSource } from './explain/data-flow/source-position.js';
+export type { SteadyFact, SteadyState } from './explain/stall/steady-fact.js';
 export type { Suspect } from './explain/suspect.js';
 export { mermaidOf } from './explain/mermaid.js';
 export { neededParts, type Needed } from './explain/needed.js';

@@ -27,6 +27,8 @@ export interface ProbedLine {
   readonly isOrdering: boolean;
   /** The value of a condition, or `write` for a change of a field. */
   readonly outcome: boolean | 'write';
+  /** The text of the assignment, or of the part of the condition that has decided. Absent if the outcome is assumed. */
+  readonly code?: string | undefined;
 }
 
 export function isInPackage({ file }: Pick<StackFrame, 'file'>): boolean {

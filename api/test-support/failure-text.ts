@@ -1,7 +1,7 @@
 import { legible } from '../../checkers/report/legible.js';
 import { explainForPage } from '../../runner/workers/jobs/explain-for-page.js';
 import { reportOf } from '../../runner/workers/jobs/run-job.js';
-import { locatedSuspects, withSourceFiles } from '../../runner/workers/jobs/step-sources.js';
+import { locatedFindings } from '../../runner/workers/jobs/step-sources.js';
 import { locateFrame } from '../../runner/input/loading/user-sources.js';
 import { failureReport } from '../../report/text/failure-report.js';
 import { widthOf } from '../../report/text/layout.js';
@@ -39,7 +39,7 @@ export function failureText(
     host,
   });
   const found = run.verdict === 'violation' ? keyFindingsOf(scenario, repro, { host }) : { keySteps: [], suspects: [] };
-  const story = { keySteps: withSourceFiles(found.keySteps), suspects: locatedSuspects(found.suspects) };
+  const story = locatedFindings(found);
   const partsOf = () => ({
     ...pageParts(run, repro.settings ?? {}, repro),
     ...explainForPage(run, repro, host, false),

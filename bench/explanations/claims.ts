@@ -8,6 +8,7 @@ import type { ScenarioRun } from '../../harness/index.js';
 import { refutedParts, type Claim } from './claims/claim.js';
 import { areCountsTrue } from './claims/contrast-counts.js';
 import { OF_PROGRAM_STEPS, OF_PROGRAM_SUSPECTS } from './claims/program-claims.js';
+import { falseSteadyClaims } from './claims/steady-claims.js';
 import { OF_STEPS } from './claims/step-claims.js';
 import { OF_OCCASIONS, OF_SUSPECTS } from './claims/suspect-claims.js';
 import { areFieldsUnread } from './claims/unread-fields.js';
@@ -16,7 +17,7 @@ import { TraceReader } from './trace-reader.js';
 const OF_FACTS = [...OF_SUSPECTS, ...OF_PROGRAM_SUSPECTS];
 
 /** Returns the claims of a report that its run refutes, and the facts for which there is no check. */
-export function falseClaimsIn({ keySteps, suspects }: KeyFindings, failure: CampaignFailure): string[] {
+export function falseClaimsIn({ steadyState, keySteps, suspects }: KeyFindings, failure: CampaignFailure): string[] {
   const run = runRepro(failure.scenario, failure.repro, WITH_STATES);
   const reader = new TraceReader(run.result.trace!);
   const refuted = (claims: readonly Claim[], says: string, id: number): string[] =>
@@ -33,6 +34,7 @@ export function falseClaimsIn({ keySteps, suspects }: KeyFindings, failure: Camp
     ];
   };
   return [
+    ...(steadyState === undefined ? [] : falseSteadyClaims(steadyState, reader)),
     ...keySteps.filter((link) => !isPlaced(link, reader)).map(({ says }) => `the time or the nodes of "${says}"`),
     ...keySteps.flatMap(({ says, event }) => refuted([...OF_STEPS, ...OF_PROGRAM_STEPS], says, event)),
     ...suspects.flatMap(ofSuspect),

@@ -9,6 +9,7 @@ import { stepInWords, WITH_STATES, type ChainLink, type PlacedEvent } from './na
 import { recordHandlers } from './record/handler-record.js';
 import { recordPrograms } from './record/program-record.js';
 import type { Recording } from './record/run-record.js';
+import type { SteadyState } from './stall/steady-fact.js';
 import type { Suspect } from './suspect.js';
 
 /** The events that led to a violation, in time order. */
@@ -16,6 +17,8 @@ export interface CausalChain {
   /** The number of events up to the failure. */
   readonly events: number;
   readonly links: readonly ChainLink[];
+  /** For a stall: what repeats, what blocks, and since when. */
+  readonly steadyState?: SteadyState;
   /**
    * Up to twelve steps and missing messages that matter most, in time order. They are found by tracing the values that
    * reveal the violation back to the steps that wrote them.
@@ -73,10 +76,6 @@ export function keyFindingsOf(
   { contrasts = true } = {},
 ): KeyFindings {
   return explainRecording(recordFailure(scenario, repro, options), contrasts ? { scenario, repro } : undefined);
-}
-
-export function keyStepsOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): readonly ChainLink[] {
-  return keyFindingsOf(scenario, repro, options, { contrasts: false }).keySteps;
 }
 
 /** Runs a repro, and records what its kind of node can see. */

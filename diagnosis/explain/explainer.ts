@@ -1,5 +1,6 @@
 import { groupBy } from '../../collections/maps.js';
 import { isInTestHarness } from '../../engine/programs/test-properties.js';
+import { isAboutService } from '../../harness/check/liveness.js';
 import { brokenInvariants } from './facts/broken-invariant.js';
 import { contrasts } from './facts/contrast.js';
 import { countedNodes } from './facts/counted-nodes.js';
@@ -11,18 +12,21 @@ import { missingMessages } from './facts/missing-message.js';
 import { missteps } from './facts/missteps.js';
 import { outdatedMessages } from './facts/outdated-message.js';
 import { hangs, interruptedWrites, preemptions, races, stuckGoroutines } from './facts/program-rules.js';
-import { occasionOf, suspectAt, type FactFinder } from './facts/proven-fact.js';
+import { occasionOf, suspectAt, type FactFinder, type ProvenFact } from './facts/proven-fact.js';
 import { repeatedMessages } from './facts/repeated-message.js';
-import { stallGuards } from './facts/stall-guard.js';
+import { steadyFacts, steadyPeriodOf } from './facts/steady-state.js';
 import { unconfirmedReplies } from './facts/unconfirmed-reply.js';
 import { unreadFields } from './facts/unread-field.js';
 import type { ChainLink } from './narrator.js';
 import { otherRunsOf, type CampaignFailure } from './record/other-runs.js';
 import type { Recording, RunRecord } from './record/run-record.js';
+import type { SteadyState } from './stall/steady-fact.js';
+import type { SteadyPeriod } from './stall/steady-period.js';
 import { tellKeySteps } from './story/key-steps.js';
 import { SUSPECTS_MAX, type Suspect } from './suspect.js';
 
 export interface KeyFindings {
+  readonly steadyState?: SteadyState;
   readonly keySteps: readonly ChainLink[];
   readonly suspects: readonly Suspect[];
 }
@@ -46,9 +50,12 @@ const FINDERS: readonly FactFinder[] = [
   unreadFields,
   contrasts,
   brokenInvariants,
-  stallGuards,
   missingMessages,
 ];
+/** Nothing is missing in a stall but service, so a value that has gone is most likely a compacted log. */
+const OF_LOST_VALUES: ReadonlySet<FactFinder> = new Set([lostUpdates, lostCommands, lostValues]);
+/** These facts name the very line at which a node has stopped, and so come before those of a steady state. */
+const OF_STOPPED_CODE: ReadonlySet<FactFinder> = new Set([exceptions, hangs, stuckGoroutines]);
 
 /**
  * Finds the facts in a recorded failure, and tells them as key steps and suspects. Guesses fill the list of suspects.
@@ -61,7 +68,8 @@ export function explainRecording(
 ): KeyFindings {
   if (own === undefined) return { keySteps: summary ?? [], suspects: [] };
   const record = { ...own, otherRuns: origin && otherRunsOf(origin, own) };
-  const facts = FINDERS.flatMap((find) => find(record));
+  const period = summary === undefined ? steadyPeriodOf(record) : undefined;
+  const facts = factsOf(record, period);
   const lines = [...facts.flatMap(({ suspect }) => suspect ?? []), ...guesses(record)];
   const ranked = lines.toSorted((a, b) => Number(a.isWeak === true) - Number(b.isWeak === true));
   const byLine = groupBy(ranked, ({ file, line }) => `${file}:${line}`);
@@ -71,7 +79,29 @@ export function explainRecording(
     ({ suspect }) => suspect === undefined || suspect.isWeak === true || suspects.includes(suspect),
   );
   const witnesses = told.flatMap((fact) => fact.witnesses);
-  return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
+  const steady = facts.flatMap((fact) => fact.steady ?? []);
+  if (period === undefined || steady.length === 0)
+    return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
+  const steadyState = { from: period.from, to: period.to, facts: steady };
+  const blockedAt = steady.find(({ aspect }) => aspect === 'since')?.time ?? period.onset;
+  const keySteps = tellKeySteps(record, witnesses, (event) => period.isBackground(event, blockedAt));
+  return { steadyState, keySteps, suspects };
+}
+
+function factsOf(record: RunRecord, period: SteadyPeriod | undefined): ProvenFact[] {
+  const isOutage = isAboutService(record.failed.violations[0]!.property);
+  const finders = FINDERS.filter((find) => !isOutage || !OF_LOST_VALUES.has(find));
+  if (period === undefined) return finders.flatMap((find) => find(record));
+  const found = (isOfStoppedCode: boolean): ProvenFact[] =>
+    finders.filter((find) => OF_STOPPED_CODE.has(find) === isOfStoppedCode).flatMap((find) => find(record));
+  const steady = steadyFacts(period);
+  const isBlocked = isOutage && steady.some(({ suspect }) => suspect !== undefined);
+  return [...found(true), ...steady, ...(isBlocked ? found(false).map(asGuess) : found(false))];
+}
+
+/** Any storm has outdated and repeated messages, so they say little once something is known to block. */
+function asGuess(fact: ProvenFact): ProvenFact {
+  return fact.suspect === undefined ? fact : { witnesses: [], suspect: { ...fact.suspect, isWeak: true } };
 }
 
 /** Returns the lines that merely ran in the most relevant steps, except for those of tests. */

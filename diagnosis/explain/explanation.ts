@@ -1,6 +1,7 @@
 import type { ChainLink, PlacedEvent } from './narrator.js';
 import type { Mistake } from './mistake.js';
 import type { Needed } from './needed.js';
+import type { SteadyState } from './stall/steady-fact.js';
 import type { SufficientSet } from './sufficient.js';
 import type { Suspect } from './suspect.js';
 import type { TurningPoint } from './turning-point.js';
@@ -13,6 +14,8 @@ export interface Explanation {
   readonly message: string;
   /** The violation's further sentences, such as the goroutines in a deadlock. */
   readonly details?: readonly string[];
+  /** For a stall: what repeats, what blocks, and since when. */
+  readonly steadyState?: SteadyState;
   /** Up to twelve steps and missing messages that matter most, in time order. Empty if the run could not be traced. */
   readonly keySteps?: readonly ChainLink[];
   /** Up to three lines of code that may contain the mistake. Those with a fact come before the guesses. */

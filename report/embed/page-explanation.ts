@@ -2,6 +2,7 @@ import { traceFooter, traceHeader, type RunOptions, type Scenario } from '../../
 import type { RunRecord } from '../../engine/index.js';
 import type { ChainLink } from '../../diagnosis/explain/narrator.js';
 import { nearestPassing } from '../../diagnosis/explain/nearest-passing.js';
+import type { SteadyState } from '../../diagnosis/explain/stall/steady-fact.js';
 import type { Suspect } from '../../diagnosis/explain/suspect.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 
@@ -10,6 +11,7 @@ export type SourceLines = Readonly<Record<string, Readonly<Record<number, string
 
 /** The explanation of a failure, as the visualizer shows it. */
 export interface PageExplanation {
+  readonly steadyState?: SteadyState;
   readonly keySteps: readonly Pick<ChainLink, 'event' | 'says' | 'source'>[];
   /** Absent in pages of earlier releases. */
   readonly suspects?: readonly Suspect[];
@@ -17,6 +19,9 @@ export interface PageExplanation {
   /** Absent if the visualizer can search for the passing run itself. */
   readonly comparison?: Comparison;
 }
+
+/** The part of an explanation that the visualizer's own engine can find, without source lines. */
+export type PageStory = Pick<PageExplanation, 'steadyState' | 'keySteps'>;
 
 /** The result of the search for a passing run that is close to a failing one. */
 export interface Comparison {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { STEADY_ASPECTS } from '../../diagnosis/explain/stall/steady-fact.js';
 import { count, listOf, objects, strings, violation } from './fields.js';
 import { placedEvent } from './reports.js';
 
@@ -32,6 +33,14 @@ export const explainShape = z.object({
   property: z.string().nullable(),
   message: z.string().describe('The violation message'),
   details: violation.shape.details,
+  steadyState: z
+    .object({
+      from: count.describe('The start of the period that the facts describe, in virtual microseconds'),
+      to: count,
+      facts: listOf(placedEvent.extend({ aspect: z.enum(STEADY_ASPECTS), position: position.optional() })),
+    })
+    .optional()
+    .describe('For a stall: what repeats, what blocks, and since when'),
   keySteps: listOf(chainLink)
     .optional()
     .describe('The faults, steps and missing messages that matter most to the failure, in time order'),

@@ -6,12 +6,15 @@ import type {
   Mistake,
   Needed,
   PlacedEvent,
+  SourcePosition,
+  SteadyState,
   SufficientSet,
   Suspect,
   TurningPoint,
 } from '../../diagnosis/index.js';
 import { sourceText } from '../../diagnosis/explain/data-flow/source-position.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../diagnosis/explain/explanation.js';
+import { periodText } from '../../diagnosis/explain/stall/steady-fact.js';
 import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
 import { intervalOf, type FailingShare } from '../../diagnosis/explain/turning-point.js';
 import { shellWord } from '../shell-words.js';
@@ -66,11 +69,13 @@ function keyStoryLines(story: KeyStory, terminal: Terminal, isFull: boolean): st
   const { file, suspects = [] } = story;
   const guesses = suspects.filter(({ isWeak }) => isWeak === true);
   const more = `    ${terminal.paint('dim', 'full chain:')} npx splitbrain explain ${shellWord(file)} --full`;
-  return sections(terminal, {
+  const steady = story.steadyState === undefined ? [] : ['', ...steadyLines(story.steadyState, terminal)];
+  const others = sections(terminal, {
     'key steps': [...locatedLines(briefSteps(story), terminal), ...(isFull || file === '' ? [] : [more])],
     suspects: suspectLines(withoutGuesses(suspects), terminal),
     guesses: isFull ? suspectLines(guesses, terminal) : [],
   });
+  return [...steady, ...others];
 }
 
 /** Formats the results of the further searches. */
@@ -107,7 +112,9 @@ function locatedLines(links: readonly ChainLink[], terminal: Terminal): string[]
 }
 
 /** The parts of an explanation that the default report shows. */
-export type BriefStory = Partial<Pick<Explanation, 'file' | 'keySteps' | 'chain' | 'suspects' | 'needed'>>;
+export type BriefStory = Partial<
+  Pick<Explanation, 'file' | 'steadyState' | 'keySteps' | 'chain' | 'suspects' | 'needed'>
+>;
 
 /** Formats the key steps, the settings that they need and the suspects, in as few lines as possible. */
 export function briefStoryLines(story: BriefStory, terminal: Terminal): string[] {
@@ -116,10 +123,20 @@ export function briefStoryLines(story: BriefStory, terminal: Terminal): string[]
   const more = file === undefined ? '' : terminal.paint('dim', '   more: npx splitbrain explain');
   const settings = linesOf(legible(needed?.settings.join('; ') ?? ''), proseWidth(terminal) - TEXT_INDENT);
   return [
+    ...(story.steadyState === undefined ? [] : steadyLines(story.steadyState, terminal)),
     heading('key steps', terminal) + more,
     ...(settings[0] === '' ? [] : labelled('needs', settings, terminal)),
     ...briefSteps(story).flatMap((link) => briefStepLines(link, terminal)),
     ...(suspects.length === 0 ? [] : [heading('suspects', terminal), ...suspectLines(suspects, terminal)]),
+  ];
+}
+
+function steadyLines(state: SteadyState, terminal: Terminal): string[] {
+  return [
+    heading('steady state', terminal) + terminal.paint('dim', `   ${periodText(state)}`),
+    ...state.facts.flatMap(({ aspect, says, position }) =>
+      labelled(aspect, withPosition(says, position && briefPosition(position), terminal), terminal),
+    ),
   ];
 }
 
@@ -135,21 +152,28 @@ function briefSteps({ keySteps = [], chain = [] }: BriefStory): readonly ChainLi
 function briefStepLines(link: ChainLink, terminal: Terminal): string[] {
   const bare = stepLines(link, undefined, terminal);
   if (link.source === undefined) return bare;
-  const { file, line } = link.source.statement ?? link.source;
-  const lines = stepLines(link, `${file.split(/[\\/]/).at(-1)}:${line}`, terminal);
+  const lines = stepLines(link, briefPosition(link.source.statement ?? link.source), terminal);
   return HANDLER_PATH.test(link.source.handler) && lines.length > bare.length ? bare : lines;
 }
 
-/** Formats a step with the position of its code, which follows the text if there is room. */
-function stepLines(link: ChainLink, position: string | undefined, terminal: Terminal): string[] {
+function briefPosition({ file, line }: SourcePosition): string {
+  return `${file.split(/[\\/]/).at(-1)}:${line}`;
+}
+
+function stepLines({ time, says }: ChainLink, position: string | undefined, terminal: Terminal): string[] {
+  return labelled(formatSeconds(time), withPosition(says, position, terminal), terminal);
+}
+
+/** Wraps a sentence with the position of its code, which follows the text if there is room. */
+function withPosition(says: string, position: string | undefined, terminal: Terminal): string[] {
   const width = widthOf(terminal) - TEXT_INDENT;
-  const lines = linesOf(legible(link.says), width);
+  const lines = linesOf(legible(says), width);
   if (position !== undefined) {
     const place = legible(position);
     const start = lines.at(-1)!.length + place.length + 2 <= width ? `${lines.pop()!}  ` : '';
     lines.push(start + terminal.paint('dim', place));
   }
-  return labelled(formatSeconds(link.time), lines, terminal);
+  return lines;
 }
 
 function suspectLines(suspects: readonly Suspect[], terminal: Terminal): string[] {

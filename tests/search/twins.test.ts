@@ -4,7 +4,7 @@ import { runScenario, withSettings, type Scenario } from '../../harness/index.js
 import { pbft } from '../../protocols/pbft/protocol.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { genericScenario } from '../../scenarios/shared/generic-scenarios.js';
-import { keyStepsOf } from '../../diagnosis/explain/chain.js';
+import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { buildModel } from '../../search/explore/model/build-model.js';
 import { makeRepro, writtenOut } from '../../diagnosis/index.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
@@ -77,8 +77,8 @@ it('explains a failure through the twin, and shrinks it without removing nodes',
   const scenario = named('pbft/two-traitors');
   const repro = makeRepro(runScenario(scenario, { seed: '1' }), {});
   expect(
-    keyStepsOf(scenario, repro, {})
-      .map(({ says }) => says)
+    keyFindingsOf(scenario, repro, {}, { contrasts: false })
+      .keySteps.map(({ says }) => says)
       .join('\n'),
   ).toContain("n1' → n4  PrePrepare");
   expect(writtenOut(scenario, repro).special).toEqual(['n1', 'n2', 'n3', 'n4']);

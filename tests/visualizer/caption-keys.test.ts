@@ -139,7 +139,9 @@ const DOUBLE_VOTE = readFileSync(new URL('double-vote.json', import.meta.url), '
 it('stops at the key steps of a failure, and then at its violation', () => {
   const record = engine.open(DOUBLE_VOTE);
   const view = stageOf(buildRunModel(record));
-  const steps = engine.keySteps(record.repro).map(({ event, says }) => ({ at: view.model.positionOf(event)!, says }));
+  const steps = engine
+    .keySteps(record.repro)
+    .keySteps.map(({ event, says }) => ({ at: view.model.positionOf(event)!, says }));
   view.player.report.value = reportCaptions(view.model, steps);
   view.player.goTo(-1);
   const texts = pressToEnd(view);

@@ -1,4 +1,5 @@
 import { signal, type ReadonlySignal } from '@preact/signals';
+import type { SteadyFact } from '../../diagnosis/explain/stall/steady-fact.js';
 import type { Comparison, PageExplanation } from '../../report/embed/page-explanation.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { describeEvent } from '../../report/model/sentences.js';
@@ -7,7 +8,11 @@ import type { ViewContext } from '../app/view-context.js';
 /** A key step, with the position of its event. */
 export type PlacedStep = Omit<PageExplanation['keySteps'][number], 'event'> & { readonly at: number };
 
+export type PlacedFact = PlacedStep & Pick<SteadyFact, 'aspect'>;
+
 export interface KeySteps {
+  /** The steady state of a stall. Empty for other failures. */
+  readonly facts: readonly PlacedFact[];
   readonly steps: readonly PlacedStep[];
   /** False if the run could not be traced, so that the steps are only its faults and the violation's last causes. */
   readonly isTraced: boolean;
@@ -32,12 +37,17 @@ function searched<T>(search: (view: ViewContext) => Promise<T>): (view: ViewCont
 
 /** Returns the key steps that the page contains, or else those that its engine finds. */
 export const keyStepsIn = searched(async ({ model, live }): Promise<KeySteps> => {
-  const found = model.record.explanation?.keySteps ?? (await live?.keySteps().catch(() => [])) ?? [];
-  const steps = found.flatMap(({ event, ...step }) => {
+  const found = model.record.explanation ?? (await live?.keySteps().catch(() => undefined));
+  const placed = <Line extends { readonly event: number }>({ event, ...line }: Line) => {
     const at = model.positionOf(event);
-    return at === undefined ? [] : { ...step, at };
-  });
-  return steps.length > 0 ? { steps, isTraced: true } : { steps: lastCauses(model), isTraced: false };
+    return at === undefined ? [] : [{ ...line, at }];
+  };
+  const steps = (found?.keySteps ?? []).flatMap(placed);
+  const facts = (found?.steadyState?.facts ?? []).flatMap(({ position, ...fact }) =>
+    placed({ ...fact, ...(position && { source: { handler: '', ...position } }) }),
+  );
+  const isTraced = steps.length + facts.length > 0;
+  return { facts, steps: isTraced ? steps : lastCauses(model), isTraced };
 });
 
 function lastCauses({ record, events, faults, placeOf, chainOf }: RunModel): PlacedStep[] {

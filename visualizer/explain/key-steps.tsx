@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal, type Signal } from '@preact/signals';
 import { legible } from '../../checkers/report/legible.js';
@@ -14,7 +14,7 @@ import { SourcePanel } from './source-panel.js';
 interface KeyStepProps {
   /** Null while the engine is searching for them. */
   readonly keySteps: KeySteps | null;
-  /** True to start at the first suspect, or else at the first key step. */
+  /** True to start at the cause of a stall, at the first suspect, or else at the first key step. */
   readonly opensAtCause: boolean;
   readonly onCompare: () => void;
 }
@@ -30,9 +30,10 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
   const view = useRun();
   const { model, player } = view;
   const steps = keySteps?.steps ?? [];
+  const facts = keySteps?.facts ?? [];
   // Two steps can have the same event, so the cursor alone does not say which of them was clicked.
   const clicked = useSignal<PlacedStep | null>(null);
-  const chosen = steps.find((step) => step === clicked.value && step.at === player.cursor.value);
+  const chosen = [...facts, ...steps].find((step) => step === clicked.value && step.at === player.cursor.value);
   const past = steps.filter(({ at }) => at <= player.cursor.value);
   const suspect = useSignal<ShownSuspect | null>(null);
   const showStep = (step: PlacedStep): void => {
@@ -43,10 +44,11 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
   const current = chosen ?? past.at(-1);
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {
-    if (!opensAtCause || steps[0] === undefined) return;
+    const opening = facts.find(({ aspect }) => aspect === 'because') ?? facts[0] ?? steps[0];
+    if (!opensAtCause || opening === undefined) return;
     const suspects = model.record.explanation?.suspects ?? [];
     const [first] = withoutGuesses(suspects);
-    if (first === undefined) showStep(steps[0]);
+    if (first === undefined || facts.length > 0) showStep(opening);
     else suspect.value = goToSuspect(view, suspects.indexOf(first));
   }, [keySteps]);
   // A step that was just clicked stays under the pointer.
@@ -57,28 +59,23 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
     <>
       <section class="panel key-steps" aria-label="Key steps" aria-busy={keySteps === null}>
         <header class="panel-head">
-          <h2>Key steps</h2>
+          <h2>{facts.length === 0 ? 'Key steps' : 'Steady state and key steps'}</h2>
           <button type="button" onClick={onCompare}>
             Compare with a passing run
           </button>
         </header>
         {keySteps === null ? <p class="quiet">Tracing the violation back to its causes …</p> : null}
         <ol class="scroll-y" ref={list}>
+          {facts.map((fact) => (
+            <StoryLine key={fact.says} step={fact} isCurrent={fact === current} onShow={showStep}>
+              <strong class="aspect">{fact.aspect}</strong>
+            </StoryLine>
+          ))}
           {steps.map((step, i) => (
-            <li key={i}>
-              <button
-                type="button"
-                class="story-line"
-                aria-current={step === current ? 'step' : undefined}
-                onClick={() => showStep(step)}
-              >
-                <span class="step-number">{i + 1}</span>
-                <time>{formatSeconds(model.timeOf(step.at))}</time>
-                <span class="grow">
-                  {legible(step.says)} <Location position={step.source?.statement ?? step.source} />
-                </span>
-              </button>
-            </li>
+            <StoryLine key={i} step={step} isCurrent={step === current} onShow={showStep}>
+              <span class="step-number">{i + 1}</span>
+              <time>{formatSeconds(model.timeOf(step.at))}</time>
+            </StoryLine>
           ))}
         </ol>
         {keySteps?.isTraced === false ? (
@@ -91,6 +88,32 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
       </section>
       <Code steps={steps} coded={coded} clicked={suspect} />
     </>
+  );
+}
+
+interface StoryLineProps {
+  readonly step: PlacedStep;
+  readonly isCurrent: boolean;
+  readonly onShow: (step: PlacedStep) => void;
+  /** The line's label. */
+  readonly children: ComponentChildren;
+}
+
+function StoryLine({ step, isCurrent, onShow, children }: StoryLineProps): JSX.Element {
+  return (
+    <li>
+      <button
+        type="button"
+        class="story-line"
+        aria-current={isCurrent ? 'step' : undefined}
+        onClick={() => onShow(step)}
+      >
+        {children}
+        <span class="grow">
+          {legible(step.says)} <Location position={step.source?.statement ?? step.source} />
+        </span>
+      </button>
+    </li>
   );
 }
 
@@ -118,12 +141,12 @@ function Code({ steps, coded, clicked }: CodeProps): JSX.Element | null {
   const suspects = model.record.explanation?.suspects ?? [];
   const showsGuesses = useSignal(false);
   const listed = showsGuesses.value ? suspects : withoutGuesses(suspects);
-  if (!steps.some(hasSource) && suspects.length === 0) return null;
+  if (!steps.some(hasSource) && coded?.source === undefined && suspects.length === 0) return null;
   const shown = clicked.value?.at === player.cursor.value ? suspects[clicked.value.index] : undefined;
   return (
     <SourcePanel
       source={shown ? { handler: '', ...shown } : coded?.source}
-      title={shown ? 'Suspect' : `Step ${steps.indexOf(coded!) + 1}`}
+      title={shown ? 'Suspect' : steps.includes(coded!) ? `Step ${steps.indexOf(coded!) + 1}` : 'Steady state'}
       reason={shown && legible(shown.says)}
     >
       <div class="suspects" role="group" aria-label="Suspects">

@@ -5,7 +5,7 @@ import type { PendingLook, RunPosition } from '../../engine/index.js';
 import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
 import type { PairedRun } from '../live/paired-run.js';
 import type { RunSetup } from '../live/run-setup.js';
-import type { Comparison, PageExplanation } from '../../report/embed/page-explanation.js';
+import type { Comparison, PageStory } from '../../report/embed/page-explanation.js';
 import type { PageAction } from '../../report/model/page-action.js';
 import type { EngineInPage } from '../source/engine-in-page.js';
 import { updateSignal } from '../app/update-signal.js';
@@ -54,7 +54,7 @@ export interface LiveRun {
   pairedRun(other: string): Promise<PairedRun>;
   pending(place: RunPosition): Promise<readonly PendingLook[]>;
   /** Traces the violation of the displayed branch back to its key steps. */
-  keySteps(): Promise<PageExplanation['keySteps']>;
+  keySteps(): Promise<PageStory>;
   /** Searches for the passing run that is nearest to the displayed branch. */
   comparison(): Promise<Comparison>;
   /** Returns the verdict of the same run with a different seed. */

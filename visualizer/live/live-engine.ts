@@ -13,7 +13,7 @@ import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalo
 import { thumbnailOf, type ThumbnailLine } from '../../teaching/catalogue/thumbnail.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { goalName, presentGoalName } from '../../teaching/exercises/goal-names.js';
-import { keyStepsOf } from '../../diagnosis/explain/chain.js';
+import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { reproOfTrace } from '../../diagnosis/repro/repro-of-trace.js';
 import { reproText } from '../../diagnosis/repro/repro-text.js';
@@ -37,7 +37,7 @@ import { hasVersionedKeys } from '../../harness/run/runtime-version.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import type { PageRecord } from '../../report/embed/embed-run.js';
 import { bugFlagValue } from '../../report/planted-bug.js';
-import { comparisonOf, type Comparison, type PageExplanation } from '../../report/embed/page-explanation.js';
+import { comparisonOf, type Comparison, type PageStory } from '../../report/embed/page-explanation.js';
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import { recordNarration } from '../../report/model/captions/record-narration.js';
 import { describeViolation } from '../../report/model/sentences.js';
@@ -253,8 +253,13 @@ export class LiveEngine {
   }
 
   /** Returns the key steps of a failing run. The engine is minified, so they have no source lines. */
-  keySteps(text: string): PageExplanation['keySteps'] {
-    return keyStepsOf(...this.readUnchanged(text), {}).map(({ event, says }) => ({ event, says }));
+  keySteps(text: string): PageStory {
+    const { steadyState, keySteps } = keyFindingsOf(...this.readUnchanged(text), {}, { contrasts: false });
+    const facts = steadyState?.facts.map(({ position: _, ...fact }) => fact) ?? [];
+    return {
+      ...(steadyState && { steadyState: { ...steadyState, facts } }),
+      keySteps: keySteps.map(({ event, says }) => ({ event, says })),
+    };
   }
 
   /** Searches for the passing run that is nearest to a failing one. */

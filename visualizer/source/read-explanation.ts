@@ -1,4 +1,5 @@
 import { isRecord, isStrings } from '../../collections/objects.js';
+import type { SteadyState } from '../../diagnosis/explain/stall/steady-fact.js';
 import type { Suspect } from '../../diagnosis/explain/suspect.js';
 import type { Comparison, PageExplanation, SourceLines } from '../../report/embed/page-explanation.js';
 import { inflate } from './inflate.js';
@@ -13,16 +14,29 @@ export async function readExplanation(embedded: unknown): Promise<PageExplanatio
           .catch(() => null)
       : embedded;
   if (!isRecord(data)) return undefined;
-  const { keySteps, sources } = data;
+  const { steadyState, keySteps, sources } = data;
   if (!Array.isArray(keySteps) || !keySteps.every(isStep) || !areSources(sources)) return undefined;
   const comparison = readComparison(data['comparison']);
   const suspects = Array.isArray(data['suspects']) ? data['suspects'].filter(isSuspect) : [];
-  return { keySteps, suspects, sources, ...(comparison && { comparison }) };
+  return {
+    ...(isSteadyState(steadyState) && { steadyState }),
+    keySteps,
+    suspects,
+    sources,
+    ...(comparison && { comparison }),
+  };
 }
 
 function isStep(step: unknown): step is PageExplanation['keySteps'][number] {
   if (!isRecord(step) || typeof step['event'] !== 'number' || typeof step['says'] !== 'string') return false;
   return isPositionOrAbsent(step['source']);
+}
+
+function isSteadyState(state: unknown): state is SteadyState {
+  if (!isRecord(state) || typeof state['from'] !== 'number' || typeof state['to'] !== 'number') return false;
+  const isFact = (fact: unknown): boolean =>
+    isRecord(fact) && typeof fact['aspect'] === 'string' && isPositionOrAbsent(fact['position']) && isStep(fact);
+  return Array.isArray(state['facts']) && state['facts'].every(isFact);
 }
 
 function isSuspect(suspect: unknown): suspect is Suspect {

@@ -3,11 +3,9 @@ import { formatSeconds } from '../../../engine/time.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import { roughly } from '../../../harness/warnings/warning-text.js';
 import type { Claim } from './claim.js';
-import { GUARD } from './suspect-claims.js';
 
 /** The clauses of key steps that all kinds of node share. */
 export const OF_STEPS: readonly Claim[] = [
-  GUARD,
   { pattern: /: state unchanged/g, holds: (_, { changes }) => changes === undefined },
   { pattern: /[:;] sends ([\w-]+) to/g, holds: (reader, step, type) => reader.sends(step, type) },
   { pattern: /[:;] replies to /g, holds: (reader, step) => reader.sends(step, 'reply:ok') },

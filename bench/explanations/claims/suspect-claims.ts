@@ -1,20 +1,9 @@
 import { abridgeValue } from '../../../diagnosis/explain/story/abridge.js';
 import { plainEquals } from '../../../engine/index.js';
-import { formatSeconds } from '../../../engine/time.js';
 import { triggerOf } from '../trace-reader.js';
 import type { Claim } from './claim.js';
 
 const VALUE_LENGTH = 36;
-
-export const GUARD: Claim = {
-  pattern: /(?:reading|\) and) (\S+) = (.*?) \(last written at ([\d.]+ s)/g,
-  holds(reader, step, field, value, time) {
-    const writer = reader.stepsOf(step.node).findLast((other) => other.id < step.id && reader.changes(other, field));
-    return (
-      abridgeValue(reader.before(step, field), VALUE_LENGTH) === value && formatSeconds(writer?.time ?? 0) === time
-    );
-  },
-};
 
 /** The facts about handlers and libraries. */
 export const OF_SUSPECTS: readonly Claim[] = [
@@ -83,7 +72,11 @@ export const OF_SUSPECTS: readonly Claim[] = [
     pattern: /and refuses it/g,
     holds: (reader, step) => reader.sends(step, 'reply:redirect') || reader.sends(step, 'reply:fail'),
   },
-  GUARD,
+  {
+    pattern: /^(\S+) reads (\S+), and would act differently/g,
+    holds: (reader, step, node, field) => step.node === node && reader.before(step, field) !== undefined,
+  },
+  { pattern: /^(\S+) tests this condition during the stall/g, holds: (_, step, node) => step.node === node },
   {
     pattern: /, and its own state then violates "(.*)"/g,
     holds: (reader, step, property) =>

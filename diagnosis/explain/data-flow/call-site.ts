@@ -82,6 +82,6 @@ export function withSource(link: ChainLink, facts: readonly Fact[], run: RunFact
   return { ...link, source };
 }
 
-export function positionOf({ file, line, column }: SourcePosition): SourcePosition {
+export function positionOf({ file, line, column }: Omit<SourcePosition, 'code'>): SourcePosition {
   return { file, line, ...(column !== undefined && { column }) };
 }

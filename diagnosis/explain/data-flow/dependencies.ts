@@ -100,15 +100,6 @@ export class Dependencies {
     ];
   }
 
-  /** Returns the writes without which a step would have replied or acted differently, newest first. */
-  decisiveWrites(step: RecordedStep): Fact[] {
-    const actual = this.actual(step);
-    const fact = actual.effects.some(({ kind }) => kind === 'reply') ? effectFact(step, 'reply') : behaviourFact(step);
-    return this.writes(fact, actual, fact.observe(actual)).flatMap((lead) =>
-      'fact' in lead && lead.weight > WEIGHT.read ? lead.fact : [],
-    );
-  }
-
   private actual(step: RecordedStep): Execution {
     return this.execute(step, 'actual', () => step);
   }

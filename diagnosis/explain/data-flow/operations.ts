@@ -17,7 +17,7 @@ export interface TracedOperation {
 }
 
 /** Returns the client operations with their requests, in the order in which they ended. */
-export function operationsOf({ trace }: StepHistory): TracedOperation[] {
+export function operationsOf({ trace }: Pick<StepHistory, 'trace'>): TracedOperation[] {
   const [ended, open] = [[] as TracedOperation[], new Map<string | null, TracedOperation>()];
   for (const event of trace.events(['invoke', 'send', 'ok', 'fail', 'info'])) {
     const operation = open.get(event.node);

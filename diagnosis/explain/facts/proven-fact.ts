@@ -1,6 +1,7 @@
 import type { TraceEvent } from '../../../engine/index.js';
 import type { Focus } from '../data-flow/source-position.js';
 import type { RunRecord, Witness } from '../record/run-record.js';
+import type { SteadyFact } from '../stall/steady-fact.js';
 import type { Suspect } from '../suspect.js';
 
 /** A statement about a failing run that a reader can check against its trace. */
@@ -9,6 +10,8 @@ export interface ProvenFact {
   readonly witnesses: readonly Witness[];
   /** The line that the fact is about, with the fact as a sentence. */
   readonly suspect?: Suspect | undefined;
+  /** The fact as a part of a stall's steady state. */
+  readonly steady?: SteadyFact;
 }
 
 /** Finds the facts of one kind, with the most telling first. */

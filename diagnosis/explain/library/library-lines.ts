@@ -1,29 +1,36 @@
-import { getOrInsert } from '../../../collections/maps.js';
+import { getOrInsert, groupBy } from '../../../collections/maps.js';
 import type { ProbedLine } from '../../../engine/stack-frames.js';
-import { runRepro } from '../../repro/run-repro.js';
 import type { Focus } from '../data-flow/source-position.js';
-import type { FailingRepro } from '../suspect.js';
+import type { Step } from '../record/run-record.js';
 import type { LibrarySteps } from './library-steps.js';
 
 /** The interest of a line that runs in one step only. A protocol's rules are mostly comparisons of two variables. */
 const WEIGHT = { comparison: 4, write: 2, taken: 1, notTaken: 0.2 } as const;
 
-/** The conditions and assignments that each step of a library has run, from a repetition of the run with probes. */
+/** Collects the distinct lines that probes report in each event of a run. */
+export class ProbedLines {
+  readonly byEvent = new Map<number, Map<string, ProbedLine>>();
+
+  readonly onLine = (event: number, line: ProbedLine): void => {
+    getOrInsert(this.byEvent, event, () => new Map<string, ProbedLine>()).set(`${keyOf(line)} ${line.code}`, line);
+  };
+}
+
+/** The conditions and assignments that each step of a library has run. */
 export class LibraryLines {
   private readonly bySteps = new Map<number, Map<string, ProbedLine>>();
   /** The number of steps that have run each line with the same outcome. */
   private readonly counts = new Map<string, number>();
   private hasLibraryFile = false;
 
-  constructor({ scenario, repro, failed, options }: FailingRepro, steps: LibrarySteps) {
-    const onLine = (event: number, line: ProbedLine): void => {
+  constructor(
+    private readonly probed: ProbedLines,
+    private readonly steps: LibrarySteps,
+  ) {
+    for (const [event, lines] of probed.byEvent) {
       // A document is read outside any step.
-      if (event > 0 && event <= steps.last) this.add(steps.ownerOf(event).id, line);
-    };
-    const host = { ...options.host, onLine };
-    const { result } = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
-    // Code that reads the text of its own functions may run differently with probes.
-    if (result.digest !== failed.result.digest) this.bySteps.clear();
+      if (event > 0 && event <= steps.last) for (const line of lines.values()) this.add(steps.ownerOf(event).id, line);
+    }
   }
 
   get isEmpty(): boolean {
@@ -32,9 +39,7 @@ export class LibraryLines {
 
   /** Returns a step's lines, starting with those that set it apart from other steps. Among equals, the latest is first. */
   of(step: number, { isSelection = false, isGuard = false }: Focus = {}): ProbedLine[] {
-    const lines = [...(this.bySteps.get(step)?.values() ?? [])].filter(
-      ({ isAdapter }) => !isAdapter || !this.hasLibraryFile,
-    );
+    const lines = this.ofLibrary(this.bySteps.get(step)?.values() ?? []);
     if (isGuard) return lines.filter(({ outcome }) => outcome !== 'write').reverse();
     // A condition with both outcomes is in a loop. A test for equality there usually skips the node itself in a broadcast.
     const isInLoop = (line: ProbedLine): boolean =>
@@ -43,6 +48,18 @@ export class LibraryLines {
       (isInLoop(line) && !line.isOrdering ? WEIGHT.notTaken : weightOf(line)) / this.counts.get(keyOf(line))!;
     const ranked = lines.reverse().sort((a, b) => scoreOf(b) - scoreOf(a));
     return isSelection ? [...ranked.filter(isInLoop), ...ranked.filter((line) => !isInLoop(line))] : ranked;
+  }
+
+  /** Joins each step with the completions of its file calls, and adds their lines. */
+  fold(all: readonly Step[]): Step[] {
+    return Array.from(groupBy(all, ({ event }) => this.steps.ownerOf(event.id).id).values(), (parts) => {
+      const lines = new Map(parts.flatMap(({ event }) => [...(this.probed.byEvent.get(event.id) ?? [])]));
+      return { ...parts[0]!, sends: parts.flatMap(({ sends }) => sends), lines: this.ofLibrary(lines.values()) };
+    });
+  }
+
+  private ofLibrary(lines: Iterable<ProbedLine>): ProbedLine[] {
+    return [...lines].filter(({ isAdapter }) => !isAdapter || !this.hasLibraryFile);
   }
 
   private add(step: number, line: ProbedLine): void {

@@ -6,9 +6,9 @@ import { outcomeOf } from '../../shrink/outcome.js';
 import { mostRelevant, searchBackwards } from '../data-flow/backward-search.js';
 import { lineIn, withSource } from '../data-flow/call-site.js';
 import { Dependencies } from '../data-flow/dependencies.js';
-import { behaviourFact } from '../data-flow/fact.js';
+import { behaviourFact, writeFact } from '../data-flow/fact.js';
 import { InvariantReads } from '../data-flow/invariant-reads.js';
-import { EXPLAINED_EVENTS_MAX, recordSteps, type RecordedStep } from '../data-flow/recorded-steps.js';
+import { EXPLAINED_EVENTS_MAX, recordSteps, type NodeState, type RecordedStep } from '../data-flow/recorded-steps.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { StepHistory } from '../data-flow/step-history.js';
 import { symptomsOf } from '../data-flow/symptoms.js';
@@ -19,7 +19,15 @@ import { WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
 import { handlerCandidates, type TracedFailure } from '../story/handler-candidates.js';
 import type { FailingRepro } from '../suspect.js';
-import { stepReader, type Recording, type Rerun, type RunRecord, type Step } from './run-record.js';
+import {
+  NOT_CONTINUED,
+  stepReader,
+  type Recording,
+  type Rerun,
+  type RunRecord,
+  type Step,
+  type Witness,
+} from './run-record.js';
 
 const CAUSES_MAX = 20;
 
@@ -40,7 +48,7 @@ export function recordHandlers(given: Omit<FailingRepro, 'failed'>): Recording {
   const invariants = (scenario.protocol.invariants ?? []) as readonly Invariant<object>[];
   const broken = invariants.find(({ name }) => name === property);
   const reads = broken && new InvariantReads(broken);
-  const { run, steps } = recordSteps(scenario, repro, reads?.observer ?? null, options);
+  const { run, steps } = recordSteps(scenario, repro, reads?.observer ?? null, { ...options, ...NOT_CONTINUED });
   // A protocol that keeps state outside its nodes does not repeat its run, so the recording may be of another run.
   if (run.result.digest !== failed.result.digest) return untraced;
   const history = new StepHistory(steps, run.result.trace!);
@@ -80,15 +88,28 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
     last,
     steps,
     causes,
-    candidates: (witnesses) => handlerCandidates(traced, witnesses),
+    candidates: (witnesses) => handlerCandidates(withCausesOf(witnesses, traced, dependencies), witnesses),
     rerun,
     unreadBy: ({ event }) => unreadFieldsOf(history.stepAt(event.id)!, runFacts),
     lineOf: (event, focus = {}) => lineIn(watchCall(history.stepAt(event)!, runFacts, true), focus),
-    decisiveInputs: ({ event }) =>
-      dependencies
-        .decisiveWrites(history.stepAt(event.id)!)
-        .map(({ step, paths }) => ({ path: paths![0]!, writer: step.event })),
+    stalls: {
+      steps: () => steps,
+      rerun,
+      execute: ({ event }, state) => watchCall({ ...history.stepAt(event.id)!, before: state as NodeState }, runFacts),
+    },
   };
+}
+
+/** The story of a stall also follows the writes of its blocking fields backwards. */
+function withCausesOf(witnesses: readonly Witness[], traced: TracedFailure, dependencies: Dependencies): TracedFailure {
+  const { symptoms, history } = traced;
+  if (!symptoms.isLiveness) return traced;
+  const writes = witnesses.flatMap(({ event, path }) => {
+    const step = history.stepAt(event.id);
+    return step && path ? { fact: writeFact({ step, paths: [path] }, traced.last), weight: 1 } : [];
+  });
+  const leads = searchBackwards({ ...symptoms, leads: [...symptoms.leads, ...writes] }, dependencies, history);
+  return { ...traced, leads };
 }
 
 const rerun: Rerun = (scenario, repro, options) => {

@@ -11,10 +11,10 @@ import { positionOf } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { operationEvents } from '../programs/relevance.js';
-import { LibraryLines } from '../library/library-lines.js';
+import { LibraryLines, ProbedLines } from '../library/library-lines.js';
 import { LibrarySteps, type Election } from '../library/library-steps.js';
 import type { DocumentHistory } from './document-history.js';
-import { stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
+import { NOT_CONTINUED, stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
 
 /** Two elections and two commits among three nodes take about this many steps. */
 const STEPS_MAX = 18;
@@ -33,8 +33,17 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
   const { failed, trace, last, steps } = record;
   if (!runsLibrary(failed)) return undefined;
   const log = new LibrarySteps(trace, last);
-  const lines = new LibraryLines(record, log);
-  if (lines.isEmpty) return undefined;
+  const probed = new ProbedLines();
+  const host = { ...record.options.host, onLine: probed.onLine };
+  const { result } = runRepro(record.scenario, record.repro, {
+    host,
+    trace: 'events',
+    evidence: false,
+    ...NOT_CONTINUED,
+  });
+  const lines = new LibraryLines(probed, log);
+  // Code that reads the text of its own functions may run differently with probes.
+  if (lines.isEmpty || result.digest !== failed.result.digest) return undefined;
   const lineOf: RunRecord['lineOf'] = (event, focus) => lines.of(log.ownerOf(event).id, focus).map(positionOf)[0];
   const byOwner = groupBy(steps, ({ event }) => log.ownerOf(event.id).id);
   const parts = neededSteps(failed, log, []).flatMap(({ id }) => byOwner.get(id) ?? []);
@@ -60,12 +69,20 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
       ...all.map((step, i): Candidate => ({ isEssential: i < needed.length, describe: () => describe(step) })),
     ];
   };
-  return { ...record, log, lineOf, causes, candidates, rerun };
+  const stalls = { steps: () => lines.fold(steps), rerun: rerunWithProbes };
+  return { ...record, log, lineOf, causes, candidates, rerun, stalls };
 }
 
 const rerun: Rerun = (scenario, repro, options) => {
   const run = runRepro(scenario, repro, { ...options, ...WITH_STATES, warnings: false });
   return { run, steps: stepsIn(run.result.trace!) };
+};
+
+const rerunWithProbes: Rerun = (scenario, repro, options) => {
+  const probed = new ProbedLines();
+  const { run, steps } = rerun(scenario, repro, { ...options, host: { ...options.host, onLine: probed.onLine } });
+  const trace = run.result.trace!;
+  return { run, steps: new LibraryLines(probed, new LibrarySteps(trace, trace.length)).fold(steps) };
 };
 
 function changedPaths({ changes = [] }: TraceEvent): Path[] {

@@ -1,15 +1,20 @@
 import { groupBy } from '../../../collections/maps.js';
 import { applyChanges, type Plain, type TraceEvent, type TraceLog } from '../../../engine/index.js';
+import type { ProbedLine } from '../../../engine/stack-frames.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
 import type { Focus, SourcePosition } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
+import type { Execution } from '../data-flow/watched-call.js';
 import type { LibrarySteps } from '../library/library-steps.js';
 import type { ChainLink } from '../narrator.js';
 import type { CodePositions } from '../programs/code-positions.js';
 import type { Statements } from '../programs/statements.js';
 import type { FailingRepro } from '../suspect.js';
 import type { DocumentHistory } from './document-history.js';
+
+/** The options for a repetition whose verdict is already known, so that it need not tell late from stuck again. */
+export const NOT_CONTINUED = { warnings: false, failsIfStuck: false, sought: undefined } as const;
 
 /** One step of any kind of node. */
 export interface Step {
@@ -22,12 +27,8 @@ export interface Step {
   readonly state: { readonly before: Plain; readonly after: Plain };
   /** The step's reading of its monotonic clock, if it is known. */
   readonly clock?: number | undefined;
-}
-
-/** A value that a step has read, with the earlier step that last wrote it. */
-export interface Input {
-  readonly path: Path;
-  readonly writer: TraceEvent;
+  /** The conditions and assignments that a library has run, in order. Only a `StallSupport` has them. */
+  readonly lines?: readonly ProbedLine[];
 }
 
 /** The steps of other runs of the same code. Each run is made on demand. */
@@ -41,6 +42,16 @@ export type Rerun = (
   repro: Repro,
   options: Partial<RunOptions>,
 ) => { readonly run: ScenarioRun; readonly steps: readonly Step[] };
+
+/** Runs a step's handler again, on any state. */
+export type Execute = (step: Step, state: Plain) => Execution;
+
+/** The means to examine a stall. A library's steps include the completions of their file calls here. */
+export interface StallSupport {
+  readonly steps: () => readonly Step[];
+  readonly rerun: Rerun;
+  readonly execute?: Execute;
+}
 
 /** An event that proves a fact: a step, or the drop of a message. */
 export interface Witness {
@@ -71,8 +82,7 @@ export interface RunRecord extends FailingRepro {
   readonly causes: ReadonlyMap<Step, readonly Path[]>;
   /** Returns the witnesses of the facts and the other events that matter, with the most relevant first. */
   readonly candidates: (witnesses: readonly Witness[]) => readonly Candidate[];
-  /** Returns the values that a step has read, and without whose last write it would have acted differently. */
-  readonly decisiveInputs?: (step: Step) => readonly Input[];
+  readonly stalls?: StallSupport;
   /** Returns the fields of a step's message that its handler has neither read nor passed on. */
   readonly unreadBy?: (step: Step) => readonly string[];
   /** If an invariant is broken, the nodes whose state it has read or remembered. */

@@ -7,15 +7,28 @@ import { isCrashFault, StoryFaults } from './story-faults.js';
 /** A story has this many lines, of which its faults take at most `FAULT_LINES_MAX`. Further faults make it longer. */
 const LINES_MAX = 14;
 const FAULT_LINES_MAX = 2;
+/** The story of a stall shares the screen with its steady state. */
+const STALL_LINES_MAX = 10;
 
-/** Tells a failure in time order: its faults, the essential events, and as many of the others as fit. */
-export function tellKeySteps({ trace, last, candidates }: RunRecord, witnesses: readonly Witness[]): ChainLink[] {
-  const ranked = candidates(witnesses);
+/**
+ * Tells a failure in time order: its faults, the essential events, and as many of the others as fit.
+ *
+ * @param isBackground given for a stall: true for an event that its steady state makes redundant
+ */
+export function tellKeySteps(
+  { trace, last, candidates }: RunRecord,
+  witnesses: readonly Witness[],
+  isBackground?: (event: number) => boolean,
+): ChainLink[] {
+  const isTold = ({ event }: ChainLink): boolean =>
+    witnesses.some((witness) => witness.event.id === event) || isBackground?.(event) !== true;
+  const ranked = candidates(witnesses).map((found) => ({ ...found, describe: () => found.describe().filter(isTold) }));
   const essential = ranked.flatMap(({ isEssential, describe }) => (isEssential ? describe() : []));
   const showsCrashes = essential.some(({ event }) => trace.event(event).kind === 'crash');
   const faults = new StoryFaults(trace, last, (note) => !showsCrashes || !isCrashFault(note));
   const others = ranked.filter(({ isEssential }) => !isEssential);
-  const steps = filled(essential, others, LINES_MAX - Math.min(faults.count, FAULT_LINES_MAX));
+  const linesMax = isBackground === undefined ? LINES_MAX : STALL_LINES_MAX;
+  const steps = filled(essential, others, linesMax - Math.min(faults.count, FAULT_LINES_MAX));
   const noted = steps.map((link) => withNote(link, witnesses));
   const story = mergeParallel([...noted, ...faults.links(steps)].sort((a, b) => a.event - b.event));
   return story.map((link) => withFirstTime(link, trace));

@@ -2,6 +2,7 @@ import { originOf, originText } from '../../../diagnosis/repro/origin.js';
 import type { JSX } from 'preact';
 import { formatDuration } from '../../../engine/time.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../../diagnosis/explain/explanation.js';
+import { periodText, type SteadyState } from '../../../diagnosis/explain/stall/steady-fact.js';
 import { withoutGuesses } from '../../../diagnosis/explain/suspect.js';
 import { intervalOf, type FailingShare, type TurningPoint } from '../../../diagnosis/explain/turning-point.js';
 import type { Repro } from '../../../diagnosis/index.js';
@@ -27,6 +28,7 @@ export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (fi
       <h1>{title}</h1>
       <p class="bad-text">{message}</p>
       <p class="quiet">{about.filter(Boolean).join(' · ')}</p>
+      {explanation.steadyState === undefined ? null : <Steady state={explanation.steadyState} />}
       {keySteps.length === 0 ? null : (
         <>
           <h2>Key steps</h2>
@@ -111,6 +113,21 @@ function Turning({ turning, says }: { readonly turning: TurningPoint; readonly s
         series={[{ name: 'failure rate', points }]}
         marks={[{ x: after.event, says: `event ${after.event}` }]}
       />
+    </>
+  );
+}
+
+function Steady({ state }: { readonly state: SteadyState }): JSX.Element {
+  return (
+    <>
+      <h2>Steady state, {periodText(state)}</h2>
+      <ul>
+        {state.facts.map(({ aspect, says, position }) => (
+          <li>
+            <strong>{aspect}</strong> {says} {position && <code>{`${position.file}:${position.line}`}</code>}
+          </li>
+        ))}
+      </ul>
     </>
   );
 }

@@ -141,8 +141,16 @@ export async function explainRepro(
   const { cause } = outcome;
   const defersChain = !needsChain || onStory !== undefined;
   const traced = await task.executor.submit({ kind: 'chain', repro, isBrief: defersChain });
-  const { events, links, keySteps = [], suspects = [], message, details } = traced;
-  const story = { file, property: repro.property ?? null, message, ...(details && { details }), keySteps, suspects };
+  const { events, links, steadyState, keySteps = [], suspects = [], message, details } = traced;
+  const story = {
+    file,
+    property: repro.property ?? null,
+    message,
+    ...(details && { details }),
+    ...(steadyState && { steadyState }),
+    keySteps,
+    suspects,
+  };
   onStory?.({ ...story, chain: links });
 
   const failure = { repro, outcome, events };

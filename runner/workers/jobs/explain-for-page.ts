@@ -7,7 +7,7 @@ import type { Repro } from '../../../diagnosis/index.js';
 import { makeRepro } from '../../../diagnosis/repro/repro.js';
 import { runRepro } from '../../../diagnosis/repro/run-repro.js';
 import { silently } from './execution-mode-note.js';
-import { linesAround, locatedSuspects, withSourceFiles } from './step-sources.js';
+import { linesAround, locatedFindings } from './step-sources.js';
 
 /**
  * Explains a failing run for the visualizer. It runs the scenario again, so programs need a macrotask.
@@ -28,10 +28,9 @@ export function explainForPage(
     // Code that keeps state outside its nodes does not repeat its run, and the steps of another run would mislead.
     if (runRepro(scenario, repro, { host, executionMode: 'recorded', evidence: false }).result.digest !== result.digest)
       return {};
-    const found = keyFindingsOf(scenario, repro, { host });
-    const [links, suspects] = [withSourceFiles(found.keySteps), locatedSuspects(found.suspects)];
-    const keySteps = links.map(({ event, says, source }) => ({ event, says, ...(source && { source }) }));
+    const found = locatedFindings(keyFindingsOf(scenario, repro, { host }));
+    const keySteps = found.keySteps.map(({ event, says, source }) => ({ event, says, ...(source && { source }) }));
     const comparison = isLive ? {} : { comparison: comparisonOf(scenario, repro, { host }) };
-    return { explanation: { keySteps, suspects, sources: linesAround(links, suspects), ...comparison } };
+    return { explanation: { ...found, keySteps, sources: linesAround(found), ...comparison } };
   });
 }

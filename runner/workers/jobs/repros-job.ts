@@ -2,13 +2,13 @@ import type { HostServices } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { eventInWords, tryRepro, writtenOut, type ShrinkOutcome, type Repro } from '../../../diagnosis/index.js';
 import { failuresInRun } from '../../../diagnosis/causes/failures-in-run.js';
-import { keyStepsOf, traceFailure } from '../../../diagnosis/explain/chain.js';
+import { keyFindingsOf, traceFailure } from '../../../diagnosis/explain/chain.js';
 import { confirmedDigest } from '../../../diagnosis/shrink/confirmed-digest.js';
 import type { Scenario } from '../../../harness/index.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
 import type { Job, JobResults } from '../pool/jobs.js';
-import { locatedSuspects, withSourceFiles } from './step-sources.js';
+import { locatedFindings, locatedSuspects, withSourceFiles } from './step-sources.js';
 
 type ReproJob = Extract<Job, { kind: 'repros' | 'write-out' | 'key-steps' | 'chain' | 'causes' | 'event' | 'confirm' }>;
 
@@ -33,16 +33,12 @@ export async function executeReproJob(
     case 'write-out':
       return simulate(repro, (scenario) => writtenOut(scenario, repro, { host }));
     case 'key-steps':
-      return withSourceFiles(await simulate(repro, (scenario) => keyStepsOf(scenario, repro, { host })));
+      return locatedFindings(
+        await simulate(repro, (scenario) => keyFindingsOf(scenario, repro, { host }, { contrasts: false })),
+      );
     case 'chain': {
       const chain = await simulate(repro, (scenario) => traceFailure(scenario, repro, { host }, job.isBrief === true));
-      const { links, keySteps = [], suspects = [] } = chain;
-      return {
-        ...chain,
-        links: withSourceFiles(links),
-        keySteps: withSourceFiles(keySteps),
-        suspects: locatedSuspects(suspects),
-      };
+      return { ...chain, links: withSourceFiles(chain.links), ...locatedFindings(chain) };
     }
     case 'causes': {
       const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);

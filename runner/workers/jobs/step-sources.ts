@@ -1,6 +1,7 @@
 import { shorten } from '../../../engine/content/format-plain.js';
 import type { SourceLines } from '../../../report/embed/page-explanation.js';
 import type { ChainLink, SourcePosition, Suspect } from '../../../diagnosis/index.js';
+import type { KeyFindings } from '../../../diagnosis/explain/explainer.js';
 import { locateFrame, sourceLinesOf } from '../../input/loading/user-sources.js';
 
 const CODE_MAX = 160;
@@ -23,6 +24,17 @@ export function withSourceFiles(links: readonly ChainLink[]): ChainLink[] {
     const source = { handler, ...inSource(link.source), ...(statement && { statement: inSource(statement) }) };
     return { ...link, source };
   });
+}
+
+/** Like `withSourceFiles`, for all parts of a report. */
+export function locatedFindings({ steadyState, keySteps = [], suspects = [] }: Partial<KeyFindings>): KeyFindings {
+  const located = { keySteps: withSourceFiles(keySteps), suspects: locatedSuspects(suspects) };
+  if (steadyState === undefined) return located;
+  const facts = steadyState.facts.map(({ position, ...fact }) => ({
+    ...fact,
+    ...(position && { position: withCode(locateFrame({ column: 1, ...position })) }),
+  }));
+  return { steadyState: { ...steadyState, facts }, ...located };
 }
 
 /** Like `withSourceFiles`, for suspects. */
@@ -53,11 +65,12 @@ function withCode({ file, line }: SourcePosition): SourcePosition {
   return { file, line, ...(code !== undefined && { code: shorten(code.trim(), CODE_MAX) }) };
 }
 
-/** Returns the lines around the positions of links and suspects, which must have been located. */
-export function linesAround(links: readonly ChainLink[], suspects: readonly Suspect[]): SourceLines {
+/** Returns the lines around the positions in a report, which must have been located. */
+export function linesAround({ steadyState, keySteps, suspects }: KeyFindings): SourceLines {
   const files = new Map<string, Record<number, string>>();
-  const ofLinks = links.flatMap(({ source }) => (source ? [source, source.statement ?? source] : []));
-  for (const { file, line } of [...ofLinks, ...suspects]) {
+  const ofLinks = keySteps.flatMap(({ source }) => (source ? [source, source.statement ?? source] : []));
+  const ofFacts = steadyState?.facts.flatMap(({ position }) => position ?? []) ?? [];
+  for (const { file, line } of [...ofFacts, ...ofLinks, ...suspects]) {
     const first = Math.max(1, line - CONTEXT_LINES);
     const texts = sourceLinesOf(file).slice(first - 1, line + CONTEXT_LINES);
     const numbered = texts.map((text, i) => [first + i, shorten(text, CODE_MAX)] as const);

@@ -1,3 +1,4 @@
+import type { KeyFindings } from '../../../diagnosis/explain/explainer.js';
 import type { ExaminedFailure } from '../../../diagnosis/causes/failures-in-run.js';
 import type { SignedFailure } from '../../../diagnosis/causes/signature.js';
 import type { LoadTrial } from '../../../harness/experiment/load-trial.js';
@@ -21,14 +22,7 @@ import type { Confirmation, FoundPath } from '../../../search/explore/confirm/co
 import type { FixPlan } from '../../../search/fixes/fix-plan.js';
 import type { VariationOutcome } from '../../../search/fixes/try-variation.js';
 import type { ZooFinding } from '../../../search/fuzz/zoo.js';
-import type {
-  CausalChain,
-  ChainLink,
-  ShrinkOutcome,
-  PlacedEvent,
-  Repro,
-  WrittenOut,
-} from '../../../diagnosis/index.js';
+import type { CausalChain, ShrinkOutcome, PlacedEvent, Repro, WrittenOut } from '../../../diagnosis/index.js';
 import type { SeedOutcome } from '../../../search/index.js';
 import type { MutantList } from '../../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../../search/mutate/trial.js';
@@ -329,7 +323,7 @@ export interface JobResults {
   'program-files': readonly string[];
   repros: readonly ShrinkOutcome[];
   'write-out': WrittenOut;
-  'key-steps': readonly ChainLink[];
+  'key-steps': KeyFindings;
   chain: CausalChain;
   causes: ExaminedFailure[];
   event: PlacedEvent | null;

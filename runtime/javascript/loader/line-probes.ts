@@ -3,7 +3,7 @@ import { running } from '../process/simulated-process.js';
 import { sourcePosition } from '../process/source-positions.js';
 import { Edits, forEachChild, parse } from './syntax-tree.js';
 
-/** The function through which probed code passes the values of its conditions and assignments. */
+/** The object through which probed code passes the values of its conditions and assignments. */
 export const PROBE = '$sbProbe';
 
 const ORDERINGS = new Set(['<', '<=', '>', '>=']);
@@ -36,19 +36,34 @@ class ProbedFiles {
  */
 export function withProbes(file: string, text: string, format: 'module' | 'commonjs'): string {
   const edits = new Edits(text);
+  /** For each operand of a condition, the value with which it decides: true in `a || b`, and false in `a && b`. */
+  const operands = new Map<AnyNode, boolean>();
   const visit = (node: AnyNode, isInFunction: boolean): void => {
     const probed = isInFunction || node.type === 'ArrowFunctionExpression' ? probedPartOf(node) : undefined;
     const isWrite = node.type === 'ExpressionStatement';
+    const decidesBy = operands.get(node);
+    if (decidesBy !== undefined) edits.insert(node.start, ` ${PROBE}.operand(${node.start},${node.end},${decidesBy},(`);
     if (probed) {
       const operators = comparisonsIn(probed);
       const isOrdering = operators.some((operator) => ORDERINGS.has(operator));
-      edits.insert(probed.start, ` ${PROBE}(${probed.start},${isWrite},${operators.length},${isOrdering},(`);
+      edits.insert(
+        probed.start,
+        ` ${PROBE}.line(${probed.start},${probed.end},${isWrite},${operators.length},${isOrdering},(`,
+      );
+      if (probed.type === 'LogicalExpression' && probed.operator !== '??')
+        for (const operand of operandsOf(probed, probed.operator)) operands.set(operand, probed.operator === '||');
     }
     forEachChild(node, (child) => visit(child, isInFunction || node.type.includes('Function')));
     if (probed) edits.insert(probed.end, '))');
+    if (decidesBy !== undefined) edits.insert(node.end, '))');
   };
   visit(parse(file, text, format), false);
   return edits.apply();
+}
+
+function operandsOf(node: AnyNode, operator: string): AnyNode[] {
+  if (node.type !== 'LogicalExpression' || node.operator !== operator) return [node];
+  return [...operandsOf(node.left, operator), ...operandsOf(node.right, operator)];
 }
 
 function probedPartOf(node: AnyNode): AnyNode | undefined {
@@ -97,25 +112,28 @@ function nameOf(node: AnyNode): string {
 }
 
 /** Returns the value of `PROBE` for a file, given its text without the probes. */
-export function probeOf(file: string, text: string): (...args: never[]) => unknown {
+export function probeOf(file: string, text: string): Record<'operand' | 'line', (...args: never[]) => unknown> {
   const isAdapter = !PACKAGE_NAME.test(file) && ADAPTER.test(text);
   const positions = new Map<number, ReturnType<typeof sourcePosition>>();
-  return (offset: number, isWrite: boolean, comparisons: number, isOrdering: boolean, value: unknown) => {
-    if (!positions.has(offset)) {
-      const lines = text.slice(0, offset).split('\n');
-      positions.set(offset, sourcePosition(file, lines.length, lines.at(-1)!.length + 1));
-    }
-    const position = positions.get(offset);
-    const outcome = isWrite ? 'write' : Boolean(value);
-    if (position)
-      running.process?.host.cluster.reportLine?.({
-        file,
-        line: position.line,
-        isAdapter,
-        comparisons,
-        isOrdering,
-        outcome,
-      });
-    return value;
+  // Nothing runs between the operand that decides and the probe of its whole condition.
+  let deciding: string | undefined;
+  return {
+    operand(start: number, end: number, decidesBy: boolean, value: unknown) {
+      if (Boolean(value) === decidesBy) deciding = text.slice(start, end);
+      return value;
+    },
+    line(start: number, end: number, isWrite: boolean, comparisons: number, isOrdering: boolean, value: unknown) {
+      if (!positions.has(start)) {
+        const lines = text.slice(0, start).split('\n');
+        positions.set(start, sourcePosition(file, lines.length, lines.at(-1)!.length + 1));
+      }
+      const line = positions.get(start)?.line;
+      const outcome = isWrite ? 'write' : Boolean(value);
+      const code = deciding ?? text.slice(start, end);
+      deciding = undefined;
+      if (line !== undefined)
+        running.process?.host.cluster.reportLine?.({ file, line, isAdapter, comparisons, isOrdering, outcome, code });
+      return value;
+    },
   };
 }

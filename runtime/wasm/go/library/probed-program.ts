@@ -65,8 +65,8 @@ export function probedProgram(build: Build, report: (line: ProbedLine) => void):
 function visitorOf(report: (line: ProbedLine) => void): (probe: Probe) => void {
   const openBranches = new Map<number, Probe>();
   const reportAs = ({ file, line, source }: Probe, outcome: ProbedLine['outcome']): void => {
-    const { comparisons, isOrdering } = source!;
-    report({ file: file.path, line, isAdapter: file.isAdapter, comparisons, isOrdering, outcome });
+    const { comparisons, isOrdering, code } = source!;
+    report({ file: file.path, line, isAdapter: file.isAdapter, comparisons, isOrdering, outcome, code });
   };
   return (probe) => {
     const { functionIndex, line, source } = probe;

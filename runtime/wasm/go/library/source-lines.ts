@@ -2,6 +2,8 @@ import type { ProbedLine } from '../../../../engine/stack-frames.js';
 
 const LITERAL_OR_COMMENT = /"(?:[^"\\]|\\.)*"|`[^`]*`|'(?:[^'\\]|\\.)*'|\/\/.*/g;
 const BRANCH = /^\s*(\} else )?(if|case) /;
+/** The outcome of a condition that spans several lines is not known. */
+const CONDITION = /^(?:\} else )?(?:if |(?=case ))(.*)(?: \{|:)$/;
 const LOOP_OR_FUNCTION = /^\s*(for|func) /;
 const FIELD_WRITE = /^\s*\w+\.[^=:(]*(\s[-+|]?=\s|\+\+|--)/;
 const COMPARISON = /([\w.]+|[)\]]) (<=?|>=?|[=!]=) \(?([\w.]+)/g;
@@ -9,7 +11,7 @@ const COMPARISON = /([\w.]+|[)\]]) (<=?|>=?|[=!]=) \(?([\w.]+)/g;
 const CONSTANT = /^(\d.*|nil|true|false)$/;
 
 /** A line of Go that tests a condition or changes a field. */
-export interface SourceLine extends Pick<ProbedLine, 'comparisons' | 'isOrdering'> {
+export interface SourceLine extends Pick<ProbedLine, 'comparisons' | 'isOrdering' | 'code'> {
   readonly isWrite: boolean;
   /** For an `if` or a `case`, the last line of the body. */
   readonly bodyEnd?: number;
@@ -26,9 +28,13 @@ export function sourceLineAt(lines: readonly string[], line: number): SourceLine
     .filter(([, left, , right]) => !CONSTANT.test(left!) && !CONSTANT.test(right!))
     .map(([, , operator]) => operator!);
   const compared = { comparisons: operators.length, isOrdering: operators.some((operator) => /[<>]/.test(operator)) };
-  if (BRANCH.test(code)) return { ...compared, isWrite: false, bodyEnd: bodyEndOf(lines, line) };
+  const text = (lines[line - 1] ?? '')
+    .replace(LITERAL_OR_COMMENT, (part) => (part.startsWith('//') ? '' : part))
+    .trim();
+  if (BRANCH.test(code))
+    return { ...compared, isWrite: false, code: CONDITION.exec(text)?.[1], bodyEnd: bodyEndOf(lines, line) };
   const isWrite = FIELD_WRITE.test(code);
-  return isWrite || operators.length > 0 ? { ...compared, isWrite } : undefined;
+  return isWrite || operators.length > 0 ? { ...compared, isWrite, code: isWrite ? text : undefined } : undefined;
 }
 
 function bodyEndOf(lines: readonly string[], line: number): number {

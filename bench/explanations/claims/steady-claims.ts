@@ -1,0 +1,228 @@
+import { readFileSync } from 'node:fs';
+import { lossInWords } from '../../../diagnosis/explain/narrator.js';
+import { messageKind } from '../../../diagnosis/explain/stall/behaviour.js';
+import { shownValue } from '../../../diagnosis/explain/stall/state-fields.js';
+import type { SteadyFact, SteadyState } from '../../../diagnosis/index.js';
+import { formatPlain } from '../../../engine/content/format-plain.js';
+import type { TraceEvent } from '../../../engine/index.js';
+import { formatSeconds } from '../../../engine/time.js';
+import { roughly } from '../../../harness/warnings/warning-text.js';
+import type { TraceReader } from '../trace-reader.js';
+import { refutedParts, type Claim } from './claim.js';
+import { OF_OCCASIONS } from './suspect-claims.js';
+
+/** Returns the parts of a steady state that its run refutes, and the sentences for which there is no check. */
+export function falseSteadyClaims(state: SteadyState, reader: TraceReader): string[] {
+  return state.facts.flatMap((fact) => {
+    const { says } = fact;
+    const event = reader.trace.event(fact.event);
+    const claims = [...CLAIMS[fact.aspect](state), ...OF_REACTIONS, quotedCode(fact)];
+    const refuted = [
+      ...refutedParts(claims, says, event, reader),
+      ...refutedParts(OF_OCCASIONS, says.replace(/^.*? s, when /, ''), event, reader),
+    ];
+    const isChecked = claims.some(({ pattern }) => says.search(pattern) >= 0);
+    return isChecked ? refuted.map((text) => `"${text}" in "${says}"`) : [`nothing checks "${says}"`];
+  });
+}
+
+const CLAIMS: Readonly<Record<SteadyFact['aspect'], (state: SteadyState) => readonly Claim[]>> = {
+  request: ofRequest,
+  repeats: ofLoop,
+  'no timer': ofMissingTimer,
+  because: (state) => [
+    { pattern: / while (\S+) is (.*?)(?:, whereas |$)/g, holds: isConstantIn(state) },
+    {
+      pattern: /, whereas (\S+) is (.*)$/g,
+      holds: (reader, step, field, value) => shownValue(reader.before(step, field)) === value,
+    },
+  ],
+  stays: (state) => [
+    { pattern: /^at (\S+),/g, holds: (_, step, node) => step.node === node },
+    { pattern: /, (?:and )?(\S+) is (.*?)(?=, and \S+ is |$)/g, holds: isConstantIn(state) },
+  ],
+  since: ofLastWrite,
+};
+
+/** The things that a step does or omits. */
+const OF_REACTIONS: readonly Claim[] = [
+  {
+    pattern: /^[^;]*(?:which|and) sends ([\w:-]+)/g,
+    holds(reader, step, type) {
+      const messages = sendsOf(step, reader).filter(({ name }) => !name!.startsWith('reply:'));
+      return type === 'nothing' ? messages.length === 0 : messages.some((send) => hasType(send, type));
+    },
+  },
+  {
+    pattern: /but sends no (.+?) to (\S+)/g,
+    holds: (reader, step, kind, to) =>
+      !sendsOf(step, reader).some((send) => messageKind(send) === kind && send.peer === to),
+  },
+  { pattern: /but (?:does not serve it|serves no request)/g, holds: (reader, step) => !reader.sends(step, 'reply:ok') },
+  { pattern: /and serves a request/g, holds: (reader, step) => reader.sends(step, 'reply:ok') },
+  {
+    pattern: /^[^;]*(?:which|but|and) refuses /g,
+    holds: (reader, step) => ['fail', 'redirect', 'unknown'].some((reply) => reader.sends(step, `reply:${reply}`)),
+  },
+  { pattern: /but does not change (\S+)/g, holds: (reader, step, field) => !reader.changes(step, field) },
+];
+
+function ofRequest(): Claim[] {
+  return [
+    {
+      pattern: /^(\S+)'s ([\w-]+).*? reaches (\S+), which/g,
+      holds: (_, step, client, request, node) => step.peer === client && hasType(step, request) && step.node === node,
+    },
+    {
+      pattern: /which redirects it(?: to (\S+))?/g,
+      holds: (reader, step, to) =>
+        reader.sends(step, 'reply:redirect') &&
+        sendsOf(step, reader).some(({ body }) => ((body as { to?: string }).to ?? undefined) === to),
+    },
+    {
+      pattern: /stores it in (\S+)/g,
+      holds: (reader, step, field) =>
+        formatPlain(reader.after(step, field), Infinity).includes(reader.carried(step, 'ref') as string),
+    },
+    { pattern: /which drops it/g, holds: (reader, step) => sendsOf(step, reader).length === 0 && !step.changes },
+    {
+      pattern: /; (\S+) to (\S+) is (lost.*)$/g,
+      holds: (reader, step, type, to, loss) =>
+        consequencesOf(step, reader).some(
+          (send) => hasType(send, type) && send.peer === to && isLost(send, loss, reader),
+        ),
+    },
+    {
+      pattern: /in the end (\S+) gets (.+) from (\S+), and (sends nothing)?/g,
+      holds: (reader, step, node, kind, from, isSilent) =>
+        consequencesOf(step, reader)
+          .filter((send) => send.node === from && send.peer === node && messageKind(send) === kind)
+          .flatMap((send) => reader.caused(send, 'deliver'))
+          .some((end) => (sendsOf(end, reader).length === 0) === Boolean(isSilent)),
+    },
+  ];
+}
+
+function ofLoop({ from }: SteadyState): Claim[] {
+  return [
+    {
+      pattern: /^(\S+) → (\S+) (\S+)/g,
+      holds: (_, send, sender, receiver, type) => send.node === sender && send.peer === receiver && hasType(send, type),
+    },
+    {
+      // Other events of the type may have another content, so the loop may begin with any of them, and skip some.
+      pattern: / every ([\d.]+ \S+?)(?:,|$)/g,
+      holds(reader, last, interval) {
+        const earlier = [...reader.trace.events([last.kind])].filter(
+          ({ id, time, node, peer, name }) =>
+            id < last.id && time >= from && node === last.node && peer === last.peer && name === last.name,
+        );
+        return earlier.some(({ time }, first) =>
+          earlier.slice(first).some((_, i) => roughly(Math.round((last.time - time) / (i + 1))) === interval),
+        );
+      },
+    },
+    {
+      pattern: /answered by (an? )?([\w:-]+)/g,
+      holds: (reader, send, isReply, type) =>
+        answersTo(send, reader).some((answer) => (isReply ? answer.name!.startsWith('reply:') : hasType(answer, type))),
+    },
+    {
+      pattern: /which is (lost.*)$/g,
+      holds: (reader, send, loss) => isLost(answersTo(send, reader)[0] ?? send, loss, reader),
+    },
+    {
+      pattern: /which changes nothing at (\S+)$/g,
+      holds: (reader, send, node) =>
+        reader
+          .caused(answersTo(send, reader)[0] ?? send, 'deliver')
+          .some((step) => step.node === node && !step.changes),
+    },
+  ];
+}
+
+function ofMissingTimer({ to }: SteadyState): Claim[] {
+  const usesTimer = ({ kind, timers = [] }: TraceEvent): boolean =>
+    kind === 'timer' || timers.some(({ due }) => due !== null);
+  return [
+    {
+      pattern: /^(\S+) has had no timer since ([\d.]+ s)/g,
+      holds: (reader, step, node, time) =>
+        formatSeconds(step.time) === time &&
+        !reader.stepsOf(node).some((later) => later.id > step.id && later.time <= to && usesTimer(later)),
+    },
+  ];
+}
+
+function ofLastWrite({ to }: SteadyState): Claim[] {
+  const eventsAt = (reader: TraceReader, kind: 'drop' | 'crash', time: string): TraceEvent[] =>
+    [...reader.trace.events([kind])].filter((event) => formatSeconds(event.time) === time);
+  return [
+    { pattern: /^([\d.]+ s), when/g, holds: (_, step, time) => formatSeconds(step.time) === time },
+    {
+      pattern: /and (?:sets|initializes) ([^\s;]+)/g,
+      holds: (reader, step, field) =>
+        reader.stepsOf(step.node).findLast((other) => other.time <= to && reader.changes(other, field))?.id === step.id,
+    },
+    {
+      pattern: /; at ([\d.]+ s) (\S+) crashes/g,
+      holds: (reader, _, time, node) => eventsAt(reader, 'crash', time).some((crash) => crash.node === node),
+    },
+    {
+      pattern: /; at ([\d.]+ s) (\S+ → \S+ \S+) is (lost.*)$/g,
+      holds: (reader, _, time, message, loss) =>
+        eventsAt(reader, 'drop', time)
+          .map((drop) => reader.sendOf(drop))
+          .some((send) => `${send.node} → ${send.peer} ${send.name}` === message && isLost(send, loss, reader)),
+    },
+  ];
+}
+
+/** A trace does not have a library's conditions, so this only compares the quotation with the source file. */
+function quotedCode({ position }: SteadyFact): Claim {
+  const squeezed = (code: string): string => code.replace(/[\s…]/g, '');
+  return {
+    pattern: /(?:finds|executes) `(.*)`/g,
+    holds: (_, __, code) =>
+      squeezed(
+        readFileSync(position!.file, 'utf8')
+          .split('\n')
+          .slice(position!.line - 1)
+          .join(''),
+      ).includes(squeezed(code)),
+  };
+}
+
+function isConstantIn({ from, to }: SteadyState): Claim['holds'] {
+  return (reader, { node }, field, value) => {
+    const steps = reader.stepsOf(node).filter(({ time }) => time <= to);
+    const isChanged = steps.some((step) => step.time >= from && reader.changes(step, field));
+    return !isChanged && shownValue(reader.after(steps.at(-1)!, field)) === value;
+  };
+}
+
+function sendsOf(step: TraceEvent, reader: TraceReader): TraceEvent[] {
+  return reader.withCompletions(step).flatMap((part) => reader.caused(part, 'send'));
+}
+
+function reactionsTo(send: TraceEvent, reader: TraceReader): TraceEvent[] {
+  return reader.caused(send, 'deliver').flatMap((step) => sendsOf(step, reader));
+}
+
+function answersTo(send: TraceEvent, reader: TraceReader): TraceEvent[] {
+  return reactionsTo(send, reader).filter(({ peer }) => peer === send.node);
+}
+
+function consequencesOf(step: TraceEvent, reader: TraceReader): TraceEvent[] {
+  const sends = sendsOf(step, reader);
+  for (const send of sends) sends.push(...reactionsTo(send, reader));
+  return sends;
+}
+
+function hasType({ name }: TraceEvent, type: string): boolean {
+  return name === type || name === `request:${type}`;
+}
+
+function isLost(send: TraceEvent, loss: string, reader: TraceReader): boolean {
+  return reader.caused(send, 'drop').some((drop) => lossInWords(drop) === loss);
+}

@@ -1,0 +1,35 @@
+import { outcomeOf } from '../../shrink/outcome.js';
+import type { RunRecord } from '../record/run-record.js';
+import { blockingConditions } from '../stall/blocking-conditions.js';
+import { blockingFieldFacts, blockingFields } from '../stall/blocking-fields.js';
+import { keptValues } from '../stall/kept-values.js';
+import { loops } from '../stall/loops.js';
+import { missingTimers } from '../stall/missing-timers.js';
+import { SteadyPeriod } from '../stall/steady-period.js';
+import { stuckRequest } from '../stall/stuck-request.js';
+import type { ProvenFact } from './proven-fact.js';
+
+/** Returns undefined unless the failure is that something never happens. */
+export function steadyPeriodOf(record: RunRecord): SteadyPeriod | undefined {
+  const { failed, documents, stalls } = record;
+  // Replicas that have diverged are idle, and rightly ignore each other's heartbeats.
+  const hasDiverged = documents !== undefined || failed.violations[0]!.evidence !== undefined;
+  if (stalls === undefined || hasDiverged || !outcomeOf(failed).isLiveness) return undefined;
+  return new SteadyPeriod(record, stalls.steps());
+}
+
+/** Finds what repeats in a stall, what blocks, and since when. */
+export function steadyFacts(period: SteadyPeriod): ProvenFact[] {
+  const request = stuckRequest(period);
+  const trail = request?.trail ?? [];
+  const { execute } = period.record.stalls!;
+  const symptoms = [...(request ? [request.fact] : []), ...loops(period), ...missingTimers(period)];
+  const fields = execute === undefined ? [] : blockingFields(period, trail, execute);
+  const blocks = [
+    ...fields.flatMap((field) => blockingFieldFacts(field, period)),
+    ...blockingConditions(period, trail),
+  ];
+  const paths = fields.map(({ path }) => path);
+  const hasWrite = blocks.some(({ steady }) => steady?.aspect === 'since');
+  return [...symptoms.map((steady) => ({ witnesses: [], steady })), ...blocks, ...keptValues(period, paths, !hasWrite)];
+}

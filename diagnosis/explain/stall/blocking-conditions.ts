@@ -1,0 +1,137 @@
+import { countEach, groupBy } from '../../../collections/maps.js';
+import { shorten } from '../../../engine/content/format-plain.js';
+import type { ProbedLine } from '../../../engine/stack-frames.js';
+import { positionOf } from '../data-flow/call-site.js';
+import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
+import type { Step } from '../record/run-record.js';
+import { isRefusal, isReply, messageKind, REDIRECT, SERVED } from './behaviour.js';
+import { sinceFact, type LastWrite } from './last-write.js';
+import { steadyFact } from './steady-fact.js';
+import type { SteadyPeriod } from './steady-period.js';
+
+const CONDITIONS_MAX = 2;
+const CODE_LENGTH = 72;
+/** An outcome is normal if a healthy run has it in more than this fraction of the steps that test the line. */
+const HEALTHY_FRACTION_MAX = 0.2;
+const SCORE_SPREAD = 2;
+const WEIGHT = {
+  /** A healthy run tests the condition, and always with another outcome. */
+  contrast: 4,
+  /** A healthy run never gets to the condition. */
+  unreached: 1,
+  settledField: 2,
+  ofSubject: 1.5,
+  unusualStep: 1,
+  sendsRefusal: 1,
+  redirect: -4,
+} as const;
+
+interface Condition {
+  readonly step: Step;
+  readonly line: ProbedLine;
+  readonly write: LastWrite | undefined;
+  readonly score: number;
+}
+
+/**
+ * A library's step cannot be executed again, and its fields are hidden. So this finds the conditions that always have one
+ * outcome in the period, and rarely in a healthy run. Their text names the fields.
+ *
+ * @param trail the steps of a stuck request
+ */
+export function blockingConditions(period: SteadyPeriod, trail: readonly Step[]): ProvenFact[] {
+  const countIn = (keyOf: (line: ProbedLine) => string): Map<string, number> =>
+    countEach(period.healthy.steps.flatMap(({ lines = [] }) => [...new Set(lines.map(keyOf))]));
+  const tests = countIn(placeOf);
+  const outcomes = countIn(outcomeKey);
+  const ranked = period.alikeSteps().flatMap((alike) => {
+    const step = alike.at(-1)!;
+    const ofStep = weightOf(alike, trail, period);
+    // Among equals, the last condition of a step is the one that ended it.
+    return constantConditions(alike)
+      .reverse()
+      .flatMap((line): Condition[] => {
+        const tested = tests.get(placeOf(line)) ?? 0;
+        const fraction = (outcomes.get(outcomeKey(line)) ?? 0) / Math.max(1, tested);
+        if (fraction > HEALTHY_FRACTION_MAX) return [];
+        const write = lastAssignment(line, step, period);
+        const ofLine = tested === 0 ? WEIGHT.unreached : WEIGHT.contrast * (1 - fraction / HEALTHY_FRACTION_MAX / 2);
+        return [{ step, line, write, score: ofStep + ofLine + (write === undefined ? 0 : WEIGHT.settledField) }];
+      });
+  });
+  ranked.sort((a, b) => b.score - a.score);
+  return Array.from(groupBy(ranked, ({ line }) => placeOf(line)).values(), ([best]) => best!)
+    .filter(({ score }) => score >= ranked[0]!.score - SCORE_SPREAD)
+    .slice(0, CONDITIONS_MAX)
+    .flatMap((condition) => factsOf(condition, period));
+}
+
+function constantConditions(alike: readonly Step[]): ProbedLine[] {
+  const counts = countEach(alike.flatMap(({ lines = [] }) => lines.map(outcomeKey)));
+  const { lines = [] } = alike.at(-1)!;
+  return lines.filter(
+    (line) => line.outcome !== 'write' && line.code !== undefined && counts.get(outcomeKey(line)) === alike.length,
+  );
+}
+
+function weightOf(alike: readonly Step[], trail: readonly Step[], period: SteadyPeriod): number {
+  const step = alike.at(-1)!;
+  const { event, received = event, sends } = step;
+  if (sends.some(({ name }) => name === REDIRECT)) return WEIGHT.redirect;
+  const isOfSubject = period.namesSubject(received) || alike.some((other) => trail.includes(other));
+  return (
+    (isOfSubject ? WEIGHT.ofSubject : 0) +
+    (period.healthy.isRoutine(step) ? 0 : WEIGHT.unusualStep) +
+    (sends.some((send) => !period.healthy.sends(messageKind(send))) ? WEIGHT.sendsRefusal : 0)
+  );
+}
+
+/** Finds the node's last assignment to a field of a condition. A statement that still runs is about another peer or key. */
+function lastAssignment(condition: ProbedLine, { event }: Step, period: SteadyPeriod): LastWrite | undefined {
+  const fields = fieldsNamedIn(condition.code!);
+  const isAssignment = ({ outcome, code = '' }: ProbedLine): boolean =>
+    outcome === 'write' && fieldsNamedIn(code.split(/[=(]/)[0]!).some((field) => fields.includes(field));
+  const stillRunning = new Set<string>();
+  for (const step of period.historyOf(event.node).toReversed()) {
+    for (const line of step.lines?.filter(isAssignment).reverse() ?? []) {
+      if (step.event.time >= period.from) stillRunning.add(placeOf(line));
+      if (!stillRunning.has(placeOf(line)))
+        return { step, did: `executes ${quoted(line)}`, position: positionOf(line) };
+    }
+  }
+  return undefined;
+}
+
+/** Returns the last name of each chain, so `this.state.term > r.next[peer]` gives `term` and `next`. */
+function fieldsNamedIn(code: string): string[] {
+  const withoutMethods = code.replace(/\.(length|size|has|get|includes|push|splice|set|add)\b/g, '');
+  return Array.from(withoutMethods.matchAll(/\.(#?\w+)\b(?!\.)/g), ([, name]) => name!);
+}
+
+function factsOf({ step, line, write }: Condition, period: SteadyPeriod): ProvenFact[] {
+  const { event } = step;
+  const position = positionOf(line);
+  const says = `${occasionOf(event)}, finds ${quoted(line)} ${line.outcome}, and ${reactionOf(step)}`;
+  const suspect = { ...position, event: event.id, says: `${event.node} tests this condition during the stall` };
+  const because = { witnesses: [], suspect, steady: steadyFact('because', event, says, position) };
+  return write === undefined ? [because] : [because, sinceFact(write, period)];
+}
+
+function reactionOf({ sends }: Step): string {
+  if (sends.some(isRefusal)) return 'refuses the request';
+  const messages = new Set(sends.flatMap((send) => (isReply(send) ? [] : `${messageKind(send)} to ${send.peer}`)));
+  if (messages.size > 0) return `sends ${[...messages].join(' and ')}`;
+  return sends.some(({ name }) => name === SERVED) ? 'serves a request' : 'sends nothing';
+}
+
+function quoted({ code = '' }: ProbedLine): string {
+  return `\`${shorten(code.replace(/\s+/g, ' '), CODE_LENGTH)}\``;
+}
+
+function placeOf({ file, line, outcome }: ProbedLine): string {
+  return `${file}:${line} ${outcome === 'write'}`;
+}
+
+function outcomeKey(line: ProbedLine): string {
+  return `${placeOf(line)} ${line.outcome} ${line.code}`;
+}

@@ -1,0 +1,150 @@
+import { groupBy } from '../../../collections/maps.js';
+import { hasFields } from '../../../engine/content/plain.js';
+import { plainEquals, type TraceEvent } from '../../../engine/index.js';
+import { valueAt } from '../../../engine/trace/changes.js';
+import { roughly } from '../../../harness/warnings/warning-text.js';
+import { lossInWords } from '../narrator.js';
+import { abridge, RANK } from '../story/abridge.js';
+import { isIdle, isReply, isRequest, messageKind, REDIRECT, SERVED } from './behaviour.js';
+import { steadyFact, type SteadyFact } from './steady-fact.js';
+import type { SteadyPeriod } from './steady-period.js';
+
+const LOOPS_MAX = 3;
+const REPETITIONS_MIN = 2;
+const FIELDS_LENGTH = 44;
+const INTEREST = { unusual: 2, lost: 2, namesSubject: 1 } as const;
+
+/** A message, and the answer that its receiver has sent back in the same step. */
+interface Exchange {
+  readonly send: TraceEvent;
+  readonly answer: TraceEvent | undefined;
+}
+
+/** Exchanges of one kind on one link, in time order. */
+type Loop = readonly Exchange[];
+
+/** Describes the messages and timers that repeat, except for healthy traffic that has nothing to do with the subject. */
+export function loops(period: SteadyPeriod): SteadyFact[] {
+  const all = loopsIn(period);
+  const isToRunningNode = ([first]: Loop): boolean => period.running.includes(first!.send.peer!);
+  const ranked = all
+    .filter(isToRunningNode)
+    .map((loop) => ({ loop, interest: interestOf(loop.at(-1)!, period) }))
+    .filter(({ interest }) => interest > 0)
+    .sort((a, b) => b.interest - a.interest)
+    .map(({ loop }) => loop);
+  // Messages to a stopped node are to be expected, so they matter only if nothing else stands out.
+  if (ranked.length === 0) ranked.push(...all.filter((loop) => !isToRunningNode(loop)));
+  const byKind = [...groupBy(withoutAnswers(ranked), ([first]) => exchangeKind(first!)).values()];
+  // Two candidates that refuse each other show the problem only together.
+  const opposites = byKind.flatMap(([best, ...others]) => others.filter((other) => isOpposite(best!, other)));
+  const shown = [...byKind.map(([best]) => best!), ...opposites].slice(0, LOOPS_MAX);
+  return [...shown.map((loop) => loopFact(loop, period)), ...silentTimerFacts(period)].slice(0, LOOPS_MAX);
+}
+
+function loopsIn(period: SteadyPeriod): Loop[] {
+  const exchanges = period.steps
+    .flatMap(({ sends }) => sends)
+    .filter((send) => !isReply(send) && (period.receiverOf(send) ?? period.dropOf(send)) !== undefined)
+    .map((send) => ({ send, answer: period.receiverOf(send)?.sends.find(({ peer }) => peer === send.node) }));
+  const keyOf = (exchange: Exchange): string => {
+    const { send } = exchange;
+    return [send.node, send.peer, period.namesSubject(send), exchangeKind(exchange), endingOf(exchange, period)].join();
+  };
+  return [...groupBy(exchanges, keyOf).values()].filter(
+    (loop) => new Set(loop.map(({ send }) => send.time)).size >= REPETITIONS_MIN,
+  );
+}
+
+function exchangeKind({ send, answer }: Exchange): string {
+  return [send, ...(answer ? [answer] : [])].map(messageKind).join();
+}
+
+function interestOf({ send, answer }: Exchange, period: SteadyPeriod): number {
+  const { healthy } = period;
+  const steps = [send, answer].flatMap((message) => (message && period.receiverOf(message)) ?? []);
+  return (
+    (steps.some((step) => !healthy.isRoutine(step)) ? INTEREST.unusual : 0) +
+    (period.dropOf(answer ?? send) === undefined ? 0 : INTEREST.lost) +
+    (period.namesSubject(send) ? INTEREST.namesSubject : 0)
+  );
+}
+
+/** An answer needs a line of its own only if it leads to a further kind of message. */
+function withoutAnswers(ranked: readonly Loop[]): Loop[] {
+  const answers = new Set(ranked.flatMap((loop) => loop.map(({ answer }) => answer)));
+  const isAnswer = (loop: Loop): boolean => loop.slice(1).every(({ send }) => answers.has(send));
+  const openings = ranked.filter((loop) => !isAnswer(loop));
+  const told = new Set(openings.map(([first]) => first!.send.name));
+  return ranked.filter((loop) => {
+    const { send, answer } = loop[0]!;
+    if (openings.includes(loop)) return true;
+    if (answer === undefined || told.has(answer.name)) return false;
+    told.add(send.name);
+    return true;
+  });
+}
+
+function isOpposite([a]: Loop, [b]: Loop): boolean {
+  return a!.send.node === b!.send.peer && a!.send.peer === b!.send.node;
+}
+
+function loopFact(loop: Loop, period: SteadyPeriod): SteadyFact {
+  const last = loop.at(-1)!;
+  const { send } = last;
+  const sends = loop.map((exchange) => exchange.send);
+  const answers = loop.flatMap(({ answer }) => answer ?? []);
+  const answered = answers.length === 0 ? '' : `, answered by ${commonContent(answers)}`;
+  const says = `${send.node} → ${send.peer} ${commonContent(sends)} ${rateOf(sends)}${answered}${endingOf(last, period)}`;
+  const position = period.record.log === undefined ? senderLine(send, period) : undefined;
+  return steadyFact('repeats', send, says, position);
+}
+
+function senderLine(send: TraceEvent, { record, steps }: SteadyPeriod): SteadyFact['position'] {
+  const { event } = steps.findLast(({ sends }) => sends.includes(send))!;
+  return record.lineOf(event.id, { sends: send.name! });
+}
+
+function endingOf({ send, answer }: Exchange, period: SteadyPeriod): string {
+  const last = answer ?? send;
+  const drop = period.dropOf(last);
+  if (drop !== undefined) return `, which is ${lossInWords(drop)}`;
+  const receiver = period.receiverOf(last);
+  // A library may change state that it does not expose.
+  const isIgnored = receiver !== undefined && isIdle(receiver) && period.record.log === undefined;
+  return isIgnored ? `, which changes nothing at ${last.peer}` : '';
+}
+
+/** Formats the type of some messages, with the fields that are the same in all of them. */
+function commonContent(sends: readonly TraceEvent[]): string {
+  const first = sends[0]!;
+  const { name = '' } = first;
+  if (name === SERVED || name === REDIRECT) return name === SERVED ? 'a result' : 'a redirect';
+  const contents = sends.map(({ body }) => (isRequest(first) ? valueAt(body, ['args']) : body));
+  const fields = Object.entries(hasFields(contents[0]) ? contents[0] : {}).filter(([key, value]) =>
+    contents.every((content) => plainEquals(valueAt(content, [key]), value)),
+  );
+  const text = abridge(Object.fromEntries(fields), {
+    length: FIELDS_LENGTH,
+    rankOf: ({ value }) => (typeof value === 'boolean' ? RANK.decisive : RANK.unused),
+  });
+  const type = isReply(first) ? 'an error' : name.replace(/^request:/, '');
+  return text === '' ? type : `${type} (${text})`;
+}
+
+function rateOf(events: readonly TraceEvent[]): string {
+  return `every ${roughly(Math.round((events.at(-1)!.time - events[0]!.time) / (events.length - 1)))}`;
+}
+
+/** Describes a timer that keeps firing in vain. The timers of a library have no names. */
+function silentTimerFacts(period: SteadyPeriod): SteadyFact[] {
+  const { record, healthy } = period;
+  const timers = period.steps.filter(({ event }) => event.kind === 'timer' && record.log === undefined);
+  const silent = [...groupBy(timers, ({ event }) => `${event.node} ${event.name}`).values()].find(
+    (own) => own.length >= REPETITIONS_MIN && own.every((step) => step.sends.length === 0 && !healthy.isRoutine(step)),
+  );
+  if (silent === undefined) return [];
+  const { event } = silent.at(-1)!;
+  const says = `${event.node} runs the timer ${event.name} ${rateOf(silent.map((step) => step.event))}, and sends nothing`;
+  return [steadyFact('repeats', event, says, record.lineOf(event.id))];
+}

@@ -1,0 +1,90 @@
+import type { HistoryEvent, TraceEvent } from '../../../engine/index.js';
+import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
+import { oneLine } from '../../../harness/warnings/warning-text.js';
+import { requestInWords } from '../call-in-words.js';
+import { operationsOf } from '../data-flow/operations.js';
+import type { Focus } from '../data-flow/source-position.js';
+import { lossInWords } from '../narrator.js';
+import type { Step } from '../record/run-record.js';
+import { carries, isIdle, isRefusal, isReply, messageKind, REDIRECT, SERVED } from './behaviour.js';
+import { fieldName } from './state-fields.js';
+import { steadyFact, type SteadyFact } from './steady-fact.js';
+import type { SteadyPeriod } from './steady-period.js';
+
+/** One request for the subject that was not served. */
+export interface StuckRequest {
+  /** The step that received it, and the steps that its messages led to. */
+  readonly trail: readonly Step[];
+  readonly fact: SteadyFact;
+}
+
+/** Follows a request to the handler that refuses, drops or queues it. A redirect counts only if no node takes any. */
+export function stuckRequest(period: SteadyPeriod): StuckRequest | undefined {
+  const arrivals = unservedArrivals(period);
+  const taken = arrivals.filter(({ sends }) => !sends.some(({ name }) => name === REDIRECT));
+  const isInPeriod = ({ event }: Step): boolean => event.time >= period.from;
+  const first = taken.find(isInPeriod) ?? arrivals.find(isInPeriod) ?? taken.at(-1) ?? arrivals.at(-1);
+  if (first === undefined) return undefined;
+  const { event, received } = first;
+  const sends = period.consequencesOf(first);
+  const { text, focus } = reactionOf(first, period);
+  const opening = `${event.peer}'s ${requestInWords(event.name!, received!.body)} reaches ${event.node}, which ${text}`;
+  const says = [opening, ...deadEndOf(sends, period)].join('; ');
+  return {
+    trail: [first, ...sends.flatMap((send) => period.receiverOf(send) ?? [])],
+    fact: steadyFact('request', event, says, period.record.lineOf(event.id, { ...focus, isGuard: true })),
+  };
+}
+
+function unservedArrivals(period: SteadyPeriod): Step[] {
+  const { trace } = period.record;
+  const invocations = Array.from(trace.events(['invoke']), ({ body }) => body as unknown as HistoryEvent);
+  const wanted = new Set(invocations.filter((invoked) => period.isOfSubject(invoked)).map(({ index }) => index));
+  return operationsOf({ trace })
+    .filter(({ index, end }) => wanted.has(index) && isUnserved(end, period))
+    .flatMap(({ requests }) => requests.flatMap((request) => period.receiverOf(request) ?? []))
+    .filter(({ event, sends }) => period.running.includes(event.node!) && !sends.some(({ name }) => name === SERVED))
+    .sort((a, b) => a.event.id - b.event.id);
+}
+
+function isUnserved(end: TraceEvent | undefined, { onset, to }: SteadyPeriod): boolean {
+  return end === undefined || end.time > (end.kind === 'ok' ? to : onset);
+}
+
+function reactionOf(step: Step, { record }: SteadyPeriod): { readonly text: string; readonly focus: Focus } {
+  const { sends, state, received } = step;
+  const ref = valueAt(received!.body, ['ref']) as string;
+  const refusal = sends.find((send) => isRefusal(send) && carries(send, ref));
+  if (refusal !== undefined) return { text: refusalText(refusal), focus: { sends: refusal.name! } };
+  const messages = sends.filter((send) => !isReply(send));
+  const types = [...new Set(messages.map(({ name }) => name!.replace(/^request:/, '')))];
+  const sent = `sends ${types.join(' and ') || 'nothing'}`;
+  const stored = changesBetween(state.before, state.after).find(({ to }) => carries({ body: to }, ref));
+  if (stored !== undefined)
+    return { text: `stores it in ${fieldName(stored.path)} and ${sent}`, focus: { writes: stored.path } };
+  if (messages[0] !== undefined) return { text: sent, focus: { sends: messages[0].name! } };
+  return { text: isIdle(step) && record.log === undefined ? 'drops it' : sent, focus: {} };
+}
+
+function refusalText({ name, body }: TraceEvent): string {
+  const detail = valueAt(body, [name === REDIRECT ? 'to' : 'reason']);
+  if (name !== REDIRECT) return typeof detail === 'string' ? `refuses it: "${oneLine(detail)}"` : 'refuses it';
+  return typeof detail === 'string' ? `redirects it to ${detail}` : 'redirects it, and names no other node';
+}
+
+/** Describes the message at which a request's consequences end, preferably one at which they would not usually. */
+function deadEndOf(sends: readonly TraceEvent[], period: SteadyPeriod): string[] {
+  const ends = sends
+    .flatMap((send) => (isReply(send) ? [] : (period.receiverOf(send) ?? [])))
+    .filter((step) => step.sends.every(isRefusal));
+  const unusual = ends.find((step) => !period.healthy.isRoutine(step));
+  const drop = sends.map((send) => period.dropOf(send)).findLast((found) => found !== undefined);
+  if (unusual === undefined && drop !== undefined) {
+    const { name, peer } = period.record.trace.event(drop.cause);
+    return [`${name} to ${peer} is ${lossInWords(drop)}`];
+  }
+  const end = unusual ?? ends.at(-1);
+  if (end === undefined) return [];
+  const reaction = end.sends.length === 0 ? 'sends nothing' : 'refuses a request';
+  return [`in the end ${end.event.node} gets ${messageKind(end.received!)} from ${end.event.peer}, and ${reaction}`];
+}

@@ -66,7 +66,7 @@ export function heartbeatInterval(node: RaftNode): Micros {
 
 // -- Sending entries --
 
-/** Thesis, 10.2.1, batching: sends a new entry immediately, or after `batchMs` together with any later entries. */
+/** Thesis, 10.2.2, batching: sends a new entry immediately, or after `batchMs` together with any later entries. */
 export function replicateNewEntries(node: RaftNode): void {
   const { volatile, options } = node;
   if (options.batchMs === 0) return replicateToAll(node);
@@ -88,7 +88,7 @@ export function replicateToAll(node: RaftNode): void {
 /**
  * Figure 2, Leaders: if last log index ≥ nextIndex for a follower, send the entries starting at nextIndex, or a
  * snapshot if some of those entries have been compacted (section 7). At most `pipelineMax` messages are in flight
- * (thesis, 10.2.1). Until the follower has acknowledged an entry, only one message is in flight, because if the
+ * (thesis, 10.2.2). Until the follower has acknowledged an entry, only one message is in flight, because if the
  * follower rejects the first message, it will reject all later ones too.
  *
  * @param latest The last AppendEntries built in this step, if any. It is reused if this follower needs the same

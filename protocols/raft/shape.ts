@@ -105,7 +105,7 @@ export interface Flight {
 /** The leader's view of one follower. All times are on the leader's monotonic clock. */
 export interface Progress {
   /**
-   * The next entry to send. It advances when entries are sent, without waiting for acknowledgement (thesis, 10.2.1).
+   * The next entry to send. It advances when entries are sent, without waiting for acknowledgement (thesis, 10.2.2).
    */
   nextIndex: number;
   /** The follower's log is known to equal the leader's up to this index. */
@@ -325,9 +325,9 @@ export interface RaftOptions {
   snapshotAfter: number;
   /** The maximum number of entries in one AppendEntries. */
   entriesPerAppendMax: number;
-  /** The maximum number of AppendEntries in flight to one follower, once its log is known to match (thesis, 10.2.1). */
+  /** The maximum number of AppendEntries in flight to one follower, once its log is known to match (thesis, 10.2.2). */
   pipelineMax: number;
-  /** The time for which a leader batches commands before sending them; 0 disables batching (thesis, 10.2.1). */
+  /** The time for which a leader batches commands before sending them; 0 disables batching (thesis, 10.2.2). */
   batchMs: number;
   /**
    * The limit on a leader's backlog. The leader rejects updates when it has this many uncommitted entries, and rejects

@@ -58,7 +58,7 @@ describe('Raft 5.3: the leader', () => {
     expect(node.takeOne('AppendEntries').entries.map(({ index }) => index)).toEqual([4, 5]);
   });
 
-  describe('thesis 10.2.1: pipelining and batching', () => {
+  describe('thesis 10.2.2: pipelining and batching', () => {
     const sent = (node: ScriptedNode): (readonly number[])[] =>
       node.takeAll('AppendEntries').map(({ entries }) => entries.map(({ index }) => index));
     const pipelining = (): ScriptedNode => {

@@ -2,6 +2,7 @@ import { ms, type MessageOfType, type NodeId, type RequestRef } from '../../engi
 import { NOTHING_SEEN, withDot, type CausalContext } from '../parts/causal-context.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
 import { isSuspect, ownersOf, preferenceList } from './placement.js';
+import { respondents } from './quorum-sets.js';
 import { keepHint } from './replica.js';
 import type {
   Level,
@@ -142,10 +143,10 @@ function isRead(operation: QuorumOperation): operation is ReadOperation {
  * next healthy node on the ring after the key's replicas. Returns false if there is no such node.
  */
 function findStandIn(node: QuorumNode, operation: QuorumOperation, owner: NodeId): boolean {
-  const { owners, standIns } = operation;
-  const busy = [...standIns.values()];
+  const { owners, standIns, silentStandIns = [] } = operation;
+  const asked = [...standIns.values(), ...silentStandIns];
   const standIn = preferenceList(node, operation.key).find(
-    (other) => !owners.includes(other) && !busy.includes(other) && !isSuspect(node, other),
+    (other) => !owners.includes(other) && !asked.includes(other) && !isSuspect(node, other),
   );
   if (standIn === undefined) return false;
   standIns.set(owner, standIn);
@@ -155,21 +156,39 @@ function findStandIn(node: QuorumNode, operation: QuorumOperation, owner: NodeId
 }
 
 /**
- * Handles replicas that have not replied in time. They are suspected to be down, and the request is sent to a fallback
- * node or stored as a hint.
+ * Handles the replicas and fallback nodes that have not replied in time. A fallback node that is asked now may be down
+ * too, so the check repeats until the request has reached the first N healthy nodes (Dynamo, section 4.6).
  */
 export function onReplicasTimer(node: QuorumNode, { ref }: { readonly ref: string }): void {
-  const { volatile, options } = node;
-  const operation = volatile.operations.get(ref);
+  const operation = node.volatile.operations.get(ref);
   if (operation === undefined) return;
-  const answered = isRead(operation) ? [...operation.replies.keys()] : operation.stored;
-  const silent = operation.owners.filter((owner) => !answered.includes(owner));
-  for (const owner of silent) {
-    volatile.suspects.set(owner, node.monotonic() + ms(options.suspectMs));
-    if (options.sloppy && !operation.standIns.has(owner)) findStandIn(node, operation, owner);
-    if (isRead(operation) || !options.hintedHandoff || operation.standIns.has(owner)) continue;
-    keepHint(node, owner, operation.key, [operation.version]);
+  const unserved = unservedOwners(operation);
+  for (const owner of unserved) replaceSilentNode(node, operation, owner);
+  const awaitsStandIn = unserved.some((owner) => operation.standIns.has(owner));
+  if (awaitsStandIn) node.setTimer('replicas', ms(node.options.replicaTimeoutMs), { ref }, ref);
+}
+
+/** Suspects the node that was last asked for `owner`. The request goes to the next fallback node, or becomes a hint. */
+function replaceSilentNode(node: QuorumNode, operation: QuorumOperation, owner: NodeId): void {
+  const { volatile, options } = node;
+  const standIn = operation.standIns.get(owner);
+  volatile.suspects.set(standIn ?? owner, node.monotonic() + ms(options.suspectMs));
+  if (standIn !== undefined) {
+    operation.standIns.delete(owner);
+    operation.silentStandIns = [...(operation.silentStandIns ?? []), standIn];
   }
+  if (options.sloppy && findStandIn(node, operation, owner)) return;
+  // The replica may have been skipped on a suspicion that is no longer true.
+  if (standIn !== undefined) ask(node, operation, owner, null);
+  if (!isRead(operation) && options.hintedHandoff) keepHint(node, owner, operation.key, [operation.version]);
+}
+
+/** Returns the replicas for which neither the replica itself nor its fallback node has replied. */
+function unservedOwners(operation: QuorumOperation): NodeId[] {
+  const replied = respondents(operation);
+  return operation.owners.filter(
+    (owner) => !replied.some((id) => id === owner || id === operation.standIns.get(owner)),
+  );
 }
 
 /** Times out a request. A read fails, but a write gets no reply because it may have taken effect. */

@@ -51,8 +51,8 @@ export interface QuorumOptions {
   /** The interval between attempts to deliver hints and transfer keys after a ring change, in milliseconds. */
   handoffMs: number;
   /**
-   * A replica that does not reply within this many milliseconds is suspected to be down, and a fallback node may be
-   * used.
+   * A replica or fallback node that does not reply within this many milliseconds is suspected to be down, and the next
+   * fallback node may be used.
    */
   replicaTimeoutMs: number;
   /**
@@ -107,6 +107,8 @@ interface OperationBase {
   /** The key's replicas. */
   owners: NodeId[];
   answered: boolean;
+  /** The fallback nodes that have timed out, if any. The operation does not ask them again. */
+  silentStandIns?: NodeId[];
 }
 
 export interface WriteOperation extends OperationBase {

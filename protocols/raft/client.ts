@@ -61,7 +61,7 @@ export function onRead(node: RaftNode, { ref, args }: Request<Raft, 'read'>): vo
 }
 
 /** Returns the latest heartbeat round that a majority has acknowledged. */
-function confirmedRound(node: RaftNode): number {
+export function confirmedRound(node: RaftNode): number {
   return reachedByQuorum(node, node.volatile.round, roundOf);
 }
 

@@ -1,6 +1,7 @@
 import { ms, type MessageOfType, type NodeId } from '../../engine/index.js';
 import { serveReads } from './client.js';
 import { advanceCommitIndex } from './commitment.js';
+import { sendConfirmedAnswers } from './confirmed-answers.js';
 import { lastIndexOfTerm } from './log.js';
 import { continueAfterCommit, giveUpSilentServers, noteCatchUp } from './membership.js';
 import { reachedByQuorum } from './quorum.js';
@@ -96,9 +97,10 @@ function backOff(node: RaftNode, progress: Progress, { conflictIndex, conflictTe
   progress.inFlight = [];
 }
 
-/** Resumes any reads, replication, membership change or transfer that was waiting for this follower. */
+/** Resumes any reads, answers, replication, membership change or transfer that was waiting for this follower. */
 function continueAfterAnswer(node: RaftNode, follower: NodeId, pipelineMax: number): void {
   serveReads(node);
+  sendConfirmedAnswers(node);
   replicateTo(node, follower, undefined, pipelineMax);
   const { change, transfer, progress } = node.volatile;
   if (change !== null) noteCatchUp(node, follower, progress[follower]?.matchIndex ?? 0);

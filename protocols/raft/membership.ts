@@ -1,7 +1,8 @@
 import { ms, type DeepReadonly, type NodeId, type Request } from '../../engine/index.js';
 import { answerWhenApplied } from './commitment.js';
 import { configuration, isVoter, latestConfiguration, updateOthers } from './configuration.js';
-import { lastLogIndex, termAt } from './log.js';
+import { answerWhenConfirmed } from './confirmed-answers.js';
+import { lastLogIndex } from './log.js';
 import { appendToOwnLog, replicateTo, replicateToAll, trackFollowers } from './replication.js';
 import { becomeFollower } from './roles.js';
 import type { CatchUp, Configuration, MembershipRequest, PendingChange, Raft, RaftNode } from './shape.js';
@@ -30,8 +31,9 @@ export function onAddServer(node: RaftNode, { ref, args }: Request<Raft, 'addSer
 export function onAddLearner(node: RaftNode, { ref, args }: Request<Raft, 'addLearner'>): void {
   const { server } = args;
   if (!node.isNode(server)) return refuseUnknown(node, ref, server);
-  const { voters, oldVoters, learners } = configuration(node);
-  if (isVoter({ voters, oldVoters, learners }, server)) return node.fail(ref, `${server} is a voter`);
+  if (node.volatile.role !== 'leader') return node.redirect(ref, node.volatile.leader);
+  if (isVoter(configuration(node), server)) return answerWhenConfirmed(node, { ref, refusal: `${server} is a voter` });
+  const { voters, learners } = configuration(node);
   beginChange(node, { ref, voters: [...voters], learners: withServer(learners, server), joint: false });
 }
 
@@ -80,11 +82,11 @@ function beginChange(node: RaftNode, wanted: Wanted): void {
   const { ref, voters, learners, joint } = wanted;
   if (volatile.role !== 'leader') return node.redirect(ref, volatile.leader);
   if (volatile.transfer !== null) return node.redirect(ref, volatile.transfer.to);
-  if (voters.length === 0) return node.fail(ref, 'no voter would be left');
+  if (voters.length === 0) return answerWhenConfirmed(node, { ref, refusal: 'no voter would be left' });
   const latest = latestConfiguration(node);
   if (volatile.change !== null || latest.configuration.oldVoters !== null) return joinChange(node, wanted);
   if (isSameSet(voters, latest.configuration.voters) && isSameSet(learners, latest.configuration.learners)) {
-    return answerWhenCommitted(node, ref, latest.index);
+    return answerWhenConfirmed(node, { ref, result: null });
   }
   const catchingUp: Record<NodeId, CatchUp> = {};
   for (const voter of voters) if (!isVoter(latest.configuration, voter)) catchingUp[voter] = newRound(node, 1);
@@ -114,13 +116,6 @@ function joinChange(node: RaftNode, { ref, voters, learners }: Wanted): void {
   const isSame = change !== null && isSameSet(change.voters, voters) && isSameSet(change.learners, learners);
   if (isSame) change.refs.push(ref);
   else node.fail(ref, 'another change is under way');
-}
-
-/** The configuration at `index` already matches the request, so reply once it is committed. */
-function answerWhenCommitted(node: RaftNode, ref: MembershipRequest, index: number): void {
-  const { durable, volatile } = node;
-  if (index <= volatile.commitIndex) node.reply(ref, null);
-  else answerWhenApplied(node, index, termAt(durable, index) ?? 0, ref);
 }
 
 function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {

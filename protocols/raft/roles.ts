@@ -47,9 +47,9 @@ export function becomeFollower(node: RaftNode): void {
 }
 
 /**
- * Redirects the requests that have had no effect: reads, and membership changes that are not in the log yet. Updates
- * stay pending, because the next leader may still commit them. A leadership transfer stays pending until the next
- * leader is known.
+ * Redirects the requests that have had no effect: reads, unconfirmed answers, and membership changes that are not in the
+ * log yet. Updates stay pending, because the next leader may still commit them. A leadership transfer stays pending
+ * until the next leader is known.
  */
 function stopLeading(node: RaftNode): void {
   const { volatile } = node;
@@ -60,6 +60,7 @@ function stopLeading(node: RaftNode): void {
   armElectionTimer(node);
   for (const { ref } of volatile.reads) node.redirect(ref, null);
   volatile.reads = [];
+  for (const { answer } of volatile.answers?.splice(0) ?? []) node.redirect(answer.ref, null);
 }
 
 /**

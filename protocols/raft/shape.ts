@@ -68,10 +68,12 @@ export interface RaftVolatile extends ElectionTimerState {
   progress: Record<NodeId, Progress>;
   /** Leader: the index of the no-op at the start of its term. */
   termStartIndex: number;
-  /** Leader: the number of heartbeat rounds started in this term to confirm leadership for reads. */
+  /** Leader: the number of heartbeat rounds started in this term to confirm leadership for reads and answers. */
   round: number;
   /** Leader: pending reads, in arrival order. */
   reads: PendingRead[];
+  /** Leader: pending answers to administrators, in arrival order. Undefined if there has never been one. */
+  answers?: PendingAnswer[];
   /** Leader: the membership change in progress. */
   change: PendingChange | null;
   /** The leadership transfer in progress. A leader that steps down keeps it until the next leader is known. */
@@ -181,6 +183,21 @@ export interface PendingUpdates extends PendingUpdate {
 /** A reference to a pending request for a membership change. */
 export type MembershipRequest = RequestRef<Raft, 'addServer' | 'addLearner' | 'removeServer' | 'changeMembers'>;
 
+/** The result or the refusal of an administrative request that appends no entry. */
+export type AdministrativeAnswer = { readonly ref: MembershipRequest | RequestRef<Raft, 'transferLeadership'> } & (
+  | { readonly result: true | null }
+  | { readonly refusal: string }
+);
+
+/** An answer that is waiting until the leader has confirmed that its state is current (thesis, 6.4). */
+export interface PendingAnswer {
+  readonly answer: AdministrativeAnswer;
+  /** This index must be committed before the answer is sent. */
+  readonly index: number;
+  /** A majority must have acknowledged this heartbeat round before the answer is sent. */
+  readonly round: number;
+}
+
 /** The progress of a new server, which becomes a voter once its log is nearly up to date (thesis, 4.2.1). */
 export interface CatchUp {
   round: number;
@@ -281,7 +298,7 @@ export interface Raft {
     removeServer: { args: { server: string }; result: null };
     /** Replaces the set of voters, using joint consensus (paper, section 6). */
     changeMembers: { args: { voters: readonly string[] }; result: null };
-    /** The result is true if `to` is now the leader, and false if the transfer failed. */
+    /** The result is true if `to` has become the leader, and false if another server has or the transfer timed out. */
     transferLeadership: { args: { to: string }; result: boolean };
   };
   bugs: RaftBug;

@@ -1,5 +1,6 @@
 import { ms, type MessageOfType, type NodeId, type Request } from '../../engine/index.js';
 import { configuration, isVoter, mayCampaign } from './configuration.js';
+import { answerWhenConfirmed } from './confirmed-answers.js';
 import { startElection } from './election.js';
 import { lastLogIndex } from './log.js';
 import { replicateTo } from './replication.js';
@@ -17,9 +18,9 @@ export function onTransferLeadership(node: RaftNode, { ref, args }: Request<Raft
   const { to } = args;
   if (!node.isNode(to)) return node.fail(ref, `there is no server ${to}`);
   if (volatile.role !== 'leader') return node.redirect(ref, volatile.leader);
-  if (to === node.id) return node.reply(ref, true);
+  if (to === node.id) return answerWhenConfirmed(node, { ref, result: true });
   if (volatile.transfer !== null) return joinTransfer(node, ref, to);
-  if (!isVoter(configuration(node), to)) return node.fail(ref, `${to} is no voter`);
+  if (!isVoter(configuration(node), to)) return answerWhenConfirmed(node, { ref, refusal: `${to} is no voter` });
   node.mark('began-transfer', { to });
   volatile.transfer = { refs: [ref], to, beganAt: node.monotonic(), told: false };
   replicateTo(node, to);

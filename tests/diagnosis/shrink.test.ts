@@ -103,7 +103,7 @@ it.skipIf(SOAK === 1)(
 // Each of these takes more than ten seconds, so the second runs only with `SOAK=2`.
 it.each(
   [
-    ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '4'],
+    ['raft/stormy-snapshots', 'trusts-log-behind-snapshot', '99'],
     ['multi-paxos/stormy-reconfiguration', 'leaves-window', '1'],
   ].slice(0, SOAK),
 )('escapes a local minimum and reaches the reference size in %s', { timeout: 300_000 }, async (name, bug, seed) => {
@@ -116,7 +116,7 @@ it('starts by switching to a seed that fails earlier', async () => {
   const [scenario, found, { repro }] = await shrunk(
     'raft/stormy-snapshots',
     'trusts-log-behind-snapshot',
-    '4',
+    '99',
     100,
     PLANNER_1,
   );

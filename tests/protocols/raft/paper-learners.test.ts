@@ -114,8 +114,10 @@ describe('thesis 4.2.1: non-voting members', () => {
   it('addLearner rejects a voter and has no effect on an existing learner', () => {
     const node = leader();
     const voter = node.request('addLearner', { server: 'n2' });
+    node.acknowledge('n2', 2);
     expect(node.failures).toEqual([{ ref: voter, reason: 'n2 is a voter' }]);
     const again = node.request('addLearner', { server: 'n4' });
+    node.acknowledge('n2', 2);
     expect(node.replies).toContainEqual({ ref: again, result: null });
     expect(node.durable.log).toHaveLength(2);
   });

@@ -126,6 +126,8 @@ describe('thesis 4.1: one server at a time', () => {
     node.acknowledge('n2', 2);
     node.acknowledge('n4', 2);
     const done = node.request('addServer', { server: 'n4' });
+    node.acknowledge('n2', 2);
+    node.acknowledge('n4', 2);
     expect(node.replies.map(({ ref }) => ref)).toEqual([first, again, late, done]);
   });
 
@@ -354,9 +356,10 @@ describe('paper, section 6: joint consensus', () => {
     expect(joined(cluster(['n1', 'n2', 'n3'], { bug: 'leaves-joint-early' }))).toBeNull();
   });
 
-  it('a change to the current set of voters succeeds immediately', () => {
+  it('a change to the current set of voters succeeds without a new entry', () => {
     const node = leader(['n1', 'n2', 'n3']);
     const ref = node.request('changeMembers', { voters: ['n3', 'n2', 'n1', 'n1'] });
+    node.acknowledge('n2', 1);
     expect(node.replies).toEqual([{ ref, result: null }]);
     expect(node.durable.log).toHaveLength(1);
   });

@@ -72,6 +72,7 @@ describe('thesis 3.10: leadership transfer', () => {
     const node = settledLeader();
     const itself = node.request('transferLeadership', { to: 'n1' });
     const stranger = node.request('transferLeadership', { to: 'n4' });
+    node.acknowledge('n2', 1);
     node.request('transferLeadership', { to: 'n2' });
     const second = node.request('transferLeadership', { to: 'n3' });
     expect(node.replies).toEqual([{ ref: itself, result: true }]);

@@ -23,7 +23,7 @@ describe('seeds of a storm that find a planted bug', () => {
     ['raft/stormy-late-messages', '9', 'counts-outdated-heartbeats', 'linearizable'],
     ['raft/stormy-reads', '262', 'credits-refused-snapshot', 'linearizable'],
     ['raft/stormy-snapshots', '5', 'trusts-log-behind-snapshot', 'Log Matching'],
-    ['raft/stormy-snapshots', '11', 'cuts-log-with-snapshot', 'progress'],
+    ['raft/stormy-snapshots', '15', 'cuts-log-with-snapshot', 'progress'],
   ])('%s, seed %s, finds %s, and the correct protocol passes', (storm, seed, bug, property) => {
     expect(first(storm, seed, bug)).toBe(property);
     expect(first(storm, seed)).toBe('ok');

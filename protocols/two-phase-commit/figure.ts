@@ -1,10 +1,12 @@
 import type { DeepReadonly } from '../../engine/index.js';
 import type { FigureOf } from '../parts/figure.js';
+import { recordsOf } from './log.js';
 import type { LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 /** Shows a node's log record for each transaction, and the responses that a coordinator is waiting for. */
-export const twoPhaseCommitFigure: FigureOf<TwoPhaseCommit> = ({ durable: { log }, volatile }) => {
-  const cells = [...log, ...(volatile?.unforced ?? [])].map(([txn, { state, coordinator }]) => ({
+export const twoPhaseCommitFigure: FigureOf<TwoPhaseCommit> = ({ durable, volatile }) => {
+  const records = [...recordsOf({ durable, volatile })];
+  const cells = records.map(([txn, { state, coordinator }]) => ({
     text: `${txn} ${state}`,
     group: coordinator,
     isFinal: state === 'commit' || state === 'abort',
@@ -17,16 +19,15 @@ export const twoPhaseCommitFigure: FigureOf<TwoPhaseCommit> = ({ durable: { log 
       blocked: isBlocked ? 'yes' : null,
     },
     rows: [{ cells }],
-    waits: volatile === null ? [] : [...log].flatMap(([txn, record]) => waitOf(txn, record, volatile)),
+    waits: volatile === null ? [] : records.flatMap(([txn, record]) => waitOf(txn, record, volatile)),
   };
 };
 
 function waitOf(
   txn: Transaction,
   { state, coordinator }: DeepReadonly<LogRecord>,
-  { awaited, unforced }: DeepReadonly<TwoPhaseCommit['volatile']>,
+  { awaited }: DeepReadonly<TwoPhaseCommit['volatile']>,
 ): string[] {
-  if (unforced.has(txn)) return [];
   const silent = awaited.get(txn) ?? [];
   if (state === 'start' && silent.length > 0)
     return [`${txn} is not decided: waiting for votes from ${silent.join(', ')}`];

@@ -1,11 +1,19 @@
-import type { NodeId } from '../../engine/index.js';
-import type { CommitNode, Decision, LogRecord, Transaction } from './shape.js';
+import type { NodeId, PicturedNode } from '../../engine/index.js';
+import type { CommitNode, Decision, LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 /* The distributed transaction (DT) log of section 7.4, which every node keeps in both of its roles. */
 
 /** Returns the latest record of a transaction, or undefined if the node has never seen it or has forgotten it. */
 export function findRecord(node: CommitNode, txn: Transaction): LogRecord | undefined {
   return node.volatile.unforced.get(txn) ?? node.durable.log.get(txn);
+}
+
+/** Returns the latest record of each transaction. An unforced record replaces the one on disk, until the node crashes. */
+export function recordsOf({
+  durable,
+  volatile,
+}: Pick<PicturedNode<TwoPhaseCommit>, 'durable' | 'volatile'>): ReadonlyMap<Transaction, Readonly<LogRecord>> {
+  return new Map([...durable.log, ...(volatile?.unforced ?? [])]);
 }
 
 /** @param isForced True if the record must reach the disk, so that it survives a crash. */

@@ -10,7 +10,8 @@ import {
 } from '../parts/narration.js';
 import { showValue } from '../parts/values.js';
 import { twoPhaseCommitIdea } from './idea.js';
-import type { LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
+import { recordsOf } from './log.js';
+import type { Transaction, TwoPhaseCommit } from './shape.js';
 
 type CommitStep = NarratedStep<TwoPhaseCommit>;
 type Site = PicturedNode<TwoPhaseCommit>;
@@ -95,10 +96,6 @@ export const twoPhaseCommitNarration: Narration<TwoPhaseCommit> = {
     };
   },
 };
-
-function recordsOf({ durable, volatile }: Site): ReadonlyMap<Transaction, Readonly<LogRecord>> {
-  return new Map([...durable.log, ...(volatile?.unforced ?? [])]);
-}
 
 function isBlocked({ volatile }: Site): boolean {
   return [...(volatile?.asked.values() ?? [])].some((times) => times >= 2);

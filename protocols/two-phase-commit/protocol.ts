@@ -13,7 +13,7 @@ import {
   repeatDecision,
 } from './coordinator.js';
 import { invariants } from './invariants.js';
-import { findRecord, forget } from './log.js';
+import { findRecord, forget, recordsOf } from './log.js';
 import {
   answerAsParticipant,
   askForDecision,
@@ -111,7 +111,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   roles: ['blocked', 'coordinator', 'uncertain', 'participant'],
   marks: ['abort', 'blocked', 'commit'],
   role({ id, durable, volatile }) {
-    const records = [...durable.log, ...volatile.unforced].map(([, record]) => record);
+    const records = [...recordsOf({ durable, volatile }).values()];
     if ([...volatile.asked.values()].some((times) => times >= 2)) return { name: 'blocked' };
     if (records.some(({ coordinator }) => coordinator === id)) return { name: 'coordinator' };
     return { name: records.some(({ state }) => state === 'yes') ? 'uncertain' : 'participant' };

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../engine/index.js';
+import { twoPhaseCommitFigure } from '../../../protocols/two-phase-commit/figure.js';
 import { twoPhaseCommit, type Decision, type TwoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 
@@ -122,4 +123,22 @@ describe('the skipped records and messages are not needed', () => {
       expect(c.node('n2').durable.log.get(txn)?.state).toBe(presume);
     },
   );
+});
+
+describe('an unforced record', () => {
+  it.each(['commit', 'abort'] as const)('of a presumed %s ends the participant’s uncertainty', (decision) => {
+    const c = cluster(decision);
+    const txn = c.do('n1', (node) => node.request('begin', { no: decision === 'abort' ? [nodeId('n3')] : [] }));
+    c.deliver({ type: 'VoteReq', to: 'n2' });
+    expect(twoPhaseCommit.role?.(c.node('n2'))).toEqual({ name: 'uncertain' });
+    c.deliverAll();
+    expect(twoPhaseCommit.role?.(c.node('n2'))).toEqual({ name: 'participant' });
+    expect(twoPhaseCommitFigure(c.node('n2'))).toMatchObject({ rows: [{ cells: [{ text: `${txn} ${decision}` }] }] });
+  });
+
+  it('of the start shows the votes that the coordinator awaits', () => {
+    const coordinator = cluster('abort').node('n1');
+    const txn = coordinator.request('begin', { no: [] });
+    expect(twoPhaseCommitFigure(coordinator).waits).toEqual([`${txn} is not decided: waiting for votes from n2, n3`]);
+  });
 });

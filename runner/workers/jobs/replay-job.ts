@@ -43,7 +43,7 @@ import { optionsToShow } from '../../../harness/run/scenario-run.js';
 import { isScript, storedPath } from '../../input/files/files.js';
 import { finalReadsOf } from '../../../harness/run/final-reads.js';
 import type { ExecutionMode } from '../../../engine/config.js';
-import { differenceFrom, environmentNote } from './replay-difference.js';
+import { changedRunNote, differenceFrom, environmentNote } from './replay-difference.js';
 import { unusedChoiceNotes } from '../../../harness/run/notes.js';
 import { runEvidence } from '../../../search/fixes/run-evidence.js';
 
@@ -259,6 +259,8 @@ async function replayRepro(
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
+  // Another verdict, or a --set, already shows that the run has changed.
+  if (shown && job.settings === undefined) changes.unshift(...changedRunNote(repro.digest, run));
   const written = { ...outputs, ...page, choices: repro, notes: [...loaded.notes, ...changes, ...notes] };
   const report = await inMacrotask(() =>
     reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file, job.settings)),

@@ -69,10 +69,16 @@ export class ActionLine {
   get selectors(): readonly string[] {
     const { nodes, protocol, hasTwins = false } = this.cast;
     const ofParts = Object.keys(zonesOfParts(protocol)).flatMap((group) => {
-      const { roles = [] } = partNamed(protocol, group)!.protocol;
+      const { role: roleOf, roles = [] } = partNamed(protocol, group)!.protocol;
+      if (roleOf !== undefined && roles.length === 0) return [group, ...this.mentionedRoles(group)];
       return [group, ...roles.map((role) => qualified(group, role))];
     });
     return [...nodes, ...ofParts, ...(hasTwins ? nodes.map(twinName) : [])];
+  }
+
+  /** A part that declares no `roles` may have any role, so a word such as `db/candidate` is taken as written. */
+  private mentionedRoles(group: string): string[] {
+    return this.text.split(/[\s>.,|]+/).filter((word) => word.startsWith(qualified(group, '')));
   }
 
   /** Consumes one of the `selectors`. `StillRun.select` resolves it when the action runs. */

@@ -91,8 +91,10 @@ function readTick(line: ActionLine): Command {
     const time = line.duration();
     return silent((run) => selected(run, nodes).forEach((node) => run.tick(node, time)));
   }
-  const { roles = [], onTimer } = line.cast.protocol;
-  const goal = line.name('role or timer', [...roles, ...Object.keys(onTimer)]);
+  const { role, roles, onTimer } = line.cast.protocol;
+  const acceptsAnyRole = role !== undefined && roles === undefined;
+  const known = [...(roles ?? []), ...Object.keys(onTimer)];
+  const goal = acceptsAnyRole ? line.word('a role or timer') : line.name('role or timer', known);
   return (run) => {
     const inVain = selected(run, nodes)
       .filter((node) => !run.tickUntil(node, goal))

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { runScript } from '../../harness/index.js';
+import { defineScenario, runScript } from '../../harness/index.js';
+import { ActionLine } from '../../harness/script/action-line.js';
+import { raft } from '../../protocols/raft/protocol.js';
 
 const SYSTEM = `parts:
   app: { protocol: app-server, uses: { backend: db }, options: { serviceMs: 0, timeoutMs: 100 } }
@@ -37,3 +39,11 @@ it.each([
   ['crash db/leeder', 'unknown node db/leeder; did you mean db/leader?'],
   ['ask db work', 'unknown request work'],
 ])('rejects %s', (action, message) => expect(() => runScript(`${SYSTEM}\n${action}\n`)).toThrow(message));
+
+it('selects a role of a part that does not declare its roles', () => {
+  const { roles: _, ...undeclared } = raft;
+  const parts = { db: { protocol: undeclared, nodes: 3 } };
+  const { protocol } = defineScenario({ name: 'system', summary: 'One part.', parts, until: '1s' });
+  const line = new ActionLine('db/candidate', 1, { file: 'x.txt', nodes: [], protocol });
+  expect(line.node()).toBe('db/candidate');
+});

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { runScript } from '../../../harness/index.js';
+import { raft } from '../../../protocols/raft/protocol.js';
 
 const ELECTION = `# Two votes of three make a leader.
 protocol: raft
@@ -128,4 +129,12 @@ it.each([
   expect(text).toMatch(pattern);
   expect(runScript(text.replace(pattern, '$1: older wording'))).toMatchObject({ difference: null, text });
   expect(runScript(text.replace(pattern, '$1x: older wording')).difference).not.toBeNull();
+});
+
+it('ticks until a role of a protocol that does not declare its roles', () => {
+  const { roles: _, ...undeclared } = raft;
+  const script = 'protocol: ./mine.ts\n\nquietly tick n1 until candidate\nquietly tick n2 until canidate\n';
+  const { text } = runScript(script, { protocolNamed: () => undeclared });
+  expect(text).toContain('n1 is candidate');
+  expect(text).toContain('n2 never comes to canidate');
 });

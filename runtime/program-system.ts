@@ -437,7 +437,9 @@ function failure(process: SimulatedProcess, end: Exclude<ProcessEnd, { kind: 'ki
   if (end.kind === 'exit') {
     const child = processTable(process).failedChild;
     const cause = child?.end?.kind === 'exception' ? `, after ${failure(child, child.end).message}` : '';
-    return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}${cause}`);
+    return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}${cause}`, {
+      frames: end.frames ?? [],
+    });
   }
   return (
     asAddressSpaceError(end.error, program) ??

@@ -213,8 +213,13 @@ export class WasmProcess implements GuestHost {
     if (this.process.end !== null) return;
     if (panic?.isOutOfMemory === true) this.runOutOfMemory(panic);
     else if (panic !== undefined) endWithPanic(this.process, panic);
-    else if (typeof how === 'number') this.process.end ??= { kind: 'exit', code: how & 255 };
+    else if (typeof how === 'number') this.exit(how & 255);
     else fail(this.process, `crashed: ${how.message}`, this.guest.frames(how));
+  }
+
+  private exit(code: number): void {
+    const frames = code === 0 ? [] : this.guest.frames().slice(0, FRAMES_MAX);
+    this.process.end ??= { kind: 'exit', code, frames };
   }
 
   /** The limit is the simulator's, so it is a violation only in stored runs. */

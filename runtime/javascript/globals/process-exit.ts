@@ -1,6 +1,8 @@
 import type { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
+import { FRAMES_MAX } from '../../../engine/stack-frames.js';
 import { drainThreadPool } from '../fs/running-task.js';
+import { programFrames } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { nodeError } from './node-error.js';
 import { SIGNALS } from '../../system/linux-constants.js';
@@ -99,7 +101,8 @@ function handledRejection(reason: unknown): Promise<never> {
 
 /** JavaScript cannot stop in the middle of a function, so an exception unwinds the stack. It is never reported. */
 function terminate(process: SimulatedProcess, code: number): never {
-  process.end ??= { kind: 'exit', code: process.main === process ? code & 255 : code };
+  const frames = code === 0 ? [] : programFrames(true).slice(0, FRAMES_MAX);
+  process.end ??= { kind: 'exit', code: process.main === process ? code & 255 : code, frames };
   throw new Error(`the process has exited with status ${code}`);
 }
 

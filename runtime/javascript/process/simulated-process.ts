@@ -1,6 +1,7 @@
 import { InternalError, UsageError } from '../../../engine/errors.js';
 import type { SystemCall } from '../../../engine/programs/system-calls.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import type { StackFrame } from '../../../engine/stack-frames.js';
 import type { Host } from '../../system/host.js';
 import { Process } from '../../system/process.js';
 import { Backlog, type Phase } from './backlog.js';
@@ -25,7 +26,14 @@ export type ProcessEnd =
   | { readonly kind: 'killed'; readonly note: string }
   | { readonly kind: 'exception'; readonly error: unknown }
   /** An expected exit is the documented answer of a service to a fault, so it is no violation whatever its code. */
-  | { readonly kind: 'exit'; readonly code: number; readonly isExpected?: true; readonly signal?: string }
+  | {
+      readonly kind: 'exit';
+      readonly code: number;
+      readonly isExpected?: true;
+      readonly signal?: string;
+      /** The program's frames at the call that ended it with a status other than 0. */
+      readonly frames?: readonly StackFrame[];
+    }
   | { readonly kind: 'refusal'; readonly error: UsageError | InternalError };
 
 /** A source of events other than a timer, such as a socket. */

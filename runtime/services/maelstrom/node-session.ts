@@ -1,5 +1,6 @@
 import { isPlainRecord } from '../../../engine/clients/operation-value.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
+import type { StackFrame } from '../../../engine/stack-frames.js';
 import { US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { Timeout } from '../../javascript/process/timers.js';
@@ -76,14 +77,14 @@ export class NodeSession {
   }
 
   /** @param how such as `status 1` */
-  failExit(how: string): void {
+  failExit(how: string, frames: readonly StackFrame[] = []): void {
     const rest = this.unfinishedLine === '' ? '' : `; its stdout ends with: ${excerpt(this.unfinishedLine)}`;
-    this.fail(`exited with ${how}, but a node must run until the test ends${rest}`, 'no-exceptions');
+    this.fail(`exited with ${how}, but a node must run until the test ends${rest}`, 'no-exceptions', frames);
   }
 
   /** @param what completes a sentence that starts with the node's name */
-  fail(what: string, property?: string): void {
-    violate(this.process, `${this.process.host.name} ${what}`, property);
+  fail(what: string, property?: string, frames?: readonly StackFrame[]): void {
+    violate(this.process, `${this.process.host.name} ${what}`, property, frames);
   }
 
   /** A timer that fires late has waited for a pause to end. The node could not answer then, so its time starts again. */

@@ -2,6 +2,7 @@ import { shorten } from '../../../engine/content/format-plain.js';
 import { ProtocolFault } from '../../../engine/errors.js';
 import type { Packet } from '../../../engine/programs/operating-system.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
+import type { StackFrame } from '../../../engine/stack-frames.js';
 import type { Device, Host } from '../../system/host.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 
@@ -40,8 +41,13 @@ export class Port implements Device {
 export const MAELSTROM_DEVICES = { maelstrom: Port };
 
 /** Ends the run with a violation. The program's `uncaughtException` listeners cannot prevent it. */
-export function violate(process: SimulatedProcess, message: string, property = 'maelstrom-protocol'): ProtocolFault {
-  const error = new ProtocolFault(property, message);
+export function violate(
+  process: SimulatedProcess,
+  message: string,
+  property = 'maelstrom-protocol',
+  frames?: readonly StackFrame[],
+): ProtocolFault {
+  const error = new ProtocolFault(property, message, frames && { frames });
   process.end ??= { kind: 'exception', error };
   return error;
 }

@@ -89,9 +89,9 @@ function connect(
   process.host.device(Port).flush = () => {
     if (process.end?.kind !== 'exit') return;
     if (process.local(termination).isRequested) return onShutdown?.();
-    const { code } = process.end;
+    const { code, frames } = process.end;
     process.end = null;
-    session.failExit(`status ${code}`);
+    session.failExit(`status ${code}`, frames);
   };
   return session;
 }

@@ -77,7 +77,9 @@ describe.each([
   });
 
   test('must not exit', async () => {
-    expect((await probe(node, ['exit'])).violations[0]!.message).toContain('n1 exited with status 3');
+    const [violation] = (await probe(node, ['exit'])).violations;
+    expect(violation!.message).toContain('n1 exited with status 3');
+    expect(violation!.stack).toContainEqual(expect.objectContaining(lineThat('calls the probe', file)));
   });
 
   test('is refused a socket, even if it ignores the error', async () => {

@@ -79,6 +79,7 @@ describe('the process object', () => {
       try { process.exit(); } catch { console.log('caught'); }`);
     expect(printed(run)).toEqual(['exit 3']);
     expect(run.violations[0]!.message).toContain('exited with status 3');
+    expect(run.violations[0]!.stack).toMatchObject([{ line: 5 }]);
   });
 
   test('listeners handle uncaught errors', async () => {

@@ -1,12 +1,11 @@
 import type { Plain, TraceEvent, TraceLog } from '../../engine/index.js';
 import type { TracedCall } from './calls.js';
-import { valueInWords } from './words.js';
+import { argumentsInWords, valueInWords } from './words.js';
 
 /** Formats a request message as the operation that it invokes: `write x 1`. */
 export function requestInWords(name: string, content: Plain): string {
   const request = name.slice(name.indexOf(':') + 1);
-  const args = valueInWords((content as { args: Plain }).args);
-  return args === '{}' ? request : `${request} ${args}`.trimEnd();
+  return `${request} ${argumentsInWords((content as { args: Plain }).args)}`.trimEnd();
 }
 
 /** Describes a reply that reaches the node that made the call: `response to read x: 1`. */
@@ -25,6 +24,6 @@ export function timeoutInWords(call: TracedCall): string {
   return `its call to ${call.attempts.at(-1)!.peer} (${askedIn(call)}) times out`;
 }
 
-function askedIn({ attempts: [first] }: TracedCall): string {
+export function askedIn({ attempts: [first] }: TracedCall): string {
   return requestInWords(first!.name!, first!.body);
 }

@@ -9,6 +9,7 @@ import type { AnyProtocol, FaultNote, TraceEvent, TraceLog } from '../../engine/
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { optionsOfPart } from '../../engine/parts/system-protocol.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
+import { LOST_BY_INTERVENTION } from '../../engine/trace/record.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { swarmFamilies } from '../../harness/schema/swarm-schema.js';
 import { byzantineLimits } from '../../harness/swarm/byzantine-limits.js';
@@ -144,7 +145,7 @@ const RULES: Readonly<Record<Assumption, Rule>> = {
   },
 };
 
-const LOSS_REASONS: ReadonlySet<string> = new Set(['lost', 'lost by hand']);
+const LOSS_REASONS: ReadonlySet<string> = new Set(['lost', LOST_BY_INTERVENTION]);
 const DEPARTURES_MAX = 50;
 
 /** Returns the departures of a run in order, without repetitions. The run must have a trace. */

@@ -13,6 +13,7 @@ import { shorten } from '../../engine/content/format-plain.js';
 import { RECENTLY_APPLIED } from '../../engine/programs/applied-commands.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import { printedLines } from '../../engine/trace/console-output.js';
+import { withReadableBytes } from './bytes-in-words.js';
 import { requestInWords, resultInWords, timeoutInWords } from './call-in-words.js';
 import { mayEndCall, TracedCalls, type TracedCall } from './calls.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
@@ -408,7 +409,7 @@ function firstFew(effects: readonly string[], noun: string): readonly string[] {
 
 function statementsInWords({ statements = [] }: TraceEvent): readonly string[] {
   return firstFew(
-    statements.map(({ text, result }) => `runs ${text} → ${result}`),
+    statements.map(({ text, result, isStorage }) => `runs ${isStorage ? withReadableBytes(text) : text} → ${result}`),
     'statements',
   );
 }
@@ -420,7 +421,7 @@ function outputInWords(event: TraceEvent): string[] {
   const shown = lines.slice(0, OUTPUT_LINES_MAX).map((line) => JSON.stringify(shorten(line, OUTPUT_LENGTH_MAX)));
   const printed = lines.length === 0 ? [] : [`prints ${shown.join(', ')}${lines.length > shown.length ? ', …' : ''}`];
   // The notes of a crash say what it has interrupted and lost.
-  return [...printed, ...(kind === 'crash' ? notes : firstFew(notes, 'notes'))];
+  return [...printed, ...(kind === 'crash' ? notes.map(withReadableBytes) : firstFew(notes, 'notes'))];
 }
 
 /** Describes the drop of a message, with its reason unless it was random. */

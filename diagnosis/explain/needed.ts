@@ -1,10 +1,13 @@
+import { definedFields, groupBy } from '../../collections/maps.js';
 import { isFault } from '../../engine/control/intervention.js';
 import { formatDuration, type Fault, type Intervention, type ScriptedOperation } from '../../engine/index.js';
+import { formatSeconds } from '../../engine/time.js';
 import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from '../shrink/edit.js';
 import { isOnlyInterventions } from '../shrink/interventions.js';
 import type { ShrinkHost } from '../shrink/workers.js';
+import { clientsInWords } from './clients-in-words.js';
 import { spikeInWords } from './load-in-words.js';
 import {
   clocksInWords,
@@ -29,7 +32,7 @@ export interface Needed {
     readonly needed: boolean;
     readonly says: string;
   }[];
-  /** Descriptions of the clock, network and disk settings, load spikes and final reads that the failure needs. */
+  /** Descriptions of the client, clock, network and disk settings, load spikes and final reads that the failure needs. */
   readonly settings: readonly string[];
   /**
    * The number of parts that were not tried, because the host stopped. The settings are tried first, and then the faults
@@ -72,7 +75,7 @@ async function tryParts(repro: Repro, cause: string, host: ShrinkHost, entriesMa
     ...manual.operations,
   ];
   // The settings of an explored path only keep messages and timers from arriving by themselves.
-  const own = repro.explored !== undefined && isOnlyInterventions(repro) ? [] : settingsOf(plan);
+  const own = isExploredPath(repro) ? [] : settingsOf(plan);
   const settings = [
     ...own.map(({ says, without }) => ({ says, without: { ...repro, plan: without } })),
     ...manual.settings,
@@ -129,19 +132,50 @@ function manualParts(repro: Repro): {
       parts.faults.push({ fault: { ...action, at } as Fault | MessageFault, without: lacking([one]) });
     } else rest.push(one);
   }
-  const kinds = [...new Set(rest.map((one) => one.do))].join(', ');
-  const says = `an exact order of events, which the repro lists under "interventions" (${kinds})`;
-  if (rest.length > 0) parts.settings.push({ says, without: lacking(rest) });
+  if (rest.length > 0) parts.settings.push({ says: scheduleInWords(rest, repro), without: lacking(rest) });
   return parts;
 }
 
-function settingsOf(plan: RunPlan): { readonly says: string; readonly without: RunPlan }[] {
+function isExploredPath(repro: Repro): boolean {
+  return repro.explored !== undefined && isOnlyInterventions(repro);
+}
+
+function scheduleInWords(interventions: readonly Intervention[], repro: Repro): string {
+  const byKind = groupBy(interventions, (intervention) => intervention.do);
+  const counts = Array.from(byKind, ([kind, same]) => `${kind} ×${same.length}`).join(', ');
+  const others = isExploredPath(repro) ? ', while other messages between nodes stay in flight' : '';
+  return `an exact order of events (${counts} in the repro)${others}`;
+}
+
+/** A setting's description, with the plan that lacks it. */
+interface Setting {
+  readonly says: string;
+  readonly without: RunPlan;
+}
+
+/** The fuzzer varies the clients in an opening phase, and shrinking may extend its settings to the whole run. */
+function clientSettingsOf(plan: RunPlan): Setting[] {
+  const { clients } = plan;
+  if (clients === undefined) return [];
+  const fields = (['timeout', 'target', 'calls'] as const).filter((field) => clients[field] !== undefined);
+  const lasting = fields.map((field) => ({
+    says: `clients: ${clientsInWords(definedFields(clients, [field]))}`,
+    without: edit(plan, (draft) => delete draft.clients![field]),
+  }));
+  const { opening, ...usual } = clients;
+  if (opening === undefined) return lasting;
+  const says = `clients until ${formatSeconds(opening.until)}: ${clientsInWords(opening)}`;
+  return [{ says, without: { ...plan, clients: usual } }, ...lasting];
+}
+
+function settingsOf(plan: RunPlan): Setting[] {
   const { clocks, network, disk, finalReads = false, until } = plan;
   return [
     ...(plan.clients?.load?.spikes ?? []).map((spike, i) => ({
       says: spikeInWords(spike),
       without: edit(plan, (draft) => draft.clients!.load!.spikes!.splice(i, 1)),
     })),
+    ...clientSettingsOf(plan),
     { says: clocksInWords(clocks), without: { ...plan, clocks: { offsetMax: 0, driftPpmMax: 0 } } },
     {
       says: network === undefined ? '' : networkInWords(network),

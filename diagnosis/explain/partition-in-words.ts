@@ -1,4 +1,5 @@
-import type { TraceEvent } from '../../engine/index.js';
+import type { FaultNote, TraceEvent } from '../../engine/index.js';
+import { ringReach } from '../../engine/network/partition.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 
 type Groups = readonly (readonly string[])[];
@@ -30,6 +31,28 @@ export function blockedLinksInWords(groups: Groups): string {
   return links.join(', ') || 'no link';
 }
 
+/** The ring of three nodes is open, because they would otherwise all reach each other. */
+function ringInWords(nodes: readonly string[]): string {
+  if (nodes.length <= 3) return groupsInWords([nodes.slice(0, 2), nodes.slice(1)]);
+  const ring = [...nodes, nodes[0]].join('–');
+  return `into the ring ${ring} (each node reaches only its ${2 * ringReach(nodes.length)} nearest neighbours)`;
+}
+
+const MESSAGE_ACTIONS = new Map([
+  ['deliver', 'delivered at once'],
+  ['lose', 'dropped'],
+  ['double', 'duplicated'],
+  ['delay', 'delayed'],
+]);
+
+/** Describes a manual action on a message. Its sentence in the trace uses the engine's notation, such as `n1>n2 Vote#1`. */
+export function messageActionText({ manualKind = '', message }: FaultNote): string | undefined {
+  if (message === undefined) return undefined;
+  const [type, from, to] = message;
+  const outcome = MESSAGE_ACTIONS.get(manualKind);
+  return outcome && `${type.replace(/^(request|reply):(.*)/, '$1 “$2”')} from ${from} to ${to} is ${outcome}`;
+}
+
 /** The sentences of skipped faults are part of the digest, so they are reworded for display. */
 const REWORDED = [
   ['nobody there to strike', 'no node matches its target'],
@@ -45,7 +68,12 @@ const REWORDED = [
 export function faultEventInWords(event: TraceEvent): string {
   if (event.name === 'skipped')
     return REWORDED.reduce((text, [recorded, shown]) => text.replace(recorded, shown), event.why ?? 'a fault');
-  const { action, groups } = faultNoteOf(event);
+  const note = faultNoteOf(event);
+  const { action, groups, manual, nodes } = note;
+  // The trace says "by hand", although the fuzzer and the explorer intervene in the same way as a person.
+  if (manual !== undefined) return messageActionText(note) ?? manual;
+  if (action?.do === 'partition' && 'ring' in action.shape && nodes.length > 0)
+    return `partition ${ringInWords(nodes)}`;
   if (action?.do !== 'partition' || !('groups' in action.shape)) return event.why ?? 'a fault';
   // Only the beginning of a partition has `groups`.
   const sides: unknown = groups ?? action.shape.groups;

@@ -24,7 +24,7 @@ import type { RunPlan } from '../../harness/index.js';
 import { formatDuration, formatLongDuration } from '../../engine/time.js';
 import { ordinal } from '../repro/choice-meaning.js';
 import { groupsInWords } from './partition-in-words.js';
-import { inWords, valueInWords } from './words.js';
+import { argumentsInWords, inWords, valueInWords } from './words.js';
 
 /** Describes a fault in a plan: `RequestVote from n5: latency 100 ms, at 1.2 s`. */
 export function faultInWords(fault: Fault): string {
@@ -67,7 +67,7 @@ const VARIABLES = new Map([
 
 export function operationInWords({ client, request, args, target, at }: ScriptedOperation): string {
   const shown = filledIn(args, (variable) => VARIABLES.get(variable) ?? variable);
-  const what = [request, valueInWords(shown)].filter((part) => !/^(undefined|{})$/.test(part)).join(' ');
+  const what = `${request} ${argumentsInWords(shown)}`.trimEnd();
   const asked = target === undefined ? '' : ` to ${[target].flat().join(', then ')}`;
   return `${client} sends ${what}${asked}, ${timeInWords(at)}`;
 }
@@ -123,7 +123,7 @@ export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfi
 }
 
 /** Describes a distribution by its range (`1 ms to 10 ms`), or by its mean if it is unbounded. */
-function durationsInWords(durations: Distribution): string {
+export function durationsInWords(durations: Distribution): string {
   const range = rangeOf(durations);
   if (range !== null) return [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
   const mean = meanOf(durations);
@@ -183,7 +183,17 @@ function fieldInWords({ type }: FaultField, value: unknown): Plain {
 function shapeInWords(shape: PartitionShape): string {
   if ('groups' in shape) return groupsInWords(shape.groups.map(membersInWords));
   if ('from' in shape) return `from ${selectorInWords(shape.from)} to ${selectorInWords(shape.to)}`;
-  return byFields(shape);
+  if ('isolate' in shape) return `that isolates ${selectorInWords(shape.isolate)}`;
+  if ('ring' in shape) return 'into a ring in which each node reaches a different majority';
+  if ('chain' in shape) return 'into a chain in which each node reaches only its neighbours';
+  if ('bridge' in shape) return `into halves, bridged by ${selectorInWords(shape.bridge)}`;
+  if ('hub' in shape) return `that leaves only the links of ${selectorInWords(shape.hub)}`;
+  if ('halves' in shape)
+    return `into random halves${shape.with === undefined ? '' : `, with ${selectorInWords(shape.with)} in the larger`}`;
+  if ('pendant' in shape)
+    return `in which ${selectorInWords(shape.pendant.leader)} reaches only ${selectorInWords(shape.pendant.hub)}`;
+  const { leader, hub } = shape.constrained;
+  return `that isolates ${selectorInWords(leader)}, and lets the others reach only ${selectorInWords(hub)}`;
 }
 
 function membersInWords(group: NodeSelector, index: number): string[] {
@@ -194,7 +204,7 @@ function membersInWords(group: NodeSelector, index: number): string[] {
   );
 }
 
-function selectorInWords(target: NodeSelector): string {
+export function selectorInWords(target: NodeSelector): string {
   if (typeof target === 'string') return target === 'subject' ? 'the triggering node' : target;
   if ('random' in target && target.of === undefined)
     return target.random === 1 ? 'any node' : `any ${target.random} nodes`;

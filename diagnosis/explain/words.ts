@@ -1,12 +1,18 @@
+import { isBytes } from '../../engine/content/bytes.js';
 import { formatPlain, shorten } from '../../engine/content/format-plain.js';
-import { isContainer } from '../../engine/content/plain.js';
+import { hasFields } from '../../engine/content/plain.js';
 import type { Plain } from '../../engine/index.js';
+import { bytesInWords } from './bytes-in-words.js';
 
 const FIELDS_MAX = 5;
 const LENGTH_MAX = 80;
 const EXACT_MAX = 60;
-/** The maximum number of fields in a command that is printed without field names, such as `write x 1`. */
-const UNNAMED_MAX = 4;
+/** The fields that name the operation of a command. */
+const OPERATION_FIELD = /^(op|operation|f|kind|type)$/;
+/** The fields of a ballot, in order. Papers write it as a pair too. */
+const BALLOT_FIELDS = /^(number|round|counter|n) (node|proposer|id|by)$/;
+/** The fields in which `null` is an answer, and not the absence of one. */
+export const ANSWER_FIELD = /^(value|result)$/;
 /** Fields omitted from descriptions: the message type, request ids, signatures and local timestamps. */
 export const NOISE_FIELD = /^(type|ref|sessions?|call|signature|\$envelope)$|(At|Until|Timeout)$/;
 
@@ -22,7 +28,7 @@ type Fields = readonly (readonly [string, Plain])[];
 export function inWords(name: string, detail: Plain): string {
   if (detail === undefined) return name;
   if (typeof detail !== 'object' || detail === null || ArrayBuffer.isView(detail))
-    return `${name} (${formatPlain(detail)})`;
+    return `${name} (${isBytes(detail) ? bytesInWords(detail) : formatPlain(detail)})`;
   const fields = fieldsOf(detail).slice(0, FIELDS_MAX);
   return fields.length === 0
     ? name
@@ -35,8 +41,8 @@ function fieldInWords(value: Plain): string {
 }
 
 /**
- * Formats a value compactly. Unlike `formatPlain`, it omits empty fields, fields that match `NOISE_FIELD`, and field
- * names that are obvious from the values.
+ * Formats a value compactly. Unlike `formatPlain`, it omits empty fields, fields that match `NOISE_FIELD`, and the
+ * field names of commands and ballots.
  */
 export function valueInWords(value: Plain): string {
   return shorten(wholeValue(value), LENGTH_MAX);
@@ -52,14 +58,42 @@ export function wholeValue(value: Plain): string {
   if (Array.isArray(value) || value instanceof Set)
     return `[${[...(value as Iterable<Plain>)].map(wholeValue).join(', ')}]`;
   if (value instanceof Map) return named([...(value as ReadonlyMap<string, Plain>)]);
-  const { key, from, to, op, ...others } = value as Readonly<Record<string, Plain>>;
+  return phraseOf(value) ?? named(ownFields(value));
+}
+
+/** Formats the arguments of a request, whose name says what they are: `x 1` for a write. Empty if there are none. */
+export function argumentsInWords(args: Plain): string {
+  if (!hasFields(args)) return args === undefined ? '' : valueInWords(args);
+  return shorten(operandsOf(args) ?? wholeValue(args), LENGTH_MAX);
+}
+
+/** Formats a record that is clear without its field names: the command `write x 1`, or the ballot `1 n2`. */
+function phraseOf(record: object): string | undefined {
+  const fields = ownFields(record);
+  const isBallot = BALLOT_FIELDS.test(Object.keys(record).join(' ')) && typeof fields[1]?.[1] === 'string';
+  if (isBallot) return unnamed(fields);
+  const [field, operation] = fields.find(([name]) => OPERATION_FIELD.test(name)) ?? [];
+  if (field === undefined || typeof operation !== 'string') return swapOf(record);
+  const rest: Record<string, Plain> = { ...record, [field]: undefined };
+  // Commands often share one type, so a read has a value too.
+  if (/^(read|get)$/.test(operation) && rest['value'] === null) delete rest['value'];
+  const operands = operandsOf(rest);
+  return operands === undefined ? undefined : `${scalarInWords(operation)} ${operands}`.trimEnd();
+}
+
+/** Only a key and its values are known by their positions. Returns undefined if the record has other fields. */
+function operandsOf(record: object): string | undefined {
+  const fields = ownFields(record);
+  const names = fields.map(([name]) => name).join(' ');
+  return ['', 'key', 'value', 'key value'].includes(names) ? unnamed(fields) : swapOf(record);
+}
+
+function swapOf(record: object): string | undefined {
+  const { key, from, to, ...others } = record as Readonly<Record<string, Plain>>;
+  if (from === undefined || to === undefined || (from === null && to === null)) return undefined;
   // `{ from: 3, to: 5 }` alone may be a range, so it does not count as a compare-and-set.
-  const isSwap = from !== undefined && to !== undefined && (key !== undefined || from === null);
-  if (isSwap && fieldsOf(others).length === 0)
-    return [...(op === undefined ? [] : [wholeValue(op)]), swapInWords(key, from, to)].join(' ');
-  // Without names, a field is known only by its position, so none may be left out.
-  const fields = informativeFields(value);
-  return hasNamedFields(value) ? named(fieldsOf(value)) : fields.map(([, part]) => wholeValue(part)).join(' ');
+  const mayBeRange = key === undefined && from !== null;
+  return mayBeRange || ownFields(others).length > 0 ? undefined : swapInWords(key, from, to);
 }
 
 /** Formats the arguments of a compare-and-set: `x: null → 1`. */
@@ -73,6 +107,7 @@ export function swapInWords(key: Plain, from: Plain, to: Plain): string {
  */
 export function exactValue(value: Plain): string {
   if (value === undefined) return 'unset';
+  if (isBytes(value)) return bytesInWords(value);
   if (typeof value !== 'object') return shorten(scalarInWords(value), EXACT_MAX);
   return shortenByFields(formatPlain(value, 4 * EXACT_MAX), EXACT_MAX);
 }
@@ -95,6 +130,7 @@ function withClosingBrackets(text: string): string {
 
 /** Quotes a string that could be mistaken for a number, a keyword or several values. */
 function scalarInWords(value: Plain): string {
+  if (isBytes(value)) return bytesInWords(value);
   if (typeof value !== 'string') return formatPlain(value);
   const isPlain = /^[^\s,;"[\]{}]+$/.test(value) && !/^(null|true|false|unset|undefined|-?\d+(\.\d+)?)$/.test(value);
   return isPlain ? value : JSON.stringify(value);
@@ -104,30 +140,24 @@ function named(fields: Fields): string {
   return `{${fields.map(([key, part]) => `${key} ${wholeValue(part)}`).join(', ')}}`;
 }
 
-/**
- * True if the field names must be printed. Some values are clear without them, such as the ballot `1 n2` or the command
- * `write x 1`.
- */
-function needNames(fields: Fields): boolean {
-  const parts = fields.map(([, part]) => part);
-  if (parts.some((part) => typeof part === 'boolean')) return true;
-  if (typeof parts[0] === 'string') return parts.length > UNNAMED_MAX;
-  return (
-    parts.length > 2 ||
-    parts.every((part) => typeof part === 'number') ||
-    (parts.length === 2 && parts.some(isContainer))
-  );
+function unnamed(fields: Fields): string {
+  return fields.map(([, part]) => wholeValue(part)).join(' ');
 }
 
 /** True if the record is printed with its field names. */
 export function hasNamedFields(record: object): boolean {
-  const fields = informativeFields(record);
-  return needNames(fieldsOf(record)) || needNames(fields);
+  return phraseOf(record) === undefined;
 }
 
-/** Returns the fields of a record or map, except those that match `NOISE_FIELD` or are empty. A `value` is kept. */
+/** Like `fieldsOf`, for a record that is not a message, so that nothing else shows its `type`. */
+function ownFields(record: object): Fields {
+  const { type } = record as Readonly<Record<string, Plain>>;
+  return isNothing(type) ? fieldsOf(record) : [['type', type], ...fieldsOf(record)];
+}
+
+/** Returns the fields of a record or map, except those that match `NOISE_FIELD` or are empty. An answer is kept. */
 function fieldsOf(value: object): Fields {
-  return informativeFields(value).filter(([key, part]) => key === 'value' || (!isNothing(part) && part !== ''));
+  return informativeFields(value).filter(([key, part]) => ANSWER_FIELD.test(key) || (!isNothing(part) && part !== ''));
 }
 
 /** Returns the fields of a record or map, except those that are undefined or match `NOISE_FIELD`. */

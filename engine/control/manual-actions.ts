@@ -13,6 +13,7 @@ import { formatValue } from '../content/format-plain.js';
 import type { Plain } from '../protocol/shape.js';
 import { digestOf } from '../byzantine/signatures.js';
 import { checkTime } from '../time-check.js';
+import { LOST_BY_INTERVENTION } from '../trace/record.js';
 
 /**
  * The maximum number of timers that one tick may fire. It prevents an endless loop if a timer restarts itself with no
@@ -189,7 +190,7 @@ export class ManualActions {
       return `${message.link} is a connection and cannot lose a single message; partition the link instead`;
     if (message.entry === null) return heldByFaultReason(message);
     this.record('lose', message, 'is lost');
-    this.system.receiver.drop(this.system.kernel.pending.detach(message.entry), 'lost by hand');
+    this.system.receiver.drop(this.system.kernel.pending.detach(message.entry), LOST_BY_INTERVENTION);
     return null;
   }
 

@@ -142,7 +142,7 @@ function oneWay(from: readonly number[], to: readonly number[], name: string, na
  */
 function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
   const count = all.length;
-  const reach = Math.ceil(Math.floor(count / 2) / 2);
+  const reach = ringReach(count);
   // A ring of three nodes would be fully connected, so use a line instead: each end node sees two nodes (including
   // itself), and the middle node sees all three.
   const closed = count > 3;
@@ -162,6 +162,11 @@ function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
       return a !== undefined && b !== undefined && !near(a, b);
     },
   };
+}
+
+/** Returns the number of neighbours that a node reaches on either side, in a ring of `count` nodes. */
+export function ringReach(count: number): number {
+  return Math.ceil(Math.floor(count / 2) / 2);
 }
 
 function shuffled(items: readonly number[], context: InjectionContext): number[] {

@@ -291,3 +291,6 @@ export interface RunRecord {
   readonly history: readonly HistoryEvent[];
   readonly footer: TraceFooter;
 }
+
+/** The reason for the drop of a message that an intervention has lost. Reports show it as an ordinary loss. */
+export const LOST_BY_INTERVENTION = 'lost by hand';

@@ -2,6 +2,7 @@ import { outputLines } from '../../engine/trace/console-output.js';
 import type { AnyProtocol, Plain, Role, TraceEvent } from '../../engine/index.js';
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { LOST_BY_INTERVENTION } from '../../engine/trace/record.js';
 import { abridged, fieldsText, valueText } from './value-text.js';
 
 interface Line {
@@ -70,7 +71,7 @@ export class Answers {
       case 'duplicate':
         return [{ text: `${this.messageName(event)} will arrive twice` }];
       case 'drop': {
-        const reason = why === 'lost by hand' ? '' : `: ${why}`;
+        const reason = why === LOST_BY_INTERVENTION ? '' : `: ${why}`;
         return [{ text: `${this.messageName(event)} is lost${reason}`, isEffect: event.place === 'sending' }];
       }
       case 'timer':

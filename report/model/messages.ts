@@ -1,5 +1,6 @@
 import { append } from '../../collections/maps.js';
 import type { TraceEvent } from '../../engine/index.js';
+import { LOST_BY_INTERVENTION } from '../../engine/trace/record.js';
 import { IntervalIndex } from './interval-index.js';
 
 /**
@@ -86,7 +87,7 @@ export function pairMessages(events: readonly TraceEvent[]): Messages {
     leg.outcome = kind === 'deliver' ? 'delivered' : 'lost';
     if (kind === 'drop') {
       leg.lostAt = place ?? 'delivery';
-      leg.why = why ?? null;
+      leg.why = why === LOST_BY_INTERVENTION ? 'lost' : (why ?? null);
     }
     endedBy.set(at, leg);
   };

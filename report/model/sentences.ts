@@ -4,6 +4,7 @@ import { faultEventInWords } from '../../diagnosis/explain/partition-in-words.js
 import { TERMINATION_SIGNAL } from '../../engine/nodes/signals.js';
 import { TIMEOUT_PREFIX } from '../../engine/protocol/runtime.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
+import { LOST_BY_INTERVENTION } from '../../engine/trace/record.js';
 
 /**
  * Formats a violation as `property: message`, unless the message already starts with the property name. In a composed
@@ -82,7 +83,7 @@ export function describeEvent(event: TraceEvent): string {
   const { kind, peer = '?', name = 'message', why = '' } = event;
   const node = event.node ?? 'the system';
   // Omit the reason if it is just `lost`, because the sentence already says that the message was dropped.
-  const because = why === '' || why === 'lost' ? '' : `: ${why}`;
+  const because = ['', 'lost', LOST_BY_INTERVENTION].includes(why) ? '' : `: ${why}`;
   // A trace from a later release may have other kinds.
   return Object.hasOwn(SENTENCES, kind) ? SENTENCES[kind]({ node, peer, name, because }, event) : `${kind} at ${node}`;
 }

@@ -122,7 +122,7 @@ describe('explaining a composed system', () => {
   it('shows a lost reply, the timeout and the step that misreported it', async () => {
     const { steps, mistake } = await explained(smallSystem({ ...lostReply, check: register }), 'edge/denies-timeouts');
     expect(steps).toContain('edge-1: its call to db-1 (write x 1) times out; rejects c1: gave up');
-    expect(steps).toContain('db-1 → edge-1  response, lost');
+    expect(steps).toContain('db-1 → edge-1  response (result null), lost');
     expect(mistake).toMatchObject({
       step: { says: 'edge-1: its call to db-1 (write x 1) times out' },
       withBug: ['sends rejection (reason gave up) to c1'],

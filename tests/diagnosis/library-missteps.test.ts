@@ -64,7 +64,7 @@ test.each([
     0,
     {},
     19,
-    /drops .*n1, which n2 has reported/,
+    /drops \{by n1\}, which n2 has reported/,
   ],
   [
     'hides an accepted command',

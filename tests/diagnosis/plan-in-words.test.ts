@@ -26,6 +26,11 @@ it.each<[Fault, string]>([
     { do: 'slow', whom: 'n2', processing: { exponential: { mean: 4_000 } }, at: 0 },
     'slow n2 (processing 4 ms on average), at 0 s',
   ],
+  [{ do: 'partition', shape: { isolate: 'leader' }, at: 0 }, 'partition that isolates leader, at 0 s'],
+  [
+    { do: 'partition', shape: { ring: 'majorities' }, at: 0 },
+    'partition into a ring in which each node reaches a different majority, at 0 s',
+  ],
 ])('describes %j with units', (fault, says) => expect(faultInWords(fault)).toBe(says));
 
 it('describes disk settings', () => {

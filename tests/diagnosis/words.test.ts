@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { TraceEvent } from '../../engine/index.js';
 import { faultEventInWords, groupsInWords } from '../../diagnosis/explain/partition-in-words.js';
 import { faultInWords } from '../../diagnosis/explain/plan-in-words.js';
+import { abridge } from '../../diagnosis/explain/story/abridge.js';
 import { exactValue, valueInWords } from '../../diagnosis/explain/words.js';
 
 it.each([
@@ -11,6 +12,15 @@ it.each([
   [{ op: 'write', key: 'x', value: '1' }, 'write x "1"'],
   [['a b', '', 'null'], '["a b", "", "null"]'],
   [new Map([['x', null]]), '{x null}'],
+  [{ id: 'n2.3', coordinator: 'n1', start: 5488 }, '{id n2.3, coordinator n1, start 5488}'],
+  [{ key: 'x', value: null, lock: null }, '{key x, value null}'],
+  [{ term: 1, command: { type: 'put', key: 'x', value: 2 } }, '{term 1, command put x 2}'],
+  [{ op: 'move', shard: 1, owner: 'g2' }, '{op move, shard 1, owner g2}'],
+  [{ op: 'read', key: 'x', from: null, to: null }, 'read x'],
+  [{ number: 2, node: 'n1' }, '2 n1'],
+  [{ offset: 2, node: 'n1' }, '{offset 2, node n1}'],
+  [Uint8Array.of(1, 255), '0x01ff'],
+  [Buffer.from('set x = 1'), '<9 bytes: set x = 1>'],
 ])('formats %j unambiguously', (value, text) => {
   expect(valueInWords(value)).toBe(text);
 });
@@ -35,4 +45,18 @@ it('describes a hub in the same way in a plan and in a trace', () => {
   expect(faultInWords({ do: 'partition', shape: { groups }, at: 0 })).toBe(`${text}, at 0 s`);
   const event: TraceEvent = { id: 1, time: 0, kind: 'fault', node: null, cause: 0, body: { groups } };
   expect(faultEventInWords({ ...event, why: 'partition {n1 n2} | {n1 n3} | {n1 n4}' })).toBe(text);
+});
+
+it('tells long byte arrays apart without printing them', () => {
+  const texts = [0, 1].map((last) => valueInWords(new Uint8Array(200).fill(last, 199)));
+  for (const text of texts) expect(text).toMatch(/^<200 bytes #\w{4}>$/);
+  expect(texts[0]).not.toBe(texts[1]);
+});
+
+it('shows a list of records as a list', () => {
+  const routes = [
+    { owner: 'g3', version: 18 },
+    { owner: 'g1', version: 20 },
+  ];
+  expect(abridge({ routes }, { length: 80 })).toBe('routes [{owner g3, version 18}, {owner g1, version 20}]');
 });

@@ -161,7 +161,7 @@ describe('faults', () => {
       ['all partitions heal', 3, 4],
       ['clock of n1 jumps 2 s', 4, 5],
       ['slow n1', 5, 7],
-      ['by hand: n1>n2 Vote#1 is lost', 8, 9],
+      ['n1>n2 Vote#1 is lost', 8, 9],
     ]);
   });
 

@@ -4,7 +4,7 @@ import { shownVerdict, VERDICT_SIGNS } from '../../report/model/shown-verdict.js
 import { formatSeconds } from '../../engine/time.js';
 import type { Repro } from '../../diagnosis/index.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
-import { messageActionText } from '../../report/model/captions/fault-captions.js';
+import { messageActionText } from '../../diagnosis/explain/partition-in-words.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from '../playback/go-to.js';
 import type { Fork, LiveRun, Branch } from './live-run.js';

@@ -8,6 +8,8 @@ import { refutedParts } from './claim.js';
 import { OF_SUSPECTS } from './suspect-claims.js';
 
 const CONTRAST = /^(.*); this happens in all (\d+) failing runs and in (\d+) of (\d+) passing ones$/;
+/** This clause concerns only the run that is reported. */
+const EXAMPLE = / \(here .*\)(?=, although)/;
 const LATER_THAN_CLOCK = /the message's (\S+) is later than its clock/;
 
 /**
@@ -15,7 +17,7 @@ const LATER_THAN_CLOCK = /the message's (\S+) is later than its clock/;
  * for a step of the same handler of which the sentence is true.
  */
 export function areCountsTrue({ says, event }: Suspect, failure: CampaignFailure): boolean {
-  const [, trait, ...counts] = CONTRAST.exec(says) ?? [];
+  const [, trait, ...counts] = CONTRAST.exec(says.replace(EXAMPLE, '')) ?? [];
   if (trait === undefined) return true;
   const [failing, alike, passing] = counts.map(Number);
   const record = recordFailure(failure.scenario, failure.repro, {}).record!;

@@ -1,3 +1,4 @@
+import { withReadableBytes } from '../../../diagnosis/explain/bytes-in-words.js';
 import { connectionOf } from '../../../diagnosis/explain/programs/packet-in-words.js';
 import type { Plain, TraceEvent } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
@@ -41,7 +42,7 @@ export const OF_PROGRAM_SUSPECTS: readonly Claim[] = [
     holds: (reader, { id }) => [...reader.trace.events(['violation'])].some((event) => event.id >= id),
   },
   {
-    pattern: /^(?:calls the code that )?(?:throws|fails the test|never returns)(?: at (\S+))?$/g,
+    pattern: /^(?:calls the code that )?(?:throws|fails|fails the test|never returns)(?: at (\S+))?$/g,
     holds: (reader, { id }, node) =>
       [...reader.trace.events(['violation'])].some(
         (event) => event.cause === id && (node ?? event.node) === event.node,
@@ -69,7 +70,7 @@ export const OF_PROGRAM_STEPS: readonly Claim[] = [
   {
     pattern: /[:;] runs (.+?) → (.+?)(?:;|$)/g,
     holds: (_, { statements = [] }, sql, rows) =>
-      statements.some(({ text, result }) => text === sql && result.startsWith(rows)),
+      statements.some(({ text, result }) => [text, withReadableBytes(text)].includes(sql) && result.startsWith(rows)),
   },
   {
     pattern: /[:;] returns (.+?)(?:;|$| \(\S+ first)/g,

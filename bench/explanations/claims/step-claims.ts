@@ -1,5 +1,6 @@
 import { formatDuration, type TraceEvent } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
+import { valueAt } from '../../../engine/trace/changes.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import { roughly } from '../../../harness/warnings/warning-text.js';
 import type { Claim } from './claim.js';
@@ -9,6 +10,27 @@ export const OF_STEPS: readonly Claim[] = [
   { pattern: /: state unchanged/g, holds: (_, { changes }) => changes === undefined },
   { pattern: /[:;] sends ([\w-]+) to/g, holds: (reader, step, type) => reader.sends(step, type) },
   { pattern: /[:;] replies to /g, holds: (reader, step) => reader.sends(step, 'reply:ok') },
+  {
+    pattern: /[:;] (?:replies to|rejects|redirects|tells) ([\w-]+)[^;]* \(for ([\w-]+)/g,
+    holds(reader, step, client, request) {
+      const answered = reader.caused(step, 'send').map(({ body }) => valueAt(body, ['ref']));
+      return [...reader.trace.events(['send'])].some(
+        ({ node, name, body }) =>
+          node === client && name === `request:${request}` && answered.includes(valueAt(body, ['ref'])),
+      );
+    },
+  },
+  {
+    pattern: /[:;] (\S+) removed(?:;|$)/g,
+    holds: (reader, step, field) =>
+      reader.withCompletions(step).some((part) => reader.after(part, field) === undefined),
+  },
+  {
+    pattern: /each node reaches only its (\d+) nearest neighbours/g,
+    holds: (_, fault, count) =>
+      faultNoteOf(fault).groups?.every(({ length }) => length === Number(count) + 1) ?? fault.name === 'end',
+  },
+  { pattern: /[:;] becomes (\w+)/g, holds: (_, { role }, name) => role?.name === name },
   { pattern: /[:;] redirects /g, holds: (reader, step) => reader.sends(step, 'reply:redirect') },
   {
     pattern: /[:;] (\w+): (\d+) → (\d+)(?:;|$)/g,

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../collections/maps.js';
 import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
 import { occasionOf, suspectAt, type ProvenFact } from './proven-fact.js';
-import { actionsOf, conditionsOf, type Condition } from './traits.js';
+import { actionsOf, conditionsOf, exampleOf, type Condition } from './traits.js';
 
 /** An action of a handler under a condition, with a step of the failing run that shows it. */
 interface Trait {
@@ -41,7 +41,7 @@ export function contrasts(record: RunRecord): ProvenFact[] {
   if (rarest === undefined || passing < PASSING_RUNS_MIN || rarest.passing > RARE * passing) return [];
   const { step, action, condition } = rarest;
   const counts = `in all ${failing} failing runs and in ${rarest.passing} of ${passing} passing ones`;
-  const says = `${occasionOf(step.event)} and ${action}${condition.says}; this happens ${counts}`;
+  const says = `${occasionOf(step.event)} and ${action}${exampleOf(action, step)}${condition.says}; this happens ${counts}`;
   return [{ witnesses: [step], suspect: suspectAt(record, step.event, says, actionsOf(step).get(action)) }];
 }
 

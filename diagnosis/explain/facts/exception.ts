@@ -1,6 +1,7 @@
 import type { StackFrame } from '../../../engine/index.js';
 import { TESTS_END, TESTS_PASS } from '../../../engine/programs/test-properties.js';
 import { isInPackage } from '../../../engine/stack-frames.js';
+import { valueAt } from '../../../engine/trace/changes.js';
 import { warningKindOf } from '../../../harness/warnings/warning.js';
 import { runRepro } from '../../repro/run-repro.js';
 import { positionOf } from '../data-flow/call-site.js';
@@ -37,11 +38,18 @@ function throwingLines(failing: FailingRepro): Suspect[] {
   if (frames.length === 0 || stuckStep(failing.failed).length > 0) return [];
   const own = frames.find((frame) => !isInPackage(frame));
   const step = event === undefined ? {} : { event };
-  const verb = VERBS_OF_TESTS.get(property) ?? 'throws';
+  const verb = VERBS_OF_TESTS.get(property) ?? verbOf(failing);
   return [
     { ...positionOf(frames[0]!), says: `${verb}${node === undefined ? '' : ` at ${node}`}`, ...step },
     ...(own === undefined ? [] : [{ ...positionOf(own), says: `calls the code that ${verb}`, ...step }]),
   ];
+}
+
+/** An exit, a panic and a broken rule of the engine have a stack, but no exception. */
+function verbOf({ failed: { violations, result } }: FailingRepro): string {
+  const { event } = violations[0]!;
+  const failure = event === undefined ? undefined : valueAt(result.trace!.event(event).body, ['failure']);
+  return failure === undefined ? 'throws' : 'fails';
 }
 
 /**

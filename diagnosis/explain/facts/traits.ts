@@ -5,6 +5,7 @@ import { changesBetween, formatPath, valueAt } from '../../../engine/trace/chang
 import type { Focus } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
 import type { Step } from '../record/run-record.js';
+import { exactValue } from '../words.js';
 
 /** A circumstance of a step. */
 export interface Condition {
@@ -23,12 +24,20 @@ export function actionsOf(step: Step): ReadonlyMap<string, Focus> {
     const actions = new Map<string, Focus>();
     const { before, after } = step.state;
     for (const { path, to } of changesBetween(before, after))
-      actions.set(`${verbOf(valueAt(before, path), to)} ${path.length > 2 ? 'a part of ' : ''}${path[1]}`, {
+      actions.set(`${verbOf(valueAt(before, path), to)} ${path.length > 2 ? 'a value in ' : ''}${path[1]}`, {
         writes: path,
       });
     for (const { name = '' } of step.sends) actions.set(`sends ${name}`, { sends: name });
     return actions;
   });
+}
+
+/** Names the nested value that an action has written in one step. Other runs may write another key or index. */
+export function exampleOf(action: string, step: Step): string {
+  const path = actionsOf(step).get(action)?.writes ?? [];
+  if (path.length <= 2) return '';
+  const { before, after } = step.state;
+  return ` (here ${formatPath(path.slice(1))}: ${exactValue(valueAt(before, path))} → ${exactValue(valueAt(after, path))})`;
 }
 
 function verbOf(was: Plain, is: Plain): string {
@@ -90,5 +99,8 @@ function isZeroedBy(restart: Step | undefined, path: Path): boolean {
 }
 
 function stillZero(path: Path): Condition {
-  return { says: `, while ${path[1]} is 0`, holds: ({ state }) => valueAt(state.before, path) === 0 };
+  return {
+    says: `, although its ${path[1]} is 0, as after a restart`,
+    holds: ({ state }) => valueAt(state.before, path) === 0,
+  };
 }

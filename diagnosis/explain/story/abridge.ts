@@ -2,7 +2,7 @@ import { groupBy } from '../../../collections/maps.js';
 import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/index.js';
 import type { Path } from '../data-flow/state-reads.js';
-import { hasNamedFields, informativeFields, isEmpty, shortenByFields, wholeValue } from '../words.js';
+import { ANSWER_FIELD, hasNamedFields, informativeFields, isEmpty, shortenByFields, wholeValue } from '../words.js';
 
 const LEAVES_MAX = 40;
 const LEAF_LENGTH_MAX = 48;
@@ -34,13 +34,13 @@ export interface Abridgement {
 export function abridge(record: object, { length, rankOf = () => RANK.unused, overruns = false }: Abridgement): string {
   const all = leavesOf(record as Plain, []);
   const leaves = all.slice(0, LEAVES_MAX);
-  const filled = leaves.filter(({ path, value }) => !isEmpty(value) || path.at(-1) === 'value');
+  const filled = leaves.filter((leaf) => !isEmpty(leaf.value) || isAnswer(leaf));
   const whole = fieldsText(filled);
   if (whole.length <= length && all.length <= LEAVES_MAX) return whole;
   const ranked = leaves
     .map((leaf) => ({ leaf, rank: rankOf(leaf) }))
-    .filter(({ leaf, rank }) => rank === RANK.decisive || isTelling(leaf) || leaf.path.at(-1) === 'value')
-    .sort((a, b) => b.rank - a.rank || Number(isTelling(b.leaf)) - Number(isTelling(a.leaf)));
+    .filter(({ leaf, rank }) => rank === RANK.decisive || isTelling(leaf) || isAnswer(leaf))
+    .sort((a, b) => b.rank - a.rank || interestOf(b.leaf) - interestOf(a.leaf));
   const kept = new Set<Leaf>();
   const text = (): string => fieldsText(leaves.filter((leaf) => kept.has(leaf)));
   for (const { leaf, rank } of ranked) {
@@ -66,8 +66,18 @@ function isPhrase(record: object): boolean {
   return fields.length > 0 && isFlat && !hasNamedFields(record);
 }
 
+function isAnswer({ path }: Leaf): boolean {
+  return ANSWER_FIELD.test(String(path.at(-1)));
+}
+
 function isTelling({ value }: Leaf): boolean {
   return !isEmpty(value) && value !== 0;
+}
+
+/** Among leaves of one rank, the values of clients come first, because a reader follows them through the story. */
+function interestOf(leaf: Leaf): number {
+  if (!isTelling(leaf)) return 0;
+  return isAnswer(leaf) ? 2 : 1;
 }
 
 function leavesOf(value: Plain, path: Path): Leaf[] {
@@ -83,8 +93,19 @@ function fieldsText(leaves: readonly Leaf[], depth = 0): string {
     let end = depth + 1;
     while (end < path.length && same.every((leaf) => leaf.path[end] === path[end])) end++;
     const parts = path.slice(depth, end).map((part) => (typeof part === 'number' ? `[${part}]` : `.${part}`));
-    const text = same.length === 1 ? abridgeValue(value, LEAF_LENGTH_MAX) : `{${fieldsText(same, end)}}`;
+    const text = same.length === 1 ? abridgeValue(value, LEAF_LENGTH_MAX) : nestedText(same, end);
     return `${parts.join('').replace(/^\./, '')} ${text}`;
   });
   return fields.join(', ');
+}
+
+/** Formats the leaves of a record or a list. A list needs its indexes only if an earlier item is left out. */
+function nestedText(leaves: readonly Leaf[], depth: number): string {
+  const items = [...groupBy(leaves, ({ path }) => path[depth])];
+  if (items.some(([key], index) => key !== index)) return `{${fieldsText(leaves, depth)}}`;
+  const texts = items.map(([, own]) => {
+    const { path, value } = own[0]!;
+    return path.length === depth + 1 ? abridgeValue(value, LEAF_LENGTH_MAX) : nestedText(own, depth + 1);
+  });
+  return `[${texts.join(', ')}]`;
 }

@@ -4,7 +4,8 @@ import { formatPlain } from '../../../engine/content/format-plain.js';
 import { hasFields } from '../../../engine/content/plain.js';
 import { formatDuration, type Plain, type TraceEvent } from '../../../engine/index.js';
 import { formatPath, valueAt } from '../../../engine/trace/changes.js';
-import { requestInWords } from '../call-in-words.js';
+import { LEADING_ROLES } from '../../../harness/swarm/plan-frame.js';
+import { askedIn, requestInWords } from '../call-in-words.js';
 import { shiftInWords } from '../changes-in-words.js';
 import type { Fact } from '../data-flow/fact.js';
 import type { RecordedStep } from '../data-flow/recorded-steps.js';
@@ -19,16 +20,21 @@ const RECEIVERS_MAX = 2;
 const VALUE_LENGTH = 36;
 /** Matches the names of fields that usually hold a reading of a clock. */
 const TIME_FIELD = /(At|Until|[dD]eadline|[eE]xpir(y|es))$/;
+/** Unlike `committedAt` or `appliedUntil`, these do not hold a position in a log. */
+const DEADLINE_FIELD = /(leaseUntil|deadline|expiry|expires(At)?)$/i;
 
 /**
  * Describes what a step did, in about `length` characters. Its replies, its last mark and the fact that matters most
  * are always there.
+ *
+ * @param isNamed true if the violation refers to that fact, so that a reply cannot stand for it
  */
 export function effectsInWords(
   step: RecordedStep,
   facts: readonly Fact[],
   history: StepHistory,
   length: number,
+  isNamed = false,
 ): string {
   const { id } = step.event;
   const outgoing = history.caused(id, 'send');
@@ -42,16 +48,16 @@ export function effectsInWords(
     send.peer !== step.event.peer || history.calls.of(send.id) !== undefined;
   const news = new Set(messages.filter(isNews).map(({ name }) => name));
   const sends = sendsInWords(messages.filter(({ name }) => news.has(name)));
-  const marks = history.caused(id, 'mark').slice(-1).map(markText);
+  const marks = milestonesOf(step, history);
   const endings = [
-    ...replies.slice(0, REPLIES_MAX).map(replyInWords),
+    ...replies.slice(0, REPLIES_MAX).map((reply) => replyInWords(reply) + requestSuffix(reply, step, history)),
     ...history.caused(id, 'halt').map(({ why }) => `halts: ${why}`),
   ];
   const hasOutput = marks.length + outgoing.length + endings.length > 0;
   const writes = writesInWords(step, shownPaths(step, facts, history, hasOutput), history, marks.join());
   const [first, ...others] = facts[0]!.paths === undefined ? [...sends, ...writes] : [writes[0], ...sends, ...writes];
-  const isFirstNeeded =
-    marks.length + endings.length === 0 || facts[0]!.paths?.some((path) => history.erases(step, path));
+  const hasStandIn = marks.length > 0 || (endings.length > 0 && !isNamed);
+  const isFirstNeeded = !hasStandIn || facts[0]!.paths?.some((path) => history.erases(step, path));
   const kept = new Set([...marks, ...endings, ...(isFirstNeeded === true && first !== undefined ? [first] : [])]);
   for (const part of [first, ...others])
     if (part !== undefined && (kept.size === 0 || [...kept, part].join('; ').length <= length)) kept.add(part);
@@ -59,6 +65,15 @@ export function effectsInWords(
   const answers = marks.length > 0 ? [] : sendsInWords(messages.filter(({ name }) => !news.has(name)));
   const longer = [text, ...answers].filter((part) => part !== '').join('; ');
   return text === '' || longer.length <= length ? longer : text;
+}
+
+/** Returns a step's last mark, and its node's rise to leader unless the mark says so. */
+function milestonesOf({ event, node }: RecordedStep, history: StepHistory): string[] {
+  const marks = history.caused(event.id, 'mark').slice(-1).map(markText);
+  const role = event.role?.name ?? '';
+  if (event.kind === 'start' || !LEADING_ROLES.includes(role) || repeats(marks.join(), role)) return marks;
+  const previous = history.stepsOf(node.id).findLast((step) => step.event.id < event.id && step.event.role);
+  return previous?.event.role?.name === role ? marks : [`becomes ${role}`, ...marks];
 }
 
 function markText({ name, body }: TraceEvent): string {
@@ -87,6 +102,18 @@ function replyInWords({ name, peer, body }: TraceEvent): string {
   return name === 'reply:fail'
     ? `rejects ${peer}: ${formatPlain(reason)}`
     : `redirects ${peer}${to === null ? '' : ` to ${exactValue(to)}`}`;
+}
+
+/** Names the request that a reply answers, unless the step's trigger already does. */
+function requestSuffix(reply: TraceEvent, { event }: RecordedStep, { trace, calls }: StepHistory): string {
+  const ref = valueAt(reply.body, ['ref']);
+  const request = [...trace.events(['send'])].find(
+    ({ name, body }) => name!.startsWith('request:') && valueAt(body, ['ref']) === ref,
+  );
+  if (request === undefined || request.id === event.cause) return '';
+  const asked = requestInWords(request.name!, request.body);
+  const call = calls.endedAt(event.id);
+  return call !== undefined && askedIn(call) === asked ? '' : ` (for ${asked})`;
 }
 
 /** Returns the traced writes, and then the other writes to the disk. Bookkeeping is left out if there is anything else. */
@@ -125,8 +152,9 @@ function writesInWords(step: RecordedStep, paths: readonly Path[], history: Step
   return shown.map((path) => {
     const [was, is] = [valueAt(before, path), valueAt(step.after, path)];
     const name = formatPath(path.slice(1));
-    const time = TIME_FIELD.test(name) ? timeInWords(is, step) : undefined;
+    const time = TIME_FIELD.test(name) ? timeInWords(is, clockReadings(step, name, history)) : undefined;
     if (shift(path) !== null && !isOneChange(path)) return `${name} ${shift(path)}`;
+    if (is === undefined && isEmpty(was)) return `${name} removed`;
     if (time !== undefined || isEmpty(was) || hasGrown(was, is))
       return `${name} = ${time ?? abridgeValue(is, VALUE_LENGTH)}`;
     return `${name}: ${changeInWords(was, is)}`;
@@ -147,10 +175,24 @@ function hasGrown(was: Plain, is: Plain): boolean {
   );
 }
 
+function readingsOf({ answers }: RecordedStep, clock: 'monotonic' | 'wall'): number[] {
+  return answers.flatMap(([question, now]) => (question === clock ? Number(now) : []));
+}
+
+/**
+ * Returns the times to which a field may refer. A step can compute a deadline from a message, without reading a clock.
+ * That deadline refers to the monotonic clock if the node reads no other.
+ */
+function clockReadings(step: RecordedStep, field: string, history: StepHistory): number[] {
+  const own = [...readingsOf(step, 'monotonic'), ...readingsOf(step, 'wall')];
+  if (own.length > 0 || !DEADLINE_FIELD.test(field) || step.clock === undefined) return own;
+  const readsWallClock = history.stepsOf(step.node.id).some((other) => readingsOf(other, 'wall').length > 0);
+  return readsWallClock ? [] : [step.clock];
+}
+
 /** A clock starts at an arbitrary value, so a reading is shown relative to the step's own. */
-function timeInWords(value: Plain, { answers }: RecordedStep): string | undefined {
-  const readings = answers.filter(([question]) => question === 'monotonic' || question === 'wall');
+function timeInWords(value: Plain, readings: readonly number[]): string | undefined {
   if (typeof value !== 'number' || value === 0 || !Number.isFinite(value) || readings.length === 0) return undefined;
-  const [offset] = readings.map(([, now]) => value - Number(now)).sort((a, b) => Math.abs(a) - Math.abs(b));
+  const [offset] = readings.map((now) => value - now).sort((a, b) => Math.abs(a) - Math.abs(b));
   return offset === 0 ? 'now' : `now ${offset! > 0 ? '+' : '−'} ${formatDuration(Math.round(Math.abs(offset!)))}`;
 }

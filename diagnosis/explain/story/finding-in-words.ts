@@ -27,17 +27,19 @@ const CHANGED_FIELDS_MAX = 2;
  * Describes a step by its trigger and by the facts that the failure depends on.
  *
  * @param mayWrap true if the fields that mattered may make it longer than a line
+ * @param isNamed true if the violation refers to the first fact
  */
 export function stepLink(
   { step, facts }: { readonly step: RecordedStep; readonly facts: readonly Fact[] },
   history: StepHistory,
   run: RunFacts,
   mayWrap: boolean,
+  isNamed = false,
 ): ChainLink {
   const { event } = step;
   const parts = { event: event.id, time: event.time, at: [step.node.id] };
   const effects = (start: ChainLink): string =>
-    effectsInWords(step, facts, history, LINE_LENGTH - `${start.says}; ${step.node.id}: `.length);
+    effectsInWords(step, facts, history, LINE_LENGTH - `${start.says}; ${step.node.id}: `.length, isNamed);
   if (event.kind !== 'deliver') {
     const trigger = triggerInWords(step, history);
     const did = [trigger, effects(linkOf({ ...parts, at: [], did: trigger }))].filter((part) => part !== '');

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../collections/maps.js';
 import type { TraceEvent } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { mostRelevant, type Finding } from '../data-flow/backward-search.js';
@@ -32,11 +33,15 @@ const PROMINENT_MAX = 5;
 const LOSSES_MAX = 3;
 const DROP_WEIGHT = 0.4;
 const REPETITIONS_MIN = 3;
+/** A value that the violation's message does not name weighs at most this much. */
+const UNNAMED_WEIGHT_MAX = 0.6;
+const NAMED_STEPS_MAX = 2;
 
 /** Returns the steps and the missing messages that matter most to a failure of handlers. */
 export function handlerCandidates(traced: TracedFailure, witnesses: readonly Witness[]): Candidate[] {
   const { symptoms, leads, history, runFacts, last } = traced;
-  const required = [...symptoms.visible, ...witnesses.flatMap(({ event }) => history.stepAt(event.id) ?? [])];
+  const named = namedSteps(symptoms);
+  const required = [...symptoms.visible, ...named, ...witnesses.flatMap(({ event }) => history.stepAt(event.id) ?? [])];
   const ranked = mostRelevant([...leadsOf(witnesses, traced), ...leads], symptoms, history, FINDINGS_MAX, required);
   const prominent = ranked.slice(0, Math.max(PROMINENT_MAX, new Set(required).size));
   // The start of a system is rare in a short run, and so ranks high, but it is routine all the same.
@@ -49,7 +54,11 @@ export function handlerCandidates(traced: TracedFailure, witnesses: readonly Wit
     const { step, facts } = finding;
     const link =
       routine.get(step) ??
-      withSource(stepLink(finding, history, runFacts, prominent.includes(finding)), facts, runFacts);
+      withSource(
+        stepLink(finding, history, runFacts, prominent.includes(finding), named.includes(step)),
+        facts,
+        runFacts,
+      );
     return symptoms.isLiveness && !routine.has(step) ? withRepetitions(link, step, history) : link;
   };
   const essential = new Set([...prominent, ...(losses.length <= LOSSES_MAX ? losses : [])]);
@@ -57,6 +66,19 @@ export function handlerCandidates(traced: TracedFailure, witnesses: readonly Wit
     isEssential: essential.has(finding),
     describe: () => [finding, ...companionOf(finding, ranked, history)].map(describe),
   }));
+}
+
+/**
+ * Returns the earlier steps that a violation refers to, one for each node. In "n5 is missing entry 2, which n1
+ * committed", that is the commit of n1, however routine it was at the time.
+ */
+function namedSteps({ leads, visible, isLiveness }: Symptoms): RecordedStep[] {
+  if (isLiveness) return [];
+  const steps = leads
+    .filter(({ weight }) => weight > UNNAMED_WEIGHT_MAX)
+    .sort((a, b) => b.weight - a.weight)
+    .flatMap((lead) => ('fact' in lead && !visible.includes(lead.fact.step) ? lead.fact.step : []));
+  return Array.from(groupBy(steps, ({ node }) => node.id).values(), ([best]) => best!).slice(0, NAMED_STEPS_MAX);
 }
 
 /** Makes the story show the writes that the facts are about, and the dropped messages that no data leads to. */

@@ -31,8 +31,7 @@ interface InjectedFault {
 
 /** For each kind of fault that acts on messages, whether it can be the reason for a victim's fate. */
 const AFFECTS: Readonly<Record<string, (note: FaultNote, victim: Victim) => boolean>> = {
-  partition: ({ name = UNNAMED_PARTITION, groups = [] }, { send, fate }) =>
-    fate.why === name && !groups.some((group) => group.includes(send.node!) && group.includes(send.peer!)),
+  partition: (note, { send, fate }) => fate.why === (note.name ?? UNNAMED_PARTITION) && separates(note, send),
   link: (note, victim) => canCause(note, victim) && isOnLink(note, victim.send),
   crash: ({ nodes }, { send, fate }) => fate.why === RECEIVER_DOWN && nodes.includes(send.peer!),
   reset: (_, { fate }) => fate.why === 'connection reset',
@@ -142,6 +141,13 @@ function victimsIn(trace: TraceLog, last: number): Victim[] {
 
 function delayOf({ send, fate }: Victim): Micros {
   return fate.time - send.time;
+}
+
+function separates({ action, nodes, groups = [] }: FaultNote, { node, peer }: TraceEvent): boolean {
+  // A ring has one group for each node, with the neighbours of that node. They need not reach each other.
+  const isRing = action?.do === 'partition' && 'ring' in action.shape;
+  const own = groups.filter((group, i) => (isRing ? nodes[i] === node : group.includes(node!)));
+  return !own.some((group) => group.includes(peer!));
 }
 
 /** Faults on links overlap, but one that only delays messages drops none, and one that only loses them delays none. */

@@ -1,19 +1,12 @@
 import { kindOf } from '../../../engine/faults/fault.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import { listed, subject } from '../../../protocols/parts/narration.js';
-import { blockedLinksInWords, sidesInWords } from '../../../diagnosis/explain/partition-in-words.js';
-import type { FaultNote, TraceEvent } from '../../../engine/index.js';
+import { blockedLinksInWords, messageActionText, sidesInWords } from '../../../diagnosis/explain/partition-in-words.js';
+import type { TraceEvent } from '../../../engine/index.js';
 import type { Draft } from './caption.js';
 import { activeAt, type FaultBand } from '../faults.js';
 import type { RunModel } from '../run-model.js';
 import { describeEvent } from '../sentences.js';
-
-const MESSAGE_ACTIONS = new Map([
-  ['deliver', 'delivered at once'],
-  ['lose', 'dropped'],
-  ['double', 'duplicated'],
-  ['delay', 'delayed'],
-]);
 
 /** Describes a crash, halt, pause or restart. Nodes to which the same thing happens at once share one caption. */
 export function lifecycleCaption(model: RunModel, at: number): Draft | null {
@@ -74,14 +67,6 @@ export function faultCaption(model: RunModel, at: number): Draft | null {
   if (!isEnd && band.groups.length > 0) return fault(partitionText(model, band), nodes);
   const remains = activeAt(model.faults, at).some(({ groups }) => groups.length > 0);
   return fault(remains ? 'One partition heals, but another remains' : 'The network heals', nodes);
-}
-
-/** Describes a manual action on a message. Its sentence in the trace uses the engine's notation, such as `n1>n2 Vote#1`. */
-export function messageActionText({ manualKind = '', message }: FaultNote): string | undefined {
-  if (message === undefined) return undefined;
-  const [type, from, to] = message;
-  const outcome = MESSAGE_ACTIONS.get(manualKind);
-  return outcome && `${type.replace(/^(request|reply):(.*)/, '$1 “$2”')} from ${from} to ${to} is ${outcome}`;
 }
 
 function partitionText({ nodes }: RunModel, { action, groups, says }: FaultBand): string {

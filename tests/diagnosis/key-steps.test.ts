@@ -139,6 +139,20 @@ describe('the key steps of a bug without a switch', () => {
     expect(says).toContainEqual(expect.stringMatching(/Copy \(version 2, value 2\); n2: version: 0 → 2/));
   });
 
+  it('show the rejection of a write that was read, although it came after the read', async () => {
+    const protocol = defineProtocol<Register>({
+      ...register,
+      onMessage: {
+        ...register.onMessage,
+        Stored: (node, { version }) => node.fail(node.volatile.waiting.get(version)!, 'aborted'),
+      },
+    });
+    const faults = [{ do: 'link', types: ['Stored'], rule: { latency: '200ms' }, at: 0 }] as const;
+    const script = [write('100ms', 'c1', 1), overtaken.script[2]];
+    const { says } = await explained(defineScenario({ ...overtaken, protocol, faults, script }));
+    expect(says.at(-1)).toContain('n1: rejects c1: aborted (for write x 1)');
+  });
+
   it('follow an unanswered request to the message that was lost', async () => {
     const { says } = await explained(
       defineScenario({

@@ -49,6 +49,18 @@ test('phases elects two leaders of a library that counts ticks, and the report p
   expect(story).not.toContain('completes');
 });
 
+test('the key steps show stored bytes by their length and their text', async () => {
+  const program = `setTimeout(() => {
+    splitbrain.storage.appendSync(new Uint8Array(200), Buffer.from('term=2 vote=n1'));
+    process.exit(1);
+  }, 10);`;
+  const scenario = scenarioOf({ 'adapter.js': program }, { nodes: 1, define: { library: true }, swarm: {} });
+  const { repro } = await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }));
+  const { keySteps, suspects } = await inMacrotask(() => keyFindingsOf(scenario, repro!, {}));
+  expect(keySteps.at(-1)!.says).toContain('storage.append(<200 bytes>, <14 bytes: term=2 vote=n1>)');
+  expect(suspects[0]).toMatchObject({ line: 3, says: 'fails at n1' });
+});
+
 test("the Stage aligns a library's applied commands by their indexes", () => {
   const recentlyApplied = [
     { index: 2, command: { key: 'x', value: 1 } },

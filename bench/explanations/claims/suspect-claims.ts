@@ -26,8 +26,14 @@ export const OF_SUSPECTS: readonly Claim[] = [
     holds: (reader, _, node, time) => reader.stepsAt(node, time).some((step) => reader.sends(step, 'reply:ok')),
   },
   {
-    pattern: /and (?:changes|sets|clears|raises|lowers) (?:a part of )?(\w+)/g,
+    pattern: /and (?:changes|sets|clears|raises|lowers) (?:a value in )?(\w+)/g,
     holds: (reader, step, field) => reader.changes(step, field),
+  },
+  { pattern: / \(here (\S+): /g, holds: (reader, step, field) => reader.changes(step, field) },
+  {
+    pattern: / \(here (\S+): (\d+) → (\d+)\)/g,
+    holds: (reader, step, field, was, is) =>
+      reader.before(step, field) === Number(was) && reader.after(step, field) === Number(is),
   },
   { pattern: /and sends ([\w:-]+)/g, holds: (reader, step, type) => reader.sends(step, type) },
   {
@@ -61,7 +67,7 @@ export const OF_SUSPECTS: readonly Claim[] = [
     holds: (reader, step, carried, own) => Number(reader.carried(step, carried)) < Number(reader.before(step, own)),
   },
   {
-    pattern: /, while (\w+) is (\w+)/g,
+    pattern: /, although its (\w+) is (\w+), as after a restart/g,
     holds: (reader, step, field, value) => JSON.stringify(reader.before(step, field)) === value,
   },
   {

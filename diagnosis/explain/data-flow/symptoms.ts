@@ -152,7 +152,8 @@ function writersOf(reads: readonly StateRead[], history: StepHistory, weight: nu
 
 /** Returns the operations as they were at the time of a violation. Those that were still open come first. */
 function asOf(operations: readonly TracedOperation[], time: number): TracedOperation[] {
-  const ended = operations.filter(({ end }) => end !== undefined && end.time <= time);
+  // A read of a failed write is a violation because of that failure, even if it was reported later.
+  const ended = operations.filter(({ end }) => end !== undefined && (end.time <= time || end.kind === 'fail'));
   const open = operations.filter((one) => !ended.includes(one)).map(({ index, requests }) => ({ index, requests }));
   return [...open, ...ended];
 }

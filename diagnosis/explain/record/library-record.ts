@@ -7,6 +7,7 @@ import type { ScenarioRun } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { runRepro } from '../../repro/run-repro.js';
+import { withReadableBytes } from '../bytes-in-words.js';
 import { positionOf } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
@@ -201,7 +202,7 @@ function folded(step: TraceEvent, steps: LibrarySteps, narrator: Narrator): Chai
       .map((effect) => (time === formatSeconds(step.time) ? effect : `${effect} at ${time}`));
   });
   const statements = parts.flatMap((part) => part.statements ?? []);
-  const effects = [link.did, ...new Set(statements.map(({ text }) => text))];
+  const effects = [link.did, ...new Set(statements.map(({ text }) => withReadableBytes(text)))];
   const votes = steps.elections.find(({ won }) => won === step)?.votes ?? [];
   if (votes.length > 0 && steps.nodeCount > FEW_NODES)
     effects.push(`of ${steps.nodeCount} nodes, it has heard from ${votes.map(({ peer }) => peer).join(', ')}`);

@@ -23,6 +23,7 @@ const BENCHMARKS = {
   planners: { measures: 'the bugs that each planner finds in the same CPU time' },
   invariants: { measures: 'the slips in invariants that a campaign notices, and the cost of that', runsSource: true },
   explanations: { measures: 'how often the report of a failure shows the faulty step and line' },
+  stalls: { measures: 'how often the report of a stall names the blocking field or the loop' },
   fixes: { measures: 'how often replay rejects an edit that fixes nothing, and accepts a true fix' },
   matrix: { measures: 'the false ✓ for broken systems, in each way of testing them' },
   campaigns: { measures: 'the cost of an event in a fuzzing campaign' },

@@ -20,6 +20,8 @@ export const PARTIAL_OUTAGES: NotChecked = {
   reason: 'while a fault lasts, any request satisfies progress; to require all, set swarm.permanent: true',
 };
 
+const CUT_SHORT = 'the continuation could not tell late from stuck';
+
 export function warningOf(result: Pick<SubjectResult, 'stall' | 'cause' | 'sequel'>): Warning {
   const { stall, cause, sequel } = result;
   const message = sequel === null ? stall.message : `${stall.message}; ${sequel}`;
@@ -78,8 +80,13 @@ export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCov
   const { scenario, result } = run;
   if (run.verdict === 'violation') return [];
   const limits = new Map<string, string>();
-  for (const subject of subjects.filter(({ answer, isReported }) => answer !== 'late' && !isReported))
-    limits.set(limitNameOf(subject), warningOf(subject).message);
+  for (const subject of subjects) {
+    const { answer, isReported, isCutShort = false } = subject;
+    const { message } = warningOf(subject);
+    // With `progress`, a longer continuation might have turned the warning into a violation.
+    if (answer === 'late' || (isReported && !(isCutShort && scenario.progress !== undefined))) continue;
+    limits.set(limitNameOf(subject), isCutShort ? `${message}; ${CUT_SHORT}` : message);
+  }
   if (scenario.progress !== undefined) {
     const whyUnchecked = protocolsOf(scenario.protocol).some(hasPositions)
       ? whyReplicasUnchecked(run)

@@ -76,7 +76,8 @@ export class ReplicaSuspect implements Suspect {
     const sequel = behindAt(moment.now);
     // A log that stands still because the requests fail is not idle.
     const isOutage = !this.hasLogGrown && this.probes.failed > this.probes.served;
-    if (isOutage || !this.hasRested(moment)) return this.result('not checked', 'is behind', sequel);
+    if (isOutage || !this.hasRested(moment))
+      return { ...this.result('not checked', 'is behind', sequel), isCutShort: !isOutage };
     if (this.lagsByDesign(withoutFaults)) {
       const advice =
         run.scenario.protocol.position === undefined ? '' : ', so if that is intended, let "position" return null';

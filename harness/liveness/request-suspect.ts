@@ -68,7 +68,7 @@ export class RequestSuspect implements Suspect {
     const sequel =
       `still not served ${roughly(moment.now - moment.start)} after the run` +
       `${error === undefined ? '' : ` (${oneLine(error)})`}${lasting === null ? '' : `, while ${lasting}`}`;
-    if (!this.seemsStuck(moment)) return this.result('not checked', sequel);
+    if (!this.seemsStuck(moment)) return { ...this.result('not checked', sequel), isCutShort: true };
     if (this.request === undefined) return this.result('stuck', sequel);
     if (allowsPartialOutage(run.scenario, run.result)) return this.result('by design', sequel);
     return this.isAlsoRefused(this.request, withoutFaults)

@@ -52,4 +52,6 @@ export interface SubjectResult {
   readonly sequel: string | null;
   /** True if the result deserves a warning. */
   readonly isReported: boolean;
+  /** True if the subject is not checked because the continuation ended too soon. */
+  readonly isCutShort?: boolean;
 }

@@ -29,7 +29,8 @@ function checkedReport(scenario: Scenario, repro: Repro, contrasts = false) {
     const failure = { scenario, repro };
     expect(falseClaimsIn(report, failure)).toEqual([]);
     const story = report.keySteps.map(({ says }) => says).join('\n');
-    return { report, failure, story, suspects: locatedSuspects(withoutGuesses(report.suspects)) };
+    const steady = report.steadyState?.facts.map(({ says }) => says).join('\n');
+    return { report, failure, story, steady, suspects: locatedSuspects(withoutGuesses(report.suspects)) };
   });
 }
 
@@ -67,10 +68,10 @@ describe('the report of handlers', () => {
   });
 
   it('names the field behind a stall, and the step that set it', async () => {
-    const { story } = await reportOfDraft('hermes', 'view-of-only-shadows');
+    const { story, steady } = await reportOfDraft('hermes', 'view-of-only-shadows');
     expect(story).toContain('shadow: false → true');
-    expect(story).toMatch(/redirects .*after reading .*shadow = true/);
-    expect(story).toMatch(/Copy .*state unchanged.*after reading .*shadow = true/);
+    expect(steady).toMatch(/gets Copy .* while shadow is true/);
+    expect(steady).toMatch(/which redirects it/);
   });
 
   it('contrasts failing with passing runs', async () => {
@@ -163,9 +164,11 @@ describe('the report of a library', () => {
     const setup = { nodes: 2, define: { library: true, requests: ['write'] }, clients, until: '1s', progress: '500ms' };
     const scenario = scenarioOf({ 'node.js': node }, setup);
     const repro = await inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
-    const { report, story } = await checkedReport(scenario, repro);
-    expect(story).toMatch(/isOpen = false[^]*Store; n\d: ignores it/);
-    expect(report.suspects.find(({ says }) => says.endsWith('after testing this condition'))?.line).toBe(7);
+    const { report, steady } = await checkedReport(scenario, repro);
+    expect(steady).toMatch(
+      /gets Store from n\d, finds `!isOpen` true, and sends nothing[^]*0.100 s, when .* sets isOpen/,
+    );
+    expect(report.suspects.find(({ says }) => says.includes('tests this condition'))?.line).toBe(7);
   });
 
   it('names a duplicate that changes exposed state again', async () => {

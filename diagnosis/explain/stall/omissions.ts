@@ -70,7 +70,11 @@ export class Omissions {
   private isNew(effect: Effect): boolean {
     const text = messageText(effect);
     if (effect.kind === 'send' && !this.period.running.includes(effect.to!)) return false;
-    return !this.sentInPeriod.has(text) && !messagesOf(this.actual).some((sent) => messageText(sent) === text);
+    // The flags of an answer grant or refuse something, whereas those of other messages only report the sender's state.
+    const isAnswer = effect.to === this.step.event.peer;
+    const isSame = (sent: Effect): boolean =>
+      isAnswer ? messageText(sent) === text : sent.name === effect.name && sent.to === effect.to;
+    return !this.sentInPeriod.has(text) && !messagesOf(this.actual).some(isSame);
   }
 
   private missingMessage(effect: Effect): Omission {

@@ -1,0 +1,134 @@
+import { describe, expect, it } from 'vitest';
+import { falseClaimsIn } from '../../bench/explanations/claims.js';
+import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
+import { makeRepro } from '../../diagnosis/index.js';
+import { defineProtocol, ms } from '../../engine/index.js';
+import { runScenario, withSettings } from '../../harness/index.js';
+import { briefStoryLines } from '../../report/text/explain-screen.js';
+import { silentTerminal } from '../../report/text/terminal.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
+import { locatedFindings } from '../../runner/workers/jobs/step-sources.js';
+import { inMacrotask } from '../../runtime/index.js';
+import { restartOf, scenarioOf } from '../harness/liveness/systems.js';
+import { scenarioOf as programScenario } from '../runtime/programs.js';
+
+function explained(scenario) {
+  return inMacrotask(() => {
+    const repro = makeRepro(runScenario(scenario, { seed: '1', failsIfStuck: true }), {});
+    const report = keyFindingsOf(scenario, repro, {}, { contrasts: false });
+    const failure = { scenario, repro };
+    expect(falseClaimsIn(report, failure)).toEqual([]);
+    const located = locatedFindings(report);
+    const text = located.steadyState.facts.map(({ aspect, says }) => `${aspect}: ${says}`).join('\n');
+    return { report, located, failure, text };
+  });
+}
+
+const witnesses = new Map();
+async function witness(draft: string, bug: string) {
+  if (!witnesses.has(bug)) {
+    const scenario = await loadScenario(`bench/first-drafts/${draft}/witnesses/${bug}.yaml`);
+    witnesses.set(bug, await explained(withSettings(scenario, { until: '5s' })));
+  }
+  return witnesses.get(bug);
+}
+
+/** Answers its requests in batches, but sets the timer for that only at its first start. */
+const batcher = defineProtocol({
+  name: 'batcher',
+  durable: () => ({ starts: 0 }),
+  volatile: () => ({ queue: [] }),
+  onStart(node) {
+    if (node.durable.starts++ === 0) node.setTimer('flush', ms(20));
+  },
+  onTimer: {
+    flush(node) {
+      for (const ref of node.volatile.queue.splice(0)) node.reply(ref, null);
+      node.setTimer('flush', ms(20));
+    },
+  },
+  onRequest: { write: (node, { ref }) => void node.volatile.queue.push(ref) },
+});
+
+describe('the steady state of handlers', () => {
+  it('names the field that keeps a replica behind, a healthy peer, and the lost message', async () => {
+    const { text, located } = await witness('small-raft', 'waits-for-snapshot');
+    expect(text).toMatch(/repeats: n1 → n3 Heartbeat .* every \d+ ms, answered by HeartbeatReply/);
+    expect(text).toContain(
+      'sends no Snapshot to n3 while followers.n3.sendingSnapshot is true, whereas followers.n2.sendingSnapshot is false',
+    );
+    expect(text).toMatch(/since: 1.157 s, .* n1 → n3 Snapshot is lost \(receiver is down\)/);
+    expect(text).not.toContain('n1 → n2');
+    const since = located.steadyState.facts.find(({ aspect }) => aspect === 'since');
+    expect(since.position.code).toContain('sendingSnapshot = true');
+  });
+
+  it('shows repeated refusals, and does not blame the compaction of a log', async () => {
+    const { text, located } = await witness('small-raft', 'remembers-leader');
+    expect(text).toMatch(/repeats: n\d → n\d PreVote .* answered by PreVoteReply \(.*granted false/);
+    expect(text).toMatch(/sends no PreVoteReply \(granted true\) to n\d while leader is n1\nsince: .* n1 crashes/);
+    expect(located.suspects[0].says).toMatch(/reads leader, and would act differently if it were null/);
+    expect(located.suspects.filter(({ says }) => says.includes('loses'))).toEqual([]);
+  });
+
+  it('comes first in the report', async () => {
+    const { located } = await witness('small-raft', 'remembers-leader');
+    const screen = briefStoryLines(located, silentTerminal()).join('\n');
+    expect(screen).toMatch(/^ {2}steady state {3}from [^]* because {2}n[^]*\.ts:\d+\n[^]* {2}key steps/);
+  });
+
+  it('compares a stuck key with one that is served', async () => {
+    const { text } = await witness('xa', 'forgets-transactions');
+    expect(text).toMatch(/request: c\d's \w+ x/);
+    expect(text).toContain('while prepared.x is {xid 1, value 1001}, whereas prepared.y is unset');
+    expect(text).not.toContain('key y');
+  });
+
+  it('follows a request to its queue, and names a node without a timer', async () => {
+    const clients = { operations: [{ request: 'write' }] };
+    const { text } = await explained(scenarioOf(batcher, { nodes: 1, clients, faults: [restartOf('n1')] }));
+    expect(text).toMatch(/request: c\d's write .* reaches n1, which stores it in queue\[\d+\] and sends nothing/);
+    expect(text).toContain('no timer: n1 has had no timer since 1.300 s, when n1 restarts');
+  });
+
+  it.each([
+    [/every \d+ ms/, 'every 3 ms'],
+    [/answered by PreVoteReply/, 'answered by Vote'],
+    [/changes nothing at n\d/, 'changes nothing at n1'],
+    [/redirects it to n1/, 'redirects it to n9'],
+    [/no PreVoteReply \(granted true\)/, 'no PreVoteReply (granted false)'],
+    [/leader is n1/, 'leader is n2'],
+    [/sets leader/, 'sets role'],
+    [/n1 crashes/, 'n2 crashes'],
+    [/role is pre-candidate/, 'role is leader'],
+  ])('is refuted if %s is altered', async (right, wrong) => {
+    const { report, failure } = await witness('small-raft', 'remembers-leader');
+    const facts = report.steadyState.facts.map((fact) => ({ ...fact, says: fact.says.replace(right, wrong) }));
+    const altered = { steadyState: { ...report.steadyState, facts }, keySteps: [], suspects: [] };
+    expect(falseClaimsIn(altered, failure)).not.toEqual([]);
+  });
+});
+
+describe('the steady state of a library', () => {
+  it('quotes the part of a condition that blocks, and its last assignment', async () => {
+    const node = `const link = { isBusy: false, queue: [] };
+      setInterval(() => {
+        if (link.queue.length === 0 || link.isBusy) return;
+        link.isBusy = true;
+        splitbrain.send('n2', { type: 'Store' });
+      }, 50);
+      splitbrain.onMessage(({ type }, from) => {
+        if (type === 'Store') return splitbrain.send(from, { type: 'Stored' });
+        link.isBusy = false;
+        link.queue.shift()(null);
+      });
+      splitbrain.serve({ write: () => new Promise((done) => link.queue.push(done)) });`;
+    const clients = { count: 1, target: 'pinned', timeout: '200ms', operations: [{ request: 'write' }] };
+    const define = { library: true, requests: ['write'] };
+    const setup = { nodes: 2, define, clients, faults: [restartOf('n2')], until: '3s', progress: '1s' };
+    const { text, report } = await explained(programScenario({ 'node.js': node }, setup));
+    expect(text).toMatch(/because: n1 .* finds `link.isBusy` true, and sends nothing/);
+    expect(text).toMatch(/since: 1.0\d+ s, .* executes `link.isBusy = true`; .* n1 → n2 Store is lost/);
+    expect(report.suspects.map(({ line }) => line)).toContain(3);
+  });
+});

@@ -73,7 +73,7 @@ describe('the steady state of handlers', () => {
 
   it('comes first in the report', async () => {
     const { located } = await witness('small-raft', 'remembers-leader');
-    const screen = briefStoryLines(located, silentTerminal()).join('\n');
+    const screen = briefStoryLines(located, silentTerminal(120)).join('\n');
     expect(screen).toMatch(/^ {2}steady state {3}from [^]* because {2}n[^]*\.ts:\d+\n[^]* {2}key steps/);
   });
 

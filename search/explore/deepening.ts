@@ -6,7 +6,10 @@ import type { SearchResult } from './search/search-types.js';
 /** The facts about a search from which a series chooses the next one. */
 export interface SearchOutcome extends Pick<SearchResult, 'verdict' | 'stopped' | 'states' | 'cutOff'> {
   readonly diagnostics: {
-    readonly coverage: Pick<ModelCoverage, 'hasCompletedRequest' | 'obstacles' | 'sampled' | 'vacuous'>;
+    readonly coverage: Pick<
+      ModelCoverage,
+      'hasCompletedRequest' | 'isUnrepeatable' | 'obstacles' | 'sampled' | 'vacuous'
+    >;
   };
 }
 
@@ -137,7 +140,9 @@ class SeriesRun<Result extends SearchOutcome> {
     this.tried.push(bounds);
     // Below the defaults, an obstacle may be due to a lowered bound: no goal is reached without its timeout.
     const isCutOff = result.verdict === 'ok' && Object.values(result.cutOff).some((steps) => steps > 0);
-    const mayPass = isCutOff && !isWithin(this.searches.defaults, bounds);
+    // State outside the nodes outlives a search, so a later one may not show it again.
+    const { isUnrepeatable = false } = result.diagnostics.coverage;
+    const mayPass = isCutOff && !isUnrepeatable && !isWithin(this.searches.defaults, bounds);
     const endsTrial = result.verdict === 'undecided' && share.statesMax !== undefined;
     if (hasObstacles(result) && !mayPass) this.hindered = result;
     if (result.verdict === 'violation' || endsTrial) this.decisive = result;

@@ -32,6 +32,8 @@ export interface ModelCoverage {
   readonly caveats: readonly string[];
   /** The reasons why the model cannot represent the protocol. Any of them makes a clean result undecided. */
   readonly obstacles: readonly string[];
+  /** Set if one of the obstacles is code that gave different results for the same input. */
+  readonly isUnrepeatable?: true;
 }
 
 /** Returns the reason why a client that waits forever is not reported, or null. */
@@ -66,6 +68,7 @@ export function coverageOf(model: Model, scenario: Scenario, reached: Reached): 
     sampled: [...model.nodes.runner.choiceTree.sampled.keys()],
     caveats: caveatsOf(model, scenario, reached),
     obstacles: obstaclesOf(model, reached),
+    ...(model.parts.merges.unrepeatable !== undefined && { isUnrepeatable: true }),
   };
 }
 
@@ -98,5 +101,6 @@ export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
     sampled: union('sampled'),
     caveats: union('caveats'),
     obstacles: union('obstacles'),
+    ...(all.some((part) => part.isUnrepeatable) && { isUnrepeatable: true }),
   };
 }

@@ -67,7 +67,7 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   const screen = printed((terminal) => [exploreScreen(report, terminal)]);
   if (repro === undefined) throw new ScenarioFailure(screen);
   const advice = { reproduce: 'this test', look: page ?? `${call}, { page: 'run.html' })`, ...(page && { page }) };
-  throw new ScenarioFailure(`${screen}\n\n${failureText(scenario, repro, advice)}`);
+  throw new ScenarioFailure(`${screen}\n\n${failureText(scenario, repro, { ...advice, seen: report.counterexample })}`);
 }
 
 /** The search itself reads no clock and draws no random numbers, so every such call in `body` is the protocol's. */

@@ -13,6 +13,7 @@ import { pageParts } from '../../search/fuzz/page-parts.js';
 import { recordNarration } from '../../report/model/captions/record-narration.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import { runRepro, type Repro } from '../../diagnosis/index.js';
+import { unrepeatedScreen, type SeenFailure } from '../../report/text/unrepeated-screen.js';
 
 /** The hints printed below a failure. */
 export interface Advice {
@@ -20,6 +21,8 @@ export interface Advice {
   readonly look: string;
   /** The HTML file to write the visualizer to. */
   readonly page?: string;
+  /** The failure to print if the repro does not repeat it. Default: the repro's property. */
+  readonly seen?: SeenFailure | undefined;
 }
 
 const READ_ONLY = 'A test wrote this page, which does not contain the scenario, so you cannot change the run here.';
@@ -28,7 +31,7 @@ const READ_ONLY = 'A test wrote this page, which does not contain the scenario, 
 export function failureText(
   scenario: Scenario,
   repro: Repro,
-  { reproduce, look, page }: Advice,
+  { reproduce, look, page, seen = repro }: Advice,
   more: (terminal: Terminal) => readonly string[] = () => [],
 ): string {
   const level = page === undefined ? 'events' : 'states';
@@ -53,6 +56,8 @@ export function failureText(
       ...(page === undefined ? {} : { htmlFile: page, partsOf }),
     };
     const report = { ...reportOf(run, {}, level, outputs, { reproduce, look }), origin: originOf(repro) };
+    const unrepeated = unrepeatedScreen(report, seen, terminal);
+    if (unrepeated !== null) return [unrepeated, ...more(terminal)];
     const screen = story.keySteps.length > 0 ? failureReport(report, story, terminal) : runScreen(report, terminal);
     return [screen, ...more(terminal)];
   });

@@ -167,5 +167,5 @@ function textOf(
   const runIdentity = { scenario, seed, bug, property: undefined, digest: null, ...runtimeVersionOf(scenario) };
   const repro =
     small?.repro ?? outcome.repro ?? reproOf(runIdentity, settings, added ?? drawSwarm(scenario, seed).added);
-  return failureText(scenario, repro, advice, more);
+  return failureText(scenario, repro, { ...advice, seen: outcome }, more);
 }

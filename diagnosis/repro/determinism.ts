@@ -1,11 +1,8 @@
 import type { Violation } from '../../engine/index.js';
 import type { ScenarioRun } from '../../harness/index.js';
+import { DETERMINISM, failedWith } from '../../harness/run/unrepeated.js';
 
-/**
- * The name of the property that is violated when a protocol behaves differently in the two execution modes, direct and
- * recorded.
- */
-export const DETERMINISM = 'determinism';
+export { DETERMINISM };
 
 const DIFFERS = 'the run differs between direct and recorded mode';
 
@@ -19,23 +16,19 @@ export function comparedModes(run: ScenarioRun, again: ScenarioRun): ScenarioRun
   const { trace } = result;
   const event = trace === null || again.result.trace === null ? null : trace.firstDifference(again.result.trace);
   const shown = event === null || event > trace!.length ? {} : { event, time: trace!.event(event).time };
-  const difference = { property: DETERMINISM, ...causeOf(run, again), ...shown };
-  return {
-    ...run,
-    verdict: 'violation',
-    expected: false,
-    undecided: null,
-    violations: [difference, ...run.violations],
-  };
+  return failedWith(run, { property: DETERMINISM, ...causeOf(run, again), ...shown });
 }
 
 /** Names the exception that only one of the runs threw or, if there is none, the usual causes of a difference. */
-function causeOf(...runs: readonly ScenarioRun[]): Pick<Violation, 'message' | 'stack'> {
+function causeOf(...runs: readonly ScenarioRun[]): Pick<Violation, 'message' | 'stack' | 'cause'> {
   const thrown = runs.flatMap(
     ({ violations }) => violations.find(({ property }) => property === 'no-exceptions') ?? [],
   );
-  if (thrown.length !== 1)
-    return { message: `${DIFFERS}: the protocol keeps data outside its node state, or its nodes share memory` };
+  if (thrown.length !== 1) {
+    const cause = `${DIFFERS}: the protocol keeps data outside its node state, or its nodes share memory`;
+    const [seen] = runs.flatMap(({ violations }) => violations);
+    return { message: seen ? `${cause}. One run violated ${seen.property} (${seen.message})` : cause, cause };
+  }
   const { message, stack } = thrown[0]!;
   return { message: `${DIFFERS}: in only one of them, ${message}`, ...(stack !== undefined && { stack }) };
 }

@@ -7,14 +7,14 @@ import { runRepro } from '../repro/run-repro.js';
 /**
  * Confirms that a repro is deterministic by running it, and then replaying exactly the same random choices in recorded
  * mode.
- * @returns the digest of the run, or null if the replay differs. For a repro of a `determinism` violation, the result
- *   is null if that violation does not occur.
+ * @returns the digest of the run, or null if the replay differs or the repro's violation does not occur
  */
 export function confirmedDigest(scenario: Scenario, repro: Repro, host?: HostServices): string | null {
   const options = { evidence: false, ...(host === undefined ? {} : { host }) };
   const run = runRepro(scenario, repro, { ...options, choices: { record: true } });
   const { digest, choices } = run.result;
   if (repro.property === DETERMINISM) return run.violations[0]?.property === DETERMINISM ? digest : null;
+  if (repro.property !== undefined && run.verdict === 'ok') return null;
   try {
     const again = runRepro(scenario, repro, { ...options, executionMode: 'recorded', choices: { replay: choices! } });
     return again.result.digest === digest ? digest : null;

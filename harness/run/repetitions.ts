@@ -6,10 +6,12 @@ import {
   type Micros,
   type RunResult,
   type SimulationConfig,
+  type Violation,
 } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Watch } from '../check/watch.js';
 import type { Scenario } from '../schema/scenario.js';
+import { violationInStep } from './unrepeated.js';
 
 type Examine<T> = (aftermath: Aftermath) => T;
 type Services = Pick<HostServices, 'locatedWaits'>;
@@ -23,22 +25,28 @@ interface UndisturbedOptions {
 
 /** Makes a run again, without a trace or the caller's observer. The original run cannot be continued afterwards. */
 export class Repetitions {
+  /** The first violation in a repetition that another execution of the same run did not have. */
+  unrepeated: Violation | undefined;
+  private readonly first: RunResult;
+
   constructor(
     private readonly original: Aftermath,
     private readonly configure: (host: Services) => { readonly config: SimulationConfig; readonly watch: Watch },
-  ) {}
+  ) {
+    this.first = original.result;
+  }
 
   unchanged<T>(host: Services, examine: Examine<T>): T {
     const { config, watch } = this.configure(host);
     const simulation = this.start(config);
     watch.follow(simulation);
-    return simulation.runAndExamine(true, examine);
+    return simulation.runAndExamine(true, this.comparing(config, examine));
   }
 
   /** Ends at `until`, before the final phase would heal the faults. */
   withoutFinalReads<T>(examine: Examine<T>): T {
     const { finalPhase: _, observer: __, ...config } = this.configure({}).config;
-    return this.start(config).runAndExamine(false, examine);
+    return this.start(config).runAndExamine(false, this.comparing(config, examine));
   }
 
   /**
@@ -66,11 +74,33 @@ export class Repetitions {
       ...(eventsMax !== undefined && { budget: { ...budget, events: eventsMax } }),
     };
     try {
-      return this.start(healthy).runAndExamine(false, examine);
+      const [seen, examined] = this.start(healthy).runAndExamine(
+        false,
+        (aftermath) => [violationInStep(aftermath.result), examine(aftermath)] as const,
+      );
+      if (seen !== undefined) this.confirm(seen, healthy);
+      return examined;
     } catch (error) {
       if (error instanceof UsageError) return undefined;
       throw error;
     }
+  }
+
+  /** A violation under another plan says nothing about the original run, provided that both runs repeat themselves. */
+  private confirm(seen: Violation, config: SimulationConfig): void {
+    const hasRecurred = violationInStep(this.start(config).run()) !== undefined;
+    if (hasRecurred) this.unchanged({}, () => undefined);
+    else this.unrepeated ??= seen;
+  }
+
+  /** Notes a violation in a step that the original run has taken without one. */
+  private comparing<T>({ until }: SimulationConfig, examine: Examine<T>): Examine<T> {
+    return (aftermath) => {
+      const { result } = aftermath;
+      const isWithinOriginal = result.virtualTime < Math.min(until, this.first.virtualTime);
+      if (isWithinOriginal) this.unrepeated ??= violationInStep(result);
+      return examine(aftermath);
+    };
   }
 
   private start(config: SimulationConfig): Simulation {

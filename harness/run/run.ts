@@ -25,6 +25,7 @@ import { Repetitions } from './repetitions.js';
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import { applyChecks, bugOf } from './apply-checks.js';
 import type { Aftermath } from '../../engine/control/aftermath.js';
+import { keepingViolation } from './unrepeated.js';
 
 /**
  * Builds the engine configuration for one run of a scenario.
@@ -142,13 +143,10 @@ function repeatable(choices: ChoicesOptions = {}): () => ChoicesOptions {
   };
 }
 
-/**
- * Counts the events of a run, up to `eventsMax`. Nothing is recorded, and only the checks that can stop a run early are
- * performed.
- */
-export function countEvents(scenario: Scenario, options: RunOptions, eventsMax: number): number {
+/** Runs at most `eventsMax` events. Nothing is recorded, and only the checks that can stop a run early are performed. */
+export function previewRun(scenario: Scenario, options: RunOptions, eventsMax: number): RunResult {
   const { config } = watched(scenario, { ...options, trace: 'off', executionMode: 'direct' });
-  return new Simulation({ ...config, budget: { ...config.budget, events: eventsMax } }).run().events;
+  return new Simulation({ ...config, budget: { ...config.budget, events: eventsMax } }).run();
 }
 
 /** Builds the engine configuration together with the `watch` that `judge` needs. */
@@ -218,7 +216,8 @@ export function finishRun(
     const watch = watchOf?.(aftermath.result);
     const judged = applyChecks(scenario, options, aftermath.result, watch, explored);
     const repetitions = repetitionsOf(aftermath, scenario, repeated);
-    return [account({ run: judged, options, aftermath, repetitions, events: watch?.events ?? [] }), later] as const;
+    const accounted = account({ run: judged, options, aftermath, repetitions, events: watch?.events ?? [] });
+    return [keepingViolation(accounted, repetitions.unrepeated), later] as const;
   });
   return conclude(run, scenario, options, deferred);
 }

@@ -1,10 +1,11 @@
 import { setupEnd } from '../../engine/config.js';
 import { kindOf } from '../../engine/faults/fault.js';
-import { UsageError, type Fault, type Micros } from '../../engine/index.js';
+import { UsageError, type Fault, type Micros, type Violation } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings, type Settings } from '../schema/settings.js';
 import { PilotRun, type PlanChange, type SkipLimits, type SkipOptions } from './pilot-run.js';
 import { TimeScale } from './time-scale.js';
+import { violationInStep } from '../run/unrepeated.js';
 
 /** A scenario whose steady periods have been cut out, for one seed. */
 export interface ShortenedScenario {
@@ -15,6 +16,8 @@ export interface ShortenedScenario {
   readonly limits: SkipLimits;
   /** The end of the pilot run, and the digest that the shortened scenario also has there. */
   readonly pilotEnd: { readonly time: Micros; readonly digest: string };
+  /** The violation that has ended the pilot run, which the shortened scenario must repeat. */
+  readonly violation?: Violation | undefined;
 }
 
 /**
@@ -48,7 +51,14 @@ export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedS
   };
   const { samples, limits, simulation } = pilot;
   const pilotEnd = { time: simulation.now, digest: simulation.digest };
-  return { scenario: withSettings(scenario, settings), settings, scale: new TimeScale(samples), limits, pilotEnd };
+  return {
+    scenario: withSettings(scenario, settings),
+    settings,
+    scale: new TimeScale(samples),
+    limits,
+    pilotEnd,
+    violation: violationInStep(simulation),
+  };
 }
 
 function whyNotSteady({ clients, faults = [], history }: Scenario): string | null {

@@ -120,6 +120,7 @@ export const notChecked = objects({ check: z.string(), reason: z.string() }).des
 export const doubtedInvariants = objects({
   invariant: z.string(),
   wasSeenToFail: z.boolean().describe('False if it objected to no altered state. It is then not listed as checked'),
+  violation: z.string().optional().describe('Its message about a state of an extra run that was not altered'),
   missingFields: strings.describe('The fields that it read and that no node had'),
   misspellings: objects({ field: z.string(), value: z.string(), actual: z.string() })
     .optional()

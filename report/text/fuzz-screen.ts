@@ -22,6 +22,7 @@ import {
 } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
+import { hasExtraViolation } from '../../search/invariants/doubted-invariant.js';
 
 type Summary = Omit<FuzzReport, 'campaign'>;
 
@@ -91,7 +92,7 @@ function verdictMark(report: Summary, { paint }: Terminal): string {
   if (report.failures.length > 0) return paint('red', '✗');
   if (report.verdict === 'undecided' || report.interrupted) return paint('magenta', '?');
   const isIncomplete = isIdle(report) || report.setAside !== undefined || report.rarelyChecked !== undefined;
-  const needsAttention = stalled.length + warnings.length > 0 || isIncomplete;
+  const needsAttention = stalled.length + warnings.length > 0 || isIncomplete || hasExtraViolation(report);
   return needsAttention ? paint('yellow', '!') : paint('green', '✓');
 }
 
@@ -100,13 +101,21 @@ function outcomes(report: Summary): string[] {
   const parts = [many(failed, 'failure')];
   if (setAside !== undefined) parts.push(`${setAside} set aside`);
   if (undecided > 0) parts.push(`${undecided} undecided`);
-  if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} stalled`);
+  if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} ${stallText(report)}`);
   if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
   if (isUnchecked(report)) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check could not have failed'}`);
-  if (isIdle(report) && report.verdict === 'ok') parts.push('nothing was checked');
+  if (hasExtraViolation(report)) parts.push('a violation in an extra run');
+  else if (isIdle(report) && report.verdict === 'ok') parts.push('nothing was checked');
   else if (report.rarelyChecked !== undefined) parts.push('most runs skipped a final check');
   if (report.interrupted) parts.push('interrupted');
   return parts;
+}
+
+/** `stalled` also counts the runs whose service resumed after their end. Only the warnings tell the two apart. */
+function stallText({ warnings = [] }: Summary): string {
+  const kinds = new Set(warnings.map(({ kind }) => kind));
+  if (!kinds.has('late')) return 'stalled';
+  return kinds.has('stall') ? 'stalled or recovered late' : 'recovered late';
 }
 
 /** Lists the repros that could not be written, the reasons for undecided runs, skipped checks and the warnings. */
@@ -235,7 +244,7 @@ function failureBoundLines({ runs, checkedRuns, failingAtMost }: Summary, termin
     failingAtMost === null
       ? 'too few to estimate a failure rate'
       : `the failure rate is below ${(100 * failingAtMost).toPrecision(2)} % with 95 % confidence`;
-  const sample = many(checkedRuns, checkedRuns === runs ? 'run' : 'fully checked run');
+  const sample = checkedRuns === runs ? many(runs, 'run') : `the ${many(checkedRuns, 'run')} that tested every check`;
   return dimParagraph(`no failures in ${sample}: ${bound}`, 2, terminal);
 }
 

@@ -56,7 +56,12 @@ export function doubtInvariants(
     // An invariant that was never called is disabled.
     open = new Map([...open].filter(([, trial]) => !trial.isSettled && trial.triedSteps > 0));
   }
-  return [...trials].flatMap(([name, trial]) => (trial.triedSteps > 0 && trial.isDoubted ? doubtOf(name, trial) : []));
+  const expected = typeof scenario.expects === 'object' ? scenario.expects.violation : undefined;
+  return [...trials].flatMap(([name, trial]) => {
+    const { violation, triedSteps, isDoubted } = trial;
+    if (violation !== undefined && name !== expected) return { ...doubtOf(name, trial), violation };
+    return triedSteps > 0 && isDoubted ? doubtOf(name, trial) : [];
+  });
 }
 
 function doubtOf(invariant: string, { hasObjected, survey, memorySurvey }: InvariantTrial): DoubtedInvariant {
@@ -108,7 +113,11 @@ function onTrial(invariant: Invariant<object>, owner: Invariant<object>, trials:
       if (trial.isSettled) return all.every((other) => other.isSettled || other.triedSteps === 0) ? 'settled' : null;
       if (node.up) trial.beforeStep(invariant, memory, node, world);
       invariant.note?.(memory, node, world);
-      if (typeof invariant.afterStep(memory, node, world) === 'string' && node.up) trial.hasObjected = true;
+      const answer = invariant.afterStep(memory, node, world);
+      if (typeof answer === 'string' && node.up) {
+        trial.hasObjected = true;
+        trial.violation ??= answer;
+      }
       return null;
     },
     atEnd(memory, world) {

@@ -5,6 +5,8 @@ export interface DoubtedInvariant {
   readonly invariant: string;
   /** False if it objected to none of the altered states. */
   readonly wasSeenToFail: boolean;
+  /** Its message about a state that was not altered. Earlier altered states may have misled it. */
+  readonly violation?: string | undefined;
   /** The fields that it read and that no node had, such as `volatile.term`. */
   readonly missingFields: readonly string[];
   /** The values that it looks for and that no node had, although a similar one occurred. Absent if there are none. */
@@ -35,7 +37,9 @@ const FIELDS_SHOWN_MAX = 4;
 export function withDoubts<Report extends ListedChecks>(report: Report, doubts: readonly DoubtedInvariant[]): Report {
   const names = report.checked.map((entry) => (typeof entry === 'string' ? entry : entry.check));
   // An invariant that had no input is already listed, but a mismatch may be the cause.
-  const doubted = doubts.filter((doubt) => names.includes(doubt.invariant) || mismatchesOf(doubt).length > 0);
+  const doubted = doubts.filter(
+    (doubt) => names.includes(doubt.invariant) || doubt.violation !== undefined || mismatchesOf(doubt).length > 0,
+  );
   if (doubted.length === 0) return report;
   const entries = doubted.map(asNotChecked);
   const isDoubted = (name: string | undefined): boolean => entries.some(({ check }) => check === name);
@@ -45,6 +49,13 @@ export function withDoubts<Report extends ListedChecks>(report: Report, doubts: 
     notChecked: [...entries, ...report.notChecked.filter(({ check }) => !isDoubted(check))],
     doubtedInvariants: doubted,
   };
+}
+
+/** True if an invariant objected to a real state, so that the report must not have a ✓. */
+export function hasExtraViolation(report: {
+  readonly doubtedInvariants?: readonly DoubtedInvariant[] | undefined;
+}): boolean {
+  return report.doubtedInvariants?.some(({ violation }) => violation !== undefined) === true;
 }
 
 /** Describes where an invariant and the nodes' state do not fit together. */
@@ -58,7 +69,11 @@ function mismatchesOf({ missingFields, misspellings = [] }: DoubtedInvariant): s
 }
 
 export function asNotChecked(doubt: DoubtedInvariant): NotChecked {
-  const { invariant, wasSeenToFail, unfilledMemory = [], reads } = doubt;
+  const { invariant, wasSeenToFail, unfilledMemory = [], reads, violation } = doubt;
+  if (violation !== undefined) {
+    const advice = 'fuzz with more seeds, and look for state outside the nodes with `splitbrain verify`';
+    return { check: invariant, reason: `violated in an extra run (${violation}); ${advice}` };
+  }
   const findings = [
     ...mismatchesOf(doubt),
     ...unfilledMemory.map((name) => `it consults ${name}, but never filled it`),

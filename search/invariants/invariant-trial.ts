@@ -49,6 +49,8 @@ interface TriedStep {
 /** Gathers evidence, over several runs, that one invariant can fail. */
 export class InvariantTrial {
   hasObjected = false;
+  /** The first objection to a state that was not altered. */
+  violation: string | undefined;
   triedSteps = 0;
   readonly survey = new FieldSurvey();
   readonly memorySurvey = new MemorySurvey();

@@ -1,11 +1,10 @@
-import { getOrInsert } from '../../collections/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { AnyProtocol, Fault, HostServices, NodeId, NotChecked } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { isLivenessViolation } from '../../harness/check/liveness.js';
-import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 import { PARTIAL_OUTAGES, SERVICE_CAUSES } from '../../harness/liveness/liveness-report.js';
 import { hasDefaultOutage } from '../../harness/run/fault-model-notes.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
@@ -13,11 +12,12 @@ import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import { planOf } from './plan-of.js';
 import { withLimits } from './probes/run-aimed.js';
 import type { Attempt, SearchContext } from './strategy.js';
+import { ProbeCache } from './probes/probe-cache.js';
 
 /** The members of `node` with which a handler can notice that another node is silent. */
 const TIME_MEMBERS: ReadonlySet<unknown> = new Set(['setTimer', 'monotonic', 'wall']);
 
-const soleServers = new WeakMap<Scenario, Map<string | undefined, NodeId | null>>();
+const soleServers = new ProbeCache(probeSoleServer);
 
 /**
  * Repeats an attempt without its permanent outage, if the system is not designed to survive that. Such an outage is a
@@ -39,7 +39,7 @@ function lostVoters({ result }: ScenarioRun): NotChecked | null {
 
 /** Returns a limit if the outage took away the only server of a system that has no code for a failover. */
 function lostSoleServer(context: SearchContext, { result }: ScenarioRun): NotChecked | null {
-  const server = plannerRulesOf(context.scenario).sparedSoleServer ? soleServerOf(context) : null;
+  const server = plannerRulesOf(context.scenario).sparedSoleServer ? soleServers.get(context) : null;
   const isServerLost = (fault: Fault): boolean =>
     isPermanentCrash(fault) && hasTarget(fault) && [targetOf(fault)].flat().includes(server!);
   if (server === null || !result.struckFaults.some(isServerLost)) return null;
@@ -66,11 +66,6 @@ function withoutOutage(plan: SwarmPlan): SwarmPlan {
   const drawn = plan.drawn.filter((_, i) => isKept(faults[i]!));
   const families = plan.families.filter((family) => drawn.includes(family));
   return { ...plan, drawn, families, added: { ...plan.added, faults: faults.filter(isKept) } };
-}
-
-function soleServerOf(context: SearchContext): NodeId | null {
-  const ofScenario = getOrInsert(soleServers, context.scenario, () => new Map());
-  return getOrInsert(ofScenario, context.bug, () => probeSoleServer(context));
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { HostServices, RunResult, TraceLog } from '../../engine/index.js';
+import type { HostServices, RunResult, TraceLog, Violation } from '../../engine/index.js';
 import type { CheckCoverage } from '../../harness/check/coverage.js';
 import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../harness/index.js';
 import type { ReachRecord } from '../../harness/reach/reach-record.js';
@@ -40,6 +40,8 @@ export interface SearchContext {
   readonly host: HostServices;
   /** The seed's reach. A strategy adds the runs that it makes without `run`. */
   readonly reach: ReachRecord;
+  /** The violations in the seed's runs. A strategy adds those of the runs that it makes without `run` or `probe`. */
+  readonly seen: SeenViolation[];
   /** For a follow-up, the attempt that passed. */
   readonly passed?: Attempt;
   /** Runs and checks a plan. */
@@ -73,6 +75,15 @@ export interface AttemptOptions extends Pick<
 export interface Attempt {
   readonly plan: SwarmPlan;
   readonly run: ScenarioRun;
+}
+
+/** A violation in any run of a seed. `judgeSeed` accounts for it, whichever run the strategy returns. */
+export interface SeenViolation extends Attempt {
+  readonly violation: Violation;
+  /** Makes the same run again. */
+  readonly recurs: () => boolean;
+  /** The meaning of a violation that recurs, in a seed that otherwise passes. */
+  readonly ifRecurring: 'failure' | 'warning' | 'cleared';
 }
 
 /** The result of a strategy that confirms its own failures. No follow-up comes after it. */

@@ -10,6 +10,7 @@ import { SeedRunner } from '../campaign/seed-runner.js';
 import type { Task } from '../task.js';
 import { withTimeLimit } from '../deadline.js';
 import type { ModelSource } from './load-model.js';
+import { DETERMINISM } from '../../../harness/run/unrepeated.js';
 
 /** The limits on the samples of one exploration. */
 interface SampleLimits {
@@ -19,7 +20,7 @@ interface SampleLimits {
 
 interface Samples {
   readonly totals: NonNullable<ExploreReport['samples']>;
-  /** An exception, or a violation of a property that the search has checked. */
+  /** An exception, or a violation of determinism or of a property that the search has checked. */
   readonly failure: SeedOutcome | undefined;
   /** One violation of each property that the search does not check. */
   readonly others: readonly SeedOutcome[];
@@ -42,7 +43,7 @@ export async function sampleRuns(
   if (added === null) return null;
   const key = campaignKey(target, { seed: '1', set: { ...added, ...settings }, ...(bug !== undefined && { bug }) });
   const counts = ({ property, stack }: SeedOutcome): boolean =>
-    stack !== undefined || [...search.checked, ...search.vacuous].includes(property!);
+    stack !== undefined || [DETERMINISM, ...search.checked, ...search.vacuous].includes(property!);
   const others: SeedOutcome[] = [];
   const { runs, events, seconds, failures } = await withTimeLimit(task.signal, limits.timeMs, (signal, stop) => {
     const runner = new SeedRunner(key, { ...task, signal });

@@ -20,6 +20,7 @@ import { offeredLoadOf } from './offered-load.js';
 import { measureParts } from './part-metrics.js';
 import { RunMeters } from './run-meters.js';
 import { plannedEnd } from './service-metrics.js';
+import { keepingViolation } from '../../../harness/run/unrepeated.js';
 
 export interface MeasureOptions {
   readonly seed: string;
@@ -67,7 +68,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
     meters.note(operation.event, operation.client);
     byLeader?.note(operation.event, operation.client);
   };
-  const run = runLong(simulated, {
+  const measured = runLong(simulated, {
     seed,
     host: { ...host, reached: (time) => host.reached?.(shortened ? (scenario.until + trueTime(time)) / 2 : time) },
     executionMode: 'direct',
@@ -78,6 +79,7 @@ function measureOnce(scenario: Scenario, options: MeasureOptions, host: HostServ
       if (context?.nodeSites.length) byLeader = new LeaderLatencies(simulation, nodesOf(scenario), scale, context);
     },
   });
+  const run = keepingViolation(measured, shortened?.violation);
   const end = beforeFinalReads(run.result).virtualTime;
   const timeline = meters.all.timeline(end);
   const totals = hasHistory ? totalsOf(timeline.requests, trueTime(end)) : summaryOf(run);

@@ -1,6 +1,8 @@
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { isCode } from '../../input/loading/load.js';
+import type { Violation } from '../../../engine/index.js';
+import { keepingViolation } from '../../../harness/run/unrepeated.js';
 
 /**
  * Compares a run in recorded mode with the same run in direct mode, so that an option such as `--html` never changes
@@ -22,6 +24,27 @@ export function executionModeNote(recorded: ScenarioRun, runDirect: () => Scenar
       `object between nodes, keeps data outside its node or passes state to structuredClone. Copy values with ` +
       `clone() from splitbrain; \`splitbrain verify\` finds the first difference`,
   ];
+}
+
+/**
+ * Completes the run that a report shows. It fails if another execution of it has had a violation.
+ *
+ * @param earlier the violation of each earlier execution
+ * @param runDirect repeats a run that used recorded mode
+ */
+export function reconciled(
+  shown: ScenarioRun,
+  earlier: readonly (Violation | undefined)[],
+  runDirect: (() => ScenarioRun) | undefined,
+): { readonly run: ScenarioRun; readonly notes: readonly string[] } {
+  let run = earlier.reduce(keepingViolation, shown);
+  if (runDirect === undefined) return { run, notes: [] };
+  const notes = executionModeNote(shown, () => {
+    const direct = runDirect();
+    run = keepingViolation(run, direct.violations[0]);
+    return direct;
+  });
+  return { run, notes };
 }
 
 /** Discards what protocol code prints, which the user has already seen once. */

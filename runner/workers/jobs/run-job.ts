@@ -1,7 +1,14 @@
 import { deflateRawSync } from 'node:zlib';
 import { evidenceData, type EvidenceData } from '../../../checkers/index.js';
 import { isFault } from '../../../engine/control/intervention.js';
-import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../../engine/index.js';
+import {
+  UsageError,
+  writeTrace,
+  type HostServices,
+  type Micros,
+  type TraceLevel,
+  type Violation,
+} from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { faultModelNotes } from '../../../harness/run/fault-model-notes.js';
 import { embedLongRun, type PageRecord } from '../../../report/embed/embed-run.js';
@@ -29,7 +36,7 @@ import {
 } from '../../../harness/index.js';
 import { notesOf } from '../../../harness/run/notes.js';
 import { planNotes } from '../../../harness/run/plan-notes.js';
-import { clientsOf, countEvents } from '../../../harness/run/run.js';
+import { clientsOf, previewRun } from '../../../harness/run/run.js';
 import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { timeSpent } from '../../../harness/run/time-spent.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';
@@ -47,10 +54,12 @@ import type { LoadScenario } from '../../input/loading/load.js';
 import type { Job, JobResults, RunOutputs } from '../pool/jobs.js';
 import { clockSkewNote } from './clock-skew-note.js';
 import { evidenceDrawing } from './evidence-drawing.js';
-import { executionModeNote } from './execution-mode-note.js';
+import { reconciled } from './execution-mode-note.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
 import { withTrueScale } from './shortened-run.js';
 import { skipSteady } from '../../../harness/timeline/skip-steady.js';
+import { violationInStep } from '../../../harness/run/unrepeated.js';
+import { definedFields } from '../../../collections/maps.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -79,8 +88,7 @@ export async function executeRun(
   const given = {
     seed: job.seed,
     host,
-    ...(job.bug === undefined ? {} : { bug: job.bug }),
-    ...(job.online === undefined ? {} : { online: job.online }),
+    ...definedFields(job, ['bug', 'online']),
   };
   const inFile = await errorsLocatedIn(whole.file, job.source);
   const shortened = job.skipsSteady === true ? await inFile(() => skipSteady(whole, given)) : undefined;
@@ -90,13 +98,13 @@ export async function executeRun(
     scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile, host);
   const { verdictPage } =
     job.evidenceFile === undefined ? {} : await import('../../../report/html/pages/verdict-page.js');
-  const outputs = {
+  const outputs: Outputs = {
     ...('latencyPage' in page ? job : await inFile(() => drawableOutputs(job, scenario, given, drawnEventsMax))),
     ...page,
     ...(verdictPage && { verdictPage }),
   };
   const level = levelFor(outputs, scenario);
-  const run = await inFile(() =>
+  const shown = await inFile(() =>
     runScenario(scenario, {
       ...given,
       host: { ...host, reached: throttled(host, (time) => progress(Math.min(1, time / scenario.until), time)) },
@@ -107,10 +115,10 @@ export async function executeRun(
     }),
   );
   const lines = runLines(job.target, job.seed, job.settings, job.bug, job.online);
-  const modeNotes =
-    level === 'states' ? executionModeNote(run, () => runScenario(scenario, { ...given, evidence: false })) : [];
+  const runDirect = level === 'states' ? () => runScenario(scenario, { ...given, evidence: false }) : undefined;
+  const { run, notes: modeNotes } = reconciled(shown, [shortened?.violation, outputs.previewViolation], runDirect);
   // The repetition is in direct mode, so it says nothing about a run that depends on its mode.
-  const notes = modeNotes.length > 0 ? modeNotes : clockSkewNote(run, given);
+  const notes = modeNotes.length > 0 ? modeNotes : clockSkewNote(shown, given);
   const plain = await inMacrotask(() => reportOf(run, settings, level, { ...outputs, notes }, lines));
   const report = await withTriedInvariants(shortened ? withTrueScale(plain, run, shortened) : plain, run, host);
   const repro = job.withRepro === true ? await reproOf(run, settings) : undefined;
@@ -193,10 +201,14 @@ export function drawableOutputs(
   eventsMax = DRAWN_EVENTS_MAX,
 ): Outputs {
   const { htmlFile, ...others } = outputs;
-  // Count the events in a fast run that records nothing and stops at the limit.
-  if (htmlFile === undefined || countEvents(scenario, options, eventsMax) < eventsMax) return outputs;
+  if (htmlFile === undefined) return outputs;
+  const preview = previewRun(scenario, options, eventsMax);
+  // The final checks of a repro may be waived.
+  const isRepro = options.requireChecks === false;
+  const previewViolation = isRepro ? violationInStep(preview) : preview.violations[0];
+  if (preview.events < eventsMax) return { ...outputs, previewViolation };
   const why = `the run has more than ${grouped(eventsMax)} events, too many for the visualizer: shorten it (--set until=…), or plot its latencies (--set history=measured)`;
-  return { ...others, notWritten: [warn(`cannot write ${htmlFile}: ${why}`)] };
+  return { ...others, previewViolation, notWritten: [warn(`cannot write ${htmlFile}: ${why}`)] };
 }
 
 /** Warns immediately about an output file, since the report may be printed much later. */
@@ -236,6 +248,8 @@ export interface Outputs extends RunOutputs {
   readonly logs?: boolean;
   /** Warnings about output files that were skipped before the run started. */
   readonly notWritten?: readonly string[];
+  /** The violation in the run that has counted the events for `htmlFile`. */
+  readonly previewViolation?: Violation | undefined;
   /** Notes to add to the report. */
   readonly notes?: readonly string[];
 }

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../collections/maps.js';
 import { targeted } from '../../../engine/faults/target-key.js';
 import type { Micros, NodeSelector, OpeningPhase, TraceLog } from '../../../engine/index.js';
 import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
@@ -9,8 +8,9 @@ import { planOf } from '../plan-of.js';
 import { observe } from '../probes/observe.js';
 import { mayVaryLoad } from '../probes/run-aimed.js';
 import type { SearchContext } from '../strategy.js';
+import { ProbeCache } from '../probes/probe-cache.js';
 
-const times = new WeakMap<object, { readonly time: Micros | null }>();
+const times = new ProbeCache(measure);
 
 /** Returns the selector for the leader, or null if the protocol declares no such role. Programs declare no roles. */
 export function leaderOf({ protocol }: Scenario): NodeSelector | null {
@@ -23,7 +23,7 @@ export function leaderOf({ protocol }: Scenario): NodeSelector | null {
  * measured in one more probe run, because timers do not show it: many servers count the ticks of a short one.
  */
 export function takeoverTime(context: SearchContext): Micros | null {
-  return getOrInsert(times, observe(context), () => ({ time: measure(context) })).time;
+  return times.get(context);
 }
 
 /** Returns clients that give up on a silent node, and reach every other one, several times within a period. */

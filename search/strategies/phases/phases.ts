@@ -14,7 +14,7 @@ import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { drawEnvironment, withEnvironment } from '../../../harness/swarm/swarm-environment.js';
-import { comparedModes } from '../../../diagnosis/repro/determinism.js';
+import { comparedModes, DETERMINISM } from '../../../diagnosis/repro/determinism.js';
 import type { FamilyCount } from '../../fuzz/fault-tally.js';
 import { planOf } from '../plan-of.js';
 import { addedMarks, bestCoverage } from '../short-runs.js';
@@ -26,6 +26,7 @@ import { Schedule } from './schedule.js';
 import { allowsPhases, stageOf, type Stage } from './stage.js';
 import { trimmed } from './trim.js';
 import { prefixOf } from '../../../harness/script/script-prefix.js';
+import { violates } from '../../fuzz/seen-violations.js';
 
 /** The schedules of one seed together cost about as much as one ordinary run. */
 const SCHEDULES = 6;
@@ -58,11 +59,17 @@ export const phases: Strategy = {
       const isLong = hasLongSchedule && passed.length === SCHEDULES - 1;
       const habits = isLong ? drawLongHabits(random, rules) : drawHabits(random, scenario.protocol, rules);
       schedule.run.complete(() => new PhaseWalk(schedule, random, habits).walk());
-      const property = schedule.violated();
+      const violation = schedule.violation();
       context.reach.take(factsOf(schedule));
-      if (property !== undefined) {
-        const run = confirmed(trimmed(schedule, property, isLong), property);
-        if (run !== null) return { plan, run, coverage: run.coverage, totals: totalsOf([...passed, schedule]) };
+      if (violation !== undefined) {
+        const { property } = violation;
+        const short = trimmed(schedule, property, isLong);
+        const run = asOrdinaryRun(short);
+        if (violates(run, property))
+          return { plan, run, coverage: run.coverage, totals: totalsOf([...passed, schedule]) };
+        // The checks of an ordinary run have the last word, but only about code that is deterministic.
+        const recurs = (): boolean => !violates(run, DETERMINISM) && short.replay().violation()?.property === property;
+        context.seen.push({ plan, run, violation, recurs, ifRecurring: 'warning' });
       }
       passed.push(schedule);
     }
@@ -102,11 +109,8 @@ function notContinuable({ file }: Scenario): UsageError {
   );
 }
 
-/** Repeats a schedule as an ordinary run, in both execution modes. Returns null unless it fails in the same way. */
-function confirmed(
-  { stage, run: { now, interventions, system }, options }: Schedule,
-  property: string,
-): ScenarioRun | null {
+/** Repeats a schedule as an ordinary run, in both execution modes. */
+function asOrdinaryRun({ stage, run: { now, interventions, system }, options }: Schedule): ScenarioRun {
   const scenario = withPlan(stage.scenario, { ...stage.scenario.plan!, until: now + stage.gap });
   const [direct, recorded] = (['direct', 'recorded'] as const).map((executionMode) =>
     runScenario(scenario, {
@@ -119,7 +123,7 @@ function confirmed(
       requireChecks: false,
     }),
   );
-  return direct!.violations[0]?.property === property ? comparedModes(direct!, recorded!) : null;
+  return comparedModes(direct!, recorded!);
 }
 
 /** Holding the messages of a schedule counts as one fault of the links. */

@@ -1,6 +1,6 @@
 import type { Judgement } from '../../../checkers/index.js';
 import { HeldRun, type WaitingMessage } from '../../../engine/control/held-run.js';
-import type { HandAction, History, Micros } from '../../../engine/index.js';
+import type { HandAction, History, Micros, Violation } from '../../../engine/index.js';
 import { checkedPart, type HistoryCheck } from '../../../harness/check/history/history-check.js';
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import type { Watch } from '../../../harness/check/watch.js';
@@ -111,7 +111,7 @@ export class Schedule {
     this.finish({ kind: 'deliver', from, to, type, newer, keepsCopy });
   }
 
-  /** Lists the safety checks, after `violated` has made them. */
+  /** Lists the safety checks, after `violation` has made them. */
   coverage(): CheckCoverage[] {
     const { protocol, properties = [] } = this.stage.scenario;
     const check = historyCheckOf(this.stage.scenario);
@@ -140,13 +140,24 @@ export class Schedule {
     ];
   }
 
-  /** Returns the safety property that the run has violated, if any. */
-  violated(): string | undefined {
+  /** Returns the run's violation of safety, if any. */
+  violation(): Violation | undefined {
     const { kernel, clients } = this.run.system;
     const check = historyCheckOf(this.stage.scenario);
-    if (this.run.isOver) return this.watch.findings(kernel.recorder.violations, [])!.refuted?.property;
+    if (this.run.isOver) {
+      const { violations } = kernel.recorder;
+      const { refuted } = this.watch.findings(violations, [])!;
+      return refuted === null ? undefined : (violations[0] ?? { ...refuted, message: `at event ${refuted.event}` });
+    }
     this.judgement = check && checkSafety(check, clients.history);
-    return this.judgement?.breaches[0]?.property;
+    return this.judgement?.breaches[0];
+  }
+
+  /** Makes another run on the same stage. */
+  replay(steps: readonly Step[] = this.steps): Schedule {
+    const again = new Schedule(this.stage, this.options, this.announce);
+    again.run.complete(() => steps.forEach((step) => again.take(step)));
+    return again;
   }
 
   /**

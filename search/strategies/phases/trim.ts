@@ -1,4 +1,4 @@
-import { Schedule } from './schedule.js';
+import type { Schedule } from './schedule.js';
 
 /** The number of events that the replays of one schedule may have. */
 const EVENTS_MAX = 40_000;
@@ -10,10 +10,9 @@ const EVENTS_MAX = 40_000;
 export function trimmed(found: Schedule, property: string, isLong: boolean): Schedule {
   let [best, events] = [found, 0];
   const tryWithout = (from: number, to: number): void => {
-    const shorter = new Schedule(found.stage, found.options, found.announce);
-    shorter.run.complete(() => best.steps.toSpliced(from, to - from).forEach((step) => shorter.take(step)));
+    const shorter = found.replay(best.steps.toSpliced(from, to - from));
     events += shorter.run.system.kernel.events;
-    if (shorter.violated() === property) best = shorter;
+    if (shorter.violation()?.property === property) best = shorter;
   };
   const eventsMax = isLong ? 3 * EVENTS_MAX : EVENTS_MAX;
   for (const phases of [...(isLong ? [64, 24] : []), 8, 3, 1, 1, 0]) {

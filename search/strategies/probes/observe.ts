@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../collections/maps.js';
 import { patternOfFile } from '../../../engine/faults/file-pattern.js';
 import type { Fault, HostServices, Micros, TraceEvent } from '../../../engine/index.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
@@ -11,6 +10,7 @@ import { pointsOf, type Point, type Probe, type Sighting } from './points.js';
 import { outagesOf, tiersOf, type Tier } from './tiers.js';
 import { preparationEnd } from '../../../engine/clients/client-phase.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { ProbeCache } from './probe-cache.js';
 
 /** The facts that probe runs have shown about the code under test. */
 export interface Observation {
@@ -33,12 +33,11 @@ const JITTER = 1.4;
 /** Packets that the kernel sends by itself, and calls that a message's point already covers. */
 const IGNORED = new Set(['SYN-ACK', 'RST', 'FIN', 'retransmission', 'keep-alive', 'connect', 'send', 'close']);
 
-const observations = new WeakMap<Scenario, Map<string | undefined, Observation>>();
+const observations = new ProbeCache(runProbes);
 
 /** Runs the probes, once for each scenario and planted bug. Their seeds are fixed, so all workers observe the same. */
 export function observe(context: SearchContext): Observation {
-  const ofScenario = getOrInsert(observations, context.scenario, () => new Map());
-  return getOrInsert(ofScenario, context.bug, () => runProbes(context));
+  return observations.get(context);
 }
 
 /** Each probe leaves the system alone for a third of its length, and then has outages of one kind. */

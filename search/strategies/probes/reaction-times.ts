@@ -1,28 +1,30 @@
-import { getOrInsert } from '../../../collections/maps.js';
 import type { Micros, TraceEvent } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { planOf } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';
-import { distinctDelays, observe, VICTIMS_MAX, type Observation } from './observe.js';
+import { distinctDelays, observe, VICTIMS_MAX } from './observe.js';
 import { outagesOf } from './tiers.js';
+import { ProbeCache } from './probe-cache.js';
 
 /** Later reactions to one outage are mostly consequences of the first. */
 const REACTIONS_MAX = 2;
 
-const known = new WeakMap<Observation, readonly Micros[]>();
+const known = new ProbeCache(measure);
 
 /**
  * Returns the times that the other nodes take to react to the loss of a node, in ascending order. Timers do not show
  * them: a master may tick every 40 ms, and replace a server once its last heartbeat is 400 ms old.
  */
 export function reactionTimes(context: SearchContext): readonly Micros[] {
-  const seen = observe(context);
-  return getOrInsert(known, seen, () => {
-    const victims = seen.tiers.flatMap(({ nodes }) => nodes).slice(0, VICTIMS_MAX);
-    return distinctDelays(
-      victims.flatMap((victim) => distinctDelays(reactionsTo(context, victim)).slice(0, REACTIONS_MAX)),
-    );
-  });
+  return known.get(context);
+}
+
+function measure(context: SearchContext): Micros[] {
+  const { tiers } = observe(context);
+  const victims = tiers.flatMap(({ nodes }) => nodes).slice(0, VICTIMS_MAX);
+  return distinctDelays(
+    victims.flatMap((victim) => distinctDelays(reactionsTo(context, victim)).slice(0, REACTIONS_MAX)),
+  );
 }
 
 /** A reaction is a node's first mark or message to a node, of a kind that it did not show before the outage. */

@@ -1,0 +1,37 @@
+import { definedFields } from '../../collections/maps.js';
+import type { Violation } from '../../engine/index.js';
+import type { ScenarioRun } from './scenario-run.js';
+
+/** The property that is violated when two runs with the same plan and the same random choices differ. */
+export const DETERMINISM = 'determinism';
+
+const LIKELY_CAUSE =
+  "The code probably keeps state outside the nodes, such as a module's variable, or uses the real clock or " +
+  'Math.random. Keep all state in the nodes; `splitbrain verify` looks for the first difference';
+
+/** Returns the failure of determinism for a violation that only some executions of one run have. */
+export function unrepeated(seen: Violation): Violation {
+  if (seen.property === DETERMINISM) return seen;
+  return {
+    property: DETERMINISM,
+    message: `${seen.property} was violated (${seen.message}), but not in every repetition of the same run. ${LIKELY_CAUSE}`,
+    cause: `unrepeated ${seen.property}`,
+    ...definedFields(seen, ['stack']),
+  };
+}
+
+/** Makes a run fail with a violation that precedes its own. No scenario expects such a failure. */
+export function failedWith(run: ScenarioRun, violation: Violation): ScenarioRun {
+  const violations = [violation, ...run.violations.filter((other) => other !== violation)];
+  return { ...run, verdict: 'violation', expected: false, undecided: null, violations };
+}
+
+/** Fails a run that has no violation, if another execution of the same run had one. */
+export function keepingViolation(run: ScenarioRun, seen: Violation | undefined): ScenarioRun {
+  return seen === undefined || run.verdict === 'violation' ? run : failedWith(run, unrepeated(seen));
+}
+
+/** Returns the violation in a node's step. Unlike a final check, it does not depend on where the run was meant to end. */
+export function violationInStep({ violations }: { readonly violations: readonly Violation[] }): Violation | undefined {
+  return violations.find(({ node }) => node !== undefined);
+}

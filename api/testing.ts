@@ -157,7 +157,8 @@ function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, cal
 /** @throws ScenarioFailure if the repro fails */
 function passingRun(scenario: Scenario, repro: Repro, advice: Advice): ScenarioRun {
   const run = runRepro(scenario, repro, { evidence: false, warnings: true, corruptions: true });
-  if (fails(run, repro)) throw new ScenarioFailure(failureText(scenario, repro, advice));
+  if (fails(run, repro))
+    throw new ScenarioFailure(failureText(scenario, repro, { ...advice, seen: run.violations[0] }));
   if (run.warnings[0] !== undefined) testConsole().warn(`! ${scenario.name}: ${run.warnings[0].message}`);
   warnOfLimits(scenario, run.result.reportedNotChecked ?? []);
   return run;

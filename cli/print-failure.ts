@@ -5,6 +5,7 @@ import { runScreen, withoutCauses } from '../report/text/run-screen.js';
 import type { ReportBudget } from '../runner/tasks/campaign/report-budget.js';
 import { taskOptions, type CommandContext } from './context.js';
 import { ignoreInterrupted } from '../runner/workers/pool/interruption.js';
+import { unrepeatedScreen, type SeenFailure } from '../report/text/unrepeated-screen.js';
 
 export const FULL_HELP = 'print the whole run and explanation of a failure, not only the short report';
 
@@ -13,6 +14,8 @@ export interface ReportFlags {
   readonly full?: boolean | undefined;
   /** The budget that shrinking has begun to use. */
   readonly budget?: ReportBudget;
+  /** The failure to print if the repro does not repeat it. */
+  readonly seen?: SeenFailure;
 }
 
 async function replayed(file: string, { terminal, pool }: CommandContext): Promise<RunReport> {
@@ -20,8 +23,10 @@ async function replayed(file: string, { terminal, pool }: CommandContext): Promi
 }
 
 /** Replays a repro that has not been minimized, and prints the run. */
-export async function printRepro(file: string, context: CommandContext): Promise<void> {
-  context.terminal.out(`${runScreen(await replayed(file, context), context.terminal)}\n`);
+export async function printRepro(file: string, seen: SeenFailure, context: CommandContext): Promise<void> {
+  const { terminal } = context;
+  const run = await replayed(file, context);
+  terminal.out(`${unrepeatedScreen(run, seen, terminal) ?? runScreen(run, terminal)}\n`);
 }
 
 /**
@@ -37,6 +42,8 @@ export async function printFailure(
 ): Promise<void> {
   const { terminal } = context;
   const run = await replayed(file, context);
+  const unrepeated = unrepeatedScreen(run, flags.seen ?? {}, terminal);
+  if (unrepeated !== null) return terminal.out(unrepeated);
   const explanation = await explanationOf(file, flags, context);
   if (explanation === null) return terminal.out(runScreen(run, terminal, false, details));
   const { failureReport } = await import('../report/text/failure-report.js');

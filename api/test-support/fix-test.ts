@@ -38,7 +38,7 @@ export async function testFix(written: Scenario, saved: Repro, runs: number, adv
   if (search.result === 'found' && first !== undefined) {
     const small = (await shrunk(scenario, first.repro)) ?? first;
     throw new ScenarioFailure(
-      `${verdict}\n${await simulate(scenario, () => failureText(scenario, small.repro, advice))}`,
+      `${verdict}\n${await simulate(scenario, () => failureText(scenario, small.repro, { ...advice, seen: first }))}`,
     );
   }
   const text = [

@@ -219,8 +219,8 @@ async function printWorstFailure(report: FuzzReport, flags: ReportFlags, context
     const what = { kind: 'stray', scenario: report.scenario, seed, verdict: 'violation' } as const;
     const screen = runawayScreen({ ...what, expected: false, digest: null, violations, reproduce }, terminal);
     terminal.out(`${[screen, ...addedLines(added, terminal)].join('\n')}\n`);
-  } else if (first.small !== undefined) await printFailure(first.small.repro, [], flags, context);
-  else await printRepro(first.repro, context);
+  } else if (first.small !== undefined) await printFailure(first.small.repro, [], { ...flags, seen: first }, context);
+  else await printRepro(first.repro, first, context);
   return 1;
 }
 

@@ -39,6 +39,7 @@ import type { Terminal } from '../../report/text/terminal.js';
 import type { MeasuredJob } from '../../runner/workers/code-coverage/measured-job.js';
 import { CAMPAIGN_FOLDER } from '../../runner/tasks/defaults.js';
 import { addedCoverage, type CodeCoverage } from '../../search/fuzz/code-coverage.js';
+import { hasExtraViolation, withDoubts } from '../../search/invariants/doubted-invariant.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -268,7 +269,6 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     notChecked: reach ? [...idle, ...runGaps(reach, idle)] : idle,
   };
   const { tryInvariants } = await import('../../runner/tasks/campaign/try-invariants.js');
-  const { withDoubts } = await import('../../search/invariants/doubted-invariant.js');
   const task = { executor: context.pool, log: (text: string) => terminal.err(text) };
   const doubts = reach ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
   const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
@@ -311,7 +311,8 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
-  const passMark = warned.length > 0 || isIdle ? paint('yellow', '!') : paint('green', '✓');
+  const passMark =
+    warned.length > 0 || isIdle || hasExtraViolation(report) ? paint('yellow', '!') : paint('green', '✓');
   const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : passMark;
   const parts = [
     `${good} as expected`,

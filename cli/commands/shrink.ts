@@ -53,7 +53,7 @@ async function shrinkFile(file: string, flags: ShrinkFlags, context: CommandCont
       ...(report.repro === file ? [] : [`  ${shrunkText(report)}`]),
       ...(report.test === undefined ? [] : [label('wrote', report.test, terminal)]),
     ];
-    await printFailure(report.repro, details, { workers, full }, context).catch((error: unknown) => {
+    await printFailure(report.repro, details, { workers, full, seen: report }, context).catch((error: unknown) => {
       if (!(error instanceof Interrupted)) throw error;
       terminal.out([...details, label('repro', report.repro, terminal)].join('\n'));
     });

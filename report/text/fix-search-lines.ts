@@ -35,7 +35,7 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
   if (result === 'found')
     return [
       '✗',
-      `the saved run passes, but another run violates ${property}: the bug remains, or there is a second one`,
+      `the saved run passes, but another run violates ${failures[0]?.property ?? property}: the bug remains, or there is a second one`,
     ];
   if (result === 'unchecked')
     return ['?', 'undecided: the saved run passes, but the runs of the search could not have shown the failure'];

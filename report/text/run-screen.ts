@@ -29,6 +29,7 @@ import { serviceLines, uptimeLines } from './service-lines.js';
 import { briefTimelineLines, storyLines } from './story-lines.js';
 import { originText } from '../../diagnosis/repro/origin.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
+import { hasExtraViolation } from '../../search/invariants/doubted-invariant.js';
 
 const PHASES_MAX = 12;
 /** The width of a row of the availability table without its faults, and their indent if they need their own line. */
@@ -105,21 +106,24 @@ function verdictText(report: RunReport, { paint }: Terminal): string {
     return `${paint('magenta', '?')} ${about}   ${paint('magenta', `undecided: ${report.undecided}`)}`;
   if (!report.expected)
     return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
+  const reservation = reservationOf(report);
+  if (reservation === undefined) return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
+  return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${reservation}`)}`;
+}
+
+/** Returns the reason why a run without a violation gets no ✓, if there is one. */
+function reservationOf(report: RunReport): string | undefined {
   const [stall] = report.stalls ?? [];
   const { length } = report.warnings ?? [];
   const trouble =
     stall === undefined
       ? counted(length, 'warning')
       : `${stall.part ?? stall.node ?? (stall.key === undefined ? stall.request : `key ${stall.key}`)} stalled`;
-  if (length > 0) return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${trouble}`)}`;
+  if (length > 0) return trouble;
   const stopped = report.service?.stopped;
-  if (stopped && stopped.cause !== 'no-quorum') {
-    const stop = `no violation, but service stopped at ${formatLongDuration(stopped.time)}`;
-    return `${paint('yellow', '!')} ${about}   ${paint('yellow', stop)}`;
-  }
-  if (checksNothing(report.checked))
-    return `${paint('yellow', '!')} ${about}   ${paint('yellow', 'no violation, but nothing was checked')}`;
-  return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
+  if (stopped && stopped.cause !== 'no-quorum') return `service stopped at ${formatLongDuration(stopped.time)}`;
+  if (hasExtraViolation(report)) return 'a repetition had one';
+  return checksNothing(report.checked) ? 'nothing was checked' : undefined;
 }
 
 /** Formats the headline of a failed run, its violations and their evidence. */

@@ -18,6 +18,7 @@ import { missingCheck } from './reporting-checks.js';
 import { SeedSequence } from './seed-sequence.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
 import { variationOf } from './variation.js';
+import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 
 /** Makes the runs of a search, on a worker or in the calling thread. */
 export interface FixHost {
@@ -165,7 +166,8 @@ class FixSearch {
 
   result(): FixResult {
     const { seedsNeeded, longerRuns } = this.budget;
-    const own = this.failures.get(this.repro.property);
+    // A violation that does not recur may be the repro's own, and passing runs of such code prove nothing.
+    const own = this.failures.get(this.repro.property) ?? this.failures.get(DETERMINISM);
     const others = [...this.failures.values()]
       .filter((failure) => failure !== own)
       .sort((a, b) => Number(b.isSafety === true) - Number(a.isSafety === true));
@@ -228,7 +230,8 @@ class FixSearch {
 
   private get isOver(): boolean {
     const isFutile = this.tried.seedsPassed >= SEEDS_MIN && this.lacksCheck;
-    return this.isInterrupted || isFutile || this.failures.has(this.repro.property) || this.failures.has(HUNG);
+    const isDecided = [this.repro.property, HUNG, DETERMINISM].some((property) => this.failures.has(property));
+    return this.isInterrupted || isFutile || isDecided;
   }
 
   private takeSeed(outcome: SeedOutcome): void {

@@ -1,5 +1,6 @@
 import { definedFields } from '../../collections/maps.js';
 import { Simulation, type AnyProtocol, type Invariant } from '../../engine/index.js';
+import { initialMemory } from '../../engine/nodes/checked-invariant.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { simulationConfig, type RunOptions, type Scenario } from '../../harness/index.js';
@@ -107,7 +108,7 @@ function onTrial(invariant: Invariant<object>, owner: Invariant<object>, trials:
     name: invariant.name,
     says: invariant.says,
     ...definedFields(owner, ['whileDown']),
-    memory: () => trial.memorySurvey.watch(owner.memory()),
+    memory: () => trial.memorySurvey.watch(initialMemory(owner)),
     disabled: (options) => invariant.disabled?.(options),
     afterStep(memory, node, world) {
       if (trial.isSettled) return all.every((other) => other.isSettled || other.triedSteps === 0) ? 'settled' : null;

@@ -16,7 +16,7 @@ import { runTask, type Task, type TaskOptions } from '../task.js';
 import { FurtherSearches, reportStep } from './further-searches.js';
 import { ReportBudget } from './report-budget.js';
 import { readReproFile, readReproOrScript, shrunkName, writeUnderFreeName } from './repro-files.js';
-import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.js';
+import { ignoreRunaway, reproHost, shrinkOnWorkers, unusableRepro } from './shrink.js';
 
 /** A grading report has a turning point only if the run has at most this many events, so that it takes seconds. */
 export const QUICK_EVENTS = 300;
@@ -79,7 +79,7 @@ export function explainWithRepro(file: string, options: TaskOptions, request: Ex
     const isShrunk = given.plan !== undefined;
     const limits = { time: new ReportBudget(), hasPrograms: await hasPrograms(given, task) };
     const repro = isShrunk ? given : (await shrinkOnWorkers(given, SHRINK_RUNS, task, limits.time))?.repro;
-    if (repro === undefined) throw noFailure(file, 'explain');
+    if (repro === undefined) throw await unusableRepro(file, given, 'explain', task);
 
     const searches = new FurtherSearches(task, request.isFull === true ? undefined : limits);
     const depth = { ...request, turningEventsMax: limits.hasPrograms ? 0 : TURNING_EVENTS_MAX };
@@ -87,7 +87,7 @@ export function explainWithRepro(file: string, options: TaskOptions, request: Ex
       if (error instanceof Interrupted && !isShrunk) saveShrunk(file, repro, task);
       throw error;
     });
-    if (explanation === null) throw noFailure(file, 'explain');
+    if (explanation === null) throw await unusableRepro(file, given, 'explain', task);
     const sufficient = isShrunk
       ? null
       : await searches.attempt('sufficient', () => sufficientFaults(given, task, searches));

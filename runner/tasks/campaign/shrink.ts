@@ -57,7 +57,7 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     if (test !== undefined) checkTestName(test);
     const before = await readReproFile(file);
     const small = await shrinkOnWorkers(before, isMinimized ? 1 : runsMax, task);
-    if (small === null) throw await shrinkError(file, before, task);
+    if (small === null) throw await unusableRepro(file, before, 'shrink', task);
 
     const { repro, faults, operations, runs } = small;
     // Overwrite a file only if the user named it.
@@ -136,13 +136,21 @@ function confirmed(repro: Repro, executor: Executor): Promise<string | null> {
   return executor.submit({ kind: 'confirm', repro }, { isolated: repro.property === DETERMINISM });
 }
 
-/** Returns the error that explains why a repro could not be shrunk. */
-async function shrinkError(file: string, repro: Repro, { executor }: Task): Promise<UsageError> {
-  if ((await confirmed({ ...repro, property: DETERMINISM }, executor)) === null) return noFailure(file, 'shrink');
+/** Returns the error that explains why a repro could not be shrunk or explained. */
+export async function unusableRepro(
+  file: string,
+  repro: Repro,
+  to: 'shrink' | 'explain',
+  { executor }: Task,
+): Promise<UsageError> {
+  // Earlier runs may have changed the state that the failure needs, so only a fresh worker can deny the failure.
+  const repros = [{ ...repro, property: DETERMINISM }];
+  const [fresh] = await executor.submit({ kind: 'repros', repros }, { isolated: true });
+  if (fresh?.cause === null) return noFailure(file, to);
   const verify = commandLine('verify', repro.file ?? repro.scenario, repro.seed, repro.settings ?? {}, repro.bug);
   return new UsageError(
     'unsteady',
-    `cannot shrink ${file}: the protocol keeps state outside its nodes, so each run affects the next`,
+    `cannot ${to} ${file}: the protocol keeps state outside its nodes, so each run affects the next`,
     `to find the first event that differs, run: ${verify}`,
   );
 }

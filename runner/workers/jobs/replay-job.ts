@@ -34,7 +34,7 @@ import { locatedInFile } from '../../input/files/located-in-file.js';
 import type { ReplayReport } from '../../../report/json/reports.js';
 import { fileLines } from '../../../report/reproduce.js';
 import { runWithBreakpoint } from './breakpoint.js';
-import { executionModeNote, silently } from './execution-mode-note.js';
+import { executionModeNote, reconciled, silently } from './execution-mode-note.js';
 import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
 import { refuseHistory } from '../../input/files/refuse-history.js';
 import { scenarioOfScript } from '../../input/files/script-file.js';
@@ -249,13 +249,12 @@ async function replayRepro(
   const outputs = await inMacrotask(() => withFileErrors(name, text, () => drawableOutputs(job, scenario, common)));
   // If a trace is being written, record every random choice, so that the trace can be replayed exactly.
   const options = { host, ...outputLevel(outputs), choices: { record: job.traceFile !== undefined } };
-  const run = await executed(job, host, (services) =>
+  const replayed = await executed(job, host, (services) =>
     withFileErrors(name, text, () => runRepro(known, repro, { ...options, host: services })),
   );
-  const notes =
-    options.executionMode === 'direct'
-      ? []
-      : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
+  const runDirect =
+    options.executionMode === 'direct' ? undefined : () => runRepro(known, repro, { host, evidence: false });
+  const { run, notes } = reconciled(replayed, [outputs.previewViolation], runDirect);
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);

@@ -1,5 +1,6 @@
 import { groupBy } from '../../../collections/maps.js';
 import { filledIn, mentions } from '../../../engine/clients/template.js';
+import { uniqueBaseOf } from '../../../engine/clients/unique-base.js';
 import type { WaitingMessage } from '../../../engine/control/held-run.js';
 import { targeted } from '../../../engine/faults/target-key.js';
 import type { HandAction, Micros, OperationSpec } from '../../../engine/index.js';
@@ -26,7 +27,7 @@ export class Stimuli {
   ) {
     const { operations, scenario, script } = schedule.stage;
     // The values that people write in scripts are small.
-    this.uniques = script === undefined ? 0 : 1_000;
+    this.uniques = uniqueBaseOf(scenario.protocol, scenario.runtimeVersion) + (script === undefined ? 0 : 1_000);
     this.repairs = random.shuffled(script?.repairs ?? []);
     this.operations = operations.map((one) => [random.pick([1, 2]) * (mentionsNode(one) ? 2 : 1), one]);
     this.requestsLeft = operations.length && Math.min(habits.requestsMax, scenario.clients?.operationsMax ?? Infinity);

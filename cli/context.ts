@@ -23,12 +23,15 @@ export type TaskFlags<Options> = Omit<Options, keyof TaskOptions> & {
 /**
  * Returns the options that connect a `splitbrain/node` function to the command's worker pool, terminal and abort
  * signal.
+ *
+ * @param needsKeySteps true to show provisional key steps also in a pipe, and also if every run is slow
  */
 export function taskOptions(
   { terminal, pool, remote, signal }: CommandContext,
   workers = pool.concurrency,
+  needsKeySteps = false,
 ): TaskOptions {
-  const showKeySteps = earlyKeySteps(terminal, pool);
+  const showKeySteps = earlyKeySteps(terminal, pool, needsKeySteps);
   return {
     workers,
     executor: remote ?? pool,

@@ -9,15 +9,15 @@ const DELAY_MS = 2_000;
 const RUNS_MIN = 2;
 
 /** Returns a listener that shows the key steps of the best repro so far, once, if shrinking keeps a user waiting. */
-export function earlyKeySteps(terminal: Terminal, executor: Executor): (progress: Progress) => void {
+export function earlyKeySteps(terminal: Terminal, executor: Executor, areNeeded = false): (progress: Progress) => void {
   let dueMs: number | undefined;
   return ({ stage, done, repro }) => {
-    if (stage !== 'shrink' || terminal.isInteractive !== true) return;
+    if (stage !== 'shrink' || !(areNeeded || terminal.isInteractive === true)) return;
     dueMs ??= performance.now() + DELAY_MS;
     if (repro === undefined || performance.now() < dueMs) return;
     dueMs = Infinity;
     // The final report repeats this work, and reports any error in it.
-    if (done >= RUNS_MIN) show(repro, terminal, executor).catch(() => {});
+    if (areNeeded || done >= RUNS_MIN) show(repro, terminal, executor).catch(() => {});
   };
 }
 

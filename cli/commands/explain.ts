@@ -60,11 +60,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const isFull = flags.full === true;
   const isText = flags.mermaid !== true && flags.json !== true;
   const printStory = (story: KeyStory): void => terminal.out(keyStoryScreen(story, terminal, isFull));
-  // The key steps are the point of this command, so a pipe too gets provisional ones while shrinking goes on.
-  const options = taskOptions(
-    isText ? { ...context, terminal: { ...terminal, isInteractive: true } } : context,
-    workers,
-  );
+  const options = taskOptions(context, workers, isText);
   const { explanation, repro, unfinished } = await explainWithRepro(file, options, {
     isFull,
     needsChain: isFull || !isText || html !== undefined,

@@ -98,7 +98,10 @@ export function clocksInWords(clocks: RunPlan['clocks']): string {
     const ahead = offset === 0 ? [] : `is ${formatDuration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
     return [speed, ahead].flat().length === 0 ? [] : `${name} ${[speed, ahead].flat().join(' and ')}`;
   });
-  const all = [...(own.flat().length > 0 ? own.flat() : most), ...(resetOnRestart ? ['reset on restart'] : [])];
+  const all = [
+    ...(own.flat().length > 0 ? own.flat() : most),
+    ...(resetOnRestart ? ['the monotonic clock starts anew at each restart'] : []),
+  ];
   return all.length === 0 ? '' : `clocks: ${all.join(', ')}`;
 }
 

@@ -93,7 +93,7 @@ export class RequestSuspect implements Suspect {
     const hasServed = this.run.result.history.some(
       (event) => event.time < time && isServed(event) && this.matches(event),
     );
-    return `it ${hasServed ? 'resumed' : 'began'} at ${roughly(time)}`;
+    return `it ${hasServed ? 'resumed' : 'was first served'} at ${roughly(time)}`;
   }
 
   private matches(event: HistoryEvent): boolean {

@@ -56,7 +56,7 @@ export class ServiceRecord {
 
   get lastServedText(): string {
     const { lastServedAt } = this;
-    return lastServedAt < 0 ? 'not served during the run' : `not served after ${formatDuration(lastServedAt)}`;
+    return lastServedAt < 0 ? 'not served during the run' : `not served after t = ${formatDuration(lastServedAt)}`;
   }
 
   /**

@@ -32,7 +32,7 @@ const BARS = '▁▂▃▄▅▆▇█';
 const FURTHER_SEARCHES = {
   sufficient: 'sufficient faults',
   needed: 'the needed parts',
-  turning: 'the turning point',
+  turning: 'the turning point (the event after which the failure became likely)',
   chain: 'the causal chain',
   mistake: 'the effect of the planted bug',
 };

@@ -8,7 +8,7 @@ import type { Executor } from '../../runner/workers/pool/executor.js';
 function shrinkFor(seconds: number, isInteractive: boolean) {
   const err = vi.fn();
   const submit = vi.fn(({ repro }: { repro: Repro }) =>
-    Promise.resolve([{ time: 0, says: `a step of ${repro.seed}` }]),
+    Promise.resolve({ keySteps: [{ time: 0, says: `a step of ${repro.seed}` }] }),
   );
   const listener = earlyKeySteps({ ...silentTerminal(120), err, isInteractive }, { submit } as unknown as Executor);
   const clock = vi.spyOn(performance, 'now');

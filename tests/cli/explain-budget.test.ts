@@ -20,7 +20,7 @@ it('prints the key steps of a stall first, and seeks its turning point only with
   const options = { interruptAt: /finding the turning point/ };
   const brief = await place.run(['explain'], options);
   expect(brief.status).toBe(0);
-  expect(brief.stdout).toMatch(/left out\n +only --full finishes these searches: the turning point\n$/);
+  expect(brief.stdout).toMatch(/left out\n +only --full finishes these searches: the turning point \([^)]+\)\n$/);
 
   const full = await place.run(['explain', '--full'], options);
   expect(full.status).toBe(130);

@@ -150,7 +150,7 @@ describe('the key steps of a bug without a switch', () => {
     const faults = [{ do: 'link', types: ['Stored'], rule: { latency: '200ms' }, at: 0 }] as const;
     const script = [write('100ms', 'c1', 1), overtaken.script[2]];
     const { says } = await explained(defineScenario({ ...overtaken, protocol, faults, script }));
-    expect(says.at(-1)).toContain('n1: rejects c1: aborted (for write x 1)');
+    expect(says.at(-1)).toContain("n1: rejects c1's write x 1: aborted");
   });
 
   it('follow an unanswered request to the message that was lost', async () => {
@@ -229,7 +229,7 @@ it('tells the README’s stale read with its partition, one line for each electi
   const says = keySteps.map((link) => link.says);
   expect(says).toContainEqual(expect.stringContaining('partition {n1} | {n2 n3} until 0.800 s'));
   expect(says).toContainEqual(
-    expect.stringMatching(/^n2 → n1 .*lost \(partition\); at 0\.\d+ s it would have changed role$/),
+    expect.stringMatching(/^n2 → n1 .*lost \(partition\); arriving at 0\.\d+ s, it would have changed role$/),
   );
   expect(says[0]).toMatch(/^n1: timer election fires; after \d routine messages, became leader \(term 1\)$/);
   expect(says.join()).not.toContain('timerResetAt');

@@ -50,5 +50,5 @@ test('the story has the other requests of the run', async () => {
     faults: [{ do: 'crash', target: 'n3', at: '250ms', for: '1s' }],
     script: adds(1, 3),
   });
-  expect(story).toMatch(/add \{value 1\}[^]*add \{value 3\}/);
+  expect(story).toMatch(/add 1;[^]*add 3;/);
 });

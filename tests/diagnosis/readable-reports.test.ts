@@ -71,7 +71,7 @@ it('shows the commit that the violation of Figure 8 names', () => {
 });
 
 it('names a new leader, and the request that a later step answers', () => {
-  expect(storyOf(failureOf({}))).toMatch(/becomes leader; .*replies to c1 with null \(for write x 1\)/);
+  expect(storyOf(failureOf({}))).toMatch(/becomes leader; .*replies to c1's write x 1 with null/);
 });
 
 it('relates a deadline to the clock, although its step reads none', () => {

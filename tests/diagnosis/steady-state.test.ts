@@ -66,7 +66,7 @@ describe('the steady state of handlers', () => {
   it('shows repeated refusals, and does not blame the compaction of a log', async () => {
     const { text, located } = await witness('small-raft', 'remembers-leader');
     expect(text).toMatch(/repeats: n\d → n\d PreVote .* answered by PreVoteReply \(.*granted false/);
-    expect(text).toMatch(/sends no PreVoteReply \(granted true\) to n\d while leader is n1\nsince: .* n1 crashes/);
+    expect(text).toMatch(/answers PreVoteReply \(granted false\) while leader is n1\nsince: .* n1 crashes/);
     expect(located.suspects[0].says).toMatch(/reads leader, and would act differently if it were null/);
     expect(located.suspects.filter(({ says }) => says.includes('loses'))).toEqual([]);
   });
@@ -96,7 +96,7 @@ describe('the steady state of handlers', () => {
     [/answered by PreVoteReply/, 'answered by Vote'],
     [/changes nothing at n\d/, 'changes nothing at n1'],
     [/redirects it to n1/, 'redirects it to n9'],
-    [/no PreVoteReply \(granted true\)/, 'no PreVoteReply (granted false)'],
+    [/answers PreVoteReply \(granted false\)/, 'answers PreVoteReply (granted true)'],
     [/leader is n1/, 'leader is n2'],
     [/sets leader/, 'sets role'],
     [/n1 crashes/, 'n2 crashes'],

@@ -18,6 +18,7 @@ const EXPLANATION: Explanation = {
   file: EVIL,
   property: EVIL,
   message: EVIL,
+  steadyState: { from: 1_000, to: 3_000, facts: [{ aspect: 'because', event: 9, time: 2_000, says: EVIL, position }] },
   keySteps: [
     {
       event: 9,
@@ -52,6 +53,7 @@ describe.skipIf(browserMissing)('the explain --html page', () => {
     expect(await page.locator('script, img').count()).toBe(0);
     expect(await page.evaluate('window.broken')).toBeUndefined();
     expect(await page.locator('h2').allTextContents()).toEqual([
+      'Steady state, from 0.001 s to 0.003 s',
       'Key steps',
       'Faults sufficient to cause the failure, before shrinking',
       'Needed to reproduce',

@@ -65,6 +65,19 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     return { says: await page.locator('.compare > header p').innerText(), failing, passing };
   }
 
+  it('opens on the steady state of a stall, with the line that blocks', async () => {
+    const witness = `${ROOT}bench/first-drafts/xa/witnesses/retries-unknown-branch.yaml`;
+    const story = await open('run', witness, '--set', 'until=4s');
+    expect(story.join('\n')).toMatch(/^request .*\nrepeats coordinator → rm2 Rollback .*\nbecause /);
+    expect(await region('Key steps').locator('[aria-current]').innerText()).toContain('transactions.x');
+    expect(await codeLine()).toContain('transactions');
+    expect(
+      await region('Key steps')
+        .locator('ol')
+        .evaluate((list) => list.scrollTop),
+    ).toBe(0);
+  });
+
   it('explains a program, with its code, requests, output, files and a passing run', async () => {
     await place.run(['new', 'program', 'likes']);
     place.write(

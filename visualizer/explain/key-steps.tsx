@@ -53,7 +53,9 @@ export function KeyStepPanels({ keySteps, opensAtCause, onCompare }: KeyStepProp
   }, [keySteps]);
   // A step that was just clicked stays under the pointer.
   useEffect(() => {
-    if (chosen === undefined) revealLine(list.current!, list.current!.querySelector('[aria-current]'));
+    // The opening step is chosen after this render, so `chosen` may be out of date.
+    if (clicked.peek()?.at !== player.cursor.peek())
+      revealLine(list.current!, list.current!.querySelector('[aria-current]'));
   }, [current]);
   return (
     <>

@@ -58,6 +58,11 @@ const OF_REACTIONS: readonly Claim[] = [
     holds: (reader, step, kind, to) =>
       !sendsOf(step, reader).some((send) => messageKind(send) === kind && send.peer === to),
   },
+  {
+    pattern: /but answers (.+?) while/g,
+    holds: (reader, step, kind) =>
+      sendsOf(step, reader).some((send) => messageKind(send) === kind && send.peer === step.peer),
+  },
   { pattern: /but (?:does not serve it|serves no request)/g, holds: (reader, step) => !reader.sends(step, 'reply:ok') },
   { pattern: /and serves a request/g, holds: (reader, step) => reader.sends(step, 'reply:ok') },
   {
@@ -93,7 +98,7 @@ function ofRequest(): Claim[] {
         ),
     },
     {
-      pattern: /in the end (\S+) gets (.+) from (\S+), and (sends nothing)?/g,
+      pattern: /; later (\S+) gets (.+) from (\S+), and (sends nothing)?/g,
       holds: (reader, step, node, kind, from, isSilent) =>
         consequencesOf(step, reader)
           .filter((send) => send.node === from && send.peer === node && messageKind(send) === kind)

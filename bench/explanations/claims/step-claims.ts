@@ -11,7 +11,7 @@ export const OF_STEPS: readonly Claim[] = [
   { pattern: /[:;] sends ([\w-]+) to/g, holds: (reader, step, type) => reader.sends(step, type) },
   { pattern: /[:;] replies to /g, holds: (reader, step) => reader.sends(step, 'reply:ok') },
   {
-    pattern: /[:;] (?:replies to|rejects|redirects|tells) ([\w-]+)[^;]* \(for ([\w-]+)/g,
+    pattern: / (?:replies to|rejects|redirects|outcome of) ([\w-]+)'s ([\w-]+)/g,
     holds(reader, step, client, request) {
       const answered = reader.caused(step, 'send').map(({ body }) => valueAt(body, ['ref']));
       return [...reader.trace.events(['send'])].some(
@@ -50,7 +50,7 @@ export const OF_STEPS: readonly Claim[] = [
   },
   {
     // The trace cannot show the change, but it has the step that the message would have preceded.
-    pattern: /; at ([\d.]+ s) it would have changed/g,
+    pattern: /; arriving at ([\d.]+ s), it would have changed/g,
     holds: (reader, send, time) => reader.stepsAt(send.peer ?? null, time).some(({ id }) => id > send.id),
   },
   {

@@ -11,7 +11,7 @@ import { stuckStep } from '../programs/stuck-step.js';
 import type { FailingRepro } from '../suspect.js';
 import { documentHistoryOf } from './document-history.js';
 import { recordLibrary } from './library-record.js';
-import { stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
+import { NOT_CONTINUED, stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
 
 /** The number of ranked steps that faults and crashes cannot displace, and the number that are worth a line. */
 const STEPS = { essential: 7, max: 12 };
@@ -29,7 +29,12 @@ export function recordPrograms(given: Omit<FailingRepro, 'failed'>): Recording {
   const story = rankedLinks(failed, (last) => {
     if (last <= early.last) return early;
     const late = new CodePositions(last);
-    runRepro(scenario, repro, { host: { ...options.host, ...late.host }, trace: 'events', evidence: false });
+    runRepro(scenario, repro, {
+      host: { ...options.host, ...late.host },
+      trace: 'events',
+      evidence: false,
+      ...NOT_CONTINUED,
+    });
     return late;
   });
   const { last, code } = story;

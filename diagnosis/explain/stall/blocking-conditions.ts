@@ -9,8 +9,7 @@ import { sinceFact, type LastWrite } from './last-write.js';
 import { steadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
 
-const CONDITIONS_MAX = 2;
-const CODE_LENGTH = 72;
+const CODE_LENGTH = 100;
 /** An outcome is normal if a healthy run has it in more than this fraction of the steps that test the line. */
 const HEALTHY_FRACTION_MAX = 0.2;
 const SCORE_SPREAD = 2;
@@ -60,10 +59,18 @@ export function blockingConditions(period: SteadyPeriod, trail: readonly Step[])
       });
   });
   ranked.sort((a, b) => b.score - a.score);
-  return Array.from(groupBy(ranked, ({ line }) => placeOf(line)).values(), ([best]) => best!)
-    .filter(({ score }) => score >= ranked[0]!.score - SCORE_SPREAD)
-    .slice(0, CONDITIONS_MAX)
-    .flatMap((condition) => factsOf(condition, period));
+  const [best, ...others] = Array.from(groupBy(ranked, ({ line }) => placeOf(line)).values(), ([first]) => first!);
+  if (best === undefined) return [];
+  // A refusal is often right, and the mistake is in the code that handles it.
+  const second =
+    others.find((other) => handlesRefusalOf(best.step, other.step, period)) ??
+    others.find(({ score }) => score >= best.score - SCORE_SPREAD);
+  return [best, ...(second ? [second] : [])].flatMap((condition) => factsOf(condition, period));
+}
+
+function handlesRefusalOf({ sends }: Step, { received }: Step, { healthy }: SteadyPeriod): boolean {
+  const kind = received && messageKind(received);
+  return kind !== undefined && !healthy.sendsOften(kind) && sends.some((send) => messageKind(send) === kind);
 }
 
 function constantConditions(alike: readonly Step[]): ProbedLine[] {

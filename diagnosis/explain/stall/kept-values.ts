@@ -8,6 +8,7 @@ import type { Path } from '../data-flow/state-reads.js';
 import type { ProvenFact } from '../facts/proven-fact.js';
 import type { Step } from '../record/run-record.js';
 import { isTimestamp } from '../words.js';
+import { isRequest } from './behaviour.js';
 import type { HealthyRun } from './healthy-run.js';
 import { fieldWrite, sinceFact } from './last-write.js';
 import { fieldName, fieldsIn, isBlank, shownValue } from './state-fields.js';
@@ -36,6 +37,8 @@ export function keptValues(period: SteadyPeriod, blocking: readonly Path[], isOn
   const ranked = period.running
     .flatMap((node) => valuesKeptBy(node, period))
     .filter(({ path }) => !blocking.some((named) => named[1] === path[1]))
+    // Requests pile up in any stall.
+    .filter(({ writer }) => isOnlyClue || !isRequest(writer.event))
     .sort((a, b) => b.weight - a.weight);
   const byField = Array.from(groupBy(ranked, ({ path }) => path[1]).values(), ([best]) => best!);
   const byNode = [...groupBy(byField.slice(0, FIELDS_MAX), ({ writer }) => writer.event.node).values()];

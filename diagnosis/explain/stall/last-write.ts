@@ -5,7 +5,7 @@ import type { Path } from '../data-flow/state-reads.js';
 import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
 import { lossInWords } from '../narrator.js';
 import type { Step } from '../record/run-record.js';
-import { isReply } from './behaviour.js';
+import { isIdle, isReply } from './behaviour.js';
 import { changesField, fieldName } from './state-fields.js';
 import { steadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
@@ -35,7 +35,7 @@ export function sinceFact(write: LastWrite, period: SteadyPeriod): ProvenFact {
   const says = `${formatSeconds(event.time)}, when ${occasionOf(event)} and ${did}${sequel}`;
   // The write is often right in itself, and follows a step that has failed to prepare for it.
   const previous = period.historyOf(event.node).findLast((other) => other.event.id < event.id);
-  const isPrelude = previous?.received !== undefined && !period.healthy.isRoutine(previous);
+  const isPrelude = previous?.received !== undefined && !isIdle(previous) && !period.healthy.isRoutine(previous);
   const others = [...(isPrelude ? [previous.event] : []), ...(mishap?.kind === 'drop' ? [mishap] : [])];
   return {
     steady: steadyFact('since', event, says, position),

@@ -5,12 +5,14 @@ import { valueAt } from '../../../engine/trace/changes.js';
 import { roughly } from '../../../harness/warnings/warning-text.js';
 import { lossInWords } from '../narrator.js';
 import { abridge, RANK } from '../story/abridge.js';
+import { informativeFields } from '../words.js';
 import { isIdle, isReply, isRequest, messageKind, REDIRECT, SERVED } from './behaviour.js';
 import { steadyFact, type SteadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
 
 const LOOPS_MAX = 3;
 const REPETITIONS_MIN = 2;
+const VARYING_MAX = 2;
 const FIELDS_LENGTH = 44;
 const INTEREST = { unusual: 2, lost: 2, namesSubject: 1 } as const;
 
@@ -73,7 +75,7 @@ function interestOf({ send, answer }: Exchange, period: SteadyPeriod): number {
 /** An answer needs a line of its own only if it leads to a further kind of message. */
 function withoutAnswers(ranked: readonly Loop[]): Loop[] {
   const answers = new Set(ranked.flatMap((loop) => loop.map(({ answer }) => answer)));
-  const isAnswer = (loop: Loop): boolean => loop.slice(1).every(({ send }) => answers.has(send));
+  const isAnswer = (loop: Loop): boolean => 2 * loop.filter(({ send }) => answers.has(send)).length >= loop.length;
   const openings = ranked.filter((loop) => !isAnswer(loop));
   const told = new Set(openings.map(([first]) => first!.send.name));
   return ranked.filter((loop) => {
@@ -121,13 +123,17 @@ function commonContent(sends: readonly TraceEvent[]): string {
   const { name = '' } = first;
   if (name === SERVED || name === REDIRECT) return name === SERVED ? 'a result' : 'a redirect';
   const contents = sends.map(({ body }) => (isRequest(first) ? valueAt(body, ['args']) : body));
-  const fields = Object.entries(hasFields(contents[0]) ? contents[0] : {}).filter(([key, value]) =>
+  const all = hasFields(contents[0]) ? informativeFields(contents[0]) : [];
+  const constant = all.filter(([key, value]) =>
     contents.every((content) => plainEquals(valueAt(content, [key]), value)),
   );
-  const text = abridge(Object.fromEntries(fields), {
+  const varying = all.filter((field) => !constant.includes(field)).map(([key]) => key);
+  const values = abridge(Object.fromEntries(constant), {
     length: FIELDS_LENGTH,
     rankOf: ({ value }) => (typeof value === 'boolean' ? RANK.decisive : RANK.unused),
   });
+  const others = varying.length === 0 || varying.length > VARYING_MAX ? '' : `changing ${varying.join(' and ')}`;
+  const text = [values, others].filter((part) => part !== '').join(', ');
   const type = isReply(first) ? 'an error' : name.replace(/^request:/, '');
   return text === '' ? type : `${type} (${text})`;
 }

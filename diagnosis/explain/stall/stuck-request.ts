@@ -86,5 +86,5 @@ function deadEndOf(sends: readonly TraceEvent[], period: SteadyPeriod): string[]
   const end = unusual ?? ends.at(-1);
   if (end === undefined) return [];
   const reaction = end.sends.length === 0 ? 'sends nothing' : 'refuses a request';
-  return [`in the end ${end.event.node} gets ${messageKind(end.received!)} from ${end.event.peer}, and ${reaction}`];
+  return [`later ${end.event.node} gets ${messageKind(end.received!)} from ${end.event.peer}, and ${reaction}`];
 }

@@ -50,7 +50,7 @@ export function effectsInWords(
   const sends = sendsInWords(messages.filter(({ name }) => news.has(name)));
   const marks = milestonesOf(step, history);
   const endings = [
-    ...replies.slice(0, REPLIES_MAX).map((reply) => replyInWords(reply) + requestSuffix(reply, step, history)),
+    ...replies.slice(0, REPLIES_MAX).map((reply) => replyInWords(reply, requestSuffix(reply, step, history))),
     ...history.caused(id, 'halt').map(({ why }) => `halts: ${why}`),
   ];
   const hasOutput = marks.length + outgoing.length + endings.length > 0;
@@ -95,13 +95,14 @@ function sendsInWords(sends: readonly TraceEvent[]): string[] {
   });
 }
 
-function replyInWords({ name, peer, body }: TraceEvent): string {
+function replyInWords({ name, peer, body }: TraceEvent, suffix: string): string {
   const { result, reason, to } = body as Readonly<Record<string, Plain>>;
-  if (name === 'reply:ok') return `replies to ${peer} with ${exactValue(result ?? null)}`;
-  if (name === 'reply:unknown') return `tells ${peer} that the outcome is unknown`;
+  if (name === 'reply:ok') return `replies to ${peer}${suffix} with ${exactValue(result ?? null)}`;
+  if (name === 'reply:unknown')
+    return `tells ${peer} that the outcome ${suffix === '' ? '' : `of ${peer}${suffix} `}is unknown`;
   return name === 'reply:fail'
-    ? `rejects ${peer}: ${formatPlain(reason)}`
-    : `redirects ${peer}${to === null ? '' : ` to ${exactValue(to)}`}`;
+    ? `rejects ${peer}${suffix}: ${formatPlain(reason)}`
+    : `redirects ${peer}${suffix}${to === null ? '' : ` to ${exactValue(to)}`}`;
 }
 
 /** Names the request that a reply answers, unless the step's trigger already does. */
@@ -113,7 +114,7 @@ function requestSuffix(reply: TraceEvent, { event }: RecordedStep, { trace, call
   if (request === undefined || request.id === event.cause) return '';
   const asked = requestInWords(request.name!, request.body);
   const call = calls.endedAt(event.id);
-  return call !== undefined && askedIn(call) === asked ? '' : ` (for ${asked})`;
+  return call !== undefined && askedIn(call) === asked ? '' : `'s ${asked}`;
 }
 
 /** Returns the traced writes, and then the other writes to the disk. Bookkeeping is left out if there is anything else. */

@@ -98,7 +98,9 @@ function effectInWords(effect: MissedMessage['effect']): string {
   if (effect === undefined) return '';
   const changed = effect.paths.filter((path) => !isTimestamp(path)).map((path) => String(path[1]));
   const fields = [...new Set(changed)].slice(0, CHANGED_FIELDS_MAX);
-  return fields.length === 0 ? '' : `; at ${formatSeconds(effect.time)} it would have changed ${fields.join(' and ')}`;
+  return fields.length === 0
+    ? ''
+    : `; arriving at ${formatSeconds(effect.time)}, it would have changed ${fields.join(' and ')}`;
 }
 
 function isLie({ msg }: TraceEvent, { trace }: StepHistory): boolean {

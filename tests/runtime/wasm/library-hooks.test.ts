@@ -88,7 +88,12 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
     const lines: ProbedLine[] = [];
     const probed = await run('rpc', {}, { host: { onLine: (_, line) => void lines.push(line) } });
     expect(probed.result.digest).toBe((await run('rpc')).result.digest);
-    const comparison = { ...lineThat('compares the terms', VOTER), comparisons: 1, isOrdering: true };
+    const comparison = {
+      ...lineThat('compares the terms', VOTER),
+      comparisons: 1,
+      isOrdering: true,
+      code: 'args.Term > v.term',
+    };
     expect(lines.filter(({ isAdapter, outcome }) => !isAdapter && outcome !== 'write')).toMatchObject([
       { ...comparison, outcome: true },
       { ...comparison, outcome: false },

@@ -13,6 +13,8 @@ import {
 import { formatSeconds } from '../../engine/time.js';
 import { formatPath, valueAt } from '../../engine/trace/changes.js';
 
+const COMPLETIONS: ReadonlySet<string | undefined> = new Set(['io', 'setImmediate', 'preempted']);
+
 /** Looks up in a trace what a report names by its text: times, fields and commands. */
 export class TraceReader {
   private readonly steps: readonly TraceEvent[];
@@ -119,7 +121,7 @@ export class TraceReader {
   }
 
   withCompletions(step: TraceEvent): TraceEvent[] {
-    const completions = this.caused(step, 'timer').filter(({ name }) => name === 'io' || name === 'setImmediate');
+    const completions = this.caused(step, 'timer').filter(({ name }) => COMPLETIONS.has(name));
     return [step, ...completions.flatMap((completion) => this.withCompletions(completion))];
   }
 }

@@ -203,7 +203,7 @@ function failureFigures(report: RunReport, terminal: Terminal): string {
 
 export function warningLines({ warnings = [], violations }: RunReport, terminal: Terminal, isFull = true): string[] {
   const texts = warnings
-    .filter(({ message }) => message !== violations[0]?.diagnosis)
+    .filter(({ message }) => violations[0]?.diagnosis?.endsWith(message) !== true)
     .map(({ kind, message }) => `${kind}: ${message}`);
   const max = isFull ? WARNINGS_MAX.full : WARNINGS_MAX.brief;
   const flag = texts.length > WARNINGS_MAX.full ? '--json' : '--full';

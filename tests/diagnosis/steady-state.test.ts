@@ -34,7 +34,7 @@ async function witness(draft: string, bug: string) {
 }
 
 /** Answers its requests in batches, but sets the timer for that only at its first start. */
-const batcher = defineProtocol({
+const batcher = {
   name: 'batcher',
   durable: () => ({ starts: 0 }),
   volatile: () => ({ queue: [] }),
@@ -48,7 +48,7 @@ const batcher = defineProtocol({
     },
   },
   onRequest: { write: (node, { ref }) => void node.volatile.queue.push(ref) },
-});
+};
 
 describe('the steady state of handlers', () => {
   it('names the field that keeps a replica behind, a healthy peer, and the lost message', async () => {
@@ -86,9 +86,22 @@ describe('the steady state of handlers', () => {
 
   it('follows a request to its queue, and names a node without a timer', async () => {
     const clients = { operations: [{ request: 'write' }] };
-    const { text } = await explained(scenarioOf(batcher, { nodes: 1, clients, faults: [restartOf('n1')] }));
+    const { text } = await explained(
+      scenarioOf(defineProtocol(batcher), { nodes: 1, clients, faults: [restartOf('n1')] }),
+    );
     expect(text).toMatch(/request: c\d's write .* reaches n1, which stores it in queue\[\d+\] and sends nothing/);
     expect(text).toContain('no timer: n1 has had no timer since 1.300 s, when n1 restarts');
+  });
+
+  it('names a timer that a crash has ended, although another one still runs', async () => {
+    const onTimer = { ...batcher.onTimer, tick: (node) => node.setTimer('tick', ms(50)) };
+    const onStart = (node) => {
+      batcher.onStart(node);
+      onTimer.tick(node);
+    };
+    const setup = { nodes: 1, clients: { operations: [{ request: 'write' }] }, faults: [restartOf('n1')] };
+    const { text } = await explained(scenarioOf(defineProtocol({ ...batcher, onStart, onTimer }), setup));
+    expect(text).toContain('n1 has had no timer flush since 1.300 s');
   });
 
   it.each([

@@ -64,6 +64,10 @@ const OF_REACTIONS: readonly Claim[] = [
       sendsOf(step, reader).some((send) => messageKind(send) === kind && send.peer === step.peer),
   },
   { pattern: /but (?:does not serve it|serves no request)/g, holds: (reader, step) => !reader.sends(step, 'reply:ok') },
+  {
+    pattern: /but nothing to (\S+)/g,
+    holds: (reader, step, to) => sendsOf(step, reader).every(({ peer }) => peer !== to),
+  },
   { pattern: /and serves a request/g, holds: (reader, step) => reader.sends(step, 'reply:ok') },
   {
     pattern: /^[^;]*(?:which|but|and) refuses /g,
@@ -147,14 +151,16 @@ function ofLoop({ from }: SteadyState): Claim[] {
 }
 
 function ofMissingTimer({ to }: SteadyState): Claim[] {
-  const usesTimer = ({ kind, timers = [] }: TraceEvent): boolean =>
-    kind === 'timer' || timers.some(({ due }) => due !== null);
+  const usesTimer = (step: TraceEvent, timer: string | undefined): boolean => {
+    const used = [...(step.kind === 'timer' ? [step] : []), ...(step.timers ?? []).filter(({ due }) => due !== null)];
+    return used.some(({ name }) => name === (timer ?? name));
+  };
   return [
     {
-      pattern: /^(\S+) has had no timer since ([\d.]+ s)/g,
-      holds: (reader, step, node, time) =>
+      pattern: /^(\S+) has had no timer (?:(\S+) )?since ([\d.]+ s)/g,
+      holds: (reader, step, node, timer, time) =>
         formatSeconds(step.time) === time &&
-        !reader.stepsOf(node).some((later) => later.id > step.id && later.time <= to && usesTimer(later)),
+        !reader.stepsOf(node).some((later) => later.id > step.id && later.time <= to && usesTimer(later, timer)),
     },
   ];
 }
@@ -168,6 +174,10 @@ function ofLastWrite({ to }: SteadyState): Claim[] {
       pattern: /and (?:sets|initializes) ([^\s;]+)/g,
       holds: (reader, step, field) =>
         reader.stepsOf(step.node).findLast((other) => other.time <= to && reader.changes(other, field))?.id === step.id,
+    },
+    {
+      pattern: /and (?:sets|initializes) (\S+) to (.*?)(?:; at |$)/g,
+      holds: (reader, step, field, value) => shownValue(reader.after(step, field)) === value,
     },
     {
       pattern: /; at ([\d.]+ s) (\S+) crashes/g,

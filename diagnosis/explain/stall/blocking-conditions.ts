@@ -12,6 +12,8 @@ import type { SteadyPeriod } from './steady-period.js';
 const CODE_LENGTH = 100;
 /** An outcome is normal if a healthy run has it in more than this fraction of the steps that test the line. */
 const HEALTHY_FRACTION_MAX = 0.2;
+/** A goroutine that waits for a lock tests its condition in another step, so a few steps may lack the condition. */
+const CONSTANT_MIN = 0.8;
 const SCORE_SPREAD = 2;
 const WEIGHT = {
   /** A healthy run tests the condition, and always with another outcome. */
@@ -77,7 +79,10 @@ function constantConditions(alike: readonly Step[]): ProbedLine[] {
   const counts = countEach(alike.flatMap(({ lines = [] }) => lines.map(outcomeKey)));
   const { lines = [] } = alike.at(-1)!;
   return lines.filter(
-    (line) => line.outcome !== 'write' && line.code !== undefined && counts.get(outcomeKey(line)) === alike.length,
+    (line) =>
+      line.outcome !== 'write' &&
+      line.code !== undefined &&
+      counts.get(outcomeKey(line))! >= CONSTANT_MIN * alike.length,
   );
 }
 
@@ -88,21 +93,28 @@ function weightOf(alike: readonly Step[], trail: readonly Step[], period: Steady
   const isOfSubject = period.namesSubject(received) || alike.some((other) => trail.includes(other));
   return (
     (isOfSubject ? WEIGHT.ofSubject : 0) +
-    (period.healthy.isRoutine(step) ? 0 : WEIGHT.unusualStep) +
+    (period.isRoutine(step) ? 0 : WEIGHT.unusualStep) +
     (sends.some((send) => !period.healthy.sends(messageKind(send))) ? WEIGHT.sendsRefusal : 0)
   );
 }
 
-/** Finds the node's last assignment to a field of a condition. A statement that still runs is about another peer or key. */
+/**
+ * Finds the node's last assignment to a field of a condition. A statement that still runs is about another peer or key,
+ * so it counts only where it last came with a message for the subject.
+ */
 function lastAssignment(condition: ProbedLine, { event }: Step, period: SteadyPeriod): LastWrite | undefined {
   const fields = fieldsNamedIn(condition.code!);
   const isAssignment = ({ outcome, code = '' }: ProbedLine): boolean =>
     outcome === 'write' && fieldsNamedIn(code.split(/[=(]/)[0]!).some((field) => fields.includes(field));
+  const lastContact = period
+    .historyOf(event.node)
+    .findLast(({ sends, lines = [] }) => lines.some(isAssignment) && sends.some((send) => period.namesSubject(send)));
   const stillRunning = new Set<string>();
   for (const step of period.historyOf(event.node).toReversed()) {
     for (const line of step.lines?.filter(isAssignment).reverse() ?? []) {
       if (step.event.time >= period.from) stillRunning.add(placeOf(line));
-      if (!stillRunning.has(placeOf(line)))
+      const isOfSubject = step.event.time < period.from && step === lastContact;
+      if (isOfSubject || !stillRunning.has(placeOf(line)))
         return { step, did: `executes ${quoted(line)}`, position: positionOf(line) };
     }
   }
@@ -118,16 +130,19 @@ function fieldsNamedIn(code: string): string[] {
 function factsOf({ step, line, write }: Condition, period: SteadyPeriod): ProvenFact[] {
   const { event } = step;
   const position = positionOf(line);
-  const says = `${occasionOf(event)}, finds ${quoted(line)} ${line.outcome}, and ${reactionOf(step)}`;
+  const says = `${occasionOf(event)}, finds ${quoted(line)} ${line.outcome}, and ${reactionOf(step, period)}`;
   const suspect = { ...position, event: event.id, says: `${event.node} tests this condition during the stall` };
   const because = { witnesses: [], suspect, steady: steadyFact('because', event, says, position) };
   return write === undefined ? [because] : [because, sinceFact(write, period)];
 }
 
-function reactionOf({ sends }: Step): string {
+function reactionOf({ event, sends }: Step, { subject }: SteadyPeriod): string {
   if (sends.some(isRefusal)) return 'refuses the request';
   const messages = new Set(sends.flatMap((send) => (isReply(send) ? [] : `${messageKind(send)} to ${send.peer}`)));
-  if (messages.size > 0) return `sends ${[...messages].join(' and ')}`;
+  const isSkipped =
+    subject.node !== undefined && ![event.node, ...sends.map(({ peer }) => peer)].includes(subject.node);
+  if (messages.size > 0)
+    return `sends ${[...messages].join(' and ')}${isSkipped ? `, but nothing to ${subject.node}` : ''}`;
   return sends.some(({ name }) => name === SERVED) ? 'serves a request' : 'sends nothing';
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../collections/maps.js';
 import { isObject } from '../../../collections/objects.js';
 import { applyChanges, plainEquals, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
@@ -8,7 +7,7 @@ import type { Execute, Step } from '../record/run-record.js';
 import { carries, isIdle, isRequest, REDIRECT } from './behaviour.js';
 import { fieldWrite, sinceFact } from './last-write.js';
 import { Omissions, type Omission } from './omissions.js';
-import { fieldName, fieldsIn, isBlank, keysOf, shownValue } from './state-fields.js';
+import { distinctFields, fieldName, fieldsIn, isBlank, keysOf, shownValue } from './state-fields.js';
 import { steadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
 
@@ -65,8 +64,7 @@ export function blockingFields(period: SteadyPeriod, trail: readonly Step[], exe
     .sort((a, b) => b.score - a.score);
   const likely = ranked.filter(({ score }) => score >= Math.max(SCORE.min, ranked[0]!.score - SCORE.spread));
   const certain = likely.filter(({ omission }) => omission.isDoubtful !== true);
-  const byField = groupBy(certain.length > 0 ? certain : likely, ({ path }) => path[1]);
-  return Array.from(byField.values(), ([best]) => best!).slice(0, FIELDS_MAX);
+  return distinctFields(certain.length > 0 ? certain : likely).slice(0, FIELDS_MAX);
 }
 
 /** A timer often counts ticks, and tries again only at every fourth or so. */
@@ -77,7 +75,7 @@ function samplesOf(alike: readonly Step[]): Step[] {
 function weightOfStep(step: Step, trail: readonly Step[], period: SteadyPeriod): number {
   const { event, received = event, sends } = step;
   return (
-    (period.healthy.isRoutine(step) ? 0 : WEIGHT.unusualStep) +
+    (period.isRoutine(step) ? 0 : WEIGHT.unusualStep) +
     (trail.includes(step) || period.namesSubject(received) ? WEIGHT.ofSubject : 0) +
     (sends.some(({ name }) => name === REDIRECT) ? WEIGHT.redirect : 0)
   );
@@ -93,9 +91,9 @@ function fieldsOf(step: Step, weight: number, period: SteadyPeriod, execute: Exe
     const value = valueAt(before, path);
     const writer = period.settledBy(step.event.node, path);
     const isUsual = healthy.keeps(path, value) || (value === null && writer?.event.why === 'first');
-    if (writer === undefined || writer.event.id >= step.event.id || (isUsual && healthy.isRoutine(step))) return [];
+    if (writer === undefined || writer.event.id >= step.event.id || (isUsual && period.isRoutine(step))) return [];
     const base = weight + (isUsual ? 0 : WEIGHT.unusualValue) + weightOfField(path, value, writer, period);
-    const isOutOfOrder = !healthy.isRoutine(step) && (!isUsual || isIdle(step));
+    const isOutOfOrder = !period.isRoutine(step) && (!isUsual || isIdle(step));
     return otherValues(step, path, period).flatMap((instead) => {
       const omission = omissions.shownBy(execute(step, withValue(before, path, instead)));
       if (omission === undefined || (omission.isDoubtful === true && !isOutOfOrder)) return [];

@@ -3,7 +3,7 @@ import { UsageError, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import type { Path } from '../data-flow/state-reads.js';
-import type { RunRecord, Step } from '../record/run-record.js';
+import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
 import { messageKind, stepKind } from './behaviour.js';
 import { changesField, fieldsIn, isBlank } from './state-fields.js';
 
@@ -20,7 +20,8 @@ export class HealthyRun {
   private readonly nodes: readonly string[];
   private readonly sent: ReadonlySet<string>;
   private readonly sentLate: ReadonlyMap<string, number>;
-  private readonly routine: ReadonlySet<string>;
+  private readonly kinds: ReadonlyMap<string, number>;
+  private readonly triggers: ReadonlyMap<string, number>;
   private readonly lasting = new Set<string>();
 
   constructor(record: RunRecord) {
@@ -29,7 +30,8 @@ export class HealthyRun {
     const late = this.steps.filter(({ event }) => event.time >= this.steps.at(-1)!.event.time / 2);
     this.sent = new Set(this.steps.flatMap(({ sends }) => sends.map(messageKind)));
     this.sentLate = countEach(late.flatMap(({ sends }) => sends.map(messageKind)));
-    this.routine = new Set(late.map(stepKind));
+    this.kinds = countEach(late.map(stepKind));
+    this.triggers = countEach(late.map(handlerKey));
     for (const own of groupBy(late, ({ event }) => event.node).values()) this.addLastingValues(own);
   }
 
@@ -43,12 +45,12 @@ export class HealthyRun {
     return (this.sentLate.get(kind) ?? 0) > OFTEN * Math.max(0, ...this.sentLate.values());
   }
 
-  /** True if such steps still happen once the system has started up. */
-  isRoutine(step: Step): boolean {
-    return this.routine.has(stepKind(step));
+  /** Returns the fraction of its handler's calls in which a step is like this one, once the system has started up. */
+  fractionLike(step: Step): number {
+    return (this.kinds.get(stepKind(step)) ?? 0) / (this.triggers.get(handlerKey(step)) ?? 1);
   }
 
-  /** True if some node has such a value all the time. A lock that is taken and released again does not count. */
+  /** True if some node has such a value all the time, or a flag unset for most of it. A busy lock does not count. */
   keeps(path: Path, value: Plain): boolean {
     return this.lasting.has(this.fieldKey(path, value));
   }
@@ -68,6 +70,7 @@ export class HealthyRun {
     const states = [...new Set(steps.map(({ state }) => state.after))];
     for (const path of fieldsIn(states[0])) {
       const first = valueAt(states[0], path);
+      if (typeof first === 'boolean' && isMostlyFalse(path, steps)) this.lasting.add(this.fieldKey(path, false));
       const isAlike = (value: Plain): boolean => value === first || this.valueKind(value) === this.valueKind(first);
       if (states.every((state) => isAlike(valueAt(state, path)))) this.lasting.add(this.fieldKey(path, first));
     }
@@ -86,6 +89,13 @@ export class HealthyRun {
   private isWord(value: Plain): value is string {
     return typeof value === 'string' && !/\d/.test(value) && !this.nodes.includes(value);
   }
+}
+
+function isMostlyFalse(path: Path, steps: readonly Step[]): boolean {
+  const durations = steps
+    .slice(1)
+    .map(({ event, state }, i) => (valueAt(state.before, path) === false ? event.time - steps[i]!.event.time : 0));
+  return 2 * durations.reduce((sum, duration) => sum + duration, 0) >= steps.at(-1)!.event.time - steps[0]!.event.time;
 }
 
 function stepsWithoutFaults({ scenario, repro, options, failed, stalls }: RunRecord): readonly Step[] {

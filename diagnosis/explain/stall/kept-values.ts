@@ -11,7 +11,7 @@ import { isTimestamp } from '../words.js';
 import { isRequest } from './behaviour.js';
 import type { HealthyRun } from './healthy-run.js';
 import { fieldWrite, sinceFact } from './last-write.js';
-import { fieldName, fieldsIn, isBlank, shownValue } from './state-fields.js';
+import { distinctFields, fieldName, fieldsIn, isBlank, isSameField, shownValue } from './state-fields.js';
 import { steadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
 
@@ -36,12 +36,11 @@ interface KeptValue {
 export function keptValues(period: SteadyPeriod, blocking: readonly Path[], isOnlyClue: boolean): ProvenFact[] {
   const ranked = period.running
     .flatMap((node) => valuesKeptBy(node, period))
-    .filter(({ path }) => !blocking.some((named) => named[1] === path[1]))
+    .filter(({ path }) => !blocking.some((named) => isSameField(named, path)))
     // Requests pile up in any stall.
     .filter(({ writer }) => isOnlyClue || !isRequest(writer.event))
     .sort((a, b) => b.weight - a.weight);
-  const byField = Array.from(groupBy(ranked, ({ path }) => path[1]).values(), ([best]) => best!);
-  const byNode = [...groupBy(byField.slice(0, FIELDS_MAX), ({ writer }) => writer.event.node).values()];
+  const byNode = [...groupBy(distinctFields(ranked).slice(0, FIELDS_MAX), ({ writer }) => writer.event.node).values()];
   return byNode.slice(0, NODES_MAX).flatMap((own, position) => {
     const { writer, path } = own[0]!;
     const texts = own.map((kept) => `${fieldName(kept.path)} is ${shownValue(kept.value)}`);

@@ -1,12 +1,14 @@
+import { isObject } from '../../../collections/objects.js';
 import type { TraceEvent } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
+import { valueAt } from '../../../engine/trace/changes.js';
 import type { SourcePosition } from '../data-flow/source-position.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
 import { lossInWords } from '../narrator.js';
 import type { Step } from '../record/run-record.js';
 import { isIdle, isReply } from './behaviour.js';
-import { changesField, fieldName } from './state-fields.js';
+import { changesField, fieldName, shownValue } from './state-fields.js';
 import { steadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
 
@@ -23,7 +25,14 @@ export function fieldWrite(step: Step, path: Path, { record }: SteadyPeriod): La
   // A library's line is known only for a whole step, and a restart usually resets a field without any statement.
   const hasLine = record.log === undefined && step.event.kind !== 'start';
   const position = hasLine ? record.lineOf(step.event.id, { writes: path }) : undefined;
-  return { step, path, position, did: `${step.event.kind === 'start' ? 'initializes' : 'sets'} ${fieldName(path)}` };
+  const value = valueAt(step.state.after, path);
+  const verb = step.event.kind === 'start' ? 'initializes' : 'sets';
+  return {
+    step,
+    path,
+    position,
+    did: `${verb} ${fieldName(path)}${isObject(value) ? '' : ` to ${shownValue(value)}`}`,
+  };
 }
 
 /** Says since when a field has had its value, and which loss or crash followed. */
@@ -35,7 +44,7 @@ export function sinceFact(write: LastWrite, period: SteadyPeriod): ProvenFact {
   const says = `${formatSeconds(event.time)}, when ${occasionOf(event)} and ${did}${sequel}`;
   // The write is often right in itself, and follows a step that has failed to prepare for it.
   const previous = period.historyOf(event.node).findLast((other) => other.event.id < event.id);
-  const isPrelude = previous?.received !== undefined && !isIdle(previous) && !period.healthy.isRoutine(previous);
+  const isPrelude = previous?.received !== undefined && !isIdle(previous) && !period.isRoutine(previous);
   const others = [...(isPrelude ? [previous.event] : []), ...(mishap?.kind === 'drop' ? [mishap] : [])];
   return {
     steady: steadyFact('since', event, says, position),
@@ -48,7 +57,7 @@ function lossAfter({ step, path }: LastWrite, period: SteadyPeriod): TraceEvent 
   const { node, id } = step.event;
   const { trace } = period.record;
   const own = period.consequencesOf(step).filter((send) => !isReply(send) && period.dropOf(send) !== undefined);
-  const lost = own.find(({ peer }) => path?.includes(peer!) === true) ?? own[0];
+  const lost = own.find(({ peer }) => peer === period.subject.node || path?.includes(peer!) === true) ?? own[0];
   if (lost !== undefined || path === undefined) return lost && period.dropOf(lost);
   const earlier = period.historyOf(node).filter((other) => changesField(other, path));
   const types = new Set([...earlier, ...period.healthy.writersOf(path)].map(({ received }) => received?.name));

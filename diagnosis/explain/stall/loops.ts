@@ -1,4 +1,4 @@
-import { groupBy } from '../../../collections/maps.js';
+import { countEach, groupBy } from '../../../collections/maps.js';
 import { hasFields } from '../../../engine/content/plain.js';
 import { plainEquals, type TraceEvent } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
@@ -12,6 +12,8 @@ import type { SteadyPeriod } from './steady-period.js';
 
 const LOOPS_MAX = 3;
 const REPETITIONS_MIN = 2;
+/** A rarer course of one type of message on one link is an exception, such as a reordering. */
+const FRACTION_MIN = 0.1;
 const VARYING_MAX = 2;
 const FIELDS_LENGTH = 44;
 const INTEREST = { unusual: 2, lost: 2, namesSubject: 1 } as const;
@@ -53,9 +55,11 @@ function loopsIn(period: SteadyPeriod): Loop[] {
     const { send } = exchange;
     return [send.node, send.peer, period.namesSubject(send), exchangeKind(exchange), endingOf(exchange, period)].join();
   };
-  return [...groupBy(exchanges, keyOf).values()].filter(
-    (loop) => new Set(loop.map(({ send }) => send.time)).size >= REPETITIONS_MIN,
-  );
+  const linkOf = ({ send }: Exchange): string => [send.node, send.peer, send.name, period.namesSubject(send)].join();
+  const totals = countEach(exchanges.map(linkOf));
+  return [...groupBy(exchanges, keyOf).values()]
+    .filter((loop) => new Set(loop.map(({ send }) => send.time)).size >= REPETITIONS_MIN)
+    .filter((loop) => loop.length >= FRACTION_MIN * totals.get(linkOf(loop[0]!))!);
 }
 
 function exchangeKind({ send, answer }: Exchange): string {
@@ -63,10 +67,9 @@ function exchangeKind({ send, answer }: Exchange): string {
 }
 
 function interestOf({ send, answer }: Exchange, period: SteadyPeriod): number {
-  const { healthy } = period;
   const steps = [send, answer].flatMap((message) => (message && period.receiverOf(message)) ?? []);
   return (
-    (steps.some((step) => !healthy.isRoutine(step)) ? INTEREST.unusual : 0) +
+    (steps.some((step) => !period.isRoutine(step)) ? INTEREST.unusual : 0) +
     (period.dropOf(answer ?? send) === undefined ? 0 : INTEREST.lost) +
     (period.namesSubject(send) ? INTEREST.namesSubject : 0)
   );
@@ -144,10 +147,10 @@ function rateOf(events: readonly TraceEvent[]): string {
 
 /** Describes a timer that keeps firing in vain. The timers of a library have no names. */
 function silentTimerFacts(period: SteadyPeriod): SteadyFact[] {
-  const { record, healthy } = period;
+  const { record } = period;
   const timers = period.steps.filter(({ event }) => event.kind === 'timer' && record.log === undefined);
   const silent = [...groupBy(timers, ({ event }) => `${event.node} ${event.name}`).values()].find(
-    (own) => own.length >= REPETITIONS_MIN && own.every((step) => step.sends.length === 0 && !healthy.isRoutine(step)),
+    (own) => own.length >= REPETITIONS_MIN && own.every((step) => step.sends.length === 0 && !period.isRoutine(step)),
   );
   if (silent === undefined) return [];
   const { event } = silent.at(-1)!;

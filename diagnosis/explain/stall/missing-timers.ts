@@ -1,4 +1,4 @@
-import type { Micros } from '../../../engine/index.js';
+import type { Micros, TraceEvent } from '../../../engine/index.js';
 import { formatSeconds } from '../../../engine/time.js';
 import { occasionOf } from '../facts/proven-fact.js';
 import type { Step } from '../record/run-record.js';
@@ -7,37 +7,68 @@ import type { SteadyPeriod } from './steady-period.js';
 
 const NODES_MAX = 2;
 
-/** Names the running nodes that have had a timer, and have none throughout the period. */
+interface PendingTimer {
+  readonly name: string;
+  readonly due: Micros;
+}
+
+/** Names the running nodes that no longer have any timer, or that have lost in a crash a timer that nobody sets now. */
 export function missingTimers(period: SteadyPeriod): SteadyFact[] {
-  const facts = period.running.flatMap((node) => {
-    const last = lossOfLastTimer(period.historyOf(node));
-    if (last === undefined || last.event.time >= period.from) return [];
-    const { event } = last;
-    const says = `${node} has had no timer since ${formatSeconds(event.time)}, when ${occasionOf(event)}`;
-    return steadyFact('no timer', event, says, period.record.lineOf(event.id));
+  const timers = period.running.map((node) => new NodeTimers(period.historyOf(node)));
+  const inUse = new Set([
+    ...timers.flatMap((own) => own.pendingNames),
+    ...period.steps.flatMap(({ event }) => [event, ...(event.timers ?? [])].map(({ name }) => name)),
+  ]);
+  const facts = timers.flatMap(({ pendingNames, lastUse, lostInCrash }) => {
+    if (pendingNames.length === 0 && lastUse !== undefined && lastUse.time < period.from)
+      return timerFact('timer', lastUse, period);
+    const lost = [...lostInCrash].find(([name]) => !inUse.has(name));
+    return lost === undefined ? [] : timerFact(`timer ${lost[0]}`, lost[1], period);
   });
   return facts.slice(0, NODES_MAX);
 }
 
-/** Returns the step in which a node's last timer fired, was cancelled, or was not set again after a restart. */
-function lossOfLastTimer(steps: readonly Step[]): Step | undefined {
-  const pending = new Map<string, { readonly name: string; readonly due: Micros }>();
-  let loss: Step | undefined;
-  for (const step of steps) {
-    const { kind, name, timers = [] } = step.event;
-    const hadTimer = pending.size > 0;
-    if (kind === 'start') pending.clear();
-    if (kind === 'timer') {
+function timerFact(timer: string, loss: TraceEvent, { record }: SteadyPeriod): SteadyFact {
+  const says = `${loss.node} has had no ${timer} since ${formatSeconds(loss.time)}, when ${occasionOf(loss)}`;
+  return steadyFact('no timer', loss, says, record.lineOf(loss.id));
+}
+
+/** Follows the timers of one node through its steps. */
+class NodeTimers {
+  /** The last step before which a timer was pending. */
+  lastUse: TraceEvent | undefined;
+  /** The timers that have not been set since a crash ended them, each with the restart. */
+  readonly lostInCrash = new Map<string, TraceEvent>();
+  private readonly pending = new Map<string, PendingTimer>();
+  private role: string | undefined;
+
+  constructor(steps: readonly Step[]) {
+    for (const { event } of steps) this.follow(event);
+  }
+
+  get pendingNames(): string[] {
+    return Array.from(this.pending.values(), ({ name }) => name);
+  }
+
+  private follow(event: TraceEvent): void {
+    const { pending, lostInCrash } = this;
+    if (pending.size > 0) this.lastUse = event;
+    if (event.kind === 'start') {
+      for (const name of this.pendingNames) lostInCrash.set(name, event);
+      pending.clear();
+    }
+    // A former leader needs no timer for heartbeats.
+    if (event.role !== undefined && event.role.name !== this.role) lostInCrash.clear();
+    this.role = event.role?.name ?? this.role;
+    if (event.kind === 'timer') {
       // The event does not have the timer's key, but timers fire in the order in which they are due.
-      const [fired] = [...pending].filter(([, timer]) => timer.name === name).sort(([, a], [, b]) => a.due - b.due);
+      const [fired] = [...pending].filter(([, { name }]) => name === event.name).sort(([, a], [, b]) => a.due - b.due);
       if (fired !== undefined) pending.delete(fired[0]);
     }
-    for (const timer of timers) {
-      const id = `${timer.name} ${timer.key}`;
-      if (timer.due === null) pending.delete(id);
-      else pending.set(id, { name: timer.name, due: timer.due });
+    for (const { name, key, due } of event.timers ?? []) {
+      lostInCrash.delete(name);
+      if (due === null) pending.delete(`${name} ${key}`);
+      else pending.set(`${name} ${key}`, { name, due });
     }
-    if (hadTimer) loss = step;
   }
-  return pending.size === 0 ? loss : undefined;
 }

@@ -83,7 +83,7 @@ export class Omissions {
     const refusal = messagesOf(this.actual).find(({ name, to }) => name === effect.name && to === effect.to);
     const text = refusal === undefined ? `sends no ${messageText(effect)}` : `answers ${messageKind(refusal)}`;
     if (healthy.sendsOften(kind)) return { text, weight: WEIGHT.everydayMessage };
-    const isUseful = effect.to === subject.node || (healthy.sends(kind) && !healthy.isRoutine(this.step));
+    const isUseful = effect.to === subject.node || (healthy.sends(kind) && !this.period.isRoutine(this.step));
     return isUseful ? { text, weight: WEIGHT.usefulMessage } : { text, weight: WEIGHT.otherMessage, isDoubtful: true };
   }
 }

@@ -1,7 +1,7 @@
 import { isObject } from '../../../collections/objects.js';
 import { plainEquals, type Plain } from '../../../engine/index.js';
 import { formatPath, valueAt } from '../../../engine/trace/changes.js';
-import type { Path } from '../data-flow/state-reads.js';
+import { overlaps, type Path } from '../data-flow/state-reads.js';
 import type { Step } from '../record/run-record.js';
 import { abridgeValue } from '../story/abridge.js';
 
@@ -36,6 +36,19 @@ export function fieldName(path: Path): string {
 export function shownValue(value: Plain): string {
   const text = abridgeValue(value, VALUE_LENGTH);
   return Array.isArray(value) && text.includes('…') ? `${text} (length ${value.length})` : text;
+}
+
+/** True for a record and its part, for two items of a collection, and for the same field of two peers or keys. */
+export function isSameField(a: Path, b: Path): boolean {
+  const isItem = (path: Path): boolean => path.slice(2).some((part) => /\d|^.$/.test(String(part)));
+  return overlaps(a, b) || (a[1] === b[1] && (a.at(-1) === b.at(-1) || (isItem(a) && isItem(b))));
+}
+
+/** Keeps the first finding about each field. */
+export function distinctFields<Found extends { readonly path: Path }>(ranked: readonly Found[]): Found[] {
+  const kept: Found[] = [];
+  for (const found of ranked) if (!kept.some(({ path }) => isSameField(path, found.path))) kept.push(found);
+  return kept;
 }
 
 export function changesField({ state }: Step, path: Path): boolean {

@@ -6,7 +6,7 @@ import { nodesOf } from '../../../harness/schema/scenario.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import type { Path } from '../data-flow/state-reads.js';
 import type { RunRecord, Step } from '../record/run-record.js';
-import { carries, isRequest, stepKind } from './behaviour.js';
+import { carries, isIdle, isRequest, stepKind } from './behaviour.js';
 import { HealthyRun } from './healthy-run.js';
 import { changesField } from './state-fields.js';
 
@@ -28,6 +28,8 @@ export class SteadyPeriod {
   readonly healthy: HealthyRun;
   private readonly byNode: ReadonlyMap<string | null, readonly Step[]>;
   private readonly changes: ReadonlyMap<string | null, readonly Step[]>;
+  /** The types of message on each link that have some effect within the period. */
+  private readonly heeded: ReadonlySet<string>;
   private readonly receivers: ReadonlyMap<number | undefined, readonly Step[]>;
   private readonly drops: ReadonlyMap<number, readonly TraceEvent[]>;
 
@@ -50,6 +52,7 @@ export class SteadyPeriod {
     this.byNode = groupBy(known, ({ event }) => event.node);
     const changing = record.steps.filter(({ event }) => event.time <= this.to && event.changes !== undefined);
     this.changes = groupBy(changing, ({ event }) => event.node);
+    this.heeded = new Set(this.steps.filter((step) => !isIdle(step)).map(linkKey));
     this.receivers = groupBy(known, ({ received }) => received?.id);
     this.drops = groupBy(trace.events(['drop']), ({ cause }) => cause);
     const lives = [...trace.events(['start', 'crash', 'halt'])].filter(({ time }) => time < this.to);
@@ -68,6 +71,13 @@ export class SteadyPeriod {
     const { node, key } = this.subject;
     if (node !== undefined) return send.node === node || send.peer === node;
     return key !== undefined && carries(send, key);
+  }
+
+  /** True if a healthy run takes such steps too. It may ignore a duplicate at times, but not every message on a link. */
+  isRoutine(step: Step): boolean {
+    const fraction = this.healthy.fractionLike(step);
+    const isAlwaysIgnored = step.received !== undefined && isIdle(step) && !this.heeded.has(linkKey(step));
+    return fraction > (isAlwaysIgnored ? 0.5 : 0);
   }
 
   /** Returns the keys for which the stuck kind of request is still served. */
@@ -121,7 +131,7 @@ export class SteadyPeriod {
     if (time <= Math.min(this.onset, blockedAt)) return false;
     const step = this.historyOf(node).find(({ event }) => event.id === id);
     if (step === undefined) return time > this.onset || !this.drops.has(id);
-    if (time > this.onset && this.healthy.isRoutine(step)) return true;
+    if (time > this.onset && this.isRoutine(step)) return true;
     return this.steps.some((other) => other.event.node === node && stepKind(other) === stepKind(step));
   }
 
@@ -133,4 +143,8 @@ export class SteadyPeriod {
     };
     return [...groupBy(this.steps, keyOf).values()];
   }
+}
+
+function linkKey({ event: { node, peer, name } }: Step): string {
+  return `${peer} ${node} ${name}`;
 }

@@ -77,7 +77,7 @@ function deadEndOf(sends: readonly TraceEvent[], period: SteadyPeriod): string[]
   const ends = sends
     .flatMap((send) => (isReply(send) ? [] : (period.receiverOf(send) ?? [])))
     .filter((step) => step.sends.every(isRefusal));
-  const unusual = ends.find((step) => !period.healthy.isRoutine(step));
+  const unusual = ends.find((step) => !period.isRoutine(step));
   const drop = sends.map((send) => period.dropOf(send)).findLast((found) => found !== undefined);
   if (unusual === undefined && drop !== undefined) {
     const { name, peer } = period.record.trace.event(drop.cause);

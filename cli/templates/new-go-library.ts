@@ -362,5 +362,8 @@ A small Raft library in Go with a bug, and the adapter that connects it to split
 
 A node votes for a candidate whose log is shorter than its own. To fix the bug, let \`RequestVote\` require
 \`args.LastTerm > lastTerm || args.LastTerm == lastTerm && args.LastIndex >= len(r.log)-1\`.
+
+A new leader appends no empty entry, so it commits earlier entries only with the next request. Fuzzing the fixed library
+may therefore warn that a node does not catch up while the log is idle.
 `;
 }

@@ -83,19 +83,24 @@ export function explainRecording(
   if (period === undefined || steady.length === 0)
     return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
   const steadyState = { from: period.from, to: period.to, facts: steady };
+  // A property may be about the very steps that repeat, so only an outage leaves them out.
+  if (!lacksService(record)) return { steadyState, keySteps: tellKeySteps(record, witnesses), suspects };
   const blockedAt = steady.find(({ aspect }) => aspect === 'since')?.time ?? period.onset;
   const keySteps = tellKeySteps(record, witnesses, (event) => period.isBackground(event, blockedAt));
   return { steadyState, keySteps, suspects };
 }
 
+function lacksService({ failed }: RunRecord): boolean {
+  return isAboutService(failed.violations[0]!.property);
+}
+
 function factsOf(record: RunRecord, period: SteadyPeriod | undefined): ProvenFact[] {
-  const isOutage = isAboutService(record.failed.violations[0]!.property);
-  const finders = FINDERS.filter((find) => !isOutage || !OF_LOST_VALUES.has(find));
+  const finders = FINDERS.filter((find) => !lacksService(record) || !OF_LOST_VALUES.has(find));
   if (period === undefined) return finders.flatMap((find) => find(record));
   const found = (isOfStoppedCode: boolean): ProvenFact[] =>
     finders.filter((find) => OF_STOPPED_CODE.has(find) === isOfStoppedCode).flatMap((find) => find(record));
   const steady = steadyFacts(period);
-  const isBlocked = isOutage && steady.some(({ suspect }) => suspect !== undefined);
+  const isBlocked = lacksService(record) && steady.some(({ suspect }) => suspect !== undefined);
   return [...found(true), ...steady, ...(isBlocked ? found(false).map(asGuess) : found(false))];
 }
 

@@ -61,9 +61,6 @@ export interface LongRecord extends Omit<PageRecord, 'events' | 'history'> {
   readonly history?: PageRecord['history'];
 }
 
-/** The `id` of the HTML element that contains the run. */
-export const RUN_ELEMENT_ID = 'run';
-
 // The pattern accepts the attributes in any order, because an HTML minifier may reorder them.
 const RUN_ELEMENT =
   /(<script\b(?=[^>]*\btype="?application\/json"?)(?=[^>]*\bid="?run"?[\s>])[^>]*>)([\s\S]*?)(<\/script>)/;
@@ -118,9 +115,6 @@ export interface OwnLesson {
   /** The images of the text as `data:` URLs, by the address that the text gives. */
   readonly images?: Readonly<Record<string, string>>;
 }
-
-/** The `id` of the HTML element that contains the lesson. */
-export const LESSON_ELEMENT_ID = 'lesson';
 
 /** Embeds a lesson or an exercise in a visualizer page that has no run. */
 export function embedLesson(pageHtml: string, lesson: OwnLesson): string {

@@ -27,7 +27,9 @@ function parseWord(word: string): EventPredicate {
   if (comparison === null) {
     const sought = word.toLowerCase();
     return (event) =>
-      `${describeEvent(event)} ${synonymsOf(event)} ${event.output ?? ''}`.toLowerCase().includes(sought);
+      `${describeEvent(event)} ${synonymsOf(event)} ${recordedWords(event)} ${event.output ?? ''}`
+        .toLowerCase()
+        .includes(sought);
   }
   const [, field = '', sign = ':', value = ''] = comparison;
   const test = compare(sign, value);
@@ -55,6 +57,14 @@ function synonymsOf(event: TraceEvent): string {
   if (kind === 'drop') return place === 'sending' ? 'lost at sending' : 'lost at delivery';
   if (kind === 'fault') return name === 'end' ? 'over:' : name === 'skipped' ? 'not done:' : sidesWithoutClients(event);
   return SYNONYMS[kind] ?? '';
+}
+
+/** Lesson files also use the trace's own words for interventions and rings, such as `n3>n2 Phase1a#1 arrives`. */
+function recordedWords(event: TraceEvent): string {
+  const { kind, why = '' } = event;
+  if (kind !== 'fault') return kind === 'drop' ? why : '';
+  const { manual, action } = faultNoteOf(event);
+  return manual !== undefined || (action?.do === 'partition' && 'ring' in action.shape) ? why : '';
 }
 
 /** A drawn line also divides the clients, so the search `{n1 n2}` must find the side `{n1 n2 c1}`. */

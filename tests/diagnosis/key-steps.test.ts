@@ -89,7 +89,7 @@ async function explained(scenario: Scenario) {
   const seed = [...'123456789'].find((one) => runScenario(scenario, { seed: one }).verdict === 'violation')!;
   const chain = await chainOf(scenario, makeRepro(runScenario(scenario, { seed }), {}));
   const [keySteps, links] = [withSourceFiles(chain.keySteps!), withSourceFiles(chain.links)];
-  return { keySteps, links, says: keySteps.map(({ says }) => says) };
+  return { steadyState: chain.steadyState, keySteps, links, says: keySteps.map(({ says }) => says) };
 }
 
 function stepMatching(steps: readonly ChainLink[], pattern: RegExp): ChainLink | undefined {
@@ -154,7 +154,7 @@ describe('the key steps of a bug without a switch', () => {
   });
 
   it('follow an unanswered request to the message that was lost', async () => {
-    const { says } = await explained(
+    const { steadyState } = await explained(
       defineScenario({
         ...base,
         clients: { count: 1, operations: [{ request: 'write' }], target: 'pinned', timeout: '100ms' },
@@ -162,7 +162,7 @@ describe('the key steps of a bug without a switch', () => {
         progress: '200ms',
       }),
     );
-    expect(says).toContainEqual(expect.stringMatching(/^n1 → n2 {2}Copy \(version 1, value \d+\), lost$/));
+    expect(steadyState.facts[0].says).toMatch(/^c1's write .* reaches n1, .* sends Copy; Copy to n2 is lost$/);
   });
 
   it.each([

@@ -13,6 +13,8 @@ const WEIGHT = {
   /** A healthy system sends such messages at times, or the receiver is the stuck replica. */
   usefulMessage: 3,
   accepts: 2,
+  /** A timer would repeat the message of another phase. The cause is then whatever keeps the present phase from ending. */
+  otherRetry: 1,
   otherMessage: 1,
   changesState: 1,
 } as const;
@@ -52,7 +54,7 @@ export class Omissions {
       return { text: isAsked ? 'does not serve it' : 'serves no request', weight: WEIGHT.serves };
     const [message] = messagesOf(other)
       .filter((effect) => this.isNew(effect))
-      .map((effect) => this.missingMessage(effect))
+      .map((effect) => this.missingMessage(effect, other))
       .sort((a, b) => b.weight - a.weight);
     if (isOfRequests && refuses(actual) && !refuses(other))
       return {
@@ -77,11 +79,14 @@ export class Omissions {
     return !this.sentInPeriod.has(text) && !messagesOf(this.actual).some(isSame);
   }
 
-  private missingMessage(effect: Effect): Omission {
+  private missingMessage(effect: Effect, other: Execution): Omission {
     const { healthy, subject } = this.period;
     const kind = messageKind(effect);
     const refusal = messagesOf(this.actual).find(({ name, to }) => name === effect.name && to === effect.to);
     const text = refusal === undefined ? `sends no ${messageText(effect)}` : `answers ${messageKind(refusal)}`;
+    const isReplaced = ({ name }: Effect): boolean => !messagesOf(other).some((sent) => sent.name === name);
+    if (this.step.event.kind === 'timer' && messagesOf(this.actual).some(isReplaced))
+      return { text, weight: WEIGHT.otherRetry };
     if (healthy.sendsOften(kind)) return { text, weight: WEIGHT.everydayMessage };
     const isUseful = effect.to === subject.node || (healthy.sends(kind) && !this.period.isRoutine(this.step));
     return isUseful ? { text, weight: WEIGHT.usefulMessage } : { text, weight: WEIGHT.otherMessage, isDoubtful: true };

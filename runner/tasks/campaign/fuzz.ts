@@ -159,7 +159,11 @@ export function fuzzKnownFirst(
     if (state.failed === 0 && !task.signal.aborted) {
       const { settings, bug } = file.key;
       const doubted = tryInvariants({ target: scenario, settings, bug, runs: state.runs }, task);
-      file.doubtedInvariants = (await doubted.catch(ignoreInterrupted)) ?? [];
+      const doubts = (await doubted.catch(ignoreInterrupted)) ?? [];
+      // The trial's runs may meet a failure that the user has set aside.
+      file.doubtedInvariants = doubts.filter(
+        ({ violation }) => violation === undefined || file.key.setAside === undefined,
+      );
       if (file.doubtedInvariants.length > 0) save();
     }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));

@@ -15,6 +15,7 @@ const GRACE_MS = 1_000;
 /** The signals sent by Ctrl-C, by `kill`, and by closing the terminal. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const SEARCHES = new Set(['fuzz', 'explore', 'shrink', 'explain', 'zoo', 'mutate', 'grade']);
+const SEEDS_FLAG = /^(--seeds|-n)/;
 
 /**
  * Handles the signals that end a command. On the first Ctrl-C, searches and history checks report what they have found
@@ -27,10 +28,14 @@ export class Interrupts {
   private latestMs = -Infinity;
 
   constructor(
-    private readonly command: string,
+    private readonly argv: readonly string[],
     private readonly terminal: Terminal,
     private readonly pool: WorkerPool,
   ) {}
+
+  private get command(): string {
+    return this.argv[0] ?? '';
+  }
 
   get signal(): AbortSignal {
     return this.controller.signal;
@@ -82,6 +87,7 @@ export class Interrupts {
     // Without a job, these commands are waiting for their input or for real processes.
     if (this.command === 'check') return this.pool.busy > 0;
     if (this.command === 'replay') return this.pool.busy > 0 && signal === 'SIGINT';
+    if (this.command === 'run') return signal === 'SIGINT' && this.argv.some((word) => SEEDS_FLAG.test(word));
     // Service managers stop a worker with SIGTERM. It has its own threads, and its own time for their jobs.
     return this.command === 'worker' || (SEARCHES.has(this.command) && signal === 'SIGINT');
   }

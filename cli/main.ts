@@ -43,7 +43,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   const terminal = masking(terminalOf(process), argv);
   const observer = new OptimizerTuning();
   const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')), observer });
-  const interrupts = new Interrupts(argv[0] ?? '', terminal, pool);
+  const interrupts = new Interrupts(argv, terminal, pool);
   // A listener cannot run while a debugger has paused this thread, so leave Ctrl-C to end the process.
   const canPause = isDebugged() || argv.some((word) => word.startsWith('--break-at'));
   if (!canPause) interrupts.listen();

@@ -270,7 +270,8 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   };
   const { tryInvariants } = await import('../../runner/tasks/campaign/try-invariants.js');
   const task = { executor: context.pool, log: (text: string) => terminal.err(text) };
-  const doubts = reach ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
+  const isInterrupted = context.signal.aborted;
+  const doubts = reach && !isInterrupted ? await tryInvariants({ ...job, runs: 1, plainSeed: seeds[0] }, task) : [];
   const { checked, notChecked, ...doubted } = withDoubts(listed, doubts);
   const isIdle = checksNothing(checked);
 
@@ -281,6 +282,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     runs: outcomes.length,
     failures: failures.map(publicOutcome),
     undecided,
+    ...(isInterrupted && { interrupted: true }),
     ...(notChecked.length > 0 && { notChecked }),
     ...(reach && { reach }),
     ...doubted,
@@ -288,6 +290,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     outcomes: outcomes.map(publicOutcome),
   };
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, isIdle, flags, context));
+  if (isInterrupted) return EXIT.interrupted;
   return failures.length > 0 ? EXIT.violation : undecided > 0 ? EXIT.undecided : EXIT.ok;
 }
 
@@ -313,13 +316,15 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
   const good = runs - failures.length - undecided - warned.length;
   const passMark =
     warned.length > 0 || isIdle || hasExtraViolation(report) ? paint('yellow', '!') : paint('green', '✓');
-  const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : passMark;
+  const isOpen = undecided > 0 || report.interrupted === true;
+  const mark = failures.length > 0 ? paint('red', '✗') : isOpen ? paint('magenta', '?') : passMark;
   const parts = [
     `${good} as expected`,
     `${failures.length} failed`,
     ...(undecided === 0 ? [] : [`${undecided} undecided`]),
     ...(warned.length === 0 ? [] : [`${warned.length} with warnings`]),
     ...(isIdle && failures.length === 0 ? ['nothing was checked'] : []),
+    ...(report.interrupted ? ['interrupted'] : []),
   ];
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const lines = [`${mark} ${paint('bold', scenario)}${bug}   ${counted(runs, 'seed')}: ${parts.join(', ')}`];

@@ -4,6 +4,7 @@ import type { Added, ScenarioRun, Settings, RunPlan } from '../../harness/index.
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
+import { STUCK } from '../../harness/warnings/warning.js';
 import type { ChoiceOverride, DEFAULT } from '../../engine/random/choice-override.js';
 import type { HostEnvironment } from '../../engine/trace/record.js';
 
@@ -43,6 +44,8 @@ export interface Repro extends Added {
    * The property that the run is expected to violate. If a replay has any other outcome, the difference is reported.
    */
   readonly property?: string;
+  /** Set if a replica did not catch up, so that only a system that reports its positions can confirm a fix. */
+  readonly stuck?: 'replica';
   /** The digest of the run from which the repro was made. */
   readonly digest?: string;
   /** The search that found the failure. `replay` repeats it to confirm a fix. */
@@ -78,11 +81,12 @@ export interface FailedRun {
 export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
   const { scenario, seed, bug, violations, result, added, runtimeVersion } = run;
   const shown = { property: violations[0]?.property, digest: result.digest, online: result.ending === 'stopped' };
-  return reproOf(
+  const repro = reproOf(
     { scenario, seed, bug, runtimeVersion, recordedWith: result.hostEnvironment, ...shown },
     settings,
     added,
   );
+  return shown.property === STUCK && violations[0]!.node !== undefined ? { ...repro, stuck: 'replica' } : repro;
 }
 
 /** Creates a repro from the details of a run, its settings and anything that was added to its scenario. */

@@ -333,6 +333,7 @@ export const seedsShape = z.object({
   runs: count,
   failures: listOf(outcome).describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
+  interrupted: z.literal(true).optional().describe('Ctrl-C ended the command, so only the finished seeds are listed'),
   notChecked: notChecked.optional(),
   reach,
   doubtedInvariants,

@@ -57,7 +57,7 @@ export function fixPlanOf(scenario: Scenario, repro: Repro, host: HostServices):
       warnings: strict !== false || warningKindOf(repro.property) !== undefined,
     },
     neededRequests: neededRequests(scenario, repro),
-    reportingChecks: reportingChecks(scenario, repro.property),
+    reportingChecks: reportingChecks(scenario, repro),
     needsExploration:
       repro.explored !== undefined && exploredProperties(scenario.protocol).includes(repro.property ?? ''),
     expected: typeof expects === 'object' ? expects.violation : undefined,

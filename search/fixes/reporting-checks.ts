@@ -1,8 +1,11 @@
+import type { Repro } from '../../diagnosis/repro/repro.js';
 import type { NotChecked } from '../../engine/index.js';
+import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { TESTS_END, TESTS_PASS } from '../../engine/programs/test-properties.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import type { Scenario } from '../../harness/index.js';
+import { hasPositions } from '../../harness/liveness/lasting-faults.js';
 import { strictProperty, STUCK, warningKindOf } from '../../harness/warnings/warning.js';
 
 /** The rules that the simulator enforces in every run. No scenario can switch them off. */
@@ -35,8 +38,12 @@ const CHECK_OF_PROPERTY: ReadonlyMap<string, string> = new Map([
  * Returns the names under which a run's coverage lists the checks that can report a property. Returns null if the
  * property needs no check: a repro looks for its own kind of warning even without `strict`.
  */
-export function reportingChecks(scenario: Scenario, property: string | undefined): readonly string[] | null {
+export function reportingChecks(
+  scenario: Scenario,
+  { property, stuck }: Pick<Repro, 'property' | 'stuck'>,
+): readonly string[] | null {
   if (property === undefined || RULES.has(property)) return null;
+  if (stuck === 'replica' && !protocolsOf(scenario.protocol).some(hasPositions)) return [];
   const known = CHECK_OF_PROPERTY.get(property);
   if (known !== undefined) return [known];
   if (warningKindOf(property) !== undefined) return null;

@@ -22,7 +22,7 @@ export interface RunEvidence {
 export function runEvidence(scenario: Scenario, repro: Repro, { coverage, result }: ScenarioRun): RunEvidence {
   const { property } = repro;
   if (property === undefined) return { isChecked: true, notChecked: [] };
-  const names = reportingChecks(scenario, property);
+  const names = reportingChecks(scenario, repro);
   const reporting = coverage.filter(({ check }) => names?.includes(check));
   if (names !== null && reporting.length === 0) return { isChecked: false, notChecked: [missingCheck(property)] };
   const idle = reporting.some(({ reason }) => reason === null) ? [] : reporting;

@@ -42,6 +42,12 @@ describe('Ctrl-C', () => {
     expect(resumed).toEqual({ ...whole, runs: 40, seconds: resumed.seconds });
   });
 
+  it('reports the finished seeds of run --seeds, without a ✓', async () => {
+    const { status, stdout } = await interrupted(`run ${scenarioFile('seeds.ts', '')} --seeds 400`, 10);
+    expect(status).toBe(130);
+    expect(stdout).toMatch(/^\? seeds.ts +[1-9]\d* seeds: .*interrupted/);
+  });
+
   it.each(['fuzz', 'shrink', 'explain'])(
     'keeps the smallest repro if %s meets an endless candidate',
     async (command) => {

@@ -12,7 +12,7 @@ it.each(['engine', 'runtime'])('every rule that the %s enforces needs no check',
   const source = files.map((file) => readFileSync(new URL(file, folder), 'utf8')).join('\n');
   const rules = Array.from(source.matchAll(/new ProtocolFault\(\s*'([^']+)'/g), ([, rule]) => rule);
   expect(rules).toContain('no-exceptions');
-  expect(rules.filter((rule) => reportingChecks(scenario, rule) !== null)).toEqual([]);
+  expect(rules.filter((rule) => reportingChecks(scenario, { property: rule }) !== null)).toEqual([]);
 });
 
 it.each([
@@ -22,5 +22,5 @@ it.each([
   ['progress/stuck', 'progress', {}],
   ['tests-end', 'go test', {}],
 ])('%s is covered by the check %s', (property, check, fields) => {
-  expect(reportingChecks({ ...scenario, ...fields } as Scenario, property)).toContain(check);
+  expect(reportingChecks({ ...scenario, ...fields } as Scenario, { property })).toContain(check);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { expectFixed } from '../../../api/testing.js';
 import { openRun } from '../../../harness/index.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { runPrograms } from '../../runtime/programs.js';
@@ -14,6 +15,15 @@ describe('a replica that never catches up', () => {
     const message = expect.stringMatching(/^n3 never catches up: it stays at \d+, while n1 .*reach/);
     expect([verdict, warnings]).toMatchObject(['ok', [{ kind: 'stall', node: 'n3', message }]]);
     expect(openRun(scenarioOf(counter, { options: NEVER, faults }), { seed: '1' }).finish().warnings).toEqual(warnings);
+  });
+
+  it('is not fixed by deleting the positions', async () => {
+    const setup = { options: NEVER, faults };
+    const { repro } = fuzz(counter, setup);
+    const { position: _, ...blind } = counter;
+    for (const runs of [1, 5])
+      await expect(expectFixed(scenarioOf(blind, setup), repro, { runs })).rejects.toThrow('no check reports it');
+    await expectFixed(scenarioOf(counter, { faults }), repro, { runs: 1 });
   });
 
   it.each([

@@ -254,6 +254,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const job = { target, settings: flags.set ?? {}, ...(bug !== undefined && { bug }), ...(online && { online }) };
   const seeds = seedsFrom(flags.seed, count);
   const outcomes = await runSeeds({ ...job, ...measurement(flags), seeds }, taskOptions(context));
+  if (outcomes.length === 0) return EXIT.interrupted;
   const measured = outcomes.flatMap(({ code }) => code ?? []);
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
@@ -290,7 +291,11 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     outcomes: outcomes.map(publicOutcome),
   };
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, isIdle, flags, context));
-  if (isInterrupted) return EXIT.interrupted;
+  return statusOfSeeds(report);
+}
+
+function statusOfSeeds({ interrupted, failures, undecided }: SeedsReport): ExitCode {
+  if (interrupted) return EXIT.interrupted;
   return failures.length > 0 ? EXIT.violation : undecided > 0 ? EXIT.undecided : EXIT.ok;
 }
 
@@ -314,10 +319,7 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
-  const passMark =
-    warned.length > 0 || isIdle || hasExtraViolation(report) ? paint('yellow', '!') : paint('green', '✓');
-  const isOpen = undecided > 0 || report.interrupted === true;
-  const mark = failures.length > 0 ? paint('red', '✗') : isOpen ? paint('magenta', '?') : passMark;
+  const mark = seedsMark(report, warned.length > 0 || isIdle, terminal);
   const parts = [
     `${good} as expected`,
     `${failures.length} failed`,
@@ -342,6 +344,12 @@ function seedsScreen(report: SeedsReport, isIdle: boolean, flags: RunFlags, { te
     lines.push(...copyLines(commandLine('run', ...run, flags.online), commandLine('open', ...run, false), terminal));
   }
   return lines.join('\n');
+}
+
+function seedsMark(report: SeedsReport, hasCaveat: boolean, { paint }: Terminal): string {
+  if (report.failures.length > 0) return paint('red', '✗');
+  if (report.undecided > 0 || report.interrupted === true) return paint('magenta', '?');
+  return hasCaveat || hasExtraViolation(report) ? paint('yellow', '!') : paint('green', '✓');
 }
 
 function gapLines(report: SeedsReport, { full }: RunFlags, terminal: Terminal): string[] {

@@ -80,8 +80,9 @@ export function explainRecording(
   );
   const witnesses = told.flatMap((fact) => fact.witnesses);
   const steady = facts.flatMap((fact) => fact.steady ?? []);
-  if (period === undefined || steady.length === 0)
-    return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
+  // A system that has finished its work has no timers either, so that alone explains only an outage.
+  const isTelling = steady.some(({ aspect }) => aspect !== 'no timer' || lacksService(record));
+  if (period === undefined || !isTelling) return { keySteps: summary ?? tellKeySteps(record, witnesses), suspects };
   const steadyState = { from: period.from, to: period.to, facts: steady };
   // A property may be about the very steps that repeat, so only an outage leaves them out.
   if (!lacksService(record)) return { steadyState, keySteps: tellKeySteps(record, witnesses), suspects };

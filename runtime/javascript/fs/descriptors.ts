@@ -48,6 +48,11 @@ function descriptorTable(): (OpenFile | undefined)[] {
   ];
 }
 
+/** Occupies a descriptor of a new process until it is closed. Unlike opening a file, this gives the host no disk. */
+export function reserveDescriptor(process: SimulatedProcess, fd: number): void {
+  process.main.local(descriptorTable)[fd] = { inode: new CharacterDevice('null'), flags: O_RDONLY, position: 0 };
+}
+
 /** The open files of one process, and the system calls on them. They fail with an `Errno`. */
 export class Descriptors {
   readonly paths: PathCalls;

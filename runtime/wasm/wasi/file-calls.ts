@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Descriptors } from '../../javascript/fs/descriptors.js';
+import { reserveDescriptor, type Descriptors } from '../../javascript/fs/descriptors.js';
 import { descriptors } from '../../javascript/fs/operations.js';
 import type { Entry } from '../../javascript/fs/path-calls.js';
 import { durationOf } from '../../javascript/fs/task.js';
@@ -42,6 +42,8 @@ export class FileCalls {
     private readonly host: GuestHost,
     private readonly root: string,
   ) {
+    // The simulator may open a file in this process before the program does, such as the journal of `Storage`.
+    reserveDescriptor(host.process, ROOT_FD);
     this.linux = new LinuxCalls(host, () => this.files);
     this.modes = new FileModes(host, () => this.files);
     const calls = Object.entries({ ...this.descriptorCalls(), ...this.pathCalls(), ...this.linux.calls() });
@@ -52,6 +54,7 @@ export class FileCalls {
   private get files(): Descriptors {
     if (this.opened === null) {
       this.opened = this.host.process.local(descriptors);
+      this.opened.close(ROOT_FD);
       this.opened.open(this.root, O_RDONLY, 0);
     }
     return this.opened;

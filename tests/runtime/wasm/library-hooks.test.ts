@@ -63,6 +63,9 @@ describe.skipIf(lacksGo)("Go's hooks for libraries", { timeout: BUILD_MS }, () =
     ]);
   });
 
+  it('lets a program use its storage before its first file', async () =>
+    expect(printed(await run('storage-then-file'), 'n1')).toEqual(['<nil>', 'state [1 2]']));
+
   it("carries a course's RPC layer, whose calls keep their types and show their fields", async () => {
     const rpc = await run('rpc');
     expect(printed(rpc, 'n1')).toEqual(['true true int', 'true false <nil>']);

@@ -69,6 +69,14 @@ var probes = map[string]func(){
 		splitbrain.Storage.Append(3, []byte("four"), splitbrain.Bytes{Data: []byte("five"), Fields: write{5}}, 6)
 		fmt.Println(splitbrain.Storage.Truncate(3))
 	},
+	"storage-then-file": func() {
+		splitbrain.Storage.Append(1)
+		fmt.Println(os.WriteFile("snapshot", []byte("state"), 0o644))
+		splitbrain.Storage.Append(2)
+		snapshot, _ := os.ReadFile("snapshot")
+		records, _ := splitbrain.Storage.Records()
+		fmt.Printf("%s %s\n", snapshot, records)
+	},
 	"rpc": func() {
 		serve(&Voter{save: func(term int) { splitbrain.Storage.Set("term", term) }}) // calls the hook
 		for i := 0; isFirst && i < 2; i++ {

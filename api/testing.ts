@@ -1,5 +1,6 @@
 /**
  * `splitbrain/testing`: run scenarios as tests, with any test runner.
+ * The functions take the result of `loadScenario` or `scenarioNamed`, and throw a `UsageError` if it is an experiment.
  *
  * @module splitbrain/testing
  */
@@ -10,7 +11,8 @@ import { withoutOutdatedFaults } from '../diagnosis/repro/outdated-faults.js';
 import { testRuns } from '../diagnosis/repro/test-code.js';
 import { nodeKindOf } from '../engine/protocol/node-kind.js';
 import { checkArgument, checkOptions, rules } from '../runner/tasks/check-options.js';
-import { withSettings, type Scenario, type ScenarioRun } from '../harness/index.js';
+import { withSettings, type Experiment, type Scenario, type ScenarioRun } from '../harness/index.js';
+import { assertScenario } from './test-support/assert-scenario.js';
 import { expectCoverage } from './test-support/expect-coverage.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
 import { testFix, testOneRun, type FixOptions } from './test-support/fix-test.js';
@@ -36,13 +38,14 @@ export type { SeedOptions } from './test-support/seed-test.js';
  *   it; also if a check that the scenario requires had no input with any seed
  * @example
  * ```ts
- * import { scenarioNamed, type Scenario } from 'splitbrain/scenarios';
+ * import { scenarioNamed } from 'splitbrain/scenarios';
  * import { expectNoFailure } from 'splitbrain/testing';
  *
- * await expectNoFailure(scenarioNamed('abd/happy-path') as Scenario, { seeds: 3 });
+ * await expectNoFailure(scenarioNamed('abd/happy-path'), { seeds: 3 });
  * ```
  */
-export async function expectNoFailure(scenario: Scenario, options: SeedOptions = {}): Promise<void> {
+export async function expectNoFailure(scenario: Scenario | Experiment, options: SeedOptions = {}): Promise<void> {
+  assertScenario(scenario);
   const callers = callersOf(expectNoFailure);
   try {
     await testSeeds(scenario, options, 'expectNoFailure(scenario');
@@ -58,13 +61,14 @@ export async function expectNoFailure(scenario: Scenario, options: SeedOptions =
  * @throws ScenarioFailure if there is a counterexample, or if the search is undecided
  * @example
  * ```ts
- * import { scenarioNamed, type Scenario } from 'splitbrain/scenarios';
+ * import { scenarioNamed } from 'splitbrain/scenarios';
  * import { expectNoCounterexample } from 'splitbrain/testing';
  *
- * expectNoCounterexample(scenarioNamed('two-phase-commit/happy-path') as Scenario, { bounds: { requests: 1 } });
+ * expectNoCounterexample(scenarioNamed('two-phase-commit/happy-path'), { bounds: { requests: 1 } });
  * ```
  */
-export function expectNoCounterexample(scenario: Scenario, options: ExplorationOptions = {}): string {
+export function expectNoCounterexample(scenario: Scenario | Experiment, options: ExplorationOptions = {}): string {
+  assertScenario(scenario);
   const callers = callersOf(expectNoCounterexample);
   try {
     return testBounds(scenario, options, 'expectNoCounterexample(scenario');
@@ -80,7 +84,12 @@ export function expectNoCounterexample(scenario: Scenario, options: ExplorationO
  * @throws ScenarioFailure if the run violates a safety property or the property named in `run.property`, if the run is
  *   undecided, or if a check had no input in the first 50 runs of this scenario
  */
-export function expectHolds(scenario: Scenario, run: OneRun, { page }: Pick<SeedOptions, 'page'> = {}): void {
+export function expectHolds(
+  scenario: Scenario | Experiment,
+  run: OneRun,
+  { page }: Pick<SeedOptions, 'page'> = {},
+): void {
+  assertScenario(scenario);
   const callers = callersOf(expectHolds);
   try {
     checkRun(scenario, run, page, 'expectHolds');
@@ -98,10 +107,11 @@ export function expectHolds(scenario: Scenario, run: OneRun, { page }: Pick<Seed
  * @throws ScenarioFailure in the same cases as `expectHolds`
  */
 export async function expectHoldsAsync(
-  scenario: Scenario,
+  scenario: Scenario | Experiment,
   run: OneRun,
   { page }: Pick<SeedOptions, 'page'> = {},
 ): Promise<void> {
+  assertScenario(scenario);
   const callers = callersOf(expectHoldsAsync);
   try {
     await simulate(scenario, () => checkRun(scenario, run, page, 'expectHoldsAsync'));
@@ -119,13 +129,18 @@ export async function expectHoldsAsync(
  *   failed, for example because the check was deleted or every request was refused
  * @example
  * ```ts
- * import { scenarioNamed, type Scenario } from 'splitbrain/scenarios';
+ * import { scenarioNamed } from 'splitbrain/scenarios';
  * import { expectFixed } from 'splitbrain/testing';
  *
- * await expectFixed(scenarioNamed('abd/happy-path') as Scenario, { seed: '3', property: 'linearizable' }, { runs: 50 });
+ * await expectFixed(scenarioNamed('abd/happy-path'), { seed: '3', property: 'linearizable' }, { runs: 50 });
  * ```
  */
-export async function expectFixed(scenario: Scenario, run: SavedRun, options: FixOptions = {}): Promise<void> {
+export async function expectFixed(
+  scenario: Scenario | Experiment,
+  run: SavedRun,
+  options: FixOptions = {},
+): Promise<void> {
+  assertScenario(scenario);
   const callers = callersOf(expectFixed);
   try {
     checkOptions(options, { runs: rules.count, page: rules.string });

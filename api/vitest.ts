@@ -1,10 +1,12 @@
 /**
  * `splitbrain/vitest`: declare a vitest test for a scenario.
+ * The functions take the result of `loadScenario` or `scenarioNamed`, and throw a `UsageError` if it is an experiment.
  *
  * @module splitbrain/vitest
  */
 import { test } from 'vitest';
-import type { Scenario } from '../harness/index.js';
+import type { Experiment, Scenario } from '../harness/index.js';
+import { assertScenario } from './test-support/assert-scenario.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
 import { withCallerStack, callersOf } from './test-support/scenario-failure.js';
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
@@ -19,7 +21,8 @@ const NO_TIMEOUT = 0;
  * Declares a vitest test that runs a scenario with many seeds, like `expectNoFailure` from `splitbrain/testing`.
  * Failing seeds are saved next to the test file (`store.test.seeds` for `store.test.ts`) and run first from then on.
  */
-export function testScenario(scenario: Scenario, options: SeedOptions = {}): void {
+export function testScenario(scenario: Scenario | Experiment, options: SeedOptions = {}): void {
+  assertScenario(scenario);
   const callers = callersOf(testScenario);
   const { bug } = options;
   test(
@@ -41,7 +44,8 @@ export function testScenario(scenario: Scenario, options: SeedOptions = {}): voi
  * Declares a vitest test that explores every order of events within bounds, like `expectNoCounterexample` from
  * `splitbrain/testing`.
  */
-export function testExploration(scenario: Scenario, options: ExplorationOptions = {}): void {
+export function testExploration(scenario: Scenario | Experiment, options: ExplorationOptions = {}): void {
+  assertScenario(scenario);
   const callers = callersOf(testExploration);
   const name = `${scenario.name}${options.bug === undefined ? '' : ` with ${options.bug}`} within bounds`;
   test(name, { timeout: NO_TIMEOUT }, () => {

@@ -4,6 +4,7 @@ import { MODULE_PACKAGE } from './new-protocol.js';
 export function newDocumentFiles(name: string): Readonly<Record<string, string>> {
   return {
     'replica.js': REPLICA,
+    'replica.d.ts': DECLARATIONS,
     'adapter.js': ADAPTER,
     'scenario.yaml': scenarioFile(name),
     'README.md': readmeFile(name),
@@ -73,9 +74,28 @@ function isLater(edit, rival) {
 }
 `;
 
+const DECLARATIONS = `export interface ReplicaOptions {
+  id: string;
+  peers: string[];
+  saved: object[];
+  save(edit: object): void;
+  send(to: string, message: object): void;
+}
+
+export class Replica {
+  constructor(options: ReplicaOptions);
+  toJSON(): Record<string, unknown>;
+  set(key: string, value: unknown): void;
+  connected(peer: string): void;
+  receive(from: string, message: object): void;
+}
+`;
+
 const ADAPTER = `/// <reference types="splitbrain/runtime" />
 import { Replica } from './replica.js';
 
+const { splitbrain } = globalThis;
+if (!splitbrain) throw new Error('this adapter runs only in splitbrain');
 const { id, peers, storage } = splitbrain;
 const replica = new Replica({
   id,
@@ -89,7 +109,8 @@ splitbrain.onMessage((message, from) => replica.receive(from, message));
 splitbrain.document(() => replica.toJSON());
 splitbrain.serve({
   add: ({ value }) => replica.set(\`item-\${value}\`, value),
-  rename: ({ value }) => replica.set('title', \`draft \${value}\`),
+  // Renames at about the same time share a key. Later ones use another, so they cannot erase a divergence.
+  rename: ({ value }) => replica.set(\`title-\${Math.floor(value / 8)}\`, \`draft \${value}\`),
 });
 `;
 
@@ -124,6 +145,7 @@ A small replicated document with a bug, and the adapter that connects it to spli
 | File | Contents |
 | --- | --- |
 | \`replica.js\` | the library, which knows nothing of splitbrain; replace it with yours |
+| \`replica.d.ts\` | the library's types, for TypeScript and editors |
 | \`adapter.js\` | the program of each node: it gives the library connections and a store, and exposes its document |
 | \`scenario.yaml\` | the nodes, the workload and the check of convergence |
 

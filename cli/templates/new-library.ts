@@ -4,6 +4,7 @@ import { MODULE_PACKAGE } from './new-protocol.js';
 export function newLibraryFiles(name: string): Readonly<Record<string, string>> {
   return {
     'raft.js': LIBRARY,
+    'raft.d.ts': DECLARATIONS,
     'adapter.js': ADAPTER,
     'scenario.yaml': libraryScenario(name, './adapter.js'),
     'README.md': readmeFile(name),
@@ -141,9 +142,32 @@ export class Raft {
 }
 `;
 
+const DECLARATIONS = `export type Command = { op: 'read'; key: string } | { op: 'write'; key: string; value: unknown };
+
+export interface RaftOptions {
+  id: string;
+  peers: string[];
+  saved: object[];
+  save(record: object): Promise<void>;
+  send(to: string, message: object): void;
+  apply(index: number, command: Command): unknown;
+}
+
+export class Raft {
+  role: 'follower' | 'candidate' | 'leader';
+  leader: string | null;
+  term: number;
+  constructor(options: RaftOptions);
+  receive(from: string, message: object): void;
+  submit(command: Command): Promise<unknown>;
+}
+`;
+
 const ADAPTER = `/// <reference types="splitbrain/runtime" />
 import { Raft } from './raft.js';
 
+const { splitbrain } = globalThis;
+if (!splitbrain) throw new Error('this adapter runs only in splitbrain');
 const { id, peers, storage } = splitbrain;
 const data = new Map();
 const raft = new Raft({
@@ -161,8 +185,14 @@ const raft = new Raft({
 splitbrain.onMessage((message, from) => raft.receive(from, message));
 splitbrain.expose(() => ({ role: raft.role, term: raft.term }));
 
-const submit = (op) => (args) => (raft.role === 'leader' ? raft.submit({ op, ...args }) : splitbrain.redirect(raft.leader));
-splitbrain.serve({ read: submit('read'), write: submit('write') });
+const asLeader = () => {
+  if (raft.role !== 'leader') throw splitbrain.redirect(raft.leader);
+  return raft;
+};
+splitbrain.serve({
+  read: ({ key }) => asLeader().submit({ op: 'read', key }),
+  write: ({ key, value }) => asLeader().submit({ op: 'write', key, value }),
+});
 `;
 
 export function libraryScenario(name: string, program: string): string {
@@ -191,6 +221,7 @@ A small Raft library with a bug, and the adapter that connects it to splitbrain.
 | File | Contents |
 | --- | --- |
 | \`raft.js\` | the library, which knows nothing of splitbrain; replace it with yours |
+| \`raft.d.ts\` | the library's types, for TypeScript and editors |
 | \`adapter.js\` | the program of each node: it gives the library a transport, a store and a state machine |
 | \`scenario.yaml\` | the nodes, the workload and the checks |
 

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
 import { expectHolds, expectNoFailure, ScenarioFailure, type SeedOptions } from '../../api/testing.js';
 import { defineScenario } from '../../harness/index.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
 import { missing } from '../docs/shown-output.js';
 import { fencesOf } from '../tidy/repository.js';
 import { counter, store } from './stores.js';
@@ -105,4 +106,10 @@ describe('expectHolds', () => {
       /plan\.until: .*duration/,
     );
   });
+});
+
+it('refuses an experiment in place of a scenario', async () => {
+  await expect(expectNoFailure(await loadScenario('compare/spectrum'))).rejects.toThrow(
+    'compare/spectrum is an experiment, but a test needs a scenario',
+  );
 });

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { newLibraryFiles } from '../../cli/templates/new-library.js';
 import { ONE_PROCESS } from '../api/vitest-flags.js';
-import { readTree, type Tree } from '../tidy/repository.js';
+import { fencesOf, readTree, type Tree } from '../tidy/repository.js';
 import { examplesOf } from './examples.js';
 import { ReaderProject, type Outcome } from './reader-project.js';
 
@@ -93,6 +94,32 @@ describe('the instructions for readers', () => {
     const { status, output } = project.type(['npx vitest run my-register', ...tests, ...ONE_PROCESS].join(' '));
     expect(status, output).toBe(0);
     expect(output).toMatch(new RegExp(`Test Files .*${tests.length + 1} passed`));
+  });
+});
+
+describe('the guide to libraries', { timeout: TIMEOUT_MS }, () => {
+  const page = 'docs/guides/libraries.md';
+  const fences = fencesOf(page, tree.get(page)!);
+  const shown = (file: string): string => fences.find(({ text }) => text.startsWith(`// ${file}\n`))!.text;
+  const testFile = 'my-raft/raft.test.ts';
+  beforeAll(() => {
+    project.type('npx splitbrain new library my-raft');
+    project.type('npx splitbrain new library notes --document');
+    project.write(testFile, shown(testFile));
+  }, TIMEOUT_MS);
+
+  it('has adapters and a test that compile as strict TypeScript', () => {
+    project.write('my-raft/adapter.ts', shown('my-raft/adapter.js'));
+    project.write('notes/adapter.ts', shown('notes/adapter.js'));
+    const errors = project.typeErrors(['my-raft/adapter.ts', 'notes/adapter.ts', testFile]);
+    expect([...errors.values()].flat()).toEqual([]);
+  });
+
+  it('has a test that passes with the fixed library', () => {
+    const library = newLibraryFiles('my-raft')['raft.js']!;
+    project.write('my-raft/raft.js', library.replace('this.persist(prevIndex)', 'await $&'));
+    const { status, output } = project.type(['npx vitest run', testFile, ...ONE_PROCESS].join(' '));
+    expect(status, output).toBe(0);
   });
 });
 

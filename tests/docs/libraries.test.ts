@@ -51,3 +51,11 @@ it('studies the fixed library beside the built-in Raft', async () => {
   const { status, stdout } = await place.run(['study', 'both.yaml', '--out', 'both']);
   expect([status, stdout]).toEqual([0, expect.stringMatching(/my-raft.* 0 of 2[^]*raft\/happy-path.* 0 of 2/)]);
 });
+
+it('has a workload in which later renames do not erase a divergence', async () => {
+  // Without a tie-break, each replica keeps the first of two concurrent renames that it sees.
+  for (const [name, content] of Object.entries(newDocumentFiles('ties')))
+    place.write(`ties/${name}`, content.replace('edit.author > rival.author', 'false'));
+  const { stdout } = await place.run(['run', 'ties/scenario.yaml', '--seed', '3']);
+  expect(stdout).toMatch(/violation: Convergence\n.*document\.title-/);
+});

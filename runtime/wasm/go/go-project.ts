@@ -21,8 +21,8 @@ import { unixPort } from './unix-port.js';
 
 /** The first version with the target wasip1 is 1.21. */
 const MINOR_VERSION_MIN = 21;
-const INSTALL = `install Go 1.${MINOR_VERSION_MIN} or newer: brew install go, or conda install -c conda-forge go-nocgo, or see https://go.dev/dl`;
-const KNOWN_VERSIONS = 'use Go 1.21 to 1.26';
+const INSTALL = 'install Go 1.26: conda install -c conda-forge go-nocgo=1.26, or choose it at https://go.dev/dl';
+const KNOWN_VERSIONS = 'use Go 1.25 or 1.26';
 /** The compiler's heading for errors in a package that the overlay edits for sockets or for Linux. */
 const EDITED_PACKAGE_ERROR =
   /^# (net|net\/http|syscall(\/js)?|os(\/signal)?|runtime|sync|testing|internal\/.*)$|syscall of \S+ is not as expected/m;

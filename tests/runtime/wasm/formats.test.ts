@@ -168,7 +168,7 @@ it('gives the install command of a missing tool', () => {
   vi.stubEnv('PATH', folderWith({}));
   vi.stubEnv('XDG_CACHE_HOME', folderWith({}));
   const hints = {
-    [GO_NODE]: 'brew install go',
+    [GO_NODE]: 'conda install -c conda-forge go-nocgo=1.26',
     [RUST_NODE]: 'apt install cargo',
     [fileWith(moduleWith())]: 'binaryen',
   };

@@ -24,7 +24,9 @@ it('prints the key steps of a stall first, and seeks its turning point only with
 
   const full = await place.run(['explain', '--full'], options);
   expect(full.status).toBe(130);
-  expect(full.stdout).toMatch(/key steps[^]*interrupted before these searches had finished: the turning point\n$/);
+  expect(full.stdout).toMatch(
+    /key steps[^]*interrupted before these searches had finished: the turning point \([^)]+\)\n$/,
+  );
 });
 
 const faults = Array.from({ length: 40 }, (_, at) => ({ do: 'crash', target: 'n1', at }));

@@ -25,6 +25,7 @@ export function addExplain(program: Command, context: CommandContext, done: (cod
     .summary('explain why a run fails')
     .description(
       'Traces a failure back to its key steps, each with its file and line. Also shows which faults and operations are needed to reproduce it, the event that made it likely, and where a planted bug took effect. ' +
+        'For a stall, it first says what repeats, what blocks, and since when. ' +
         'If the repro has not been minimized, it is shrunk first, and the output also lists which subsets of its faults are enough to cause the failure.',
     )
     .argument('[repro]', 'a repro file or a script (default: the latest failure)')

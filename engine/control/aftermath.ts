@@ -164,8 +164,9 @@ export class Aftermath {
       else faults.heal();
       for (;;) {
         const next = steer(this.trouble(), probes);
-        const eventsMax = events + Math.max(EVENTS_MAX * budgetFactor(), events);
-        const bytesMax = bytes + Math.max(BYTES_MAX.least * budgetFactor(), BYTES_MAX.factor * bytes);
+        const factor = budgetFactor();
+        const eventsMax = events + Math.max(EVENTS_MAX * factor, events);
+        const bytesMax = bytes + Math.max(BYTES_MAX.least * factor, BYTES_MAX.factor * bytes);
         const isSpent = kernel.now >= from + DURATION_MAX || kernel.events >= eventsMax || this.bytes >= bytesMax;
         if (next === 'end' || isSpent) break;
         probes.switch(next === 'probe');

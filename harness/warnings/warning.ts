@@ -53,6 +53,11 @@ export function warningKindOf(property: string | undefined): WarningKind | undef
   return property === STUCK ? 'stall' : WARNING_KINDS.find((kind) => strictProperty(kind) === property);
 }
 
+/** True for the properties that an unserved subject violates: `progress`, `progress/stuck` and `strict/stall`. */
+export function isStallProperty(property: string | undefined): boolean {
+  return property === 'progress' || warningKindOf(property) === 'stall';
+}
+
 /** True if a scenario's `strict` turns this kind of warning into a violation. */
 export function forbids(
   { strict = false }: { readonly strict?: boolean | readonly WarningKind[] | undefined },

@@ -2,7 +2,7 @@ import type { StackFrame } from '../../../engine/index.js';
 import { TESTS_END, TESTS_PASS } from '../../../engine/programs/test-properties.js';
 import { isInPackage } from '../../../engine/stack-frames.js';
 import { valueAt } from '../../../engine/trace/changes.js';
-import { warningKindOf } from '../../../harness/warnings/warning.js';
+import { isStallProperty } from '../../../harness/warnings/warning.js';
 import { runRepro } from '../../repro/run-repro.js';
 import { positionOf } from '../data-flow/call-site.js';
 import { throwingStep } from '../programs/exception-source.js';
@@ -24,7 +24,7 @@ export function exceptions(failing: FailingRepro): ProvenFact[] {
 /** An exception in a request does not end the process, so it shows as a stall, with a warning that has its stack. */
 function failedRequests({ failed: { violations, warnings } }: FailingRepro): Suspect[] {
   const { property } = violations[0]!;
-  if (property !== 'progress' && warningKindOf(property) !== 'stall') return [];
+  if (!isStallProperty(property)) return [];
   return warnings.flatMap(({ kind, stack = [] }) => {
     const own = kind === 'error' ? stack.find((frame) => !isInPackage(frame)) : undefined;
     return own === undefined ? [] : { ...positionOf(own), says: 'is in the stack of an error that no fault explains' };

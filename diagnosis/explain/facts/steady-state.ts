@@ -25,10 +25,10 @@ export function steadyFacts(period: SteadyPeriod): ProvenFact[] {
   const { execute } = period.record.stalls!;
   const symptoms = [...(request ? [request.fact] : []), ...loops(period), ...missingTimers(period)];
   const fields = execute === undefined ? [] : blockingFields(period, trail, execute);
-  const blocks = [
-    ...fields.flatMap((field) => blockingFieldFacts(field, period)),
-    ...blockingConditions(period, trail),
-  ];
+  const blocks =
+    execute === undefined
+      ? blockingConditions(period, trail)
+      : fields.flatMap((field) => blockingFieldFacts(field, period));
   const paths = fields.map(({ path }) => path);
   const hasWrite = blocks.some(({ steady }) => steady?.aspect === 'since');
   return [...symptoms.map((steady) => ({ witnesses: [], steady })), ...blocks, ...keptValues(period, paths, !hasWrite)];

@@ -7,7 +7,7 @@ import { formatSeconds } from '../../../engine/time.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
-import { warningKindOf } from '../../../harness/warnings/warning.js';
+import { isStallProperty } from '../../../harness/warnings/warning.js';
 import { evidenceOf } from '../data-flow/operations.js';
 import { linkOf, markInWords, Narrator, type ChainLink } from '../narrator.js';
 import { asked, reason } from '../operation-in-words.js';
@@ -56,7 +56,7 @@ export function operationStory(run: ScenarioRun): ChainLink[] | undefined {
 /** Returns the operations in a checker's evidence, or else the first that stalled. The last one shows the failure. */
 function blamedOperations(run: ScenarioRun, operations: readonly ServedOperation[]): ServedOperation[] {
   const { property, time } = run.violations[0]!;
-  if (property === 'progress' || warningKindOf(property) === 'stall') {
+  if (isStallProperty(property)) {
     const lastServed = operations.findLastIndex(({ end }) => end?.kind === 'ok');
     const unserved = operations.filter(({ invoke, end }) => invoke.time >= run.result.quietSince && end?.kind !== 'ok');
     // Other kinds of request may still be served.

@@ -108,6 +108,7 @@ function withCausesOf(witnesses: readonly Witness[], traced: TracedFailure, depe
     const step = history.stepAt(event.id);
     return step && path ? { fact: writeFact({ step, paths: [path] }, traced.last), weight: 1 } : [];
   });
+  if (writes.length === 0) return traced;
   const leads = searchBackwards({ ...symptoms, leads: [...symptoms.leads, ...writes] }, dependencies, history);
   return { ...traced, leads };
 }

@@ -37,6 +37,10 @@ export function stepKind(step: Step): string {
   return [trigger, ...new Set(step.sends.map(messageKind))].join();
 }
 
+export function redirects({ sends }: Step): boolean {
+  return sends.some(({ name }) => name === REDIRECT);
+}
+
 /** True if the step neither sends a message nor changes its state. */
 export function isIdle({ sends, event }: Step): boolean {
   return sends.length === 0 && event.changes === undefined;

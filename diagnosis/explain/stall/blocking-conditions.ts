@@ -4,7 +4,7 @@ import type { ProbedLine } from '../../../engine/stack-frames.js';
 import { positionOf } from '../data-flow/call-site.js';
 import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
 import type { Step } from '../record/run-record.js';
-import { isRefusal, isReply, messageKind, REDIRECT, SERVED } from './behaviour.js';
+import { isRefusal, isReply, messageKind, redirects, SERVED } from './behaviour.js';
 import { sinceFact, type LastWrite } from './last-write.js';
 import { steadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
@@ -89,7 +89,7 @@ function constantConditions(alike: readonly Step[]): ProbedLine[] {
 function weightOf(alike: readonly Step[], trail: readonly Step[], period: SteadyPeriod): number {
   const step = alike.at(-1)!;
   const { event, received = event, sends } = step;
-  if (sends.some(({ name }) => name === REDIRECT)) return WEIGHT.redirect;
+  if (redirects(step)) return WEIGHT.redirect;
   const isOfSubject = period.namesSubject(received) || alike.some((other) => trail.includes(other));
   return (
     (isOfSubject ? WEIGHT.ofSubject : 0) +

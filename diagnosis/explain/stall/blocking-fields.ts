@@ -2,9 +2,9 @@ import { isObject } from '../../../collections/objects.js';
 import { applyChanges, plainEquals, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import type { Path } from '../data-flow/state-reads.js';
-import { occasionOf, suspectAt, type ProvenFact } from '../facts/proven-fact.js';
+import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
 import type { Execute, Step } from '../record/run-record.js';
-import { carries, isIdle, isRequest, REDIRECT } from './behaviour.js';
+import { carries, isIdle, isRequest, redirects } from './behaviour.js';
 import { fieldWrite, sinceFact } from './last-write.js';
 import { Omissions, type Omission } from './omissions.js';
 import { distinctFields, fieldName, fieldsIn, isBlank, keysOf, shownValue } from './state-fields.js';
@@ -73,17 +73,18 @@ function samplesOf(alike: readonly Step[]): Step[] {
 }
 
 function weightOfStep(step: Step, trail: readonly Step[], period: SteadyPeriod): number {
-  const { event, received = event, sends } = step;
+  const { event, received = event } = step;
   return (
     (period.isRoutine(step) ? 0 : WEIGHT.unusualStep) +
     (trail.includes(step) || period.namesSubject(received) ? WEIGHT.ofSubject : 0) +
-    (sends.some(({ name }) => name === REDIRECT) ? WEIGHT.redirect : 0)
+    (redirects(step) ? WEIGHT.redirect : 0)
   );
 }
 
 function fieldsOf(step: Step, weight: number, period: SteadyPeriod, execute: Execute): BlockingField[] {
   const { before } = step.state;
   const { healthy } = period;
+  const isRoutine = period.isRoutine(step);
   const actual = execute(step, before);
   const omissions = new Omissions(step, actual, period);
   const reads = fieldsIn(before, (path) => actual.reads.covers(path)).slice(0, READS_MAX);
@@ -91,9 +92,9 @@ function fieldsOf(step: Step, weight: number, period: SteadyPeriod, execute: Exe
     const value = valueAt(before, path);
     const writer = period.settledBy(step.event.node, path);
     const isUsual = healthy.keeps(path, value) || (value === null && writer?.event.why === 'first');
-    if (writer === undefined || writer.event.id >= step.event.id || (isUsual && period.isRoutine(step))) return [];
+    if (writer === undefined || writer.event.id >= step.event.id || (isUsual && isRoutine)) return [];
     const base = weight + (isUsual ? 0 : WEIGHT.unusualValue) + weightOfField(path, value, writer, period);
-    const isOutOfOrder = !period.isRoutine(step) && (!isUsual || isIdle(step));
+    const isOutOfOrder = !isRoutine && (!isUsual || isIdle(step));
     return otherValues(step, path, period).flatMap((instead) => {
       const omission = omissions.shownBy(execute(step, withValue(before, path, instead)));
       if (omission === undefined || (omission.isDoubtful === true && !isOutOfOrder)) return [];
@@ -174,8 +175,8 @@ export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod): 
   const contrast = neighbour === undefined ? '' : `, whereas ${valueText(neighbour)}`;
   const says = `${occasionOf(event)}, but ${omission.text} while ${valueText(path)}${contrast}`;
   const evidence = `${event.node} reads ${fieldName(path)}, and would act differently if it were ${shownValue(instead)}`;
-  const suspect = suspectAt(period.record, event, evidence, { reads: path });
   const position = period.record.lineOf(event.id, { reads: path });
+  const suspect = position && { ...position, says: evidence, event: event.id };
   return [
     { witnesses: [], suspect, steady: steadyFact('because', event, says, position) },
     sinceFact(fieldWrite(writer, path, period), period),

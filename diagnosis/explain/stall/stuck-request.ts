@@ -6,7 +6,7 @@ import { operationsOf } from '../data-flow/operations.js';
 import type { Focus } from '../data-flow/source-position.js';
 import { lossInWords } from '../narrator.js';
 import type { Step } from '../record/run-record.js';
-import { carries, isIdle, isRefusal, isReply, messageKind, REDIRECT, SERVED } from './behaviour.js';
+import { carries, isIdle, isRefusal, isReply, messageKind, REDIRECT, redirects, SERVED } from './behaviour.js';
 import { fieldName } from './state-fields.js';
 import { steadyFact, type SteadyFact } from './steady-fact.js';
 import type { SteadyPeriod } from './steady-period.js';
@@ -21,7 +21,7 @@ export interface StuckRequest {
 /** Follows a request to the handler that refuses, drops or queues it. A redirect counts only if no node takes any. */
 export function stuckRequest(period: SteadyPeriod): StuckRequest | undefined {
   const arrivals = unservedArrivals(period);
-  const taken = arrivals.filter(({ sends }) => !sends.some(({ name }) => name === REDIRECT));
+  const taken = arrivals.filter((step) => !redirects(step));
   const isInPeriod = ({ event }: Step): boolean => event.time >= period.from;
   const first = taken.find(isInPeriod) ?? arrivals.find(isInPeriod) ?? taken.at(-1) ?? arrivals.at(-1);
   if (first === undefined) return undefined;

@@ -5,7 +5,7 @@ import { turningPoint } from '../../../diagnosis/explain/turning-point.js';
 import { DETERMINISM } from '../../../diagnosis/repro/determinism.js';
 import type { CausalChain, Needed, Repro, SufficientSet } from '../../../diagnosis/index.js';
 import type { ShrinkOutcome } from '../../../diagnosis/shrink/outcome.js';
-import { strictProperty, STUCK } from '../../../harness/warnings/warning.js';
+import { isStallProperty } from '../../../harness/warnings/warning.js';
 import type { FurtherSearch, KeyStory } from '../../../report/text/explain-screen.js';
 import { checkArgument, rules } from '../check-options.js';
 import { SHRINK_RUNS } from '../defaults.js';
@@ -26,9 +26,6 @@ const TURNING_EVENTS_MAX = 2_000;
 
 /** Without `--full`, the effect of a planted bug is not sought in a longer run, because it comes with the causal chain. */
 const MISTAKE_EVENTS_MAX = 10_000;
-
-/** A stall is a state that lasts, so one event says little about it, and each of its reruns needs a continuation. */
-const STALLS: ReadonlySet<string | undefined> = new Set(['progress', STUCK, strictProperty('stall')]);
 
 interface ExplainRequest {
   /** True to let every search run to its end. */
@@ -195,7 +192,8 @@ async function turningOf(
   searches: FurtherSearches,
 ): Promise<Pick<Explanation, 'turning' | 'turned'>> {
   const none = { turning: null, turned: null };
-  if (!isFull && (events > turningEventsMax || STALLS.has(repro.property))) {
+  // A stall is a state that lasts, so one event says little about it, and each of its reruns needs a continuation.
+  if (!isFull && (events > turningEventsMax || isStallProperty(repro.property))) {
     searches.unfinished.add('turning');
     return none;
   }

@@ -68,7 +68,7 @@ export const rulesOfPlanner = definePlannerRules({
   fullRunsForFinalChecks: 7,
   /** Every walk has an ending, a run ends early only when every subject is served, and a stuck subject fails. */
   endings: 8,
-  /** Some walks repeat or leave out the requests that are rare in the workload. */
+  /** Walks vary the mix of requests, and protocols of handlers have their own weights and tuning of the walk. */
   widerWalks: 8,
 });
 

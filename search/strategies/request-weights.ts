@@ -1,3 +1,4 @@
+import { READ_SYNONYMS } from '../../checkers/models/register.js';
 import type { OpeningPhase } from '../../engine/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import type { Scenario } from '../../harness/index.js';
@@ -8,6 +9,7 @@ type Weights = OpeningPhase['weights'];
 
 /** A request is rare if its weight is at most this fraction of the greatest. */
 const RARE_WEIGHT = 1 / 3;
+const READS_PER_UPDATE = 3;
 
 /**
  * Applies swarm testing (Groce et al., ISSTA 2012) to the rare requests of a workload. For example, if one request in ten
@@ -36,6 +38,21 @@ export function withoutRareRequests(scenario: Scenario): Weights {
     ([request, weight]) => administrative.includes(request) && weight > 0 && weight <= rareMax,
   );
   return rare.length === 0 ? undefined : Object.fromEntries(rare.map(([request]) => [request, 0]));
+}
+
+/**
+ * Returns weights with which most requests are reads, unless they already are. A lost write shows only if a read comes
+ * before the next write, and a stale read only if no unanswered write could explain it.
+ */
+export function mostlyReads(scenario: Scenario): Weights {
+  const weights = usualWeights(scenario);
+  const read = ['read', ...READ_SYNONYMS].find((request) => (weights.get(request) ?? 0) > 0);
+  if (read === undefined) return undefined;
+  const others = [...weights].reduce((sum, [request, weight]) => (request === read ? sum : sum + weight), 0);
+  if (weights.get(read)! >= READS_PER_UPDATE * others) return undefined;
+  // The new weight applies to each operation with that request.
+  const operations = scenario.clients!.operations.filter(({ request }) => request === read);
+  return { [read]: (READS_PER_UPDATE * others) / operations.length };
 }
 
 function usualWeights({ clients }: Scenario): Map<string, number> {

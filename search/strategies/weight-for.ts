@@ -27,12 +27,19 @@ interface Weights {
    * an election, which mostly fails by never recovering, or one with a timeline of its own, which a walk cuts short.
    */
   readonly cluster?: number;
+  /** From planner 8 on, replaces `cluster` for a protocol of handlers. */
+  readonly handlerCluster?: number;
 }
 
 /** True for programs whose messages are the engine's own. */
 export function runsLibrary({ protocol }: Scenario): boolean {
   const { canHoldMessages = false, hasUserHandlers } = nodeKindOf(protocol);
   return canHoldMessages && !hasUserHandlers;
+}
+
+/** True if the settings apply that were measured on the benchmark protocols. No library is among those. */
+export function isTunedForHandlers(scenario: Scenario): boolean {
+  return plannerRulesOf(scenario).widerWalks && !runsLibrary(scenario);
 }
 
 /** True for one cluster whose nodes can be separated, and whose requests need no script or preparation. */
@@ -51,7 +58,8 @@ export function hasWalks(scenario: Scenario): boolean {
 
 /** Selects the weight that applies to a scenario. */
 export function weightFor(scenario: Scenario, weights: Weights): number {
-  const { handlers, programs, peers, libraries, cluster } = weights;
+  const { handlers, programs, peers, libraries, handlerCluster } = weights;
+  const cluster = (isTunedForHandlers(scenario) ? handlerCluster : undefined) ?? weights.cluster;
   if (libraries !== undefined && runsLibrary(scenario)) return libraries;
   const suitsWalks = scenario.clients !== undefined && !hasOwnTimeline(scenario);
   if (cluster !== undefined && suitsWalks && hasWalks(scenario)) return cluster;

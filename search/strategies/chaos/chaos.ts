@@ -16,7 +16,9 @@ import { upheavals } from './upheavals.js';
 export const chaos: Strategy = {
   name: 'chaos',
   weight: (scenario) =>
-    clustersOf(scenario).length > 0 ? weightFor(scenario, { handlers: 1, programs: 1, peers: 3 }) : 0,
+    clustersOf(scenario).length > 0
+      ? weightFor(scenario, { handlers: 1, programs: 1, peers: 3, handlerCluster: 3 })
+      : 0,
   search(context) {
     const { scenario, seed } = context;
     const clusters = clustersOf(scenario);

@@ -30,7 +30,7 @@ export const pressure: Strategy = {
   weight(scenario) {
     if (hasOwnTimeline(scenario) || nodeKindOf(scenario.protocol).hasProcesses === true) return 0;
     const handlers = plannerRulesOf(scenario).deeperPortfolio ? 8 : 4;
-    return weightFor(scenario, { handlers, programs: 0, peers: 0, cluster: 4 });
+    return weightFor(scenario, { handlers, programs: 0, peers: 0, cluster: 4, handlerCluster: 2 });
   },
   search(context) {
     const { scenario, seed, run } = context;

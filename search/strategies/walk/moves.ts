@@ -1,5 +1,6 @@
 import { targeted } from '../../../engine/faults/target-key.js';
 import type { Fault, FaultFamily, Micros, NodeSelector } from '../../../engine/index.js';
+import { isTunedForHandlers } from '../weight-for.js';
 import type { WalkFrame } from './walk-frame.js';
 
 /** The nodes and the period of one move. */
@@ -104,7 +105,30 @@ export const MOVES: readonly Move[] = [
       targeted({ do: 'clock', target: node, jump: random.pick([-lasts, lasts]), at }),
     ],
   },
+  {
+    families: ['link'],
+    probability: 0.3,
+    applies: ({ scenario, isDatagram }) => isDatagram && isTunedForHandlers(scenario),
+    faults: ({ node, at, lasts }) => [
+      { do: 'link', from: node, to: 'all', bothWays: true, rule: { loss: 0.5 }, at, for: lasts },
+    ],
+  },
 ];
+
+export function mayWithholdLabel({ allowed, isDatagram, steadyLabels }: WalkFrame): boolean {
+  return allowed.families.includes('link') && isDatagram && steadyLabels.length > 0;
+}
+
+/**
+ * Loses or delays one type of message everywhere, while all others arrive. For example, a write is acknowledged on a
+ * fast path, but no follower gets its `Append`. The moves that follow then force a new leader to recover that write.
+ */
+export function withheldLabel(frame: WalkFrame, at: Micros, lasts: Micros): TimedFault {
+  const { random, steadyLabels, timeout, delayMax } = frame;
+  const isLate = mayBeLate(frame) && random.chance(0.6);
+  const rule = isLate ? { latency: { constant: Math.min(2 * timeout, delayMax) } } : { loss: 1 };
+  return { do: 'link', types: [random.weighted(steadyLabels)], rule, at, for: lasts };
+}
 
 /** Restarts a node so quickly that the replies to its earlier incarnation are still in flight. */
 export function reboot({ random, roundTrip }: WalkFrame, target: string, at: Micros): TimedFault {

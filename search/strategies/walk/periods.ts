@@ -1,6 +1,7 @@
 import type { Fault, Micros, NodeSelector } from '../../../engine/index.js';
-import { ISOLATE, MOVES, reboot, type Move, type TimedFault } from './moves.js';
+import { ISOLATE, mayWithholdLabel, MOVES, reboot, withheldLabel, type Move, type TimedFault } from './moves.js';
 import type { WalkFrame } from './walk-frame.js';
+import { drawsTrait } from './walk-tuning.js';
 
 /** The choices that hold for a whole walk. As in a swarm, most walks leave out most kinds of fault. */
 interface Gait {
@@ -19,6 +20,9 @@ interface Gait {
   /** The label of a message, and the probability that a move is aimed at its next sender. */
   readonly aim: string;
   readonly aimed: number;
+  readonly withholds: boolean;
+  readonly hasUnevenPeriods: boolean;
+  readonly staggers: boolean;
 }
 
 /** The victim of a move, and the time or the event at which the move begins. */
@@ -45,11 +49,21 @@ export function periodFaults(frame: WalkFrame): Moves {
   let lastMove: MoveStart | undefined;
   let at = begin + random.integer(0, Math.min(timeout, Math.floor((end - begin) / 8)));
   while (at < end - timeout && gait.moves.length > 0) {
-    const period = random.logUniform(gait.periodMin, 1.9 * gait.periodMin);
+    const period = gait.hasUnevenPeriods
+      ? random.logUniform(timeout / 5, 3 * timeout)
+      : random.logUniform(gait.periodMin, 1.9 * gait.periodMin);
+    if (gait.withholds && random.chance(0.8)) {
+      // The lead is too short for a failover, and the rest covers the wait of an aimed move.
+      const lead = random.logUniform(timeout / 6, 0.7 * timeout);
+      faults.push(...endingBy([withheldLabel(frame, at, lead + Math.ceil(timeout / 2))], end));
+      at += lead;
+    }
     for (let count = 0; count < gait.movesPerPeriod; count++) {
       const move = count === 0 && random.chance(gait.isolation) ? ISOLATE : random.pick(gait.moves);
       const lasts = random.chance(gait.overlap) ? random.integer(2, 3) * period : period;
-      const made = moveFaults(frame, gait, move, at, lasts);
+      const start = gait.staggers && count > 0 ? at + random.integer(0, period) : at;
+      if (start >= end - timeout) continue;
+      const made = moveFaults(frame, gait, move, start, lasts);
       faults.push(...made.faults);
       lastMove = made.lastMove;
     }
@@ -61,12 +75,12 @@ export function periodFaults(frame: WalkFrame): Moves {
 }
 
 function drawGait(frame: WalkFrame): Gait {
-  const { scenario, random, allowed, labels, timeout } = frame;
+  const { scenario, random, tuning, allowed, labels, timeout } = frame;
   const possible = MOVES.filter(
     (move) => move.families.every((family) => allowed.families.includes(family)) && (move.applies?.(frame) ?? true),
   );
   const chosen = possible.filter(({ probability }) => random.chance(probability));
-  const aimsAtReplies = scenario.clients !== undefined && random.chance(0.75);
+  const aimsAtReplies = scenario.clients !== undefined && random.chance(tuning.aimsAtReplies);
   return {
     moves: chosen.length > 0 ? chosen : possible,
     movesPerPeriod: random.pick([1, 2, 2, 3]),
@@ -77,7 +91,10 @@ function drawGait(frame: WalkFrame): Gait {
     periodMin: Math.ceil(timeout * random.pick([0.35, 0.9, 0.9, 1.8])),
     overlap: random.pick([0.1, 0.4]),
     aim: aimsAtReplies || labels.length === 0 ? 'reply:ok' : random.pick(labels),
-    aimed: random.pick([0, 0.5, 0.9, 0.9]),
+    aimed: random.pick(tuning.aimed),
+    withholds: mayWithholdLabel(frame) && drawsTrait(random, tuning, 'withholds'),
+    hasUnevenPeriods: drawsTrait(random, tuning, 'unevenPeriods'),
+    staggers: drawsTrait(random, tuning, 'staggers'),
   };
 }
 

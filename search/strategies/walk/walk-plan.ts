@@ -13,12 +13,13 @@ import { observe } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import { reactionTimes } from '../probes/reaction-times.js';
 import { horizonOf, mayVaryLoad } from '../probes/run-aimed.js';
-import { drawRequestWeights } from '../request-weights.js';
+import { drawRequestWeights, mostlyReads } from '../request-weights.js';
 import { drawSmallEnvironment } from '../small-environment.js';
 import type { SearchContext } from '../strategy.js';
 import { runsLibrary } from '../weight-for.js';
 import { periodFaults, type MoveStart } from './periods.js';
 import type { WalkFrame } from './walk-frame.js';
+import { drawsTrait, walkTuningOf } from './walk-tuning.js';
 
 /** The faults and settings of one walk. All its faults have ended at the frame's `end`. */
 export interface WalkPlan {
@@ -61,10 +62,14 @@ function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly s
   return {
     scenario,
     random,
+    tuning: walkTuningOf(scenario),
     allowed,
     nodes,
     labels: nodeKindOf(protocol).declaresMessages ? types : labelsOf(points),
     recoveryLabels: labelsOf(points).filter((label) => !healthyLabels.includes(label)),
+    steadyLabels: points
+      .filter(({ isSteady }) => isSteady)
+      .flatMap((point) => labelsOf([point]).map((label) => [point.times.length, label] as const)),
     isDatagram,
     begin,
     end: Math.max(begin + 1, Math.min(horizonOf(scenario), begin + timeout * random.integer(LENGTH.min, LENGTH.max))),
@@ -112,16 +117,20 @@ function networkRules(frame: WalkFrame): Fault[] {
 }
 
 /** Each client sends a few requests in a period, and soon gives up on a node that is cut off. */
-function drawLoad({ scenario, random, end, timeout, roundTrip }: WalkFrame, clients: ClientsConfig): OpeningPhase {
-  const weights = drawRequestWeights(random, scenario);
-  const patience = Math.max(4 * roundTrip, random.logUniform(timeout / 4, 4 * timeout));
+function drawLoad(
+  { scenario, random, tuning, end, timeout, roundTrip }: WalkFrame,
+  clients: ClientsConfig,
+): OpeningPhase {
+  const reading = drawsTrait(random, tuning, 'mostlyReads') ? mostlyReads(scenario) : undefined;
+  const rare = drawRequestWeights(random, scenario);
+  const patience = Math.max(4 * roundTrip, random.logUniform(tuning.patienceMin * timeout, 4 * timeout));
   return {
     until: end,
     timeout: Math.min(patience, clients.timeout ?? DEFAULT_TIMEOUT),
-    think: { exponential: { mean: random.logUniform(timeout / 10, 0.8 * timeout) } },
+    think: { exponential: { mean: random.logUniform(timeout / 10, tuning.thinkMax * timeout) } },
     ...(random.chance(0.7) && { keys: 1 }),
     ...(random.chance(0.25) && { extraClients: 3 }),
     ...((clients.target ?? 'leader') === 'leader' && random.chance(0.65) && { target: 'random' as const }),
-    ...(weights && { weights }),
+    ...((reading ?? rare) && { weights: { ...reading, ...rare } }),
   };
 }

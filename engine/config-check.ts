@@ -1,4 +1,5 @@
-import type { ClientsConfig, SimulationInput } from './config.js';
+import type { SimulationInput } from './config.js';
+import type { ClientsConfig } from './clients/clients-config.js';
 import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
 import { UsageError } from './errors.js';

@@ -76,25 +76,27 @@ export type { LoadShape } from './clients/load-curve.js';
 export type { PartResult } from './parts/boundaries.js';
 export type { PartFigures } from './parts/part-meter.js';
 export type {
-  AfterRequest,
   Budget,
-  ClientsConfig,
   HostServices,
   LinkException,
   NetworkConfig,
-  OpeningPhase,
-  WarmUpConfig,
-  NextRequest,
   ObservedEvent,
   Observer,
-  OperationSpec,
-  RequestSpec,
-  ScriptedOperation,
   ExecutionMode,
   SimulationConfig,
   SimulationInput,
-  TargetPolicy,
 } from './config.js';
+export type {
+  AfterRequest,
+  ClientsConfig,
+  OpeningPhase,
+  WarmUpConfig,
+  NextRequest,
+  OperationSpec,
+  RequestSpec,
+  ScriptedOperation,
+  TargetPolicy,
+} from './clients/clients-config.js';
 export type { Distribution } from './random/distribution.js';
 export type { LinkRule } from './network/links.js';
 export type { DiskConfig } from './nodes/disk.js';

@@ -2,7 +2,7 @@ import type { ChoiceLog } from './random/choices.js';
 import type { FinalPhaseResult } from './clients/final-reads-config.js';
 import type { Latencies } from './clients/latencies.js';
 import type { Retry } from './clients/operation-ledger.js';
-import type { ScriptedOperation } from './config.js';
+import type { ScriptedOperation } from './clients/clients-config.js';
 import type { UnusedIntervention } from './control/driver.js';
 import type { RecoveryFacts } from './control/recovery-facts.js';
 import type { Fault } from './faults/fault.js';

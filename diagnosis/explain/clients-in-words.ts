@@ -1,5 +1,5 @@
 import { counted } from '../../checkers/values.js';
-import type { OpeningPhase } from '../../engine/config.js';
+import type { OpeningPhase } from '../../engine/clients/clients-config.js';
 import { formatDuration } from '../../engine/index.js';
 import { durationsInWords, selectorInWords } from './plan-in-words.js';
 

@@ -1,7 +1,8 @@
 import { asUsageError } from '../argument-errors.js';
 import { bytesText, mapBytes } from '../content/bytes.js';
 import { locateProblem } from '../content/plain.js';
-import { isHistoryKept, type ScriptedOperation } from '../config.js';
+import { isHistoryKept } from '../config.js';
+import type { ScriptedOperation } from './clients-config.js';
 import type { HistoryEvent, Value } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';

@@ -1,4 +1,4 @@
-import type { ClientsConfig } from '../config.js';
+import type { ClientsConfig } from './clients-config.js';
 import { assert } from '../errors.js';
 import type { Value } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';

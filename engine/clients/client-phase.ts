@@ -1,4 +1,4 @@
-import type { ClientsConfig, OpeningPhase } from '../config.js';
+import type { ClientsConfig, OpeningPhase } from './clients-config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { US_PER_SECOND, type Micros } from '../time.js';

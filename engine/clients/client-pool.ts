@@ -1,4 +1,4 @@
-import type { ClientsConfig } from '../config.js';
+import type { ClientsConfig } from './clients-config.js';
 import { UsageError } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, EventId } from '../kernel/numbers.js';

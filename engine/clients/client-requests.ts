@@ -1,5 +1,6 @@
 import { withArgumentErrors } from '../argument-errors.js';
-import { isHistoryKept, type ClientsConfig } from '../config.js';
+import { isHistoryKept } from '../config.js';
+import type { ClientsConfig } from './clients-config.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';

@@ -1,4 +1,4 @@
-import type { ClientsConfig, ScriptedOperation } from '../config.js';
+import type { ClientsConfig, ScriptedOperation } from './clients-config.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, EventId } from '../kernel/numbers.js';

@@ -1,5 +1,5 @@
 import type { ClientIndex } from '../kernel/numbers.js';
-import type { ClientsConfig } from '../config.js';
+import type { ClientsConfig } from './clients-config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { STATUS } from '../nodes/nodes.js';
 import { nodeKindOf } from '../protocol/node-kind.js';

@@ -1,4 +1,5 @@
-import { isHistoryKept, type ClientsConfig, type ScriptedOperation } from '../config.js';
+import { isHistoryKept } from '../config.js';
+import type { ClientsConfig, ScriptedOperation } from './clients-config.js';
 import { UsageError } from '../errors.js';
 import type { HistoryEvent } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';

@@ -1,5 +1,5 @@
 import { compileDistribution, type Sampler } from '../random/distribution.js';
-import type { NextRequest, OperationSpec } from '../config.js';
+import type { NextRequest, OperationSpec } from './clients-config.js';
 import type { Plain } from '../protocol/shape.js';
 import { requestsOf } from './requests-of.js';
 

@@ -1,4 +1,4 @@
-import type { ScriptedOperation } from '../config.js';
+import type { ScriptedOperation } from './clients-config.js';
 import { UsageError } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { copiesOf } from '../parts/parts-of.js';

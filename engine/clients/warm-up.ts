@@ -1,4 +1,4 @@
-import type { ClientsConfig, WarmUpConfig } from '../config.js';
+import type { ClientsConfig, WarmUpConfig } from './clients-config.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';

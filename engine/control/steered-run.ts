@@ -1,5 +1,6 @@
 import type { Reply } from '../clients/clients.js';
-import type { ScriptedOperation, SimulationInput } from '../config.js';
+import type { SimulationInput } from '../config.js';
+import type { ScriptedOperation } from '../clients/clients-config.js';
 import type { Fault } from '../faults/fault.js';
 import type { StateAccess } from '../programs/stored-state.js';
 import { System } from '../system.js';

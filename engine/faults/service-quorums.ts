@@ -1,5 +1,5 @@
 import { requestsOf } from '../clients/requests-of.js';
-import type { OperationSpec } from '../config.js';
+import type { OperationSpec } from '../clients/clients-config.js';
 import { UsageError } from '../errors.js';
 import { quorumSize, type FaultModel } from './fault-model.js';
 

@@ -1,5 +1,5 @@
 import type { AnyProtocol, Distribution, Micros } from '../../../engine/index.js';
-import type { RequestSpec, ScriptedOperation } from '../../../engine/config.js';
+import type { RequestSpec, ScriptedOperation } from '../../../engine/clients/clients-config.js';
 import { US_PER_MS, US_PER_SECOND } from '../../../engine/time.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { definePrograms } from '../../../applications/define-programs.js';

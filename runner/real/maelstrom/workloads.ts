@@ -1,5 +1,5 @@
 import type { IsolationLevel } from '../../../checkers/index.js';
-import type { OperationSpec, RequestSpec } from '../../../engine/config.js';
+import type { OperationSpec, RequestSpec } from '../../../engine/clients/clients-config.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import type { MaelstromWorkload } from '../../../runtime/services/maelstrom/workload-name.js';
 import type { ScenarioInput } from '../../../harness/index.js';

@@ -3,7 +3,11 @@
 
 import { createRequire } from 'node:module';
 
-/** @typedef {'code' | 'page' | 'types'} Target The command and package, the visualizer, or the declarations. */
+/**
+ * The command and package, the visualizer, or the declarations. `quick` takes the place of `code` in dist: it is built
+ * sooner, but starts more slowly.
+ * @typedef {'code' | 'page' | 'types' | 'quick'} Target
+ */
 
 // Importing a built-in module would also load all its lazy parts, such as `fs.promises`, at every start.
 const require = createRequire(import.meta.url);
@@ -14,6 +18,7 @@ const root = fileURLToPath(new URL('../', import.meta.url));
 /** The modules that cannot affect each target. */
 const unrelatedTo = {
   code: ['visualizer'],
+  quick: ['visualizer'],
   types: ['visualizer', 'cli'],
   page: ['runtime', 'runner', 'applications', 'cli', 'api'],
 };
@@ -115,6 +120,11 @@ export function staleSource(target) {
     // If dist is read-only, the next start is only slower.
   }
   return null;
+}
+
+/** Like `staleSource`, for whichever of `code` and `quick` was built last. */
+export function staleCommandSource() {
+  return staleSource(existsSync(stampPath('quick')) ? 'quick' : 'code');
 }
 
 /**

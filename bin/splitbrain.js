@@ -38,19 +38,14 @@ async function start(argv) {
     return void console.log(JSON.parse(readFileSync(new URL('package.json', root), 'utf8')).version);
   }
   const main = new URL('dist/cli/main.js', root);
-  if (!existsSync(main)) return refuse('splitbrain is not built yet: run `npm ci` (or `npm run build`) in its folder.');
+  // Only a checkout has sources to build, and to compare with dist.
+  const isCheckout = existsSync(new URL('engine/tsconfig.json', root));
+  if (!existsSync(main)) return refuse(await missingBuildAdvice(isCheckout));
+  const advice = isCheckout ? await staleBuildAdvice(argv) : null;
+  if (advice !== null) return refuse(advice);
 
-  // Only a checkout has sources to compare with dist.
-  if (existsSync(new URL('engine/tsconfig.json', root))) {
-    const { staleSource } = await import('./build-stamp.js');
-    const wantsPage = argv.some((word) => /^(open|html|--(html|evidence)(=.*)?)$/.test(word));
-    const source = staleSource('code') ?? (wantsPage ? staleSource('page') : null);
-    if (source !== null) {
-      return refuse(`dist is older than ${source}: run \`npm run build\`, then try again.`);
-    }
-  }
-
-  if (runsOnlyBuiltInCode(argv)) {
+  // A quick build lacks the table that the script loader needs.
+  if (runsOnlyBuiltInCode(argv) && existsSync(new URL('dist/chunks/script-lines.json', root))) {
     const loader = require(SCRIPT_LOADER).openLoader(argv[0]);
     if (loader !== undefined) return void (process.exitCode = await loader.load(main).main(argv));
   }
@@ -62,6 +57,37 @@ async function start(argv) {
 
   const { main: run } = await import(main.href);
   process.exitCode = await run(argv);
+}
+
+/**
+ * With npm's setting `ignore-scripts`, neither `npm ci` nor `npm pack` builds anything, but `npm run build` does.
+ *
+ * @param {boolean} isCheckout
+ */
+async function missingBuildAdvice(isCheckout) {
+  if (!isCheckout) {
+    return (
+      'splitbrain was installed without its build, as happens with ignore-scripts: ' +
+      'run `npm ci && npm run build && npm pack` in a clone of it, then install that tarball.'
+    );
+  }
+  const { cloneRefusal } = await import('./clone-range.js');
+  const advice = 'splitbrain is not built yet: run `npm ci && npm run build` in its folder.';
+  return cloneRefusal(process.versions.node) ?? advice;
+}
+
+/**
+ * Returns null if the parts of dist that the command needs are up to date.
+ *
+ * @param {string[]} argv
+ */
+async function staleBuildAdvice(argv) {
+  const { staleCommandSource, staleSource } = await import('./build-stamp.js');
+  const wantsPage = argv.some((word) => /^(open|html|--(html|evidence)(=.*)?)$/.test(word));
+  const source = staleCommandSource() ?? (wantsPage ? staleSource('page') : null);
+  if (source === null) return null;
+  const targets = wantsPage ? 'quick page' : 'quick';
+  return `dist is older than ${source}: run \`npm run build -- ${targets}\`, or \`npm run build\` for the whole package.`;
 }
 
 /**

@@ -1,6 +1,7 @@
 // Bundles the TypeScript sources into the files that the command and the package load. Shared code goes into
 // `dist/chunks/`, so that a program and the command that runs it use one copy of the engine. `node tools/bundle.js
-// bench` bundles the benchmarks in the same way.
+// bench` bundles the benchmarks in the same way. `node tools/bundle.js quick` omits the work that only speeds up the
+// command's start or serves the published package.
 
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -64,8 +65,10 @@ function filesIn(/** @type {string} */ folder) {
 
 /** Removes the output of the previous build, whose sources may no longer exist. The visualizer has its own build. */
 function removeScripts() {
+  const script = /^(?!visualizer).*\.c?js(\.map(\.gz)?)?$/;
+  const table = /^chunks.*\.json$/;
   const isOld = (/** @type {string} */ file) =>
-    /^(?!visualizer).*\.c?js(\.map(\.gz)?)?$/.test(file) && file.startsWith('bench') === bench;
+    (script.test(file) || table.test(file)) && file.startsWith('bench') === bench;
   for (const file of filesIn('dist').filter(isOld)) rmSync(`${root}dist/${file}`);
 }
 
@@ -120,6 +123,7 @@ function writePublishedMaps(/** @type {import('rolldown').RolldownOutput['output
 
 const sqliteBinary = fileURLToPath(import.meta.resolve('@sqlite.org/sqlite-wasm/sqlite3.wasm'));
 const bench = process.argv[2] === 'bench';
+const isPackage = !bench && process.argv[2] !== 'quick';
 removeScripts();
 const bundler = await rolldown({
   cwd: root,
@@ -137,7 +141,7 @@ const bundler = await rolldown({
   // The bundler requires this setting for named chunks. tests/types/package-names.test.ts checks that no export is added.
   preserveEntrySignatures: 'allow-extension',
 });
-const draft = bench ? undefined : await bundler.generate({ minify: false });
+const draft = isPackage ? await bundler.generate({ minify: false }) : undefined;
 const names = draft && startUpChunks(draft.output, root);
 const { output } = await bundler.write({
   dir: 'dist',
@@ -149,7 +153,7 @@ const { output } = await bundler.write({
   codeSplitting: {
     includeDependenciesRecursively: false,
     groups: [
-      { debugName: 'start-up', name: (id) => names?.get(id) },
+      ...(names ? [{ debugName: 'start-up', name: (/** @type {string} */ id) => names.get(id) }] : []),
       // In the benchmarks, such a chunk would import an entry point, and so run it.
       ...(bench ? [] : COMMAND_CHUNKS),
       { name: 'parts', test: /[\\/]protocols[\\/]parts[\\/]/ },
@@ -162,10 +166,10 @@ if (!bench) {
   await writeRequireEntries(output, root);
   // The script loader replaces Node's loader of ES modules. The code that it has cached is out of date.
   rmSync(`${root}dist/.code-cache`, { recursive: true, force: true });
-  writeScriptLines(output, root);
+  if (isPackage) writeScriptLines(output, root);
   await writeCommonJs('runner/workers/code-cache/script-loader.ts');
   await writeCommonJs('applications/init/record/preload/recorder.ts');
   const libraries = await writeLibraries();
   writeLicences([...output, ...libraries.output]);
-  writePublishedMaps(output);
+  if (isPackage) writePublishedMaps(output);
 }

@@ -81,7 +81,22 @@ describe('bin/splitbrain.js', () => {
     rmSync(join(checkout, 'dist'), { recursive: true });
     const done = launch(['list']);
     expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
-    expect(done.stderr).toContain('npm ci');
+    expect(done.stderr).toContain('`npm ci && npm run build`');
+  });
+
+  it('asks for another Node version instead, if this one cannot build a clone', () => {
+    rmSync(join(checkout, 'dist'), { recursive: true });
+    const pretend = `data:text/javascript,Object.defineProperty(process,'versions',{value:{node:'22.11.0'}})`;
+    const done = launch(['list'], { node: ['--import', pretend] });
+    expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
+    expect(done.stderr).toMatch(/22\.12.*22\.11\.0/);
+  });
+
+  it('advises a tarball if the installed package has neither a build nor sources', () => {
+    for (const path of ['dist', 'engine', 'bin/clone-range.js']) rmSync(join(checkout, path), { recursive: true });
+    const done = launch(['list']);
+    expect([done.status, done.stdout, oneLine(done.stderr)]).toEqual([2, '', true]);
+    expect(done.stderr).toContain('`npm ci && npm run build && npm pack`');
   });
 
   it('rejects an old Node version with a one-line message', () => {

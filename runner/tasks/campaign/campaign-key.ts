@@ -128,7 +128,7 @@ function runtimeIn({ runtimeVersion, settings }: CampaignKey, other: CampaignKey
 }
 
 /** The keys of these releases record all that makes their seeds differ from today's, such as the planner. */
-const RESUMABLE_VERSIONS: readonly string[] = ['0.1.0', '1.0.0', '1.1.0', '1.2.0'];
+const RESUMABLE_VERSIONS: readonly string[] = ['0.1.0', '1.0.0', '1.1.0', '1.2.0', '1.3.0'];
 
 function releaseOf(version: string): string {
   return RESUMABLE_VERSIONS.includes(version) ? VERSION : version;

@@ -23,11 +23,13 @@ it.each([5, 6, 7, 8])('a stored campaign of planner %i is resumed with its reach
   expect(JSON.parse(stdout)).toMatchObject({ runs: 3, reach: { runs: 3 } });
 });
 
-it('a campaign that release 1.2.0 saved when it was interrupted ends as it would have in that release', async () => {
-  // Release 1.2.0 counts these events without an interruption. Seeds above 20 have other plans in later planners.
-  const uninterrupted = { runs: 24, events: 189_270 };
-  place.write('saved/abd-generic.campaign', textOf('../../golden/abd-generic-release-1.2.0.campaign'));
-  const resume = ['fuzz', 'abd/generic', '--runs', '24', '--resume', '--out', 'saved', '--json'];
+// Each release counts these events without an interruption. Some of the seeds have other plans in later planners.
+it.each([
+  ['1.2.0', { runs: 24, events: 189_270 }],
+  ['1.3.0', { runs: 60, events: 396_222 }],
+])('an interrupted campaign of release %s ends as it would have in that release', async (release, uninterrupted) => {
+  place.write('saved/abd-generic.campaign', textOf(`../../golden/abd-generic-release-${release}.campaign`));
+  const resume = ['fuzz', 'abd/generic', '--runs', String(uninterrupted.runs), '--resume', '--out', 'saved', '--json'];
   const { status, stdout, stderr } = await place.run(resume);
   expect(status, stderr).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject(uninterrupted);

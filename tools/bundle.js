@@ -35,7 +35,7 @@ function packageEntries() {
     'realms/program-factories': 'applications/program-factories.ts',
     'realms/realm-bridge': 'runtime/realms/realm-bridge.ts',
     'workers/worker': 'runner/workers/pool/job-worker.ts',
-    'workers/init-jobs': 'applications/init/worker-jobs.ts',
+    'workers/init-jobs': 'cli/init/worker-jobs.ts',
     'workers/check-worker': 'runner/workers/pool/check-worker.ts',
     'workers/search-worker': 'runner/tasks/explore/search-worker.ts',
     // Tests import this module, which can only start its workers from dist.
@@ -164,7 +164,7 @@ if (!bench) {
   rmSync(`${root}dist/.code-cache`, { recursive: true, force: true });
   writeScriptLines(output, root);
   await writeCommonJs('runner/workers/code-cache/script-loader.ts');
-  await writeCommonJs('applications/init/record/preload/recorder.ts');
+  await writeCommonJs('cli/init/record/preload/recorder.ts');
   const libraries = await writeLibraries();
   writeLicences([...output, ...libraries.output]);
   writePublishedMaps(output);

@@ -96,12 +96,12 @@ export const mayImport = {
     ],
     node: true,
   },
-  'applications/init': {
+  'cli/init': {
     modules: [...inNode, 'runner'],
     packages: ['yaml', 'zod', 'openapi-sampler', 'har-schema', '@cfworker/json-schema'],
     node: true,
   },
-  cli: { modules: [...inNode, 'runner', 'applications/init'], packages: ['commander', 'yaml', 'zod'], node: true },
+  cli: { modules: [...inNode, 'runner', 'cli/init'], packages: ['commander', 'yaml', 'zod'], node: true },
   api: { modules: [...inNode, 'runner'], packages: ['fast-check', 'vitest'], node: true },
 };
 

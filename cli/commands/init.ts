@@ -40,7 +40,7 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
     )
     .action(async (folder: string, { json, openapi, har, record }: InitFlags) => {
       if (record !== undefined) terminal.err(RECORDING_NOTICE);
-      const { init } = await import('../../applications/init/init.js');
+      const { init } = await import('../init/init.js');
       const report = await init(folder, { openapi, har, record, progress: (text) => terminal.progress(text) }, pool);
       terminal.settle();
       terminal.out(json === true ? JSON.stringify(report, null, 2) : initLines(report, terminal).join('\n'));

@@ -14,8 +14,8 @@ const OTHER_PROGRAM =
 /** Files that list the flags of V8, `initdb`, `pg_dump` and `psql`. */
 const FLAG_LISTS = [
   'cli/optimizer-tuning.ts',
-  'applications/init/compose/postgres-server.ts',
-  'applications/init/record/dump-postgres.ts',
+  'cli/init/compose/postgres-server.ts',
+  'cli/init/record/dump-postgres.ts',
 ];
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */

@@ -146,7 +146,7 @@ const imports: Case[] = [
   [
     'module-imports',
     'runner/x.ts',
-    `import { x } from '../applications/init/y.js';`,
+    `import { x } from '../cli/init/y.js';`,
     `import { x } from '../applications/y.js';`,
   ],
   [
@@ -311,6 +311,16 @@ describe.each(groups)('%s', (_name, cases) => {
 it('has import rules for every module in the tree', () => {
   const folders = new Set(Object.keys(mayImport).map((module) => module.split('/')[0]));
   expect(folders).toEqual(new Set(sourceModules()));
+});
+
+it('lets imports between top-level folders point only one way', () => {
+  const folderOf = (module: string) => module.split('/')[0];
+  const order = Object.keys(mayImport).map(folderOf);
+  const rank = (module: string) => order.indexOf(folderOf(module));
+  const upward = Object.entries(mayImport).flatMap(([from, { modules, types = [] }]) =>
+    [...modules, ...types].filter((to) => rank(to) > rank(from)).map((to) => `${from} may import ${to}`),
+  );
+  expect(upward).toEqual([]);
 });
 
 it('documents the same import rules in the architecture page', () => {

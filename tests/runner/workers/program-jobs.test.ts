@@ -11,7 +11,7 @@ import type { Repro } from '../../../diagnosis/index.js';
 import { folderWith } from '../../runtime/programs.js';
 
 const YAML = 'name: test\nsummary: A test.\nprograms: main.js\nnodes: 1\nuntil: 1s\n';
-const INIT_JOBS = new URL('../../../applications/init/worker-jobs.ts', import.meta.url).href;
+const INIT_JOBS = new URL('../../../cli/init/worker-jobs.ts', import.meta.url).href;
 const REPRO = { format: 'splitbrain-repro', version: 1, scenario: 'test', seed: '1' };
 
 /** Writes a scenario whose program uses the clock and randomness, prints a line and throws. */

@@ -1,5 +1,5 @@
 // Works out what a test file depends on, from its imports. The tests' set-up uses this to build only the targets that
-// they need, and `npm run test:affected` to select tests.
+// they need.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
@@ -55,7 +55,7 @@ export function forgetInputs() {
  * Returns a test file and all the files that it imports, directly or indirectly. Paths are relative to the checkout.
  * @param {string} test
  */
-export function importedBy(test) {
+function importedBy(test) {
   const files = new Set([test]);
   for (const file of files) for (const imported of parse(file).imports) files.add(imported);
   return files;
@@ -66,7 +66,7 @@ function loadsBundle(/** @type {string} */ file) {
 }
 
 /** Returns the text of a test file and of its helpers. */
-export function textOfTest(/** @type {string} */ test) {
+function textOfTest(/** @type {string} */ test) {
   const own = [...importedBy(test)].filter((file) => file === test || file.startsWith('tests/'));
   return own.map((file) => parse(file).text).join('\n');
 }

@@ -1,4 +1,4 @@
-# A short check on each operating system. `.ci/run` has the complete one, for Debian.
+# Runs each subject of `.ci/run` as a job on Debian, and a short check on each operating system.
 name: Test
 
 on:
@@ -10,19 +10,27 @@ permissions:
   contents: read
 
 jobs:
-  lint:
+  subject:
+    strategy:
+      fail-fast: false
+      matrix:
+        subject: [core, command, programs, visualizer, lint]
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 45
+    container:
+      # The tests compare with the versions of Redis and of the Go libraries that Debian 12 has.
+      image: node:20-bookworm
+      # Tests wait for killed processes to be reaped, and Wine runs in a network namespace of its own.
+      options: --init --shm-size 2g ${{ matrix.subject == 'programs' && '--cap-add SYS_ADMIN' || '' }}
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          node-version: 24
-          cache: npm
-      - run: npm ci
-      - name: Check types, lint rules and formatting
-        run: npm run lint
-  test:
+          init-shell: none
+      - name: Give the checkout and the home folder to the container's user, as git and Firefox demand
+        run: chown -R root "$GITHUB_WORKSPACE" "$HOME"
+      - run: .ci/run ${{ matrix.subject }}
+  platform:
     strategy:
       fail-fast: false
       matrix:
@@ -48,7 +56,9 @@ jobs:
         # The other tests need signals, symbolic links or a POSIX shell.
         if: runner.os == 'Windows'
         run: npm test -- tests/engine tests/protocols tests/checkers tests/runtime/javascript/fs/shown-files.test.ts
-      - name: Test everything
+      - run: npm test
+        if: runner.os != 'Windows'
+      - name: Test the code that depends on the version of Node
         if: runner.os != 'Windows'
         # Without the variable, a test is skipped if it needs a program that is not installed.
-        run: env -u CI npm test
+        run: env -u CI npm run test:full -- --mode oldest-node

@@ -124,7 +124,7 @@ export function currentName(level: ConsistencyLevel): CurrentLevel {
 }
 
 /**
- * The implications between levels. `tests/checkers/consistency/consistency-oracle.test.ts` verifies them on random
+ * The implications between levels. `tests/checkers/consistency/consistency-oracle.slow.test.ts` verifies them on random
  * histories.
  */
 export const consistencyLattice = new Lattice<CurrentLevel>({

@@ -1,4 +1,4 @@
-// The tests that other-realms.test.ts gives only to test files that are ES modules.
+// The tests that other-realms.programs.test.ts gives only to test files that are ES modules.
 
 const { deepStrictEqual } = require('node:assert');
 

@@ -1,4 +1,4 @@
-// The tests that other-realms.test.ts gives to Jest and vitest. They run in a folder that it has prepared.
+// The tests that other-realms.programs.test.ts gives to Jest and vitest. They run in a folder that it has prepared.
 
 const { once } = require('node:events');
 const { createServer } = require('node:http');

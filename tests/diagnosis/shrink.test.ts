@@ -17,6 +17,7 @@ import { reproText } from '../../diagnosis/repro/repro-text.js';
 import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
+import { optional } from '../optional.js';
 
 /** Several tests shrink the same failure, and so try the same candidates. */
 const outcomes = new Map<string, ReturnType<typeof tryRepro>>();
@@ -88,9 +89,9 @@ describe.each(minima.filter(({ bug }) => QUICK.includes(bug!)))('$scenario with 
 });
 
 // This takes twenty seconds, so it runs only with `SOAK=2`. The README's first command shrinks the same bug.
-it.skipIf(SOAK === 1)(
+it(
   'shrinks a timing-dependent storm failure from hundreds of faults and operations to a few',
-  { timeout: 300_000 },
+  { ...optional('SOAK=2', SOAK !== 1), timeout: 300_000 },
   async () => {
     const [scenario, , { repro, faults, operations }] = await shrunk('raft/stormy', 'counts-votes-not-voters', '3');
     expect(faults + operations).toBeLessThanOrEqual(6);

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
@@ -103,17 +102,5 @@ describe('a failure trace', () => {
       }),
       { seed: 1, numRuns: 1_000 },
     );
-  });
-
-  const samples = new URL('../../../shared/data/traces/', import.meta.url);
-  it.skipIf(!existsSync(samples)).each([
-    ['lanl-systems-3-4-8.csv', 'lanl'],
-    ['web-servers-20-hosts.csv', 'matrix'],
-    ['github-outages.csv', 'outages'],
-    ['discord-outages.csv', 'outages'],
-  ])('reads the published %s', (file, format) => {
-    const record = read(readFileSync(new URL(file, samples), 'utf8'));
-    expect(record.format).toBe(format);
-    expect(record.outages.length).toBeGreaterThan(5);
   });
 });

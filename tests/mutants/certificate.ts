@@ -4,7 +4,7 @@ const CERTIFICATE = 'tests/checkers/linearizability/certificate.test.ts';
 
 const mutant = mutantsIn('checkers/linearizability', CERTIFICATE);
 const model = mutantsIn('checkers/models', CERTIFICATE);
-const monitor = mutantsIn('checkers/monitors', 'tests/checkers/monitors/monitors.test.ts');
+const monitor = mutantsIn('checkers/monitors', 'tests/checkers/monitors/monitors.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('lacks-one', 'certificate', 'return lost && `', 'return undefined && `'),

@@ -3,7 +3,7 @@ import { mutantsIn, type Mutant } from './harness/mutant.js';
 const mutant = mutantsIn(
   'checkers/transactions',
   'tests/checkers/transactions/commit-order.test.ts',
-  'tests/checkers/transactions/isolation-oracle.test.ts',
+  'tests/checkers/transactions/isolation-oracle.slow.test.ts',
 );
 
 export const mutants: readonly Mutant[] = [

@@ -1,12 +1,12 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const ORACLE = 'tests/checkers/consistency/consistency-oracle.test.ts';
+const ORACLE = 'tests/checkers/consistency/consistency-oracle.slow.test.ts';
 const EXAMPLES = 'tests/checkers/consistency/consistency.test.ts';
 const PLANTED = 'tests/checkers/consistency/planted-levels.test.ts';
 
 const mutant = mutantsIn('checkers/consistency', EXAMPLES, PLANTED, ORACLE);
-const repeated = mutantsIn('checkers/consistency', 'tests/checkers/consistency/repeated-values.test.ts');
-const budget = mutantsIn('checkers/consistency', 'tests/checkers/budget-everywhere.test.ts');
+const repeated = mutantsIn('checkers/consistency', 'tests/checkers/consistency/repeated-values.slow.test.ts');
+const budget = mutantsIn('checkers/consistency', 'tests/checkers/budget-everywhere.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   // Convergence.

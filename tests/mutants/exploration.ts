@@ -2,7 +2,7 @@
 
 import type { Mutant } from './harness/mutant.js';
 
-const tests = ['tests/search/explore/differential.test.ts'];
+const tests = ['tests/search/explore/differential.slow.test.ts'];
 const inModel = (name: string, file: string, find: string, replace: string): Mutant => {
   return { name, file: `search/explore/model/${file}.ts`, find, replace, tests };
 };

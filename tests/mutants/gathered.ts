@@ -3,12 +3,12 @@ import { mutantsIn, type Mutant } from './harness/mutant.js';
 const collection = mutantsIn(
   'checkers/consistency',
   'tests/checkers/consistency/collection-examples.test.ts',
-  'tests/checkers/consistency/collection-levels.test.ts',
+  'tests/checkers/consistency/collection-levels.slow.test.ts',
 );
 const counter = mutantsIn(
   'checkers/consistency',
   'tests/checkers/consistency/collection-examples.test.ts',
-  'tests/checkers/consistency/counter-levels.test.ts',
+  'tests/checkers/consistency/counter-levels.slow.test.ts',
 );
 
 /** Mutants of the weak-level checks for sets, lists and counters. */

@@ -1,6 +1,6 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const FORMATS = 'tests/checkers/formats/formats.test.ts';
+const FORMATS = 'tests/checkers/formats/formats.slow.test.ts';
 
 const mutant = mutantsIn('checkers/formats', FORMATS);
 const interchange = mutantsIn('checkers/formats', 'tests/checkers/formats/interchange.test.ts', FORMATS);
@@ -123,7 +123,7 @@ export const mutants: readonly Mutant[] = [
   others('elle-has-short-names', 'write-jepsen', 'STEPS.get(step[0]) ?? step[0]', 'step[0]'),
   mutant('jsonl-special-objects', 'json-value', 'SPECIAL.some((name) => Object.hasOwn(value, name))', 'false'),
   mutant('jsonl-exact-numbers', 'json-value', "typeof json === 'number' && !exact(json)", 'false'),
-  mutant('jsonl-depth', 'json-value', 'depth > DEPTH_MAX', 'false', 'tests/checkers/formats/formats-fuzz.test.ts'),
+  mutant('jsonl-depth', 'json-value', 'depth > DEPTH_MAX', 'false', 'tests/checkers/formats/formats-fuzz.slow.test.ts'),
   interchange('lines-crlf', 'line-splitter', "unmarked.endsWith('\\r') ? unmarked.slice(0, -1) : unmarked", 'unmarked'),
   mutant(
     'lines-byte-order-mark',

@@ -4,7 +4,7 @@ const zones = mutantsIn('checkers/linearizability', 'tests/checkers/linearizabil
 const search = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/linearizability-oracle.test.ts');
 const frontier = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/frontier.test.ts');
 const everyKey = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/every-key.test.ts');
-const budget = mutantsIn('checkers/linearizability', 'tests/checkers/budget-everywhere.test.ts');
+const budget = mutantsIn('checkers/linearizability', 'tests/checkers/budget-everywhere.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   zones('zones-unwritten', 'registers-by-zones', 'if (write === NONE || ', 'if ('),

@@ -1,6 +1,6 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/models', 'tests/checkers/models/models-oracle.test.ts');
+const mutant = mutantsIn('checkers/models', 'tests/checkers/models/models-oracle.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('spans-begin-first', 'steps', 'if (!begun.includes(id)) return [];', ''),

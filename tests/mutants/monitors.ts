@@ -1,7 +1,7 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/monitors', 'tests/checkers/monitors/monitors.test.ts');
-const byDefinition = mutantsIn('checkers/monitors', 'tests/checkers/models/models-oracle.test.ts');
+const mutant = mutantsIn('checkers/monitors', 'tests/checkers/monitors/monitors.slow.test.ts');
+const byDefinition = mutantsIn('checkers/monitors', 'tests/checkers/models/models-oracle.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant(

@@ -1,6 +1,6 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/consistency', 'tests/checkers/consistency/online-reads.test.ts');
+const mutant = mutantsIn('checkers/consistency', 'tests/checkers/consistency/online-reads.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('too-old', 'online-reads', "return isRight ? 'ok' : 'violation';", "return 'ok';"),

@@ -1,7 +1,10 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/linearizability', 'tests/checkers/linearizability/linearizability-online.test.ts');
-const running = mutantsIn('harness/check', 'tests/search/online.test.ts', 'tests/harness/properties.test.ts');
+const mutant = mutantsIn(
+  'checkers/linearizability',
+  'tests/checkers/linearizability/linearizability-online.slow.test.ts',
+);
+const running = mutantsIn('harness/check', 'tests/search/online.slow.test.ts', 'tests/harness/properties.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('no-order-left', 'online', "return done.size === 0 ? 'violation' : 'ok';", "return 'ok';"),

@@ -1,8 +1,8 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties/properties.test.ts');
-const online = mutantsIn('checkers/properties', 'tests/checkers/properties/properties-online.test.ts');
-const budget = mutantsIn('checkers/properties', 'tests/checkers/budget-everywhere.test.ts');
+const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties/properties.slow.test.ts');
+const online = mutantsIn('checkers/properties', 'tests/checkers/properties/properties-online.slow.test.ts');
+const budget = mutantsIn('checkers/properties', 'tests/checkers/budget-everywhere.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant(

@@ -1,6 +1,6 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties/properties.test.ts');
+const mutant = mutantsIn('checkers/properties', 'tests/checkers/properties/properties.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('always', 'temporal', 'return at === -1', 'return true'),

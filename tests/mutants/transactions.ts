@@ -2,13 +2,13 @@ import { mutantsIn, type Mutant } from './harness/mutant.js';
 
 const EXAMPLES = 'tests/checkers/transactions/transactions.test.ts';
 const LEVELS = 'tests/checkers/transactions/transactions-levels.test.ts';
-const VERDICTS = 'tests/checkers/transactions/isolation-verdicts.test.ts';
-const ORACLE = 'tests/checkers/transactions/isolation-levels.test.ts';
+const VERDICTS = 'tests/checkers/transactions/isolation-verdicts.slow.test.ts';
+const ORACLE = 'tests/checkers/transactions/isolation-levels.slow.test.ts';
 const WEAK = 'tests/checkers/transactions/weak-isolation.test.ts';
 
 const mutant = mutantsIn('checkers/transactions', VERDICTS, EXAMPLES, LEVELS, ORACLE);
-const budget = mutantsIn('checkers/transactions', 'tests/checkers/budget-everywhere.test.ts');
-const growing = mutantsIn('checkers/transactions', 'tests/checkers/budget-transactions.test.ts');
+const budget = mutantsIn('checkers/transactions', 'tests/checkers/budget-everywhere.slow.test.ts');
+const growing = mutantsIn('checkers/transactions', 'tests/checkers/budget-transactions.slow.test.ts');
 
 export const mutants: readonly Mutant[] = [
   // List anomalies that need no graph.

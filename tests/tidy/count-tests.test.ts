@@ -16,27 +16,38 @@ function report(name: string, files: Record<string, string[]>): string {
     status: statuses.length === 0 || statuses.includes('failed') ? 'failed' : 'passed',
     startTime: 0,
     endTime: 1_000 * statuses.length,
-    assertionResults: statuses.map((status) => ({ status })),
+    assertionResults: statuses.map((status) =>
+      status === 'optional'
+        ? { fullName: 'reads', status: 'skipped', meta: { needs: 'data' } }
+        : { fullName: 'runs', status, meta: {} },
+    ),
   }));
   writeFileSync(join(folder, name), JSON.stringify({ testResults }));
   return join(folder, name);
 }
 
-const count = (...args: string[]): string => String(spawnSync(process.execPath, [script, ...args]).stdout);
-const first = report('first', { a: ['passed', 'skipped'], b: ['skipped', 'skipped'], c: ['passed', 'failed'], d: [] });
+const count = (...args: string[]) => spawnSync(process.execPath, [script, ...args], { encoding: 'utf8' });
+const first = report('first', { a: ['passed', 'failed'], b: [] });
 
-it('CI counts a file that cannot load as a failure, and lists the files to run again', () => {
-  expect(count(first)).toBe('2 2\n');
-  expect(count('--skipped', first)).toBe('a\nb\n');
+it('CI counts a file that cannot load as a failure', () => {
+  expect(count(first).stdout).toBe('1 2\n');
 });
 
-it('CI counts each test once, and a test that never runs as a failure', () => {
-  expect(count(first, report('complete', { a: ['passed', 'passed'], b: ['passed', 'passed'] }))).toBe('3 0\n');
-  // One test of a is skipped again, and b is missing.
-  expect(count(first, report('incomplete', { a: ['passed', 'skipped'] }))).toBe('0 3\n');
+it('CI counts a skipped test as a failure', () => {
+  expect(count(report('skipped', { a: ['passed', 'skipped'] }))).toMatchObject({
+    stdout: '1 1\n',
+    stderr: 'FAILED, because it was skipped: a > runs\n',
+  });
+});
+
+it('CI only names an optional test that was skipped', () => {
+  expect(count(report('optional', { a: ['passed', 'optional'] }))).toMatchObject({
+    stdout: '1 0\n',
+    stderr: 'skipped without data: a > reads\n',
+  });
 });
 
 it('CI lists the slowest files of several reports', () => {
   const slow = report('slow', { e: ['passed', 'passed', 'passed'] });
-  expect(count('--slowest', '2', first, slow)).toBe('   3 s  e\n   2 s  a\n');
+  expect(count('--slowest', '2', first, slow).stdout).toBe('   3 s  e\n   2 s  a\n');
 });

@@ -25,7 +25,7 @@ export function longFiles(tree: Tree, linesMax: number, exceptions = allowedLong
 }
 
 export function badNames(tree: Tree): string[] {
-  const kebab = /^\.?[a-z0-9]+(-[a-z0-9]+)*(\.(test|config|d))?\.[a-z]+$/;
+  const kebab = /^\.?[a-z0-9]+(-[a-z0-9]+)*(\.((slow|programs|isolated)\.)?test|\.config|\.d)?\.[a-z]+$/;
   const folder = /^\.?[a-z0-9]+(-[a-z0-9]+)*$/;
   const genericName = /^(utils?|helpers?|misc|common|shared|types|constants)$/;
   return [...tree.keys()].filter(isSource).flatMap((path) => {

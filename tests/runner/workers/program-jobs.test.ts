@@ -60,7 +60,7 @@ const JOBS: {
   maelstrom: null,
   // This job needs a store, so tests/cli/cap.test.ts runs it instead.
   'cap-scenario': null,
-  // This job needs an invariant, so tests/search/doubt-invariants.test.ts runs it instead.
+  // This job needs an invariant, so tests/search/doubt-invariants.slow.test.ts runs it instead.
   invariants: null,
   planner: null,
   'script-repro': null,

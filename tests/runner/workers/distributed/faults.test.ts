@@ -10,8 +10,9 @@ import { sharedPool } from '../../../cli/shared-pool.js';
 import { ended, toyScenario, Workplace } from '../../../cli/workplace.js';
 import { node } from '../../built.js';
 import { LACKS_REDIS, TestRedis, until } from './test-redis.js';
+import { optional } from '../../../optional.js';
 
-const IS_SOAK = process.env['SOAK'] !== undefined;
+const IN_SOAK = optional('SOAK=2', process.env['SOAK'] !== undefined && !LACKS_REDIS);
 const LEASE = { SPLITBRAIN_LEASE_MS: '1500' };
 
 /**
@@ -117,7 +118,7 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     await redis.untilEmpty();
   });
 
-  it.runIf(IS_SOAK)('survives a killed worker, a killed coordinator and two restarts of Redis', async () => {
+  it('survives a killed worker, a killed coordinator and two restarts of Redis', IN_SOAK, async () => {
     const expected = await localResult(400);
     expect(expected.failed).toBeGreaterThan(5);
     place.write('slow', '');
@@ -150,7 +151,7 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     await redis.untilEmpty();
   });
 
-  it.runIf(IS_SOAK)('reports a seed that kills every worker, and blames no other', async () => {
+  it('reports a seed that kills every worker, and blames no other', IN_SOAK, async () => {
     const [unlucky, next] = (await localResult(200)).failures.map(({ seed }) => Number(seed)) as [number, number];
     place.write('toy.mjs', scenario('process._kill(process.pid, 9);'));
     let deaths = 0;
@@ -164,7 +165,7 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     expect(deaths).toBe(3);
   });
 
-  it.runIf(IS_SOAK)('keeps its locks during a seed that outlasts the lease, and returns jobs on SIGTERM', async () => {
+  it('keeps its locks during a seed that outlasts the lease, and returns jobs on SIGTERM', IN_SOAK, async () => {
     place.write('toy.mjs', scenario('').replace('0, 0, 30)', '0, 0, 4000)'));
     place.write('slow', '');
     const leaving = startWorker();
@@ -180,7 +181,7 @@ describe.skipIf(LACKS_REDIS)('a campaign on worker processes', () => {
     expect(resultOf(await coordinator)).toMatchObject({ runs: 1, verdict: 'ok' });
   });
 
-  it.runIf(IS_SOAK)('stops using a worker whose files change', async () => {
+  it('stops using a worker whose files change', IN_SOAK, async () => {
     const expected = await localResult(100);
     const other = new Workplace(place.folder);
     for (const where of [place, other]) where.write('slow', '');

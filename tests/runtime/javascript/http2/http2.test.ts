@@ -99,7 +99,7 @@ test('a peer that does not wait for a window update has its stream reset', async
   expect(printed(run)).toEqual(['Stream closed with error code NGHTTP2_FLOW_CONTROL_ERROR']);
 });
 
-// RFC 9113, section 8.1.1. This is a quick test, so that CI compares with Node 20, whose nghttp2 follows that rule.
+// RFC 9113, section 8.1.1. CI runs this file on Node 20, whose nghttp2 follows that rule.
 test('a malformed message resets only its stream, as in Node', async ({ skip }) => {
   skip(/^1\.6[78]\./.test(process.versions['nghttp2'] ?? ''), 'nghttp2 1.67 and 1.68 end the whole session instead');
   await expectLikeNode('http2-malformed');

@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
-import { toyScenario, Workplace } from '../../cli/workplace.js';
-import { expectRunaway, fuzz } from '../rare-failures.js';
+import { toyScenario, Workplace } from '../../../cli/workplace.js';
+import { expectRunaway, fuzz } from '../../rare-failures.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
 
 const LITTLE_MEMORY = { NODE_OPTIONS: '--max-old-space-size=100' };
 
-// With so small a heap, Node 24 aborts the whole process instead of ending the worker. These tests must therefore
-// stay among the quick tests, which CI runs on Node 20.
+// With so small a heap, Node 24 aborts the whole process instead of ending the worker. CI therefore runs this
+// folder on Node 20.
 describe.skipIf(parseInt(process.versions.node) >= 24)('out of memory', () => {
   const ALLOCATE = 'const all = []; for (;;) all.push(new Array(12_000).fill(0.5));';
 
@@ -27,7 +27,7 @@ describe.skipIf(parseInt(process.versions.node) >= 24)('out of memory', () => {
     const outside = `new BroadcastChannel('allocate').onmessage = () => { ${ALLOCATE} };`;
     place.write('toy.ts', toyScenario({ outside }));
     const program = `
-      import { fuzz, WorkerPool } from '${new URL('../../../dist/api/node.js', import.meta.url).href}';
+      import { fuzz, WorkerPool } from '${new URL('../../../../dist/api/node.js', import.meta.url).href}';
       const executor = new WorkerPool();
       const exited = new Promise((resolve) => process.on('worker', (thread) => thread.on('exit', resolve)));
       await fuzz('toy.ts', { runs: 1, workers: 1, executor });

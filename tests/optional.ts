@@ -1,0 +1,12 @@
+import type { TestOptions } from 'vitest';
+
+declare module 'vitest' {
+  interface TaskMeta {
+    needs?: string;
+  }
+}
+
+/** Returns the options of a test or suite that CI may skip. `.ci/run` prints the need, and fails on any other skip. */
+export function optional(needs: string, isAvailable: boolean): TestOptions {
+  return { skip: !isAvailable, meta: { needs } };
+}

@@ -1,6 +1,6 @@
 import { MODULE_PACKAGE } from './new-protocol.js';
 
-/** Returns the files of a new project for `splitbrain/runtime`, by name. docs/getting-started.md shows them. */
+/** Returns the files of a new project for `splitbrain/runtime`, by name. docs/guides/programs.md shows them. */
 export function newProgramFiles(name: string): Readonly<Record<string, string>> {
   return {
     'server.js': SERVER,

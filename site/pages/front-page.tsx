@@ -18,7 +18,7 @@ const FORWARD = `{
 const ENTRY_POINTS = [
   {
     title: 'For developers',
-    text: 'Find, explain and fix a bug in a Node service.',
+    text: 'Find and fix a split brain in a protocol.',
     href: 'docs/getting-started.html',
   },
   {

@@ -5,22 +5,21 @@ import { newProgramFiles } from '../../cli/templates/new-program.js';
 import { protocols } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
 import { Workplace } from '../cli/workplace.js';
-import { fencesOf, type Fence } from '../tidy/repository.js';
-import { commandsOf, itMatchesShownOutput, missing, splitbrain, writeFilesOf } from './shown-output.js';
+import { fencesOf } from '../tidy/repository.js';
+import {
+  commandsOf,
+  fileNameOf,
+  itMatchesShownOutput,
+  linesOf,
+  missing,
+  splitbrain,
+  writeFilesOf,
+} from './shown-output.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const readme = readFileSync(`${root}README.md`, 'utf8');
 const place = new Workplace();
 afterAll(() => place.remove());
-
-/** Returns the splitbrain commands in `sh` blocks, except `open`, which runs until it is stopped. */
-function linesOf(fences: readonly Fence[]): string[] {
-  return fences
-    .filter(({ info }) => info === 'sh')
-    .flatMap(({ text }) => text.split('\n'))
-    .map((line) => line.replace(/\s+#.*$/, '').replace('npm ci && ', ''))
-    .filter((line) => line.startsWith('npx splitbrain ') && !/ open /.test(line));
-}
 
 async function itRuns(line: string): Promise<string> {
   const { output, status } = await splitbrain(line.slice('npx splitbrain '.length), place);
@@ -46,12 +45,12 @@ describe('README.md', () => {
   });
 });
 
-describe('docs/getting-started.md', () => {
-  const text = readFileSync(`${root}docs/getting-started.md`, 'utf8');
-  const fences = fencesOf('docs/getting-started.md', text);
+describe('docs/guides/programs.md', () => {
+  const text = readFileSync(`${root}docs/guides/programs.md`, 'utf8');
+  const fences = fencesOf('docs/guides/programs.md', text);
   // The page fixes a file after it has found the bug, so the blocks take effect in order.
   for (const fence of fences) {
-    if (fence.text.startsWith('// likes/')) it(`line ${fence.line}: writes`, () => writeFilesOf([fence], place));
+    if (fileNameOf(fence) !== undefined) it(`line ${fence.line}: writes`, () => writeFilesOf([fence], place));
     itMatchesShownOutput(fence, place);
     for (const line of linesOf([fence])) it(line, { timeout: 300_000 }, async () => void (await itRuns(line)));
   }
@@ -71,13 +70,14 @@ describe('docs/concepts.md', () => {
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
 });
 
-describe.each(
-  ['failures', 'programs', 'systems', 'overload', 'pipelines', 'exploring'].map((name) => `docs/guides/${name}.md`),
-)('%s', (guide) => {
-  const fences = fencesOf(guide, readFileSync(root + guide, 'utf8'));
-  writeFilesOf(fences, place);
-  for (const fence of fences) itMatchesShownOutput(fence, place);
-});
+describe.each(['failures', 'systems', 'overload', 'pipelines', 'exploring'].map((name) => `docs/guides/${name}.md`))(
+  '%s',
+  (guide) => {
+    const fences = fencesOf(guide, readFileSync(root + guide, 'utf8'));
+    writeFilesOf(fences, place);
+    for (const fence of fences) itMatchesShownOutput(fence, place);
+  },
+);
 
 describe('docs/reference/scenarios.md', () => {
   const fences = fencesOf('docs/reference/scenarios.md', readFileSync(`${root}docs/reference/scenarios.md`, 'utf8'));

@@ -16,12 +16,26 @@ export async function splitbrain(command: string, place: Workplace): Promise<Out
   return { output: stdout === '' ? stderr : stdout, status };
 }
 
-/** Writes each block whose first line is a file name, such as `// echo.ts` or `# mine.yaml`. */
+/** Returns the file name in the first line of a block, as in `// echo.ts` or `# mine.yaml`. */
+export function fileNameOf({ text }: Fence): string | undefined {
+  return /^(?:\/\/|#) (\S+\.(?:ts|js|yaml))\n/.exec(text)?.[1];
+}
+
+/** Writes each block whose first line is a file name. */
 export function writeFilesOf(fences: readonly Fence[], place: Workplace): void {
-  for (const { text } of fences) {
-    const name = /^(?:\/\/|#) (\S+\.(?:ts|js|yaml))\n/.exec(text)?.[1];
-    if (name !== undefined) place.write(name, text);
+  for (const fence of fences) {
+    const name = fileNameOf(fence);
+    if (name !== undefined) place.write(name, fence.text);
   }
+}
+
+/** Returns the splitbrain commands in `sh` blocks, except `open`, which runs until it is stopped. */
+export function linesOf(fences: readonly Fence[]): string[] {
+  return fences
+    .filter(({ info }) => info === 'sh')
+    .flatMap(({ text }) => text.split('\n'))
+    .map((line) => line.replace(/\s+#.*$/, '').replace('npm ci && ', ''))
+    .filter((line) => line.startsWith('npx splitbrain ') && !/ open /.test(line));
 }
 
 /** Returns the first line of a `console` block, which holds one command followed by its output. */

@@ -323,7 +323,7 @@ it('a command line runs with its arguments and variables, unless it has several 
   expect((await place.run(['replay', 'repro.json', '--real'])).stderr).toContain('only one file on each node');
 });
 
-it('confirms with model: self that the project of Getting started loses a like, unless it is fixed', async () => {
+it('confirms with model: self that the project of `new program` loses a like, unless it is fixed', async () => {
   const edit = (file, change) => place.write(file, change(readFileSync(place.path(file), 'utf8')));
   await place.run(['new', 'program', 'likes']);
   edit('likes/scenario.yaml', (text) =>

@@ -150,9 +150,7 @@ function Cell({ cell, links }: { readonly cell: MatrixCell | undefined; readonly
       <a {...linkTo(cell, links)} title={message ?? `${nameOf(cell)}: ${STATUSES[status][1]}`}>
         {STATUSES[status][0]} {kind ?? status}
         {status === 'accepted' && <small>accepted</small>}
-        <small>
-          {experiments < points ? `${experiments} of ${points} points` : counted(experiments, 'experiment')}
-        </small>
+        <small>{experiments < points ? `${experiments} of ${points} points` : counted(experiments, 'test case')}</small>
         {!links.has(cell) && <small>run not written</small>}
       </a>
     </td>

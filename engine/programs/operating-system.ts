@@ -184,7 +184,7 @@ export interface Cluster {
   readonly tracksCode: boolean;
   /** Returns the function that receives positions in the program's code during the current step, if there is one. */
   codeReporter(): ((frame: StackFrame, use?: CodeUse) => void) | undefined;
-  /** Receives the lines of the current step. Programs run with probes only if it is defined. */
+  /** Receives the lines of the current step. Programs are instrumented only if it is defined. */
   readonly reportLine?: ((line: ProbedLine) => void) | undefined;
   readonly documentObserver: DocumentObserver | undefined;
   /** It is defined only in a run that is being explained. */

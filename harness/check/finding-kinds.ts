@@ -14,5 +14,5 @@ export const FINDING_KINDS = [
 /** The reason for each pair of requests, burst or kind of fault that a campaign has not reached. */
 export const NOT_TRIED = 'not tried; run more seeds';
 
-/** The results of experiments, in the order in which they decide a cell of the request matrix. */
+/** The results of test cases, in the order in which they decide a cell of the request matrix. */
 export const CELL_STATUSES = ['violation', 'warning', 'undecided', 'accepted', 'ok', 'not compared'] as const;

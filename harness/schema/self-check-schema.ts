@@ -26,12 +26,12 @@ export interface SelfCheck {
 }
 
 /**
- * The experiments that belong to one recorded state.
+ * The test cases that belong to one recorded state.
  * @internal
  */
 export interface StateFocus {
   readonly state: string;
-  /** Every experiment includes one of these. */
+  /** Every test case includes one of these. */
   readonly requests: readonly string[];
   /** The requests whose pairs with these an earlier state tries too. */
   readonly triedEarlier: readonly string[];

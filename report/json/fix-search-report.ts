@@ -11,7 +11,7 @@ export const fixSearchShape = z.object({
   onlyOtherRequests: z
     .literal(true)
     .optional()
-    .describe("With model: self, the result would be gone, but for experiments that fail without the repro's requests"),
+    .describe("With model: self, the result would be gone, but for test cases that fail without the repro's requests"),
   failsStrict: z
     .literal(true)
     .optional()

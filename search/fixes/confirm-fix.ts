@@ -54,7 +54,7 @@ export interface FixResult extends Tried {
    * - `too-short`: fewer than `seedsNeeded` seeds passed, or the search was interrupted.
    */
   readonly result: 'found' | 'unchecked' | 'too-short' | 'gone';
-  /** Set if the result would be `gone`, but for experiments that fail without the repro's requests. */
+  /** Set if the result would be `gone`, but for test cases that fail without the repro's requests. */
   readonly onlyOtherRequests?: true;
   /** Set if the scenario is `strict`, and the search met a violation of another safety property. */
   readonly failsStrict?: true;

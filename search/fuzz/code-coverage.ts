@@ -12,7 +12,7 @@ export interface CodePoint {
   readonly arm: number;
   /**
    * Counts are not kept, because they depend on the number of workers: each worker loads the scenario and makes its own
-   * probe runs.
+   * profiling runs.
    */
   readonly hasRun: boolean;
 }

@@ -11,7 +11,7 @@ export interface RequestMatrix {
   readonly cells: readonly MatrixCell[];
 }
 
-/** The experiments on two requests, or on one request and one kind of fault. */
+/** The test cases for two requests, or for one request and one kind of fault. */
 export interface MatrixCell {
   /** In alphabetical order. */
   readonly requests: readonly string[];
@@ -19,7 +19,7 @@ export interface MatrixCell {
   /** For a fault, the number of points at which a round injects it. */
   readonly points?: number | undefined;
   readonly experiments: number;
-  /** The worst experiment, from the first seed that had one as bad. Absent if none was made. */
+  /** The worst test case, from the first seed that had one as bad. Absent if none was made. */
   readonly worst?: CellRun | undefined;
 }
 

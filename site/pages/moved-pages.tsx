@@ -4,6 +4,10 @@ import { linkBetween } from './documents.js';
 
 /** The new address of each page or section that has moved. Other sections of a moved page keep their anchors. */
 export const MOVED: Readonly<Record<string, string>> = {
+  'docs/concepts.html#measuring': 'docs/reference/glossary.html#experiment',
+  'docs/getting-started.html#create-the-example': 'docs/guides/programs.html#create-the-example',
+  'docs/getting-started.html#explain-it': 'docs/guides/programs.html#explain-it',
+  'docs/getting-started.html#find-the-bug': 'docs/guides/programs.html#find-the-bug',
   'docs/guides/course.html': 'docs/guides/teaching.html#a-twelve-week-course',
   'docs/guides/explaining.html': 'docs/guides/failures.html',
   'docs/guides/explaining.html#how-the-steps-are-found': 'docs/reference/failures.html#how-the-steps-are-found',
@@ -32,6 +36,8 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/guides/testing.html#property-tests-with-fast-check':
     'docs/reference/test-runners.html#property-tests-with-fast-check',
   'docs/reference/strategies.html#adding-a-strategy': 'CONTRIBUTING.html#add-a-search-strategy',
+  'docs/guides/tutorial.html#write-your-own-protocol-in-50-lines': 'docs/guides/tutorial.html#write-your-own-protocol',
+  'docs/reference/strategies.html#probes': 'docs/reference/strategies.html#profiling-runs',
   'docs/guides/which-command.html': 'docs/concepts.html#which-command-to-use',
 };
 

@@ -105,7 +105,7 @@ export class Addons {
   private refusal(file: string, owner: string | undefined) {
     return this.process.refusal(
       `the native addon ${owner === undefined && file.endsWith('.node') ? '' : 'of '}${owner ?? shownPath(file)}`,
-      `avoid this call, or give the scenario a file that stands in for the package: replace: { '${owner ?? 'NAME'}': ./stand-in.cjs }`,
+      `avoid this call, or give the scenario a file that replaces the package: replace: { '${owner ?? 'NAME'}': ./replacement.cjs }`,
     );
   }
 }

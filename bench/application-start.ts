@@ -1,7 +1,4 @@
 // Measures what a scenario's programs cost each seed to start, relative to loading their packages in real Node.
-//
-// On Node 20, V8's optimizer takes a quarter of an application's first seeds. Without it, seeds 4 to 15 are a fifth
-// faster but later seeds a quarter slower, so the command only delays it (cli/optimizer-tuning.ts).
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';

@@ -21,7 +21,7 @@ export type Readiness =
 
 /** The folder with `package.json`; this file runs from `dist/bench`. */
 export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
-const CACHE = join(ROOT, 'node_modules', '.cache', 'bench');
+const BINARIES = join(ROOT, 'dist', 'bench', 'peers');
 const SYSTEM_PYTHON = '/usr/bin/python3';
 
 function run(command: string, args: readonly string[]): { ok: boolean; stdout: string; stderr: string } {
@@ -38,8 +38,8 @@ const NO_COMPILER: Readiness = { ready: false, missing: 'g++', install: 'apt-get
 
 /** Always recompiles. This takes two seconds and rules out measuring a stale binary. */
 function compile(source: string, libraries: readonly string[], version: string): Readiness {
-  mkdirSync(CACHE, { recursive: true });
-  const binary = join(CACHE, source.replace(/\.cpp$/, ''));
+  mkdirSync(BINARIES, { recursive: true });
+  const binary = join(BINARIES, source.replace(/\.cpp$/, ''));
   const built = run('g++', ['-O2', '-std=c++17', '-o', binary, join(ROOT, 'bench', 'peers', source), ...libraries]);
   if (!built.ok) throw new Error(`g++ failed to compile bench/peers/${source}:\n${built.stderr}`);
   return { ready: true, command: [binary], version };

@@ -44,6 +44,8 @@ const PROTOCOLS = [
   ...['raft', 'paxos', 'zab', 'quorum', 'two-phase-commit'].map((name) => `${name}/happy-path`),
   'bully/coordinator-crash',
 ];
+/** The default bounds of a whole protocol allow too many states for a complete search. */
+const PROTOCOL_STATES_MAX = 500_000;
 
 interface Measured extends SearchResult {
   /** Distinct states per CPU second of the whole process, including the handlers, the compiler and the collector. */
@@ -111,10 +113,9 @@ async function speedRound(): Promise<Comparison[]> {
     if (ours.states !== states) throw new Error(`${name} has ${ours.states} states, but ${states} in SPIN`);
     round.push({ ...ours, name, spinRate: states / cpuSeconds });
   }
-  // The default bounds of a whole protocol may have far more states, so its search stops at the election's number.
-  const { states: statesMax, spinRate } = round[0]!;
+  const { spinRate } = round[0]!;
   for (const name of PROTOCOLS)
-    round.push({ ...(await measure(sourceOf(name), { ...FULL, statesMax })), name, spinRate });
+    round.push({ ...(await measure(sourceOf(name), { ...FULL, statesMax: PROTOCOL_STATES_MAX })), name, spinRate });
   return round;
 }
 

@@ -1,10 +1,6 @@
 // Measures a call of Raft's handlers in `raft/leader-crash`, beside the least that any engine must spend on it.
 //
-// In long campaigns of Raft on Node 20, invariants take 14% of a seed, sending 9%, the final checks 9% and copies 7%,
-// and no function more than 4%. V8's helper threads add a quarter. V8's built-ins take half of the time, and only
-// `node --prof --no-short-builtin-calls` shows them separately. Three things are unexpectedly slow in Node 20:
-// `list.at(i)`, adding fields to an object that was created with spread syntax, and assigning a function literal
-// directly to a property, which keeps a finished run alive.
+// To profile it, use `node --prof --no-short-builtin-calls`, which shows V8's built-ins separately.
 import { runScenario, type Scenario } from '../harness/index.js';
 import { scenarioNamed } from '../scenarios/index.js';
 import { print, wantsJson } from './terminal/command-line.js';

@@ -12,7 +12,7 @@ import type { Scenario } from '../harness/index.js';
 import { scenarioNamed } from '../scenarios/index.js';
 import { fuzzSeed } from '../search/index.js';
 import { startRedis, usageSince, type BenchRedis } from './pool-redis.js';
-import type { StandIns } from './pool-stand-ins.js';
+import type { MockWorkers } from './pool-mock-workers.js';
 import { spreadText, table } from './terminal/report.js';
 import { spread } from './timing/statistics.js';
 
@@ -69,7 +69,7 @@ async function compare(redis: BenchRedis, target: string, runs: number, out: str
   }
 }
 
-/** Measures Redis and a coordinator that feed a crowd of stand-ins. The coordinator validates results and drops them. */
+/** Measures Redis and a coordinator that feed many mock workers. The coordinator validates results and drops them. */
 async function feedCrowd(redis: BenchRedis, target: string, size: number, seedsPerBatch: number) {
   const seeds = Array.from({ length: seedsPerBatch }, (_, i) => `${i + 1}`);
   const result = seeds.map((seed) => fuzzSeed(scenarioNamed(target) as Scenario, seed, { settings: {} }));
@@ -80,8 +80,8 @@ async function feedCrowd(redis: BenchRedis, target: string, size: number, seedsP
   const feeding = Promise.allSettled(Array.from({ length: 2 * size }, feed));
   let queue: string | undefined;
   while (queue === undefined) [queue] = await redis.client.hkeys(OFFERS_KEY);
-  const crowd = fork(new URL('pool-stand-ins.js', import.meta.url));
-  crowd.send({ url: redis.url, queue, size, result } satisfies StandIns);
+  const crowd = fork(new URL('pool-mock-workers.js', import.meta.url));
+  crowd.send({ url: redis.url, queue, size, result } satisfies MockWorkers);
   await once(crowd, 'message');
   await sleep(WARM_MS);
   const [before, cpu] = [await redis.usage(), process.cpuUsage()];
@@ -125,10 +125,10 @@ async function main(target: string, runs: number, rounds: number, crowdSize: num
       row('seeds per batch', 'seedsPerBatch', 0),
       row('2 workers: Redis CPU per batch, µs', 'redisUsPerBatch', 0),
       row('2 workers: Redis commands per batch', 'commandsPerBatch', 0),
-      [`${crowd.size} stand-ins: batches per second`, crowd.batchesPerSecond.toFixed(0), ''],
-      [`${crowd.size} stand-ins: seeds per batch`, `${crowd.seedsPerBatch}`, ''],
-      [`${crowd.size} stand-ins: Redis CPU per batch, µs`, crowd.redisUsPerBatch.toFixed(0), ''],
-      [`${crowd.size} stand-ins: Redis commands per batch`, crowd.commandsPerBatch.toFixed(0), ''],
+      [`${crowd.size} mock workers: batches per second`, crowd.batchesPerSecond.toFixed(0), ''],
+      [`${crowd.size} mock workers: seeds per batch`, `${crowd.seedsPerBatch}`, ''],
+      [`${crowd.size} mock workers: Redis CPU per batch, µs`, crowd.redisUsPerBatch.toFixed(0), ''],
+      [`${crowd.size} mock workers: Redis commands per batch`, crowd.commandsPerBatch.toFixed(0), ''],
       ['workers per Redis', crowd.workersPerRedis.toFixed(0), verdict(crowd.workersPerRedis, WORKERS_GOAL)],
       ['workers per coordinator', crowd.workersPerCoordinator.toFixed(0), ''],
     ];

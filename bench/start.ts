@@ -1,8 +1,6 @@
 // Measures the CPU time of whole commands: relative to `node -e 0`, or to another built checkout with `--against`.
 //
 // The parts `etcd` and `yjs` need `npm install --ignore-scripts --no-package-lock --prefix bench/library`.
-//
-// In a profile of a short run, the unoptimized simulation and its checks take half, and the main thread a fifth.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

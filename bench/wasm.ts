@@ -1,7 +1,5 @@
 // Measures Go nodes: `npm run bench -- wasm [speed|restart|explain|memory|etcd|hashicorp…]`. It needs Go. The last two
 // parts run only if they are named, take minutes, and need the settings in the READMEs of their examples.
-//
-// In a profile of hashicorp/raft, Go's own code takes 45% of a run and the simulator 40%, and no function more than 3%.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

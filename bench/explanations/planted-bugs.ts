@@ -32,7 +32,7 @@ export function groupOf({ protocol, bug }: Pick<PlantedBug, 'protocol' | 'bug'>)
   return createHash('sha256').update(`${protocol}:${bug}`).digest()[0]! % 3 === 0 ? 'held-out' : 'tuning';
 }
 
-/** The first drafts are held out as whole protocols. */
+/** Each benchmark protocol is held out as a whole. */
 export function groupOfDraft({ scenarios }: PlantedBug): (typeof GROUPS)[number] | undefined {
   const folder = dirname(scenarios[0]?.file ?? '');
   if (basename(dirname(folder)) !== 'first-drafts') return undefined;

@@ -8,7 +8,7 @@ import { readReproFile } from '../../runner/tasks/campaign/repro-files.js';
 import { executeScriptRepro } from '../../runner/workers/jobs/script-repro-job.js';
 import type { PlantedBug } from './planted-bugs.js';
 
-/** Returns the failure that a first draft keeps in `witnesses/` for a bug, or null if there is none. */
+/** Returns the failure that a benchmark protocol keeps in `witnesses/` for a bug, or null if there is none. */
 export async function witnessRepro({ scenarios: [scenario], bug }: PlantedBug): Promise<Repro | null> {
   if (scenario?.file === undefined) return null;
   const witness = await readWitness(join(dirname(scenario.file), 'witnesses', bug));

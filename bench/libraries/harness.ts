@@ -1,9 +1,11 @@
 import { rmSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import type * as Rolldown from 'rolldown';
 import type { Scenario } from '../../harness/index.js';
 import type * as Entry from './entry.js';
 import { cpuClock } from '../timing/cpu-clock.js';
+import { positiveOption, settingsOrUsage } from '../terminal/command-line.js';
 import { table } from '../terminal/report.js';
 
 /*
@@ -30,16 +32,27 @@ export interface LibraryCase {
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const WARM_UP_NS = 1_500e6;
 const BATCH_NS = 20e6;
-const ROUNDS = 80;
+const USAGE = 'usage: npm run bench -- drafts|random [--rounds 80]';
 
 /** Prints the alternative's CPU time divided by ours: a geometric mean over all rounds, with its 95% interval. */
 export async function compareWithAlternative({ module, alternative, workloads }: Comparison): Promise<void> {
+  const rounds = settingsOrUsage(USAGE, () => {
+    const { values } = parseArgs({ options: { rounds: { type: 'string', default: '80' } } });
+    return positiveOption('rounds', values.rounds);
+  });
+  // Without this setting, immer runs its checks for development.
+  process.env['NODE_ENV'] = 'production';
   const ours = await load('ours', {});
   const theirs = await load('alternative', { [ROOT + module]: ROOT + alternative });
-  const measured = workloads.map((workload) => ratios(runner(ours, workload), runner(theirs, workload)));
+  const measured = workloads.map((workload) => ratios(runner(ours, workload), runner(theirs, workload), rounds));
   const rows = workloads.map(({ scenario, mode }, i) => [scenario, mode, summary(measured[i]!)]);
+  const modes = new Set(workloads.map(({ mode }) => mode));
+  const totals = [...modes].map((mode) => {
+    const inMode = measured.filter((_, i) => workloads[i]!.mode === mode);
+    return ['all', mode, summary(inMode.flat())];
+  });
   const header = ['scenario', 'mode', `${alternative} / ours`];
-  process.stdout.write(`${table([header, ...rows, ['all', '', summary(measured.flat())]])}\n`);
+  process.stdout.write(`${table([header, ...rows, ...totals])}\n`);
 }
 
 function summary(ratios: readonly number[]): string {
@@ -88,7 +101,7 @@ function runner({ fuzzSeed, runScenario, scenarioNamed }: Library, { scenario: n
   return (seed) => runScenario(scenario, { seed, executionMode: 'recorded' }).result.digest;
 }
 
-function ratios(ours: Runner, theirs: Runner): number[] {
+function ratios(ours: Runner, theirs: Runner, rounds: number): number[] {
   const clock = cpuClock();
   const time = (run: Runner, seeds: readonly string[]): number => {
     const start = clock.nowNs();
@@ -101,7 +114,7 @@ function ratios(ours: Runner, theirs: Runner): number[] {
     if (ours(seed) !== theirs(seed)) throw new Error(`the two versions give different digests for seed "${seed}"`);
   }
   const batch = Math.ceil((2 * warmUpSeeds * BATCH_NS) / WARM_UP_NS);
-  return Array.from({ length: ROUNDS }, (_, round) => {
+  return Array.from({ length: rounds }, (_, round) => {
     const seeds = Array.from({ length: batch }, (__, i) => String(round * batch + i));
     // Alternate which version runs first.
     if (round % 2 === 0) return time(theirs, seeds) / time(ours, seeds);

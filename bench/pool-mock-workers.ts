@@ -9,11 +9,11 @@ import { LEASE_MS_DEFAULT } from '../runner/workers/distributed/heartbeats.js';
 import { keysOf, OFFERS_KEY, PREFIX } from '../runner/workers/distributed/keys.js';
 
 /*
- * A child process of the pool benchmark that imitates many workers with one thread each. A stand-in has a worker's
+ * A child process of the pool benchmark that imitates many workers with one thread each. Each mock has a worker's
  * connections, heartbeats and BullMQ settings. Instead of simulating, it sleeps and then sends a recorded result.
  */
 
-export interface StandIns {
+export interface MockWorkers {
   readonly url: string;
   readonly queue: string;
   readonly size: number;
@@ -23,7 +23,7 @@ export interface StandIns {
 const BATCH_MS = 1_000;
 const BEAT_MS = 1_000;
 
-async function standIn({ url, queue }: StandIns, name: string, replyStart: Buffer): Promise<never> {
+async function mockWorker({ url, queue }: MockWorkers, name: string, replyStart: Buffer): Promise<never> {
   const connection = new Redis(url, { protocol: 2, maxRetriesPerRequest: null });
   const keys = keysOf(queue);
   const options = { connection, prefix: PREFIX, skipVersionCheck: true };
@@ -43,14 +43,14 @@ async function standIn({ url, queue }: StandIns, name: string, replyStart: Buffe
 }
 
 process.once('disconnect', () => process.exit());
-const [standIns] = (await once(process, 'message')) as [StandIns];
+const [mockWorkers] = (await once(process, 'message')) as [MockWorkers];
 // One core cannot compress a thousand results per second, so only the id is compressed for each reply.
-const replyStart = deflateRawSync(`{"result":${toJson(standIns.result)}`, {
+const replyStart = deflateRawSync(`{"result":${toJson(mockWorkers.result)}`, {
   level: 1,
   finishFlush: constants.Z_SYNC_FLUSH,
 });
-for (let i = 0; i < standIns.size; i++) {
-  void standIn(standIns, `stand-in-${i}`, replyStart);
+for (let i = 0; i < mockWorkers.size; i++) {
+  void mockWorker(mockWorkers, `mock-${i}`, replyStart);
   // Redis's backlog of new connections is limited.
   if (i % 100 === 99) await sleep(100);
 }

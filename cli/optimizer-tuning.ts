@@ -6,10 +6,14 @@ import type { JobObserver } from '../runner/workers/pool/pool.js';
 /** The phase of a command, which selects the flags of V8's optimizing compiler. */
 type Phase = 'starting' | 'searching' | 'shrinking';
 
+/** A search lets the heap grow faster and keeps its bytecode, so that it collects garbage and compiles less often. */
+const HEAP_FLAGS = ['--no-parallel-scavenge', '--heap-growing-percent=200', '--no-flush-bytecode'];
+
 /**
  * The flags for each version of Node on which they were measured. `searching` must set every flag that another phase
- * sets. Node 20 has no quick optimizing compiler, so a search makes the slow one start early and do less. It also lets
- * the heap grow faster and keeps its bytecode, so that it collects garbage and compiles less often.
+ * sets. Node 20 has no quick optimizing compiler, so a search makes the slow one start early and do less. It also
+ * allocates every object in the young generation, because few outlive their run, and V8 discards optimized code whenever
+ * it decides otherwise.
  */
 const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly string[]>>>> = {
   20: {
@@ -18,10 +22,9 @@ const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly str
       '--interrupt-budget=100000',
       '--max-inlined-bytecode-size-cumulative=100',
       '--no-turbo-loop-peeling',
-      '--no-parallel-scavenge',
+      '--no-allocation-site-pretenuring',
       '--semi-space-growth-factor=16',
-      '--heap-growing-percent=200',
-      '--no-flush-bytecode',
+      ...HEAP_FLAGS,
     ],
     shrinking: ['--interrupt-budget=400000', '--max-inlined-bytecode-size-cumulative=150'],
   },
@@ -31,6 +34,7 @@ const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly str
       '--invocation-count-for-turbofan=30000',
       '--invocation-count-for-maglev=400',
       '--max-inlined-bytecode-size-cumulative=920',
+      ...HEAP_FLAGS,
     ],
     shrinking: ['--invocation-count-for-turbofan=30000', '--max-inlined-bytecode-size-cumulative=150'],
   },

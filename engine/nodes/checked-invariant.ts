@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../collections/maps.js';
 import type { Invariant } from '../protocol/protocol.js';
 import type { ProtocolCode } from '../protocol/protocol-code.js';
 import { READS } from './nodes.js';
@@ -27,6 +28,9 @@ export interface CheckedInvariant {
   disabled: string | null;
 }
 
+/** The facts that an invariant's source code shows. Every run needs them, so they are found only once. */
+const sourceFacts = new WeakMap<object, { readonly mentionsSynced: boolean; readonly usesNode: boolean }>();
+
 export function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode): CheckedInvariant[] {
   const families = new Map<unknown, Family>();
   return invariants.map((invariant) => {
@@ -35,8 +39,12 @@ export function checkedBy(invariants: readonly Invariant<object>[], code: Protoc
     const notes = note !== undefined && !families.has(note);
     const family = families.get(note) ?? { reads: 0, abandoned: 0 };
     if (notes) families.set(note, family);
+    const source = getOrInsert(sourceFacts, invariant, () => ({
+      mentionsSynced: /\bsynced\b/.test([note, invariant.afterStep].join()),
+      usesNode: usesNode(invariant),
+    }));
     // Behind a condition on the time or the memory, the first read of `synced` may be due at a sync.
-    if (/\bsynced\b/.test([note, invariant.afterStep].join())) family.reads |= READS.synced;
+    if (source.mentionsSynced) family.reads |= READS.synced;
     const key = code.keyOf(title);
     return {
       invariant,
@@ -47,7 +55,7 @@ export function checkedBy(invariants: readonly Invariant<object>[], code: Protoc
       broken: false,
       disabled: null,
       notes,
-      usesNode: usesNode(invariant),
+      usesNode: source.usesNode,
     };
   });
 }

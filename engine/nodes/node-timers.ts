@@ -76,7 +76,7 @@ export class NodeTimers {
   rescale(node: Endpoint, oldPpm: number): void {
     const { now, clocks } = this.kernel;
     const ratio = (1e6 + oldPpm) / (1e6 + clocks.driftOf(node));
-    for (const { slot, due } of [...this.timers.running(node)]) {
+    for (const { slot, due } of this.timers.running(node)) {
       // Skip a timer that is already due and is only waiting because its node is paused or busy.
       if (due <= now) continue;
       const moved = now + Math.ceil((due - now) * ratio);
@@ -114,7 +114,8 @@ export class NodeTimers {
     const { kernel, timers } = this;
     const { clocks, now } = kernel;
     const present = clocks.areManual ? MANUAL_TIMER_BASE + clocks.monotonic(node, now) : now;
-    return [...timers.running(node)]
+    return timers
+      .running(node)
       .sort((a, b) => a.due - b.due || timers.cause[a.slot]! - timers.cause[b.slot]!)
       .map(({ slot, due }) => ({
         name: kernel.timerNames.text(timers.name[slot]!),

@@ -15,7 +15,7 @@ const STOPPED = -1;
  * reset.
  */
 export class Timers {
-  static readonly immutable: Immutable = { payloads: 'items' };
+  static readonly immutable: Immutable = { payloads: 'items', keys: 'items' };
   node = new Int32Array(FIRST_CAPACITY);
   name = new Int32Array(FIRST_CAPACITY);
   /** The event that last set the timer. */
@@ -25,7 +25,8 @@ export class Timers {
   /** The time and index of the timer's queue entry. The index is `NONE` if there is no entry. */
   private queuedAt = new Float64Array(FIRST_CAPACITY);
   private entry = new Int32Array(FIRST_CAPACITY);
-  private readonly keys = new Map<number, string>();
+  /** For the slot of a keyed timer, its key and its name in `keyed`. */
+  private readonly keys = new Map<number, { readonly key: string; readonly fullName: string }>();
   private readonly payloads = new Map<number, Plain>();
   private slots = 0;
   /**
@@ -123,42 +124,45 @@ export class Timers {
   }
 
   key(slot: number): string | undefined {
-    return this.keys.size === 0 ? undefined : this.keys.get(slot);
+    return this.keys.size === 0 ? undefined : this.keys.get(slot)?.key;
   }
 
   /** Frees the slot of a keyed timer that is neither running nor queued, because its key may never be used again. */
   forget(slot: number): void {
-    const key = this.key(slot);
-    if (key === undefined || this.entry[slot] !== NONE || this.due[slot] !== STOPPED) return;
+    if (this.keys.size === 0) return;
+    const fullName = this.keys.get(slot)?.fullName;
+    if (fullName === undefined || this.entry[slot] !== NONE || this.due[slot] !== STOPPED) return;
     const node = this.node[slot]!;
-    this.keyed[node]!.delete(keyedName(this.name[slot]!, key));
+    this.keyed[node]!.delete(fullName);
     this.keys.delete(slot);
     this.freed.push(slot);
   }
 
-  /** Yields a node's running timers. */
-  *running(node: Endpoint): Generator<{ readonly slot: number; readonly due: Micros }> {
+  /** Returns a node's running timers. */
+  running(node: Endpoint): { readonly slot: number; readonly due: Micros }[] {
+    const running = [];
     for (let name = 0; name < this.namesKnown; name++) {
       const slot = this.plainSlots[node * this.namesKnown + name]! - 1;
-      if (slot >= 0 && this.due[slot] !== STOPPED) yield { slot, due: this.due[slot]! };
+      if (slot >= 0 && this.isRunning(slot)) running.push({ slot, due: this.due[slot]! });
     }
     for (const slot of this.keyed[node]?.values() ?? []) {
-      if (this.due[slot] !== STOPPED) yield { slot, due: this.due[slot]! };
+      if (this.isRunning(slot)) running.push({ slot, due: this.due[slot]! });
     }
+    return running;
   }
 
   cancelAll(node: Endpoint): void {
-    for (const { slot } of [...this.running(node)]) this.cancel(slot);
+    for (const { slot } of this.running(node)) this.cancel(slot);
   }
 
   private keyedSlot(node: Endpoint, name: number, key: string): number {
     const known = (this.keyed[node] ??= new Map());
-    const full = keyedName(name, key);
-    let slot = known.get(full);
+    const fullName = `${name} ${key}`;
+    let slot = known.get(fullName);
     if (slot === undefined) {
       slot = this.make(node, name);
-      known.set(full, slot);
-      this.keys.set(slot, key);
+      known.set(fullName, slot);
+      this.keys.set(slot, { key, fullName });
     }
     return slot;
   }
@@ -182,10 +186,6 @@ export class Timers {
     this.queuedAt = copied(this.queuedAt, new Float64Array(capacity));
     this.entry = copied(this.entry, new Int32Array(capacity));
   }
-}
-
-function keyedName(name: number, key: string): string {
-  return `${name} ${key}`;
 }
 
 function copied<T extends Int32Array | Float64Array>(old: T, enlarged: T): T {

@@ -66,6 +66,7 @@ const KINDS: { readonly [kind: string]: (value: unknown, path: string, max: Micr
   mixture: checkMixture,
 };
 const KIND_NAMES = Object.keys(KINDS);
+const KIND_LIST = KIND_NAMES.join(', ');
 
 /**
  * Validates a distribution from an untrusted source, such as a file.
@@ -76,20 +77,16 @@ export function checkDistribution(d: unknown, path = ''): asserts d is Distribut
 }
 
 function check(d: unknown, path: string, depth: number): void {
-  const fields = record(d, path, `an object with one of ${KIND_NAMES.join(', ')}`);
+  const fields = record(d, path, `an object with one of ${KIND_LIST}`);
   const keys = Object.keys(fields);
   const unknown = keys.find((key) => key !== 'max' && !KIND_NAMES.includes(key));
   if (unknown !== undefined) {
-    throw new DistributionError(
-      at(path, unknown),
-      fields[unknown],
-      `one of these fields instead: ${KIND_NAMES.join(', ')}`,
-    );
+    throw new DistributionError(at(path, unknown), fields[unknown], `one of these fields instead: ${KIND_LIST}`);
   }
   const kinds = keys.filter((key) => key !== 'max');
   const kind = kinds[0];
   if (kind === undefined || kinds.length > 1) {
-    throw new DistributionError(path, d, `exactly one of ${KIND_NAMES.join(', ')}`);
+    throw new DistributionError(path, d, `exactly one of ${KIND_LIST}`);
   }
   const max = fields['max'] === undefined ? DURATION_MAX : wholeMicros(fields['max'], at(path, 'max'), 0);
   KINDS[kind]!(fields[kind], at(path, kind), max, depth);
@@ -201,26 +198,22 @@ function parameters(value: unknown, path: string, required: readonly string[], o
 }
 
 function wholeMicros(value: unknown, path: string, min: number, max: number = DURATION_MAX): Micros {
-  const expected = `a whole number of microseconds in [${min}, ${max}]`;
-  if (!Number.isInteger(value)) throw new DistributionError(path, value, expected);
-  return number(value, path, min, max, expected);
+  if (Number.isInteger(value) && isBetween(value, min, max)) return value;
+  throw new DistributionError(path, value, `a whole number of microseconds in [${min}, ${max}]`);
 }
 
 function positive(value: unknown, path: string, max: number): number {
-  const expected = `a number greater than 0 and at most ${max}`;
-  if (value === 0) throw new DistributionError(path, value, expected);
-  return number(value, path, 0, max, expected);
+  if (value !== 0 && isBetween(value, 0, max)) return value;
+  throw new DistributionError(path, value, `a number greater than 0 and at most ${max}`);
 }
 
-function number(
-  value: unknown,
-  path: string,
-  min: number,
-  max: number,
-  expected = `a number in [${min}, ${max}]`,
-): number {
-  if (typeof value !== 'number' || !(value >= min && value <= max)) throw new DistributionError(path, value, expected);
-  return value;
+function number(value: unknown, path: string, min: number, max: number, expected?: string): number {
+  if (isBetween(value, min, max)) return value;
+  throw new DistributionError(path, value, expected ?? `a number in [${min}, ${max}]`);
+}
+
+function isBetween(value: unknown, min: number, max: number): value is number {
+  return typeof value === 'number' && value >= min && value <= max;
 }
 
 function at(path: string, key: string): string {

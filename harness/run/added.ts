@@ -46,15 +46,22 @@ export interface Added {
   readonly explored?: true | 'unlimited-faults' | 'safety';
 }
 
+const COLLECTIONS = [
+  'parts',
+  'options',
+  'faults',
+  'script',
+  'interventions',
+  'network',
+  'disk',
+  'clients',
+  'clocks',
+] as const;
+
 /** Returns a copy without the fields that are empty. The result is `{}` if nothing is added. */
 export function addedBy(added: Added): Added {
-  const { nodes, parts, options, faults, script, interventions, network, disk, clients, clocks } = added;
-  const collections = Object.entries({ parts, options, faults, script, interventions, network, disk, clients, clocks });
-  return {
-    ...definedFields({ nodes }),
-    ...Object.fromEntries(collections.filter(([, value]) => value !== undefined && !isEmpty(value))),
-    ...definedFields(added, ['until', 'survivable', 'explored']),
-  };
+  const filled = COLLECTIONS.filter((key) => added[key] !== undefined && !isEmpty(added[key]));
+  return definedFields(added, ['nodes', ...filled, 'until', 'survivable', 'explored']);
 }
 
 function isEmpty(collection: object): boolean {

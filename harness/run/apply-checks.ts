@@ -1,3 +1,4 @@
+import { extended } from '../../collections/objects.js';
 import type { Judgement } from '../../checkers/index.js';
 import { isEndless } from '../../engine/faults/fault.js';
 import type { RunResult, Violation } from '../../engine/index.js';
@@ -35,7 +36,7 @@ export function applyChecks(
   const scenario = withEnvironment(general, options);
   const run = finishedRun(scenario, options, result, watch, explored);
   const checks = scenario.history === 'measured' ? [] : checksOf(general);
-  const results = checks.map((check) => ({ ...check.judge(run), stage: check.stage }));
+  const results = checks.map((check) => extended(check.judge(run), { stage: check.stage }));
   const { judgement, boundaries, properties, progress } = detailsOf(results);
   const asked = namesOfChecks(general).filter((name) => name !== 'progress' || progress?.unjudged === null);
   const online = watch?.findings(result.violations, asked) ?? null;

@@ -1,3 +1,4 @@
+import { extended } from '../../collections/objects.js';
 import { HistoryError } from '../../checkers/index.js';
 import { definedFields } from '../../collections/maps.js';
 import {
@@ -103,7 +104,7 @@ export function runScenario(scenario: Scenario, given: RunOptions): ScenarioRun 
   const chosen = given.script === undefined ? experimentsOf(scenario)?.plainRun(given.seed) : undefined;
   const options = chosen === undefined ? given : { requireChecks: true, ...chosen, ...given };
   const choices = repeatable(options.choices);
-  const { watch, config } = watched(scenario, { ...options, choices: choices() });
+  const { watch, config } = watched(scenario, extended(options, { choices: choices() }));
   try {
     const simulation = new Simulation(config);
     watch.follow(simulation);
@@ -166,7 +167,7 @@ export function watched(
   );
   const observer = bothObservers(options.observer, watch.observer);
   const finalPhase = config.finalPhase && { ...config.finalPhase, beginsEarly: () => watch.hasRecovered };
-  return { watch, config: { ...config, ...definedFields({ observer, finalPhase }) } };
+  return { watch, config: extended(config, definedFields({ observer, finalPhase })) };
 }
 
 function bothObservers(first: Observer | undefined, second: Observer | undefined): Observer | undefined {

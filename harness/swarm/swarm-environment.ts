@@ -1,3 +1,4 @@
+import { extended } from '../../collections/objects.js';
 import type { OptionsToTry, Plain } from '../../engine/index.js';
 import type { Added } from '../run/added.js';
 import { resizedSystem } from '../run/resized-system.js';
@@ -63,14 +64,13 @@ export function withEnvironment(scenario: Scenario, environment: Environment): S
   if (problems.length > 0) throw new ScenarioError(scenario.name, problems);
   const resized = parts && resizedSystem(scenario, parts);
   if (resized !== undefined && 'problems' in resized) throw new ScenarioError(scenario.name, resized.problems);
-  return {
-    ...scenario,
+  return extended(scenario, {
     ...resized,
     ...(nodes === undefined ? {} : { nodes }),
     ...(options === undefined ? {} : { options: { ...scenario.options, ...options } }),
-    ...(clients && scenario.clients && { clients: { ...scenario.clients, ...clients } }),
+    ...(clients && scenario.clients && { clients: extended(scenario.clients, clients) }),
     ...(clocks && { clocks: { ...scenario.clocks, ...clocks } }),
     ...(survivable && { survivable }),
     ...(until !== undefined && { until }),
-  };
+  });
 }

@@ -1,4 +1,5 @@
 import { definedFields, getOrInsert } from '../../collections/maps.js';
+import { extended } from '../../collections/objects.js';
 import type { ExecutionMode } from '../../engine/config.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
@@ -43,7 +44,7 @@ export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions)
   const reach = new ReachRecord(scenario);
   const own = runSeed(scenario, seed, options, reach);
   const checks = own.checks && withSkippedFinalChecks(scenario, own.checks);
-  const found = { ...own, ...definedFields({ checks }), reach: reach.reach() };
+  const found = extended(own, { ...definedFields({ checks }), reach: reach.reach() });
   const omitted = getOrInsert(omissions, scenario, () => omittedChecks(scenario));
   return omitted.length === 0 ? found : { ...found, checks: addedTotals(found.checks ?? [], omitted) };
 }
@@ -65,8 +66,8 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: Re
   const online = canCheckOnline(scenario, given.bug);
   const searchesOnline = online && nodeKindOf(scenario.protocol).isCostly === true;
   const options = { ...given, host: notes.host };
-  const [strategy, found] = searchSeed(scenario, seed, { ...options, reach, seen }, searchesOnline, given.host);
-  const direct: PlanOptions = { ...options, seed, online, executionMode: 'direct' };
+  const [strategy, found] = searchSeed(scenario, seed, extended(options, { reach, seen }), searchesOnline, given.host);
+  const direct: PlanOptions = extended(options, { seed, online, executionMode: 'direct' });
   const judged = judgeSeed(found, {
     seen,
     run: (plan) => attemptPlan(scenario, plan, direct, seen),
@@ -82,7 +83,7 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: Re
   const outcome = isConclusion(judged)
     ? outcomeOfConclusion(judged, scenario, seed, settings, notes)
     : outcomeOfAttempt(judged, settings, notes);
-  return withSeenWarning({ ...outcome, seed, strategy: strategy.name }, seen, settings);
+  return withSeenWarning(extended(outcome, { seed, strategy: strategy.name }), seen, settings);
 }
 
 /**

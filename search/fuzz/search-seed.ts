@@ -1,4 +1,5 @@
 import { definedFields } from '../../collections/maps.js';
+import { extended } from '../../collections/objects.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { Simulation, type HostServices, type RunResult, type TraceLog } from '../../engine/index.js';
 import type { RunOptions, Scenario, Settings } from '../../harness/index.js';
@@ -71,7 +72,7 @@ export function searchSeed(
   const announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
   const samples = new SymptomSamples(scenario, options.bug, seed);
   const attempt: SearchContext['run'] = (plan, more) => {
-    const planned = { ...plan.added, seed };
+    const planned = extended(plan.added, { seed });
     const runSample = (sampleSeed: string): void => {
       const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps']);
       const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
@@ -81,9 +82,9 @@ export function searchSeed(
       for (const violation of ofSample) seen.push({ ...violation, ifRecurring: 'cleared' });
       options.onRun?.(planned);
     };
-    const lasting = { ...samples.lasting(runSample), isSample };
+    const lasting = extended(samples.lasting(runSample), { isSample });
     announce?.(planned);
-    const all = { ...options, ...more, seed, online, lasting, executionMode: 'direct' } as const;
+    const all = extended(options, { seed, online, lasting, executionMode: 'direct', ...more });
     const { run } = attemptPlan(scenario, plan, all, seen);
     if (more?.warnings !== false) samples.add(run);
     return { plan, run };

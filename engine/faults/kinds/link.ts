@@ -1,3 +1,4 @@
+import { definedFields } from '../../../collections/maps.js';
 import type { Endpoint } from '../../kernel/numbers.js';
 import type { LinkRule, ScopedRule } from '../../network/links.js';
 import type { NetworkFaultKind } from '../fault-kind.js';
@@ -71,7 +72,7 @@ export const link: NetworkFaultKind<LinkFault> = {
     return {
       sentence: `links ${named(from)} ${bothWays ? '↔' : '→'} ${named(to)}${which}: ${effects.join(', ')}`,
       endpoints: [...(from ?? []), ...(to ?? [])],
-      resolved: { ...(from && { from: selectorOf(from.map(nameOf)) }), ...(to && { to: selectorOf(to.map(nameOf)) }) },
+      resolved: definedFields({ from: from && selectorOf(from.map(nameOf)), to: to && selectorOf(to.map(nameOf)) }),
       unmatched: (from?.length === 0 || to?.length === 0) && 'link: nobody there at one of its ends',
       begin(_, { links, releaseHeld }) {
         for (const one of rules) links.addRule(one);

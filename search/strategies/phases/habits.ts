@@ -1,3 +1,4 @@
+import { extended } from '../../../collections/objects.js';
 import type { AnyProtocol } from '../../../engine/index.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { PlannerRules } from '../../../harness/swarm/planner-version.js';
@@ -55,10 +56,12 @@ const EPISODE_HABITS = {
   streak: [0],
 };
 
-export type Habits = Readonly<Record<keyof typeof HABITS | keyof typeof EPISODE_HABITS, number>>;
+const ALL_HABITS = { ...HABITS, ...EPISODE_HABITS };
+
+export type Habits = Readonly<Record<keyof typeof ALL_HABITS, number>>;
 
 /** Habits that work only together, and that independent draws would therefore rarely combine. */
-type Style = Partial<typeof HABITS & typeof EPISODE_HABITS>;
+type Style = Partial<typeof ALL_HABITS>;
 
 /** Proposers interrupt each other, and few nodes learn of a decision. */
 const DUELS: Style = {
@@ -183,7 +186,7 @@ export function drawLongHabits(random: PlanRandom, rules: PlannerRules): Habits 
 }
 
 function habitsOf(style: Style, random: PlanRandom, rules: PlannerRules): Habits {
-  const candidates = { ...HABITS, ...(rules.episodesInPhases && EPISODE_HABITS), ...style };
+  const candidates = extended(rules.episodesInPhases ? ALL_HABITS : HABITS, style);
   const habits = Object.entries(candidates).map(([name, values]) => [name, random.pick(values)]);
   return { retry: 0, contest: 0, backlog: 0, streak: 0, ...Object.fromEntries(habits) } as Habits;
 }

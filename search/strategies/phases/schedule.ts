@@ -1,3 +1,4 @@
+import { extended } from '../../../collections/objects.js';
 import type { Judgement } from '../../../checkers/index.js';
 import { HeldRun, type WaitingMessage } from '../../../engine/control/held-run.js';
 import type { HandAction, History, Micros, Violation } from '../../../engine/index.js';
@@ -54,7 +55,7 @@ export class Schedule {
       seed: stage.script.seed,
       interventions: [...stage.script.interventions, { do: 'reseed', seed: options.seed, afterTime: start } as const],
     };
-    const { watch, config } = watched(scenario, { ...options, ...prefix, explored: 'safety', online: true });
+    const { watch, config } = watched(scenario, extended(options, { explored: 'safety', online: true, ...prefix }));
     this.watch = watch;
     const planned = { seed: config.seed, plan: scenario.plan!, explored: 'safety' } as const;
     this.run = new HeldRun(config, start, announce && ((interventions) => announce({ ...planned, interventions })));

@@ -16,6 +16,7 @@ export class Stimuli {
   isRefused = false;
   private requestsLeft: number;
   private readonly operations: readonly (readonly [weight: number, OperationSpec])[];
+  private readonly clientIndices: readonly number[];
   private uniques: number;
   private readonly repairs: HandAction[];
   private lastKey: string | undefined;
@@ -28,6 +29,7 @@ export class Stimuli {
     const { operations, scenario, script } = schedule.stage;
     // The values that people write in scripts are small.
     this.uniques = uniqueBaseOf(scenario.protocol, scenario.runtimeVersion) + (script === undefined ? 0 : 1_000);
+    this.clientIndices = Array.from({ length: Math.max(1, scenario.clients?.count ?? 1) }, (_, i) => i);
     this.repairs = random.shuffled(script?.repairs ?? []);
     this.operations = operations.map((one) => [random.pick([1, 2]) * (mentionsNode(one) ? 2 : 1), one]);
     this.requestsLeft = operations.length && Math.min(habits.requestsMax, scenario.clients?.operationsMax ?? Infinity);
@@ -68,10 +70,9 @@ export class Stimuli {
   request(among: readonly number[], operations = this.operations): WaitingMessage[] {
     const { random, schedule } = this;
     const { clients, nodes } = schedule.run.system;
-    const { count = 1, target: policy = 'leader' } = schedule.stage.scenario.clients ?? {};
-    const all = Array.from({ length: Math.max(1, count) }, (_, i) => i);
-    const idle = all.filter((one) => clients.activity(one) === 'idle');
-    const index = random.pick(idle.length > 0 ? idle : all);
+    const { target: policy = 'leader' } = schedule.stage.scenario.clients ?? {};
+    const idle = this.clientIndices.filter((one) => clients.activity(one) === 'idle');
+    const index = random.pick(idle.length > 0 ? idle : this.clientIndices);
     const client = `c${index + 1}`;
     if (idle.length === 0) this.act({ do: 'give-up', client });
     const { request, args: template } = random.weighted(operations);

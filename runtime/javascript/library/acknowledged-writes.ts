@@ -53,7 +53,9 @@ export class AcknowledgedWrites {
 
   /** Notes the first application of a command, which may be a batch of writes. */
   applied(node: string, { index, command }: AppliedCommand): void {
-    const writes = valuesIn(command).flatMap((value) => this.byValue.get(keyOf(value)) ?? []);
+    const writes = valuesIn(command)
+      .map((value) => this.byValue.get(keyOf(value)))
+      .filter((write) => write !== undefined);
     for (const write of writes) {
       write.isApplied = true;
       this.unapplied.delete(write);
@@ -90,6 +92,7 @@ function valuesIn(command: unknown): Plain[] {
     }
   }
   if (!isObject(command)) return [];
-  const own = VALUE_FIELDS.filter((field) => field in command).map((field) => Reflect.get(command, field) as Plain);
-  return [...own, ...Object.values(command).flatMap(valuesIn)];
+  const values = VALUE_FIELDS.filter((field) => field in command).map((field) => Reflect.get(command, field) as Plain);
+  for (const part of Object.values(command)) for (const value of valuesIn(part)) values.push(value);
+  return values;
 }

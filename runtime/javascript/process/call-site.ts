@@ -5,6 +5,8 @@ import { sourcePosition } from './source-positions.js';
 import { pathOfUrl, relativePath, withSlashes } from '../fs/native-paths.js';
 
 const FRAMES_MAX = 100;
+/** The caller of a hook is usually within this many frames, and each further frame takes time to read. */
+const NEAR_FRAMES = 6;
 
 /** The files that the module loader has compiled for simulated processes. */
 export const programFiles = new Set<string>();
@@ -78,7 +80,8 @@ export function ownFrame(): StackFrame | undefined {
 
 /** Describes the innermost program code on the stack. If that is in a package, it adds the program's own call. */
 export function callSite(): string | undefined {
-  const frames = programFrames(true);
+  const near = programFrames(true, stackSites(NEAR_FRAMES, callSite));
+  const frames = near.some(isOwn) ? near : programFrames(true);
   const [first, own] = [frames[0], frames.find(isOwn)];
   const position = ({ file, line }: StackFrame): string => locationText(file, line);
   if (first === undefined) return undefined;

@@ -30,7 +30,7 @@ export class Timers {
   /** The timers that the engine knows, by key. */
   private readonly armed = new Map<string, Timeout>();
   /** The timers that were started, refreshed or cleared during this step, in the order of their last change. */
-  private readonly changed = new Set<Timeout>();
+  private changed = new Set<Timeout>();
 
   /** The time from which new timers count at the earliest, so that a later timer never overtakes an equal one. */
   private tickedUntil: Micros = -Infinity;
@@ -111,7 +111,8 @@ export class Timers {
         this.disarm(timer);
       }
     }
-    changed.clear();
+    // `clear` is a slow call, and this happens after most steps.
+    this.changed = new Set();
   }
 
   /**

@@ -12,8 +12,8 @@ const HEAP_FLAGS = ['--no-parallel-scavenge', '--heap-growing-percent=200', '--n
 /**
  * The flags for each version of Node on which they were measured. `searching` must set every flag that another phase
  * sets. Node 20 has no quick optimizing compiler, so a search makes the slow one start early and do less. It also
- * allocates every object in the young generation, because few outlive their run, and V8 discards optimized code whenever
- * it decides otherwise.
+ * allocates every object in the young generation, because few outlive their run, and V8 discards optimized code
+ * whenever it decides otherwise.
  */
 const FLAGS_BY_NODE: Readonly<Record<number, Readonly<Record<Phase, readonly string[]>>>> = {
   20: {

@@ -1,4 +1,4 @@
-// Prints how often a default campaign finds each bug of the first drafts: `npm run bench -- first-drafts`.
+// Prints how often a default campaign finds each bug of the benchmark protocols: `npm run bench -- first-drafts`.
 import { parseArgs } from 'node:util';
 import { withSettings } from '../harness/index.js';
 import { PLANNER_VERSION } from '../harness/swarm/planner-version.js';
@@ -16,7 +16,7 @@ import { positiveOption, print, settingsOrUsage } from './terminal/command-line.
 import { cpuClock } from './timing/cpu-clock.js';
 
 const USAGE =
-  'usage: npm run bench -- first-drafts [held-out | tuning | liveness-held-out | liveness-tuning | DRAFT …] ' +
+  'usage: npm run bench -- first-drafts [held-out | tuning | liveness-held-out | liveness-tuning | PROTOCOL …] ' +
   '[--planner 8] [--campaigns 5] [--twins]';
 const SETS = {
   'held-out': HELD_OUT_DRAFTS,

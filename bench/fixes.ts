@@ -13,12 +13,12 @@ import { DRAFTS, fixCasesOf, PROGRAMS, type FixCase, type Revision } from './fix
 import { replayRevision, savedRun, type ReplayResult } from './fixes/replay-revision.js';
 import { exitWithUsage, positiveOption, print, progress, settingsOrUsage } from './terminal/command-line.js';
 
-const USAGE = `usage: npm run bench -- fixes [handlers | catalogue | PROTOCOL | DRAFT | ${PROGRAMS.join(' | ')} …]
+const USAGE = `usage: npm run bench -- fixes [handlers | catalogue | PROTOCOL | ${PROGRAMS.join(' | ')} …]
   [--only tuning|held-out] [--out .splitbrain/fixes] [--seconds 3] [--runs N]`;
 const HANDLERS = ['raft', 'paxos', 'zab', 'bully', 'quorum', 'two-phase-commit', 'abd', ...DRAFTS];
 /** An edit counts only if a campaign of this many seeds still finds the bug. */
 const CAMPAIGN_SEEDS = 1_000;
-/** Programs and first drafts get this multiple of the time to find and shrink their bugs. */
+/** Programs and benchmark protocols get this multiple of the time to find and shrink their bugs. */
 const SLOW_TIME_FACTOR = 10;
 const REJECTIONS: readonly ReplayResult[] = ['saved run', 'variation', 'seed'];
 

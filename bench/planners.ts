@@ -76,7 +76,7 @@ class KnownResult extends Error {
 
 /**
  * Runs a seed, or returns the result of an earlier run of its plan. The clock starts when the plan is known, so the
- * pilot runs, which all planners make once, are not charged.
+ * profiling runs, which all planners make once, are not charged.
  */
 function timeSeed(subject: Contender, scenario: Scenario, seed: string, assignment: Assignment, known: KnownSeeds) {
   const { bug, beforeSeed } = subject;

@@ -49,7 +49,7 @@ const host: BenchmarkHost = {
   stopped: () => false,
 };
 
-/** Each campaign has its own copy of the scenario, so that it pays for its own probes. */
+/** Each campaign has its own copy of the scenario, so that it pays for its own profiling runs. */
 async function campaign(subject: Subject, strategy: string, prefix: string, seconds: number): Promise<number> {
   const settings: Settings = {
     'swarm.planner': String(PLANNER_VERSION),

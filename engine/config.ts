@@ -92,7 +92,7 @@ export interface HostServices {
    */
   codeReporter?(event: number): ((frame: StackFrame, use?: CodeUse) => void) | undefined;
   /**
-   * For explanations of libraries. If it is given, programs run with probes, which report their lines here.
+   * For explanations of libraries. If it is given, programs are instrumented, and report their lines here.
    *
    * @internal
    */
@@ -118,13 +118,13 @@ export interface HostServices {
    */
   readonly locatedWaits?: ReadonlySet<string>;
   /**
-   * For probe runs. Called when a node or a client program sets a timer.
+   * For profiling runs. Called when a node or a client program sets a timer.
    *
    * @internal
    */
   onTimerSet?(node: string, name: string, delay: Micros): void;
   /**
-   * For probe runs. Called before each system call that can trigger a fault.
+   * For profiling runs. Called before each system call that can trigger a fault.
    *
    * @internal
    */

@@ -9,7 +9,8 @@ import type { RequestMatrix } from '../fuzz/request-matrix.js';
 /**
  * A way to search for a failure. It turns a seed into explicit plans, and runs them.
  *
- * A plan may depend on the scenario, the code, the seed, probe runs with fixed seeds, and earlier runs of the same seed.
+ * A plan may depend on the scenario, the code, the seed, profiling runs with fixed seeds, and earlier runs of the
+ * same seed.
  * It must not depend on other seeds or on real time, or shards and resumed campaigns would differ from a local campaign.
  */
 export interface Strategy {
@@ -35,7 +36,7 @@ export interface SearchContext {
   readonly seed: string;
   /** Counts the seeds of this strategy from 0, so that a sweep can map consecutive seeds to consecutive points. */
   readonly turn: number;
-  /** The planted bug. It is part of the code, so a cache of probe runs needs it in its key. */
+  /** The planted bug. It is part of the code, so a cache of profiling runs needs it in its key. */
   readonly bug: string | undefined;
   readonly host: HostServices;
   /** The seed's reach. A strategy adds the runs that it makes without `run`. */

@@ -4,6 +4,7 @@ import { linkBetween } from './documents.js';
 
 /** The new address of each page or section that has moved. Other sections of a moved page keep their anchors. */
 export const MOVED: Readonly<Record<string, string>> = {
+  'bench/index.html#first-drafts': 'bench/index.html#benchmark-protocols',
   'docs/concepts.html#measuring': 'docs/reference/glossary.html#experiment',
   'docs/getting-started.html#create-the-example': 'docs/guides/programs.html#create-the-example',
   'docs/getting-started.html#explain-it': 'docs/guides/programs.html#explain-it',

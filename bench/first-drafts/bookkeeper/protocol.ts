@@ -208,7 +208,7 @@ export const bookkeeper = defineProtocol<BookKeeper>({
       summary:
         'A metadata update is identified by its version and writer, so a new session takes the success of an ' +
         "earlier session's different update for its own. " +
-        'Origin: first draft, found by fuzzing.',
+        'Origin: first version, found by fuzzing.',
       property: 'No Truncation',
     },
     'recovery-read-does-not-fence': {

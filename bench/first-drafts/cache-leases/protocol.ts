@@ -202,14 +202,14 @@ export const cacheLeases = defineProtocol<CacheLeases>({
     'write-ends-newer-lease': {
       summary:
         "A write counts as its cache's approval, even if the cache has since restarted and obtained a new lease. " +
-        'Origin: first draft, found by fuzzing.',
+        'Origin: first version, found by fuzzing.',
       property: 'linearizable',
     },
     'approval-matched-by-version': {
       summary:
         "An approval is matched by the file's version, so one from before the server's restart ends a lease that " +
         'was granted after it. ' +
-        'Origin: first draft, found by review.',
+        'Origin: first version, found by review.',
       property: 'linearizable',
     },
     'writes-during-recovery': {

@@ -182,7 +182,7 @@ export const chain = defineProtocol<Chain>({
     'lease-from-earlier-boot': {
       summary:
         'A rebooted tail accepts a lease that its earlier boot asked for, although its clock has restarted. ' +
-        'Origin: first draft.',
+        'Origin: first version.',
       property: 'linearizable',
     },
     'caught-up-ignores-epoch': {

@@ -26,7 +26,7 @@ export const bugs = {
   'skips-committed-ack': {
     summary:
       'A backup does not acknowledge an op that it has committed, although a new primary may need that ' +
-      "acknowledgement. In the report, further view changes end the stall; this draft's primary never abdicates. " +
+      "acknowledgement. In the report, further view changes end the stall; this version's primary never abdicates. " +
       'Origin: published.',
     property: 'progress',
     source: 'https://github.com/tigerbeetle/tigerbeetle/pull/751',

@@ -281,31 +281,31 @@ export const hermes = defineProtocol<Hermes>({
       summary:
         'The master installs a view in which every member is a shadow, so none can copy the data or serve ' +
         'clients. ' +
-        'Origin: first draft.',
+        'Origin: first version.',
       property: 'progress',
     },
     'lease-from-earlier-boot': {
       summary:
         'A rebooted replica accepts a lease that its earlier boot asked for, although its clock has restarted. ' +
-        'Origin: first draft, found by review.',
+        'Origin: first version, found by review.',
       property: 'linearizable',
     },
     'fails-replayed-cas': {
       summary:
         'A superseded cas is reported as failed, although another replica may have replayed and committed it. ' +
-        'Origin: first draft, found by review.',
+        'Origin: first version, found by review.',
       property: 'linearizable',
     },
     'rejoins-with-old-updates': {
       summary:
         'A removed replica keeps its unfinished updates, and replays them over committed ones after it rejoins. ' +
-        'Origin: first draft, found by review.',
+        'Origin: first version, found by review.',
       property: 'linearizable',
     },
     'validates-superseded-write': {
       summary:
         'A write is validated although an acknowledging replica holds a later one, which a cas can then skip. ' +
-        'Origin: first draft, found by review.',
+        'Origin: first version, found by review.',
       property: 'linearizable',
     },
   },

@@ -278,21 +278,21 @@ export const isr = defineProtocol<Isr>({
       summary:
         'A restarted leader keeps its epoch with a watermark of 0, and admits a follower that lacks a committed ' +
         'write. ' +
-        'Origin: first draft.',
+        'Origin: first version.',
       property: 'Committed Entries Agree',
     },
     'deposed-leader-replies': {
       summary:
         'A deposed leader keeps its waiting requests, and answers them when other entries commit at their ' +
         'offsets. ' +
-        'Origin: first draft.',
+        'Origin: first version.',
       property: 'linearizable',
     },
     'truncates-to-watermark': {
       summary:
         'In a new epoch, a follower truncates its log to its own watermark, which may lag behind committed ' +
         'entries. ' +
-        'Origin: first draft.',
+        'Origin: first version.',
       property: 'Committed Entries Agree',
     },
     'ignores-common-epoch': {

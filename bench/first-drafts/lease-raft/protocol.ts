@@ -281,7 +281,7 @@ export const leaseRaft = defineProtocol<LeaseRaft>({
       summary:
         "The rejection of an old term's message echoes its send time under the current term. A leader that has " +
         'rebooted and been elected again extends its lease from that reading of its former clock. ' +
-        'Origin: first draft, found by review.',
+        'Origin: first version, found by review.',
       property: 'linearizable',
     },
     'votes-after-restart': {

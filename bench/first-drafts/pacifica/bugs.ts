@@ -4,14 +4,14 @@ export const bugs = {
     summary:
       "The primary needs no lease from a candidate whose addition it has proposed. If the manager's answer is " +
       'lost, that candidate can replace the primary while the primary still serves reads. ' +
-      'Origin: first draft, found by fuzzing.',
+      'Origin: first version, found by fuzzing.',
     property: 'linearizable',
   },
   'lease-from-before-reboot': {
     summary:
       'A restarted primary accepts the acknowledgement of a beacon from its previous incarnation. The monotonic ' +
       'clock has restarted at zero, so the lease lasts far too long. ' +
-      'Origin: first draft, found by review.',
+      'Origin: first version, found by review.',
     property: 'linearizable',
   },
   'reconciliation-keeps-suffix': {

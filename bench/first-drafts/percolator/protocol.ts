@@ -211,7 +211,7 @@ export const percolator = defineProtocol<Percolator>({
       summary:
         'A coordinator whose Commit times out rolls back the secondaries, although the primary may have ' +
         'committed. ' +
-        'Origin: first draft.',
+        'Origin: first version.',
       property: 'snapshot-isolation',
     },
   },

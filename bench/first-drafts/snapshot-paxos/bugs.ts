@@ -4,14 +4,14 @@ export const bugs = {
     summary:
       'A master installs the late answer to a catch-up request. If a newer master sent it, the old master reports ' +
       'slots as chosen for which its replicas hold losing proposals, and they apply those proposals. ' +
-      'Origin: first draft, found by review.',
+      'Origin: first version, found by review.',
     property: 'linearizable',
   },
   'election-waits-for-timeout': {
     summary:
       'A Prepare that a lease has blocked is never resent, and a master that a losing candidate rejects just ' +
       'steps down. Each collision costs a whole election timeout, so service resumes late. ' +
-      'Origin: first draft, found by fuzzing.',
+      'Origin: first version, found by fuzzing.',
     property: 'progress',
   },
   'promise-during-lease': {

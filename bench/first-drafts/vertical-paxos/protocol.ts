@@ -216,7 +216,7 @@ export const verticalPaxos = defineProtocol<VerticalPaxos>({
       summary:
         'The master keeps an active ballot whose servers are alive, although they have promised a later ballot ' +
         'that can no longer be activated. ' +
-        'Origin: first draft, found by fuzzing.',
+        'Origin: first version, found by fuzzing.',
       property: 'progress',
     },
     'reports-latest-vote': {

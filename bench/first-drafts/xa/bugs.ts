@@ -17,7 +17,7 @@ export const bugs = {
   },
   'retries-unknown-branch': {
     summary:
-      'The coordinator retries a rollback for as long as the branch is reported as unknown. In this draft, the ' +
+      'The coordinator retries a rollback for as long as the branch is reported as unknown. In this version, the ' +
       'open transaction also blocks the later writes of its key. ' +
       'Origin: published.',
     property: 'progress',

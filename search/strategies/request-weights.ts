@@ -2,6 +2,7 @@ import { READ_SYNONYMS } from '../../checkers/models/register.js';
 import type { OpeningPhase } from '../../engine/index.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import type { Scenario } from '../../harness/index.js';
+import { sumOf } from '../../harness/statistics.js';
 import type { PlanRandom } from '../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 
@@ -48,7 +49,7 @@ export function mostlyReads(scenario: Scenario): Weights {
   const weights = usualWeights(scenario);
   const read = ['read', ...READ_SYNONYMS].find((request) => (weights.get(request) ?? 0) > 0);
   if (read === undefined) return undefined;
-  const others = [...weights].reduce((sum, [request, weight]) => (request === read ? sum : sum + weight), 0);
+  const others = sumOf([...weights], ([request, weight]) => (request === read ? 0 : weight));
   if (weights.get(read)! >= READS_PER_UPDATE * others) return undefined;
   // The new weight applies to each operation with that request.
   const operations = scenario.clients!.operations.filter(({ request }) => request === read);

@@ -6,7 +6,7 @@ import { defineScenario, withSettings } from '../../../harness/index.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
 import { fuzzSeed } from '../../../search/index.js';
 import { strategyOf } from '../../../search/strategies/portfolio.js';
-import { withoutRareRequests } from '../../../search/strategies/request-weights.js';
+import { mostlyReads, withoutRareRequests } from '../../../search/strategies/request-weights.js';
 import { scenarioOf } from '../../runtime/programs.js';
 
 const seeds = (count: number): string[] => Array.from({ length: count }, (_, i) => `${i + 1}`);
@@ -96,6 +96,32 @@ describe('the walk', () => {
     expect(weights(7)).toEqual(new Set([undefined]));
   });
 
+  it('mostly reads in some walks, but not with planner 7', () => {
+    const weights = (planner) => {
+      const scenario = detector({ strategies: 'walk', planner });
+      const clients = { ...scenario.clients, operations: [{ request: 'read' }, { request: 'resign', weight: 2 }] };
+      return new Set(plansOf({ ...scenario, clients }, 6).map((plan) => plan.clients?.opening?.weights?.read));
+    };
+    expect(weights(8)).toEqual(new Set([6, undefined]));
+    expect(weights(7)).toEqual(new Set([undefined]));
+  });
+
+  it.each([
+    ['already mostly reads', [{ request: 'read', weight: 9 }, { request: 'write' }], undefined],
+    ['never reads', [{ request: 'propose' }], undefined],
+    ['has two kinds of read', [{ request: 'get' }, { request: 'get' }, { request: 'put' }], { get: 1.5 }],
+  ])('weighs the reads of a workload that %s', (_, operations, weights) => {
+    expect(mostlyReads({ clients: { operations } })).toEqual(weights);
+  });
+
+  it('loses one type of message on all links in some walks, but not with planner 7', () => {
+    const isWithheld = ({ types, from, rule }) => types?.[0] === 'Beat' && from === undefined && rule.loss === 1;
+    const withholds = (planner) =>
+      plansOf(detector({ strategies: 'walk', planner }), 6).some(({ faults }) => faults.some(isWithheld));
+    expect(withholds(8)).toBe(true);
+    expect(withholds(7)).toBe(false);
+  });
+
   it('keeps a rare write in every walk', () => {
     const operations = [{ request: 'read', weight: 9 }, { request: 'write' }];
     expect(withoutRareRequests({ ...detector({}), clients: { count: 1, operations } })).toBeUndefined();
@@ -116,7 +142,7 @@ describe('the walk', () => {
   });
 
   it.each([100, 700])('fits its partitions to a timeout of %i ms that no timer shows', (silenceMs) => {
-    const plans = plansOf(detector({ strategies: 'walk', families: ['partition'] }, silenceMs), 20);
+    const plans = plansOf(detector({ strategies: 'walk', families: ['partition'] }, silenceMs), 80);
     const lengths = plans.map(({ faults }) => faults[0].for).sort((a, b) => a - b);
     const median = lengths[lengths.length / 2];
     expect(median).toBeGreaterThan(0.75 * ms(silenceMs));

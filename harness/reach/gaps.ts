@@ -139,7 +139,7 @@ const RULES: readonly GapRule[] = [
     isMajor: (missing) => missing.some((name) => BASIC_FAULTS.has(name)),
     remedy: {
       run: 'use fuzz',
-      campaign: 'add a swarm that allows them, or run more seeds',
+      campaign: 'allow them in "swarm", or else run more seeds',
       sweep: 'with a swarm, model: self injects crash and link; the others need a model',
     },
   },

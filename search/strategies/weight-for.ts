@@ -37,9 +37,12 @@ export function runsLibrary({ protocol }: Scenario): boolean {
   return canHoldMessages && !hasUserHandlers;
 }
 
-/** True if the settings apply that were measured on the benchmark protocols. No library is among those. */
+/**
+ * True if the settings apply that were measured on the benchmark protocols. None of those is a library or chooses its
+ * own endings.
+ */
 export function isTunedForHandlers(scenario: Scenario): boolean {
-  return plannerRulesOf(scenario).widerWalks && !runsLibrary(scenario);
+  return plannerRulesOf(scenario).widerWalks && !runsLibrary(scenario) && scenario.swarm?.endings === undefined;
 }
 
 /** True for one cluster whose nodes can be separated, and whose requests need no script or preparation. */

@@ -1,11 +1,9 @@
 // Protocol definitions: shapes, handlers and invariants.
 export {
   defineProtocol,
-  invariant,
   type AnyProtocol,
   type Definition,
   type DiskHandlers,
-  type Invariant,
   type MessageHandlers,
   type OptionsToTry,
   type PlantedBug,
@@ -15,6 +13,7 @@ export {
   type Role,
   type TimerHandlers,
 } from './protocol/protocol.js';
+export { invariant, type Invariant } from './protocol/invariant.js';
 export type {
   NarratedMark,
   NarratedStep,

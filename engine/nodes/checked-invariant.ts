@@ -1,5 +1,5 @@
 import { getOrInsert } from '../../collections/maps.js';
-import type { Invariant } from '../protocol/protocol.js';
+import type { Invariant } from '../protocol/invariant.js';
 import type { ProtocolCode } from '../protocol/protocol-code.js';
 import { READS } from './nodes.js';
 

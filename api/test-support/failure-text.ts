@@ -1,6 +1,6 @@
 import { legible } from '../../checkers/report/legible.js';
 import { explainForPage } from '../../runner/workers/jobs/explain-for-page.js';
-import { reportOf } from '../../runner/workers/jobs/run-job.js';
+import { reportOf } from '../../runner/workers/jobs/report-of.js';
 import { locatedFindings } from '../../runner/workers/jobs/step-sources.js';
 import { locateFrame } from '../../runner/input/loading/user-sources.js';
 import { failureReport } from '../../report/text/failure-report.js';

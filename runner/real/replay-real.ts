@@ -10,7 +10,7 @@ import type { RealAttempt, RealReport } from '../../report/json/real-report.js';
 import { fileLines } from '../../report/reproduce.js';
 import { optionsOf } from '../../diagnosis/repro/run-repro.js';
 import { loadRepro } from '../workers/jobs/replay-job.js';
-import { reportOf } from '../workers/jobs/run-job.js';
+import { reportOf } from '../workers/jobs/report-of.js';
 import { loadScenario } from '../input/loading/load.js';
 import { RealRun, type RealOutcome } from './real-run.js';
 import { isReal, simulateReference, type SimulatedReference } from './simulated-reference.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ms, readTrace, writeTrace, type PartFigures } from '../../engine/index.js';
 import { listCatalogue } from '../../runner/tasks/catalogue/listing.js';
-import { reportOf } from '../../runner/workers/jobs/run-job.js';
+import { reportOf } from '../../runner/workers/jobs/report-of.js';
 import { EXPORTS } from '../../report/exports/exports.js';
 import { latencyPage } from '../../report/html/pages/latency-page.js';
 import { runShape, type RunReport } from '../../report/json/reports.js';

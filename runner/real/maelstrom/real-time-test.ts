@@ -4,7 +4,7 @@ import type { MaelstromReport } from '../../../report/json/maelstrom-report.js';
 import { fileLines } from '../../../report/reproduce.js';
 import { traceFooter, traceHeader } from '../../../harness/index.js';
 import { checkOutputs, writeAtomically } from '../../input/files/files.js';
-import { reportOf } from '../../workers/jobs/run-job.js';
+import { reportOf } from '../../workers/jobs/report-of.js';
 import type { MaelstromTest } from '../../workers/pool/jobs.js';
 import { nodeProgram } from './node-program.js';
 import { settingsOf } from './options.js';

@@ -6,7 +6,8 @@ import { checkOutputs, readText, shown } from '../../input/files/files.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { shellWord } from '../../../report/shell-words.js';
-import { forPage, reportOf } from './run-job.js';
+import { reportOf } from './report-of.js';
+import { forPage } from './run-outputs.js';
 import { protocolOfScript } from '../../input/files/script-file.js';
 import type { ScriptReport } from '../../../report/json/script-report.js';
 

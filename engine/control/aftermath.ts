@@ -167,6 +167,8 @@ export class Aftermath {
     this.result = detachedCopy(this.result, system);
     kernel.recorder.reopen(observer);
     kernel.choices.release();
+    // The network caches its random generators, but only in a run whose choices are not recorded.
+    kernel.network.links.changed();
     driver.loop.reopen();
     const probes = system.clients.startRecoveryClients(wantedKeys);
     const { now: from, events } = kernel;

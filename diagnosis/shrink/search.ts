@@ -13,7 +13,10 @@ import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** Options for `shrink`. */
 export interface ShrinkOptions {
-  /** The maximum number of runs to spend on shrinking. A long run counts as several runs. */
+  /**
+   * The maximum number of runs to spend on shrinking. A long run counts as several runs. If a stall has shrunk to a mere
+   * delay, the search starts again with the same budget.
+   */
   readonly runsMax: number;
   /** Called with the current state after each candidate. */
   progress?(state: ShrinkState): void;

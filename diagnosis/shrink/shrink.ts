@@ -67,7 +67,29 @@ const PASSES: readonly Pass[] = [
  * @returns the smallest repro found, or null if the given repro does not fail
  */
 export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOptions): Promise<ShrinkState | null> {
-  const workers = new Workers(host);
+  const brief = await runPasses(repro, new Workers(host), options);
+  if (brief === null) return null;
+  const patient = new Workers(host, { continuesInFull: true });
+  if (host.stopped() || !(await hasDriftedToLate(brief, patient))) return brief.state();
+
+  const { runs } = brief.state();
+  const withEarlierRuns = (state: ShrinkState): ShrinkState => ({ ...state, runs: runs + state.runs });
+  const progress = (state: ShrinkState): void => options.progress?.(withEarlierRuns(state));
+  const full = await runPasses(repro, patient, { ...options, progress });
+  return full && withEarlierRuns(full.state());
+}
+
+/**
+ * To save time, a candidate is continued only until its subject seems stuck. A livelock that a lucky timeout ends after
+ * 20 s then passes for a permanent one, although `replay` would report no failure.
+ */
+async function hasDriftedToLate({ best, outcome }: ShrinkSearch, patient: Workers): Promise<boolean> {
+  if (!outcome.isLiveness || outcome.laterEvents === undefined) return false;
+  const full = await patient.run(best);
+  return full.cause !== outcome.cause || full.isStuck !== outcome.isStuck;
+}
+
+async function runPasses(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<ShrinkSearch | null> {
   const search = await ShrinkSearch.from(repro, workers, options);
   if (search === null) return null;
   for (const { run, when, isFinal } of PASSES) {
@@ -78,5 +100,5 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
   await workers.idle();
   await search.preferReadable();
   await restoreEndTimeOfSlowSearch(search);
-  return search.state();
+  return search;
 }

@@ -26,6 +26,12 @@ export type TimedChoices = Readonly<Record<string, TimedStream>>;
  */
 export interface Candidate extends Repro {
   readonly like?: TimedChoices;
+  /**
+   * Continues the run to the end of the budget, as `replay` does, and not only until its subjects seem stuck.
+   *
+   * @internal
+   */
+  readonly continuesInFull?: true;
 }
 
 type Revise = NonNullable<ChoicesOptions['revise']>;

@@ -36,6 +36,7 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const { run, laterEvents } = countedRun(scenario, repro, {
     ...options,
     ...shrinkingOptions(scenario, repro),
+    ...(repro.continuesInFull && { expectsStuck: false }),
     choices,
   });
   const outcome = { ...outcomeOf(run), ...(laterEvents > 0 && { laterEvents }) };

@@ -26,13 +26,21 @@ export class Workers {
   private readonly count: number;
   private readonly running = new Set<Promise<unknown>>();
 
-  constructor(private readonly host: ShrinkHost) {
+  /** @param settings added to every candidate */
+  constructor(
+    private readonly host: ShrinkHost,
+    private readonly settings: Pick<Candidate, 'continuesInFull'> = {},
+  ) {
     this.count = host.workers ?? 1;
   }
 
   async run(candidate: Candidate): Promise<ShrinkOutcome> {
     while (!this.hasFree) await this.anyFinishes();
-    const [outcome = NO_FAILURE] = await this.begin(this.host.run([candidate]));
+    return this.begin(this.submit(candidate));
+  }
+
+  private async submit(candidate: Candidate): Promise<ShrinkOutcome> {
+    const [outcome = NO_FAILURE] = await this.host.run([{ ...candidate, ...this.settings }]);
     return outcome;
   }
 
@@ -65,7 +73,7 @@ export class Workers {
         if (offer === undefined) continue;
         const one: (typeof begun)[number] = { offer };
         begun.push(one);
-        void this.begin(this.host.run([offer.candidate]).then(([known = NO_FAILURE]) => (one.outcome = known)));
+        void this.begin(this.submit(offer.candidate).then((known) => (one.outcome = known)));
       } else if (outcome === undefined) await this.anyFinishes();
       else yield [begun.shift()!.offer, outcome];
     }

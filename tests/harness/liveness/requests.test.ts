@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../../api/testing.js';
 import { runRepro, shrink, tryRepro, writtenOut } from '../../../diagnosis/index.js';
-import { defineProtocol, ms } from '../../../engine/index.js';
+import { defineProtocol, ms, seconds } from '../../../engine/index.js';
 import { runScenario } from '../../../harness/index.js';
 import { campaign, fuzz, lossOf, relay, restartOf, run, scenarioOf, seeds, shop } from './systems.js';
 
@@ -152,4 +152,49 @@ it('a stuck service is not shrunk to a late one', async () => {
   const twice = { nodes: 1, faults, clients: { operations: [{ request: 'read' }] } };
   const repro = await shrunk(scenarioOf(tiring, twice), fuzz(tiring, twice).repro);
   expect(runRepro(scenarioOf(tiring, twice), repro).violations[0].cause).toBe('stuck');
+});
+
+it.each([
+  ['service', ['read', 'write']],
+  ['kind of request', ['write']],
+])('a stuck %s is not shrunk to one that is served only near the end of the budget', async (_, blocked) => {
+  // No timer announces the end of the first outage, so a brief continuation takes it for permanent.
+  const outages = [0, seconds(120), Infinity];
+  const serve =
+    (request) =>
+    (node, { ref }) => {
+      const isBlocked = blocked.includes(request) && node.monotonic() < outages[node.durable.restarts];
+      if (!isBlocked) node.reply(ref, null);
+    };
+  const tiring = defineProtocol({
+    name: 'tiring',
+    durable: () => ({ restarts: -1 }),
+    onStart(node) {
+      node.durable.restarts++;
+      node.setTimer('tick', ms(20));
+    },
+    onTimer: { tick: (node) => node.setTimer('tick', ms(20)) },
+    onRequest: { read: serve('read'), write: serve('write') },
+  });
+  const twice = { nodes: 1, clocks: true, faults: [restartOf('n1'), { ...restartOf('n1'), at: '2s' }] };
+  const found = fuzz(tiring, twice);
+  const repro = await shrunk(scenarioOf(tiring, twice), found.repro);
+  expect(repro.plan.faults).toHaveLength(2);
+  expect(runRepro(scenarioOf(tiring, twice), repro).violations[0].cause).toBe(found.cause);
+});
+
+it('a continuation is the same whether or not the choices of its run are recorded', () => {
+  const onlyLiveness = { warnings: false, failsIfStuck: true };
+  const lastArrivals = (choices) => {
+    const times = [];
+    const silent = defineProtocol({
+      name: 'silent',
+      onRequest: { read: (node) => node.broadcast({ type: 'Ask' }), write() {} },
+      onMessage: { Ask: (node) => void times.push(node.monotonic()) },
+    });
+    runScenario(scenarioOf(silent, { faults: [lossOf('n3')] }), { seed: '1', choices, ...onlyLiveness });
+    return times.slice(-10);
+  };
+  expect(lastArrivals({})).toHaveLength(10);
+  expect(lastArrivals({ record: true })).toEqual(lastArrivals({}));
 });

@@ -37,12 +37,9 @@ export function runsLibrary({ protocol }: Scenario): boolean {
   return canHoldMessages && !hasUserHandlers;
 }
 
-/**
- * True if the settings apply that were measured on the benchmark protocols. None of those is a library or chooses its
- * own endings.
- */
+/** True if the settings apply that were measured on the benchmark protocols, none of which is a library. */
 export function isTunedForHandlers(scenario: Scenario): boolean {
-  return plannerRulesOf(scenario).widerWalks && !runsLibrary(scenario) && scenario.swarm?.endings === undefined;
+  return plannerRulesOf(scenario).widerWalks && !runsLibrary(scenario);
 }
 
 /** True for one cluster whose nodes can be separated, and whose requests need no script or preparation. */

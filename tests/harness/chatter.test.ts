@@ -110,7 +110,7 @@ describe('messages that answer each other without end', () => {
   it('are found by an idle walk, whose repro replays', () => {
     const swarm = { strategies: 'walk', endings: ['idle'] };
     const walked = scenario({ clients, faults: [], nodes: 3, until: '4s', swarm });
-    const warnings = ['1', '2', '3'].flatMap((seed) => fuzzSeed(walked, seed, { settings: {} }).warnings ?? []);
+    const warnings = ['4', '5', '6'].flatMap((seed) => fuzzSeed(walked, seed, { settings: {} }).warnings ?? []);
     const { repro } = warnings.find(({ cause }) => cause === LOOP);
     expect(runRepro(walked, repro).violations[0].property).toBe('strict/chatter');
   });

@@ -23,13 +23,14 @@ function answerTo(ending, { protocol, seed, options = {}, nodes = 3, survivable 
 }
 
 it.each([
-  { protocol: 'raft', options: {}, seed: '1', deaf: 'stuck' },
-  { protocol: 'raft', options: { preVote: true }, seed: '5', deaf: 'stuck' },
-  { protocol: 'raft', options: { checkQuorum: true }, seed: '1', deaf: 'served' },
-  { protocol: 'raft', options: { preVote: true, checkQuorum: true }, seed: '5', deaf: 'served' },
-  { protocol: 'multi-paxos', options: {}, seed: '4', deaf: 'served' },
-  { protocol: 'multi-paxos', options: {}, seed: '10', deaf: 'late' },
-  { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '4', deaf: 'stuck' },
+  { protocol: 'raft', options: {}, seed: '3', deaf: 'stuck' },
+  { protocol: 'raft', options: { preVote: true }, seed: '3', deaf: 'stuck' },
+  { protocol: 'raft', options: { checkQuorum: true }, seed: '3', deaf: 'served' },
+  { protocol: 'raft', options: { preVote: true, checkQuorum: true }, seed: '3', deaf: 'served' },
+  { protocol: 'multi-paxos', options: {}, seed: '5', deaf: 'served' },
+  { protocol: 'multi-paxos', options: {}, seed: '12', deaf: 'late' },
+  { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '11', deaf: 'read stalled' },
+  { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '5', deaf: 'stuck' },
   { protocol: 'zab', options: {}, seed: '1', deaf: 'served' },
   { protocol: 'viewstamped-replication', options: {}, survivable: true, seed: '1', deaf: 'stuck' },
   { protocol: 'pbft', options: {}, nodes: 4, seed: '1', deaf: 'served' },

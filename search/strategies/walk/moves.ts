@@ -1,6 +1,5 @@
 import { targeted } from '../../../engine/faults/target-key.js';
 import type { Fault, FaultFamily, Micros, NodeSelector } from '../../../engine/index.js';
-import { isTunedForHandlers } from '../weight-for.js';
 import type { WalkFrame } from './walk-frame.js';
 
 /** The nodes and the period of one move. */
@@ -108,7 +107,7 @@ export const MOVES: readonly Move[] = [
   {
     families: ['link'],
     probability: 0.3,
-    applies: ({ scenario, isDatagram }) => isDatagram && isTunedForHandlers(scenario),
+    applies: ({ tuning, isDatagram }) => isDatagram && tuning.hasLossyNodes,
     faults: ({ node, at, lasts }) => [
       { do: 'link', from: node, to: 'all', bothWays: true, rule: { loss: 0.5 }, at, for: lasts },
     ],

@@ -11,6 +11,8 @@ export interface WalkTuning {
   /** The shortest time after which a client gives up, and the longest mean time between its requests. */
   readonly patienceMin: number;
   readonly thinkMax: number;
+  /** True if a move may lose half of the messages to and from one node. */
+  readonly hasLossyNodes: boolean;
   /** The fraction of the walks that have each trait. */
   readonly traits: Readonly<Partial<Record<Trait, number>>>;
 }
@@ -28,6 +30,7 @@ const GENERAL: WalkTuning = {
   aimed: [0, 0.5, 0.9, 0.9],
   patienceMin: 0.25,
   thinkMax: 0.8,
+  hasLossyNodes: false,
   traits: {},
 };
 
@@ -36,6 +39,7 @@ const FOR_HANDLERS: WalkTuning = {
   aimed: [0, 0.5, 0.9, 0.9, 0.9, 1, 1],
   patienceMin: 0.7,
   thinkMax: 0.5,
+  hasLossyNodes: true,
   traits: { mostlyReads: 0.6, withholds: 0.45, unevenPeriods: 0.4, staggers: 0.4 },
 };
 

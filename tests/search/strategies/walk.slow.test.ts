@@ -71,6 +71,14 @@ describe('the walk', () => {
     expect(checks.find(({ check }) => check === 'progress').runs).toBe(1);
   });
 
+  it('searches in the same way if a scenario lists the default endings', () => {
+    const digests = (swarm) => {
+      const scenario = detector({ strategies: 'walk', ...swarm });
+      return seeds(6).map((seed) => fuzzSeed(scenario, seed, { settings: {} }).digest);
+    };
+    expect(digests({ endings: ['heal', 'idle', 'crash'] })).toEqual(digests({}));
+  });
+
   it('does not claim to have checked progress with planner 7', () => {
     const { checks } = fuzzSeed(detector({ strategies: 'walk', planner: 7 }), '1', { settings: {} });
     expect(checks.map(({ check }) => check)).not.toContain('progress');

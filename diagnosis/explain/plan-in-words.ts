@@ -220,6 +220,7 @@ function byFields(value: object): string {
 
 function ruleInWords({ latency, ...rest }: LinkRule): string {
   const parts = Object.entries(rest).map(([name, value]) => {
+    if (name === 'hold' && value === false) return 'not held';
     const share = typeof value === 'number' && value <= 1 ? shareInWords(value) : valueInWords(value);
     return value === true ? name : `${name} ${share}`;
   });

@@ -26,6 +26,7 @@ it.each<[Fault, string]>([
     { do: 'slow', whom: 'n2', processing: { exponential: { mean: 4_000 } }, at: 0 },
     'slow n2 (processing 4 ms on average), at 0 s',
   ],
+  [{ do: 'link', from: 'n1', rule: { hold: false }, at: 0 }, 'messages from n1: not held, at 0 s'],
   [{ do: 'partition', shape: { isolate: 'leader' }, at: 0 }, 'partition that isolates leader, at 0 s'],
   [
     { do: 'partition', shape: { ring: 'majorities' }, at: 0 },

@@ -11,6 +11,10 @@ type Counts = Omit<FixSearchReport, 'failures'> & { readonly failures: readonly 
 
 const COLOURS = { '✓': 'green', '✗': 'red', '!': 'yellow', '?': 'magenta' } as const;
 
+/** A failure counts as rare if its campaign took more seeds than this. */
+const COMMON_SEEDS_MAX = 100;
+const RARE_FAILURE = 'the failure was rare, so an edit that only makes it rarer can pass too';
+
 /** The conclusion of a replay. */
 export type ReplayVerdict = readonly [sign: keyof typeof COLOURS, sentence: string];
 
@@ -28,14 +32,22 @@ function notFoundText(search: Pick<Counts, 'variations' | 'seeds'>, property: st
   return `no violation of ${property} in the saved run or in ${triedText(search)}`;
 }
 
+function isRare({ runs = 0 }: Counts['origin']): boolean {
+  return runs > COMMON_SEEDS_MAX;
+}
+
 /** Describes a search that has not found the repro's failure so far, and continues. */
 export function provisionalLine(
-  search: Pick<Counts, 'variations' | 'seeds' | 'failures'>,
+  search: Pick<Counts, 'variations' | 'seeds' | 'failures' | 'origin'>,
   property: string,
   seedsExpected: number,
 ): string {
   const others = search.failures.map((failure) => failure.property).join(', ');
-  const caveat = others === '' ? '' : `, but other runs violate ${others}`;
+  const doubts = [
+    ...(others === '' ? [] : [`other runs violate ${others}`]),
+    ...(isRare(search.origin) ? [`the failure took ${many(search.origin.runs!, 'seed')} to find`] : []),
+  ];
+  const caveat = doubts.length === 0 ? '' : `, but ${doubts.join(', and ')}`;
   const next = `continuing to about ${many(seedsExpected, 'seed')} (Ctrl-C gives the result so far)`;
   return legible(`provisional: ${notFoundText(search, property)}${caveat}; ${next}`);
 }
@@ -80,6 +92,8 @@ export function fixSearchLines(
 ): string[] {
   const search = legibleReport(given);
   const { result, failures, notChecked, longerRuns } = search;
+  const mayBeRarer = result === 'gone' && isRare(search.origin);
+  const advisesMore = (result === 'too-short' || mayBeRarer) && failures.length === 0 && !search.interrupted;
   return [
     ...verdictLines(searchVerdict(search, legible(property)), terminal),
     ...failures.flatMap((failure) => failureLines(failure, terminal)),
@@ -89,9 +103,8 @@ export function fixSearchLines(
     ...(result === 'found' ? prose('tried', triedText(search), terminal) : []),
     ...(search.interrupted ? [label('interrupted', 'the search is incomplete', terminal)] : []),
     ...prose('first found', effortText(search), terminal),
-    ...(result === 'too-short' && failures.length === 0 && !search.interrupted
-      ? [label('search more', `${command} --runs ${longerRuns}`, terminal)]
-      : []),
+    ...(mayBeRarer ? prose('note', RARE_FAILURE, terminal) : []),
+    ...(advisesMore ? [label('search more', `${command} --runs ${longerRuns}`, terminal)] : []),
   ];
 }
 

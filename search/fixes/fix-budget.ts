@@ -32,6 +32,8 @@ const EFFORT_AIMED = 6;
 /** A failure is not called gone after less than this multiple, or after fewer than `SEEDS_MIN` seeds. */
 const EFFORT_NEEDED = 3;
 export const SEEDS_MIN = 20;
+/** For a rare failure, `EFFORT_AIMED` is the whole search, so the provisional answer cannot wait for it. */
+const PROVISIONAL_SEEDS_MAX = 200;
 /** A larger seed is probably a date or the number of a build, and not a position in a campaign. */
 const COUNTED_SEED_MAX = 10_000;
 
@@ -77,8 +79,9 @@ export class FixBudget {
     // An edit can make a bug much rarer. Handlers are cheap, so no fix is confirmed that `fuzz` would refute.
     const seedsMin = kind === 'handlers' && runsMax === undefined ? campaignLength : SEEDS_MIN;
     this.seedsNeeded = Math.max(seedsMin, EFFORT_NEEDED * effort);
-    this.seedsProvisional = Math.max(SEEDS_MIN, EFFORT_AIMED * effort);
-    this.seedsAimed = Math.max(seedsMin + (runsMax === undefined ? laterSeeds : 0), this.seedsProvisional);
+    const forEffort = Math.max(SEEDS_MIN, EFFORT_AIMED * effort);
+    this.seedsProvisional = Math.min(forEffort, PROVISIONAL_SEEDS_MAX);
+    this.seedsAimed = Math.max(seedsMin + (runsMax === undefined ? laterSeeds : 0), forEffort);
   }
 
   get allowsVariation(): boolean {

@@ -216,6 +216,13 @@ describe('after a fix', () => {
     expect(JSON.parse(stdout).search).toMatchObject({ result: 'gone', seeds: 30 });
   });
 
+  it('a rare failure gets its provisional line after 200 seeds, and both answers say that it was rare', async () => {
+    writeRepro({ origin: { seed: '101', runs: 101 } });
+    const { stdout, stderr } = await place.run(`replay repro.json ${FIX} --runs 510`.split(' '));
+    expect(stderr).toMatch(/^provisional: .* and 200 seeds, but the failure took 101 seeds to find; continuing/m);
+    expect(stdout).toMatch(/^✓ .*the failure was rare.*search more +npx splitbrain replay .* --runs 1020/s);
+  });
+
   it.each([
     ['the search ends there', `${FIX} --runs 41`],
     ['the runs could not have failed', '--set options.refusesWrites=true --runs 45'],

@@ -58,7 +58,8 @@ async function hostOnWorkers(repro: Repro, key: CampaignKey, task: Task, workerC
     },
     doubtInvariants: (passed) => tryInvariants({ ...passed, target: key.scenario, settings: key.settings }, task),
     isInterrupted: () => signal.aborted,
-    provisional: (soFar, seedsExpected) => task.log(provisionalLine(soFar, repro.property ?? '', seedsExpected)),
+    provisional: (soFar, seedsExpected) =>
+      task.log(provisionalLine({ ...soFar, origin: originOf(repro) }, repro.property ?? '', seedsExpected)),
     progress(tried, seedsExpected) {
       seedsTotal = seedsExpected;
       const total = tried.seeds === 0 ? '' : ` of about ${grouped(seedsExpected)}`;

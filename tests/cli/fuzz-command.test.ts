@@ -39,7 +39,7 @@ describe('fuzz', () => {
   });
   it('shuts down gracefully when interrupted', async () => {
     const argv = ['fuzz', 'raft/leader-crash', '--time', '60s', '--out', 'cut', '--json'];
-    const { status, stdout } = await place.interrupted(argv);
+    const { status, stdout } = await place.interrupted(argv, 'SIGINT', { tells: true });
     expect(status).toBe(130);
     expect(JSON.parse(stdout)).toMatchObject({ interrupted: true });
   });

@@ -10,6 +10,7 @@ import { runRepro, type Repro } from '../diagnosis/index.js';
 import { withoutOutdatedFaults } from '../diagnosis/repro/outdated-faults.js';
 import { testRuns } from '../diagnosis/repro/test-code.js';
 import { nodeKindOf } from '../engine/protocol/node-kind.js';
+import { PURPOSE } from '../harness/run/purpose.js';
 import { checkArgument, checkOptions, rules } from '../runner/tasks/check-options.js';
 import { withSettings, type Experiment, type Scenario, type ScenarioRun } from '../harness/index.js';
 import { assertScenario } from './test-support/assert-scenario.js';
@@ -171,7 +172,7 @@ function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, cal
 
 /** @throws ScenarioFailure if the repro fails */
 function passingRun(scenario: Scenario, repro: Repro, advice: Advice): ScenarioRun {
-  const run = runRepro(scenario, repro, { evidence: false, warnings: true, corruptions: true });
+  const run = runRepro(scenario, repro, PURPOSE.test);
   if (fails(run, repro))
     throw new ScenarioFailure(failureText(scenario, repro, { ...advice, seen: run.violations[0] }));
   if (run.warnings[0] !== undefined) testConsole().warn(`! ${scenario.name}: ${run.warnings[0].message}`);

@@ -30,12 +30,14 @@ export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
 }
 
 /**
- * True if the run is undecided or has a violation. A liveness violation counts only if the repro names that property,
- * because a run with few operations or with permanent faults can fail to make progress even if the protocol is correct.
+ * True if the run is undecided or has a violation. Unless the fuzzer drew the plan, a liveness violation counts only if
+ * the repro names that property, because a run with few operations or with permanent faults can fail to make progress
+ * even if the protocol is correct.
  * A violation that final reads or a recovery period have confirmed always counts, because all faults had healed.
  */
 export function fails(run: ScenarioRun, repro: Repro): boolean {
   if (run.verdict === 'undecided') return true;
+  if (repro.fuzzed === true) return run.verdict === 'violation';
   const [first] = run.violations;
   if (first !== undefined && followsRecovery(run, first)) return true;
   if (warningKindOf(first?.property) !== undefined) return true;

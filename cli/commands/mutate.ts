@@ -3,7 +3,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { shown } from '../../runner/input/files/files.js';
 import type { MutationPlan, MutationSite } from '../../runner/tasks/mutate/mutate.js';
 import type { MutateReport } from '../../report/json/mutate-report.js';
-import { KINDS, type Kind } from '../../search/mutate/mutant.js';
+import { FIRST_SEEDS, KINDS, SURVIVOR_SEEDS, type Kind } from '../../search/mutate/mutant.js';
 import { chosenProtocolOrScenario } from '../chosen-scenario.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -16,19 +16,21 @@ interface MutateFlags extends MutationPlan {
   readonly json?: boolean;
 }
 
-const SEEDS = 6;
-
 export function addMutate(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('mutate')
     .summary('find untested protocol code with mutation testing')
     .description(
-      "Makes one small change at a time to a protocol's code, and fuzzes each mutant. A mutant that survives points to a line that no scenario tests.",
+      "Makes one small change at a time to a protocol's code, and fuzzes each mutant. A mutant that survives points to a line that no scenario tests, or whose bug needs more seeds.",
     )
     .argument('<protocol...>', 'files that export scenarios, or a catalogue protocol (needs a checkout of splitbrain)')
     .option('--only <file[:line]>', 'mutate only this file or line (repeatable)', locationOption)
     .option('--kinds <names>', `apply only these kinds of mutation: ${Object.keys(KINDS).join(',')}`, kindsOption)
-    .option('-n, --seeds <n>', 'seeds per scenario that a mutant must survive', countOption, SEEDS)
+    .option(
+      '-n, --seeds <n>',
+      `seeds per scenario that a mutant must survive (default: ${SURVIVOR_SEEDS}, or ${FIRST_SEEDS} if mutants.yaml explains it)`,
+      countOption,
+    )
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--pool <url>', POOL_HELP)
     .option('--json', 'print the result as JSON')

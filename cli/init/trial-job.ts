@@ -4,6 +4,7 @@ import { seconds } from '../../engine/time.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
 import type { Added } from '../../harness/run/added.js';
 import { asRun, hasExperiments, oneByOne, requestKinds } from '../../applications/self/check/experiment.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { survey } from '../../runtime/system/survey.js';
 import type { JobServices } from '../../runner/workers/pool/job-runner.js';
@@ -31,7 +32,7 @@ export async function startOnTrial(
     recorder.watch(scenario);
     const { selfCheck: _, ...unchecked } = scenario;
     const run = async (tried: Scenario, added?: Added): Promise<void> => {
-      const options = { ...added, seed: '1', host, trace: 'events', warnings: false, evidence: false } as const;
+      const options = { ...added, seed: '1', host, trace: 'events', ...PURPOSE.observation } as const;
       recorder.noteResult((await inMacrotask(() => runScenario({ ...tried, faults: [] }, options))).result);
     };
     if (!hasExperiments(scenario)) await run(unchecked);

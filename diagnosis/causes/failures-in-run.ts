@@ -10,7 +10,7 @@ import { diagnosed } from '../../harness/warnings/warning-text.js';
 import { keyFindingsOf } from '../explain/chain.js';
 import { withoutGuesses, type Suspect } from '../explain/suspect.js';
 import type { Repro } from '../repro/repro.js';
-import { runRepro } from '../repro/run-repro.js';
+import { executeRepro } from '../repro/run-repro.js';
 import { ddmin } from '../shrink/ddmin.js';
 import { writtenOut } from '../shrink/explicit-plan.js';
 import { outcomeOf } from '../shrink/outcome.js';
@@ -70,7 +70,7 @@ export async function failuresInRun(
   const found: ExaminedFailure[] = [];
   let repro = await simulate(() => withRemovableFaults(given, examiner));
   while (found.length < failuresMax) {
-    const run = await simulate(() => runRepro(scenario, repro, { host }));
+    const run = await simulate(() => executeRepro(scenario, repro, { host }));
     if (run.verdict !== 'violation') break;
     const needed = await neededFaults(repro, run, examiner);
     const reduced = keeping(repro, (one) => needed.includes(one));
@@ -148,7 +148,7 @@ function keeping(repro: Repro, isKept: (fault: Removable) => boolean): Repro {
 /** @param repro a repro with only the faults that its failure needs */
 function signatureOf(repro: Repro, examiner: Examiner): Signature {
   const { scenario, host } = examiner;
-  const { violations, result } = runRepro(scenario, repro, { host, trace: 'events' });
+  const { violations, result } = executeRepro(scenario, repro, { host, trace: 'events' });
   const thrownAt = distinguishingFrame(violations[0]?.stack ?? []);
   const suspects = thrownAt ? [thrownAt] : examiner.locate(distinguishingLines(repro, examiner));
   return { faults: faultKindsIn(result.trace!), lines: suspects.map(({ file, line }) => ({ file, line })) };

@@ -2,7 +2,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
 import type { Repro } from '../repro/repro.js';
-import { runRepro, scenarioOf } from '../repro/run-repro.js';
+import { executeRepro, scenarioOf } from '../repro/run-repro.js';
 import { explainRecording, type KeyFindings } from './explainer.js';
 import { mistakeOf, type Mistake } from './mistake.js';
 import { stepInWords, WITH_STATES, type ChainLink, type PlacedEvent } from './narrator.js';
@@ -99,5 +99,5 @@ export function eventInWords(
   event: number,
   options: Pick<RunOptions, 'host'> = {},
 ): PlacedEvent | null {
-  return stepInWords(runRepro(scenario, repro, { ...options, ...WITH_STATES }).result.trace!, event);
+  return stepInWords(executeRepro(scenario, repro, { ...options, ...WITH_STATES }).result.trace!, event);
 }

@@ -1,8 +1,9 @@
 import { applyChanges, type Change, type Plain, type TraceLog } from '../../engine/index.js';
 import { changesBetween, formatPath, valueAt } from '../../engine/trace/changes.js';
 import type { RunOptions, Scenario } from '../../harness/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import type { Repro } from '../repro/repro.js';
-import { runRepro } from '../repro/run-repro.js';
+import { executeRepro } from '../repro/run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
 import { contentInWords, markInWords, stepInWords, WITH_STATES, type PlacedEvent } from './narrator.js';
 import { NOISE_FIELD, valueInWords } from './words.js';
@@ -34,7 +35,7 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
   );
   if (bug === undefined || protocol === undefined) return null;
   const traceOf = (bugUntil: number): TraceLog =>
-    runRepro(scenario, repro, { ...options, bugUntil, ...WITH_STATES, warnings: false }).result.trace!;
+    executeRepro(scenario, repro, { ...options, bugUntil, ...WITH_STATES, ...PURPOSE.comparison }).result.trace!;
   const failing = decisiveBugStep(scenario, repro, options);
   if (failing === null) return null;
   const [wrong, right] = [traceOf(failing), traceOf(failing - 1)];
@@ -51,9 +52,9 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
  * @returns null if the run also fails without the bug
  */
 export function decisiveBugStep(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): number | null {
-  const { cause, events } = outcomeOf(runRepro(scenario, repro, { ...options, warnings: false }));
+  const { cause, events } = outcomeOf(executeRepro(scenario, repro, { ...options, ...PURPOSE.comparison }));
   const fails = (bugUntil: number): boolean =>
-    outcomeOf(runRepro(scenario, repro, { ...options, bugUntil, warnings: false })).cause === cause;
+    outcomeOf(executeRepro(scenario, repro, { ...options, bugUntil, ...PURPOSE.comparison })).cause === cause;
   if (cause === null || fails(0)) return null;
   let [passing, failing] = [0, events];
   while (failing - passing > 1) {

@@ -16,6 +16,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { countedRun, type CountedRun } from '../repro/counted-run.js';
 import type { Repro } from '../repro/repro.js';
 import { scenarioOf } from '../repro/run-repro.js';
@@ -67,7 +68,12 @@ export function nearestPassing(
   const { plan: _, ...rest } = repro;
   const budget = { ...planned.budget, events: Math.min(planned.budget?.events ?? Infinity, EXPLAINED_EVENTS_MAX) };
   const runOf = (one: Omit<Variation, 'change'>, more: Partial<RunOptions> = {}): CountedRun =>
-    countedRun({ ...planned, ...one.scenario, budget }, rest, { ...options, evidence: false, ...one.options, ...more });
+    countedRun({ ...planned, ...one.scenario, budget }, rest, {
+      ...options,
+      ...PURPOSE.recurrence,
+      ...one.options,
+      ...more,
+    });
   const failed = runOf({}).run;
   if (failed.verdict !== 'violation') return { tried: 0 };
   const bugStep = failed.bug === undefined ? null : decisiveBugStep(planned, rest, options);

@@ -1,6 +1,7 @@
 import { toJson, type AnyProtocol, type Node, type NodeId, type Plain, type Shape } from '../../engine/index.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { clientsOf } from '../../harness/run/run.js';
 import type { Repro } from '../repro/repro.js';
 import { optionsOf } from '../repro/run-repro.js';
@@ -135,10 +136,7 @@ function runFiltered(
   const protocol = mapProtocols(scenario.protocol, selective);
   const versions = Object.fromEntries(Object.entries(scenario.versions).map(([name, one]) => [name, selective(one)]));
   return {
-    run: runScenario(
-      { ...scenario, protocol, versions },
-      { ...options, ...optionsOf(repro), warnings: false, expectsStuck: true },
-    ),
+    run: runScenario({ ...scenario, protocol, versions }, { ...options, ...optionsOf(repro), ...PURPOSE.comparison }),
     arrived,
   };
 }

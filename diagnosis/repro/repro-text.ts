@@ -23,7 +23,7 @@ const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interve
 // oxfmt-ignore
 const FIRST: readonly string[] = [
   'format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'stuck', 'online', 'explored',
-  'digest', 'runtimeVersion', 'recordedWith', 'origin', 'at',
+  'fuzzed', 'digest', 'runtimeVersion', 'recordedWith', 'origin', 'at',
 ];
 const LAST: readonly string[] = ['others', 'overrides', 'for'];
 

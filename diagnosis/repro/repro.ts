@@ -46,6 +46,11 @@ export interface Repro extends Added {
   readonly property?: string;
   /** Set if a replica did not catch up, so that only a system that reports its positions can confirm a fix. */
   readonly stuck?: 'replica';
+  /**
+   * Set if the fuzzer drew the plan. A lack of service is then judged as in a campaign: a stuck subject fails, and the
+   * excuses on the page "Liveness" apply.
+   */
+  readonly fuzzed?: true;
   /** The digest of the run from which the repro was made. */
   readonly digest?: string;
   /** The search that found the failure. `replay` repeats it to confirm a fix. */

@@ -2,7 +2,9 @@ import type { ChoicesOptions } from '../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { addedBy } from '../../harness/run/added.js';
 import { withPlan } from '../../harness/run/plan.js';
+import { stuckRuleOf } from '../../harness/run/purpose.js';
 import { comparedModes, DETERMINISM } from './determinism.js';
+import { judgeRepro } from './judge-repro.js';
 import type { Repro } from './repro.js';
 import { withLivenessWaived } from './waived-liveness.js';
 import { optionsToShow } from '../../harness/run/scenario-run.js';
@@ -31,13 +33,21 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
 
 /**
  * Runs a repro and checks the result. A shrunk repro of one property need not satisfy the liveness properties for which
- * its plan is too small. A repro of a `determinism` violation is run in both execution modes.
+ * its plan is too small. A repro of a `determinism` violation is run in both execution modes. If the repro is `fuzzed`
+ * and its lack of service has an excuse, the result is the run of the milder plan.
  */
 export function runRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
+  const execute = (planned: Repro): ScenarioRun => executeRepro(scenario, planned, options);
+  return judgeRepro(scenario, repro, execute(repro), execute, options);
+}
+
+/** Like `runRepro`, but without the runs of milder plans, which the caller's hooks would observe too. */
+export function executeRepro(scenario: Scenario, repro: Repro, options: Partial<RunOptions> = {}): ScenarioRun {
   const own = optionsOf(repro);
   // A caller that wants no evidence only asks whether the repro still fails.
   const { warnings = options.evidence !== false } = options;
   const all = {
+    ...(repro.fuzzed && own.sought === undefined && stuckRuleOf(scenario)),
     ...own,
     warnings,
     expectsStuck: !warnings,

@@ -9,11 +9,12 @@ import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { checkRunHistory } from '../../harness/check/history/run-history.js';
 import { isAboutService } from '../../harness/check/liveness.js';
 import { beforeFinalReads, finalReadsOf } from '../../harness/run/final-reads.js';
+import { optionsForCause } from '../../harness/run/purpose.js';
 import { nodesOf } from '../../harness/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
-import { runRepro } from '../repro/run-repro.js';
+import { executeRepro } from '../repro/run-repro.js';
 import { causalPast, type CausalPast } from './causal-past.js';
-import { outcomeOf, shrinkingOptions, type ShrinkOutcome } from './outcome.js';
+import { judgedOutcomeOf, type ShrinkOutcome } from './outcome.js';
 import { asPlanEntry } from './system-call-triggers.js';
 import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
@@ -81,13 +82,9 @@ export interface WrittenOut {
 export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): WrittenOut {
   const choices = {};
   const revise = recordingInto(choices);
-  const run = runRepro(scenario, repro, {
-    ...options,
-    ...shrinkingOptions(scenario, repro),
-    choices: { revise },
-    trace: 'events',
-  });
-  const outcome = outcomeOf(run);
+  const forCause = { ...options, ...optionsForCause(scenario, repro.property) };
+  const run = executeRepro(scenario, repro, { ...forCause, choices: { revise }, trace: 'events' });
+  const outcome = judgedOutcomeOf(scenario, repro, run, forCause);
   const properties = JSON.stringify(scenario.properties ?? []);
   const values = Object.entries({ ...(scenario.protocol.options as object), ...run.scenario.options });
   const counts = values.filter(([name, value]) => typeof value === 'number' && COUNT_OPTION.test(name));

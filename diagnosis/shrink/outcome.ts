@@ -6,7 +6,9 @@ import { isAboutService, isLivenessViolation } from '../../harness/check/livenes
 import { SERVICE_CAUSES } from '../../harness/liveness/liveness-report.js';
 import { recoveryStart as startOfRecovery } from '../../harness/liveness/recovery-period.js';
 import { beforeFinalReads } from '../../harness/run/final-reads.js';
+import { judgeRepro } from '../repro/judge-repro.js';
 import type { Repro } from '../repro/repro.js';
+import { executeRepro } from '../repro/run-repro.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
@@ -47,17 +49,17 @@ export interface ShrinkOutcome {
   readonly choices?: TimedChoices;
 }
 
-/**
- * Returns the cheapest checks from which `outcomeOf` can tell a run's cause. If replicas have some time to converge,
- * the checker's evidence is needed to identify the reads that happened after that time.
- */
-export function checkOptions(scenario: Scenario): Pick<RunOptions, 'evidence' | 'warnings'> {
-  return { evidence: historyCheckOf(scenario)?.settle !== undefined, warnings: false };
-}
-
-/** Like `checkOptions`, but a violation of `progress` is also continued, to tell late from stuck. */
-export function shrinkingOptions(scenario: Scenario, { property }: Pick<Repro, 'property'>): Partial<RunOptions> {
-  return { ...checkOptions(scenario), ...(property === 'progress' && { failsIfStuck: true }) };
+/** Like `outcomeOf`, but a failure that a campaign would excuse has no cause. */
+export function judgedOutcomeOf(
+  scenario: Scenario,
+  repro: Repro,
+  run: ScenarioRun,
+  options: Partial<RunOptions>,
+): ShrinkOutcome {
+  const outcome = outcomeOf(run);
+  if (outcome.cause === null) return outcome;
+  const judged = judgeRepro(scenario, repro, run, (milder) => executeRepro(scenario, milder, options), options);
+  return judged === run ? outcome : { ...outcome, cause: null };
 }
 
 /** Summarizes a run for the shrinker. */

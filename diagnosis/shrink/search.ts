@@ -150,7 +150,10 @@ export class ShrinkSearch {
     ]);
     const outcome = original.outcome ?? (await workers.run(repro));
     if (outcome.cause === null) return null;
-    return new ShrinkSearch({ best: repro, outcome }, original, fixed?.cause === null, workers, options);
+    // Any other failure shrinks to a plan that is too small to say anything about service.
+    const { fuzzed: _, ...unmarked } = repro;
+    const best = outcome.isLiveness ? repro : unmarked;
+    return new ShrinkSearch({ best, outcome }, original, fixed?.cause === null, workers, options);
   }
 
   /** The best repro's plan, once it has one. */

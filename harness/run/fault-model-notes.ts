@@ -1,5 +1,6 @@
 import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { followsRecovery, isLivenessViolation } from '../check/liveness.js';
+import type { Scenario } from '../schema/scenario.js';
 import type { ScenarioRun } from './scenario-run.js';
 
 const PERMANENT_OUTAGE =
@@ -20,7 +21,12 @@ export function faultModelNotes(run: ScenarioRun): string[] {
 }
 
 /** True if the run has a permanent crash, which neither the scenario's `swarm` nor its protocol has asked for. */
-export function hasDefaultOutage({ scenario: { plan, protocol, swarm }, added }: ScenarioRun): boolean {
-  const isDeclared = (swarm?.permanent ?? protocol.faultModel?.permanent) !== undefined;
-  return !isDeclared && (added.faults ?? plan?.faults ?? []).some(isPermanentCrash);
+function hasDefaultOutage({ scenario, added }: ScenarioRun): boolean {
+  const faults = added.faults ?? scenario.plan?.faults ?? [];
+  return declaredPermanent(scenario) === undefined && faults.some(isPermanentCrash);
+}
+
+/** Returns the value that the scenario or its protocol gives to `permanent`, if either does. */
+export function declaredPermanent({ protocol, replacedSwarm, swarm = replacedSwarm }: Scenario): boolean | undefined {
+  return swarm?.permanent ?? protocol.faultModel?.permanent;
 }

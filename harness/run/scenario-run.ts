@@ -191,6 +191,10 @@ export interface ScenarioRun {
 /** A run whose checks are done, but whose operations have not been accounted for. */
 export type JudgedRun = Omit<ScenarioRun, 'warnings'>;
 
+export function violates({ violations }: Pick<ScenarioRun, 'violations'>, property: string): boolean {
+  return violations.some((violation) => violation.property === property);
+}
+
 export function asExpected({ expects }: Scenario, verdict: RunVerdict, violations: readonly Violation[]): boolean {
   if (expects === undefined || expects === 'ok') return verdict === 'ok';
   return violations.some(({ property }) => property === expects.violation);

@@ -80,6 +80,12 @@ export const reproSchema = z.strictObject({
       'Check the run as explore does: for deadlock and liveness goals, and with final checks only if nothing more can happen; "unlimited-faults" also accepts a cycle that contains faults, and "safety" skips these checks',
     ),
   stuck: z.literal('replica').optional().describe('Set if the failure is that a replica did not catch up'),
+  fuzzed: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Set if the fuzzer drew the plan, so that a lack of service is judged as in a campaign, with its excuses',
+    ),
   online: z.boolean().optional().describe('Stop the run as soon as its history shows a violation'),
   property: name.optional().describe('The property that the run is expected to violate'),
   digest: z.string().optional().describe('The digest of the run from which the repro was made'),

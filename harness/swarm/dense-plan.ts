@@ -225,7 +225,7 @@ function expectsLostNodes(scenario: Scenario): boolean {
   return plannerRulesOf(scenario).finalChecksInOutages && isAsked && hasFinalChecks(scenario);
 }
 
-function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {
+export function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {
   return target === 'leader' || target === 'random';
 }
 

@@ -5,6 +5,7 @@ import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { lastCompleteStart } from '../check/load/goodput.js';
 import { loadChangesOf } from '../check/load/load-changes.js';
+import type { Added } from '../run/added.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from './allowed-faults.js';
 import type { PlanRandom } from './plan-random.js';
@@ -107,6 +108,18 @@ export function faultPeriodOf(scenario: Scenario): Record<'limit' | 'last', Micr
   const lastChecked = Math.min(FAULT_PERIOD_MAX * until, end - recoveryTime);
   const warm = preparationEnd(clients);
   return { limit, last: Math.floor(Math.max(warm + FAULT_PERIOD_MIN * (until - warm), lastChecked)) };
+}
+
+/** Returns a later end for a run whose faults last until `quiet`, if it would otherwise have no time to recover. */
+export function lengthFor(scenario: Scenario, quiet: Micros): Pick<Added, 'until'> {
+  return quiet > faultPeriodOf(scenario).last ? { until: quiet + recoveryTimeOf(scenario) } : {};
+}
+
+/** A property may allow more time than `progress`, and is checked only if the run lasts that long. */
+export function recoveryTimeOf(scenario: Scenario): Micros {
+  const { until, progress = 0, properties = [] } = scenario;
+  const limits = properties.map((property) => ('within' in property ? (property.within ?? 0) : 0));
+  return Math.ceil(Math.max(until - faultPeriodOf(scenario).last, 1.2 * Math.max(progress, ...limits)));
 }
 
 /**

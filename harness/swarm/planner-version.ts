@@ -58,8 +58,6 @@ export const rulesOfPlanner = definePlannerRules({
   deeperPortfolio: 6,
   /** A check that needs convergence has final reads by default, on every kind of node. */
   convergenceReads: 6,
-  /** Unless a scenario asks for permanent outages, a system without code for a failover may need its only server. */
-  sparedSoleServer: 6,
   /** One cluster of handlers or of a library has its own weights, which include `walk`. */
   clusterWeights: 7,
   /** Every strategy draws the conditions of its runs. Otherwise, most have only their own faults. */

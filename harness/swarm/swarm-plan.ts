@@ -14,6 +14,8 @@ export interface SwarmPlan {
   readonly endOnRecoveryFrom?: Micros;
 }
 
+export const NO_ADDITIONS: SwarmPlan = { allowed: [], families: [], drawn: [], added: {} };
+
 /** Returns the same plan without its early end. */
 export function atFullLength({ endOnRecoveryFrom: _, ...swarm }: SwarmPlan): SwarmPlan {
   return swarm;

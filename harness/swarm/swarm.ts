@@ -1,7 +1,7 @@
 import type { Scenario } from '../schema/scenario.js';
 import { densePlan } from './dense-plan.js';
 import { plannerRulesOf } from './planner-version.js';
-import type { SwarmPlan } from './swarm-plan.js';
+import { NO_ADDITIONS, type SwarmPlan } from './swarm-plan.js';
 import { uniformPlan } from './uniform-plan.js';
 
 /**
@@ -12,6 +12,6 @@ import { uniformPlan } from './uniform-plan.js';
  *   is missing.
  */
 export function drawSwarm(scenario: Scenario, seed: string): SwarmPlan {
-  if (scenario.swarm === undefined) return { allowed: [], families: [], drawn: [], added: {} };
+  if (scenario.swarm === undefined) return NO_ADDITIONS;
   return plannerRulesOf(scenario).denseFaults ? densePlan(scenario, seed) : uniformPlan(scenario, seed);
 }

@@ -19,6 +19,7 @@ const mutant = z.object({
     .object({ scenario: z.string(), seed: z.string(), property: z.string(), message: z.string() })
     .nullable()
     .describe('A run that kills the mutant'),
+  seeds: count.optional().describe('The number of seeds per scenario that the mutant survived'),
   why: z.string().nullable().describe('The explanation in mutants.yaml of why the mutant survives'),
 });
 
@@ -26,7 +27,7 @@ const mutant = z.object({
 export const mutateShape = z.object({
   targets: strings,
   scenarios: strings,
-  seeds: count.describe('The number of seeds per scenario'),
+  seeds: count.describe('The largest number of seeds per scenario that a mutant had to survive'),
   total: count,
   killed: count,
   explained: count.describe('The number of surviving mutants that mutants.yaml explains'),

@@ -1,3 +1,4 @@
+import { FUZZ_RUNS } from '../../search/fuzz/default-runs.js';
 import type { TestedMutant, MutateReport } from '../json/mutate-report.js';
 import type { Terminal } from './terminal.js';
 import { counted, paragraph } from './layout.js';
@@ -35,10 +36,23 @@ export function mutateScreen(report: MutateReport, terminal: Terminal): string {
     const alteration = becomes === undefined ? code : `${code}   →   ${becomes}`;
     lines.push('', ...paragraph(`${file}: stale explanation (${problem}):`, 2, terminal), `    ${alteration}`);
   }
+  if (surviving > 0 && seeds < FUZZ_RUNS)
+    lines.push(
+      '',
+      `  A rare bug can survive this search. For the seeds of a default campaign, add --seeds ${FUZZ_RUNS}.`,
+    );
   return lines.join('\n');
 }
 
-function survivor({ file, line, column, source, from, to }: TestedMutant, fate: string, terminal: Terminal): string[] {
+function survivor(
+  { file, line, column, source, from, to, seeds = 0 }: TestedMutant,
+  fate: string,
+  terminal: Terminal,
+): string[] {
   const altered = to === '' ? `removed: ${from}` : `${from}   →   ${to}`;
-  return [`  ${terminal.paint('bold', `${file}:${line}:${column}`)}   ${fate}`, `    ${source}`, `    ${altered}`];
+  return [
+    `  ${terminal.paint('bold', `${file}:${line}:${column}`)}   ${fate} in ${counted(seeds, 'seed')}`,
+    `    ${source}`,
+    `    ${altered}`,
+  ];
 }

@@ -5,6 +5,7 @@ import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunOptions, Scenario, Settings } from '../../harness/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import type { RealAttempt, RealReport } from '../../report/json/real-report.js';
 import { fileLines } from '../../report/reproduce.js';
@@ -64,7 +65,7 @@ export async function replayOnRealProcesses(replay: RealReplay): Promise<RealRep
   while (attempts.length < runs) {
     const outcome = await new RealRun(reference, signal).run(
       scenario,
-      { ...options, evidence: false, trace: traceFile === undefined ? 'off' : 'events' },
+      { ...options, ...PURPOSE.verdict, trace: traceFile === undefined ? 'off' : 'events' },
       (time) => replay.progress(attempts, Math.min(1, time / scenario.until)),
     );
     if (!attempts.some((attempt) => attempt.outcome === 'same')) shown = outcome;

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { CrashScope, Machine } from '../../engine/programs/operating-system.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { outsideProcess, type SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../runtime/startable-program.js';
@@ -72,7 +73,7 @@ export async function simulateReference(scenario: Scenario, options: RunOptions)
   };
   const watched = withNodeKind(scenario, { boot: (cluster) => new System(cluster, launch) });
   const run = await inMacrotask(() =>
-    runScenario(watched, { ...options, trace: 'events', evidence: false, choices: { ...options.choices, revise } }),
+    runScenario(watched, { ...options, trace: 'events', ...PURPOSE.verdict, choices: { ...options.choices, revise } }),
   );
   const launches = started.map(([program, process]) => launchOf(forRealRun(program, scenario), process));
   const tests = launches.find(({ program }) => program.compiled?.source.isTest === true)?.program;

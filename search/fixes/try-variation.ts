@@ -1,10 +1,10 @@
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
-import { checkOptions } from '../../diagnosis/shrink/outcome.js';
 import { UsageError, type HostServices } from '../../engine/index.js';
 import { isLivenessViolation } from '../../harness/check/liveness.js';
 import type { Scenario } from '../../harness/index.js';
+import { optionsForCause } from '../../harness/run/purpose.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
@@ -30,7 +30,7 @@ export interface VariationOutcome {
 export function tryVariation(scenario: Scenario, variation: Repro, host: HostServices): VariationOutcome | null {
   const repro = { ...variation, ...runtimeVersionOf(scenario) };
   try {
-    const run = runRepro(scenario, repro, { host, ...checkOptions(scenario), expectsStuck: false });
+    const run = runRepro(scenario, repro, { host, ...optionsForCause(scenario, repro.property, true) });
     const { events, digest } = run.result;
     const violations = run.violations.filter((violation) => !mayBeDueToShrinking(violation, run, repro));
     const violation = violations.find(({ property }) => property === repro.property) ?? violations[0];

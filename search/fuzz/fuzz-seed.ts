@@ -1,22 +1,25 @@
 import { definedFields, getOrInsert } from '../../collections/maps.js';
 import { extended } from '../../collections/objects.js';
+import type { Repro } from '../../diagnosis/repro/repro.js';
 import type { ExecutionMode } from '../../engine/config.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import { judgePlan, type Attempt } from '../../harness/judge/judge-plan.js';
+import { PROBE_SEED } from '../../harness/judge/sole-server.js';
 import { ReachRecord } from '../../harness/reach/reach-record.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import { planOf } from '../strategies/plan-of.js';
-import { omitsTwins } from '../strategies/portfolio.js';
+import { FOLLOW_UPS, omitsTwins } from '../strategies/portfolio.js';
 import { STORED_PLAN, storedFailure } from '../strategies/stored-plan.js';
-import type { Attempt, SeenViolation } from '../strategies/strategy.js';
+import type { SeenViolation } from '../strategies/strategy.js';
 import { endingsCoverage } from '../strategies/walk/walk.js';
 import { addedTotals, totalsOfRun, type CheckTotal } from './check-tally.js';
 import { isConclusion, judgeSeed } from './judge-seed.js';
 import { HandlerCoverage } from './missed.js';
 import { canCheckOnline, runPlan, type PlanOptions } from './run-plan.js';
-import { searchSeed, type FuzzOptions } from './search-seed.js';
+import { probesOf, runnerOf, searchSeed, type FuzzOptions } from './search-seed.js';
 import { outcomeOfAttempt, outcomeOfConclusion, withSeenWarning, type SeedOutcome } from './seed-outcome.js';
-import { attemptPlan } from './seen-violations.js';
 import { withSkippedFinalChecks } from './skipped-final-checks.js';
 
 export type { FuzzOptions, SeedOutcome };
@@ -27,7 +30,10 @@ const NO_TWINS = {
   isRequired: false,
 };
 
-type SwarmRunOptions = Omit<PlanOptions, 'seed' | 'executionMode' | 'online'>;
+/** The name that reports give in place of a strategy's, if one of its probes has failed. */
+const PROFILING_RUN = 'profiling-run';
+
+type SwarmRunOptions = Omit<PlanOptions, 'seed' | 'executionMode' | 'online' | 'seen'>;
 
 const omissions = new WeakMap<Scenario, readonly CheckTotal[]>();
 
@@ -42,7 +48,7 @@ const omissions = new WeakMap<Scenario, readonly CheckTotal[]>();
  */
 export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions): SeedOutcome {
   const reach = new ReachRecord(scenario);
-  const own = runSeed(scenario, seed, options, reach);
+  const own = outcomeOfSeed(scenario, seed, options, reach);
   const checks = own.checks && withSkippedFinalChecks(scenario, own.checks);
   const found = extended(own, { ...definedFields({ checks }), reach: reach.reach() });
   const omitted = getOrInsert(omissions, scenario, () => omittedChecks(scenario));
@@ -53,14 +59,18 @@ function omittedChecks(scenario: Scenario): readonly CheckTotal[] {
   return totalsOfRun([...(omitsTwins(scenario) ? [NO_TWINS] : []), ...endingsCoverage(scenario)]);
 }
 
-function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: ReachRecord): SeedOutcome {
+function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: ReachRecord): SeedOutcome {
   const { settings } = given;
   const notes = new HandlerCoverage(given.host);
   if (given.stored) given.onRun?.(given.stored);
   const stored = given.stored && storedFailure(scenario, given.stored, notes.host);
   if (stored) {
     const attempt = { plan: planOf(scenario, stored.added), run: stored };
-    return { ...outcomeOfAttempt(attempt, settings, notes), strategy: STORED_PLAN };
+    return {
+      ...withReproFields(outcomeOfAttempt(attempt, settings, notes), { fuzzed: true }),
+      seed,
+      strategy: STORED_PLAN,
+    };
   }
   const seen: SeenViolation[] = [];
   const online = canCheckOnline(scenario, given.bug);
@@ -68,22 +78,33 @@ function runSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: Re
   const options = { ...given, host: notes.host };
   const [strategy, found] = searchSeed(scenario, seed, extended(options, { reach, seen }), searchesOnline, given.host);
   const direct: PlanOptions = extended(options, { seed, online, executionMode: 'direct' });
+  const probes = probesOf(scenario, definedFields(given, ['bug', 'host']), seen);
+  const runner = runnerOf(probes, (plan) => runPlan(scenario, plan, { ...direct, ...PURPOSE.verdict, seen }));
   const judged = judgeSeed(found, {
     seen,
-    run: (plan) => attemptPlan(scenario, plan, direct, seen),
+    judge: (plan) => judgePlan(plan, runner),
     // A run that stopped before its early end could come is the same at full length.
     isFinal: ({ plan, run }) => searchesOnline && run.result.virtualTime < (plan.endOnRecoveryFrom ?? Infinity),
     runRecorded({ plan, run }) {
-      const hasFailed = run.verdict === 'violation';
-      if (!hasFailed && given.both !== true) return undefined;
-      // Only the digest of the repetition is used, so a failure needs no second continuation.
-      return runPlan(scenario, plan, { ...direct, executionMode: 'recorded', warnings: !hasFailed, liveness: false });
+      if (run.verdict !== 'violation' && given.both !== true) return undefined;
+      // Only the digest of the repetition is used, so it needs no continuation.
+      return runPlan(scenario, plan, { ...direct, ...PURPOSE.safety, executionMode: 'recorded' });
     },
   });
   const outcome = isConclusion(judged)
     ? outcomeOfConclusion(judged, scenario, seed, settings, notes)
     : outcomeOfAttempt(judged, settings, notes);
-  return withSeenWarning(extended(outcome, { seed, strategy: strategy.name }), seen, settings);
+  // The other plans check only safety, and leave no time to recover.
+  const hasRecovery =
+    !isConclusion(judged) && !FOLLOW_UPS.includes(strategy) && judged.run.added.explored === undefined;
+  const isOfProbe = judged.run?.seed === PROBE_SEED && seed !== PROBE_SEED;
+  const origin = { seed, strategy: isOfProbe ? PROFILING_RUN : strategy.name };
+  const marked = withReproFields(outcome, { ...(hasRecovery && { fuzzed: true }), ...(isOfProbe && { origin }) });
+  return withSeenWarning(extended(marked, origin), seen, settings);
+}
+
+function withReproFields(outcome: SeedOutcome, fields: Pick<Repro, 'fuzzed' | 'origin'>): SeedOutcome {
+  return outcome.repro === null ? outcome : { ...outcome, repro: { ...outcome.repro, ...fields } };
 }
 
 /**
@@ -101,7 +122,8 @@ export function runSwarm(
   online = canCheckOnline(scenario, options.bug),
 ): ScenarioRun {
   const seen: SeenViolation[] = [];
-  const run = (plan: SwarmPlan): Attempt =>
-    attemptPlan(scenario, plan, { ...options, seed, executionMode, online }, seen);
-  return judgeSeed(run(swarm), { seen, run, isFinal: ({ plan }) => plan.endOnRecoveryFrom === undefined }).run;
+  const run = (plan: SwarmPlan): ScenarioRun =>
+    runPlan(scenario, plan, { ...options, seed, executionMode, online, seen });
+  const judge = (plan: SwarmPlan): Attempt => judgePlan(plan, runnerOf(probesOf(scenario, options, seen), run));
+  return judgeSeed(judge(swarm), { seen, judge, isFinal: ({ plan }) => plan.endOnRecoveryFrom === undefined }).run;
 }

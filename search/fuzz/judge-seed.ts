@@ -1,16 +1,17 @@
 import { comparedModes } from '../../diagnosis/repro/determinism.js';
 import type { ScenarioRun } from '../../harness/index.js';
+import type { Attempt } from '../../harness/judge/judge-plan.js';
+import { violates } from '../../harness/run/scenario-run.js';
 import { failedWith, keepingViolation, unrepeated } from '../../harness/run/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../harness/swarm/swarm-plan.js';
-import type { Attempt, Conclusion, SeenViolation } from '../strategies/strategy.js';
-import { violates } from './seen-violations.js';
+import type { Conclusion, SeenViolation } from '../strategies/strategy.js';
 
 /** The runs that a seed has made, and the means to make more. */
 export interface SeedEvidence {
   readonly seen: readonly SeenViolation[];
-  /** Runs a plan with all checks, and adds its violation to `seen`. */
-  readonly run: (plan: SwarmPlan) => Attempt;
-  /** True if `run` would merely repeat this attempt, even without its early end. */
+  /** Returns the answer of `judgePlan` with all checks, and adds the violations of its runs to `seen`. */
+  readonly judge: (plan: SwarmPlan) => Attempt;
+  /** True if `judge` would merely repeat this attempt, even without its early end. */
   readonly isFinal: (attempt: Attempt) => boolean;
   /** Repeats an attempt in recorded mode. Returns undefined if it needs no comparison. */
   readonly runRecorded?: (attempt: Attempt) => ScenarioRun | undefined;
@@ -31,7 +32,7 @@ export function judgeSeed<Found extends Attempt | Conclusion>(found: Found, evid
   }
   if (confirmed === undefined) return found;
   const recorded = evidence.runRecorded?.(confirmed);
-  return { plan: found.plan, run: recorded ? comparedModes(confirmed.run, recorded) : confirmed.run };
+  return { plan: confirmed.plan, run: recorded ? comparedModes(confirmed.run, recorded) : confirmed.run };
 }
 
 export function isConclusion(found: Attempt | Conclusion): found is Conclusion {
@@ -42,19 +43,20 @@ export function isConclusion(found: Attempt | Conclusion): found is Conclusion {
  * Repeats a run that did not pass at full length, because a repro has no early end. Later writes may then hide the lost
  * write that the final reads found. The failure is then shown by a run whose `until` is the time of the early end.
  */
-function withoutEarlyEnd(attempt: Attempt, { run, isFinal }: SeedEvidence): Attempt {
+function withoutEarlyEnd(attempt: Attempt, { judge, isFinal }: SeedEvidence): Attempt {
   const { verdict, violations, result, scenario } = attempt.run;
   if (verdict === 'ok') return attempt;
   const plan = atFullLength(attempt.plan);
   if (isFinal(attempt)) return { plan, run: attempt.run };
-  const full = run(plan);
+  const full = judge(plan);
   const [violation] = violations;
-  if (violation === undefined || full.run.verdict === 'violation') return full;
+  const isExcused = full.plan !== plan;
+  if (violation === undefined || isExcused || full.run.verdict === 'violation') return full;
   const isSamePlan = attempt.plan.endOnRecoveryFrom === undefined;
   if (isSamePlan && full.run.result.digest !== result.digest)
     return { plan, run: keepingViolation(full.run, violation) };
   const until = result.finalPhase?.from ?? Infinity;
   if (until >= scenario.until) return full;
-  const cut = run({ ...plan, added: { ...plan.added, until } });
+  const cut = judge({ ...plan, added: { ...plan.added, until } });
   return cut.run.violations[0]?.property === violation.property ? cut : full;
 }

@@ -1,47 +1,72 @@
 import { definedFields } from '../../collections/maps.js';
 import type { ExecutionMode } from '../../engine/config.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
+import { isAboutService } from '../../harness/check/liveness.js';
 import { areCheckedOnline } from '../../harness/check/properties/online-properties.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import type { Attempt } from '../../harness/judge/judge-plan.js';
+import { safetyViolationOf } from '../../harness/judge/safety-violation.js';
 import { hasEndedTooEarly } from '../../harness/liveness/early-end.js';
-import type { JudgedRun } from '../../harness/run/scenario-run.js';
+import { PURPOSE, stuckRuleOf } from '../../harness/run/purpose.js';
+import { violates, type JudgedRun } from '../../harness/run/scenario-run.js';
+import { violationInStep } from '../../harness/run/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../harness/swarm/swarm-plan.js';
-import type { AttemptOptions } from '../strategies/strategy.js';
+import type { AttemptOptions, SeenViolation } from '../strategies/strategy.js';
 import { isSampledForCorruptions } from './check-tally.js';
-import { failsIfStuck } from './fails-if-stuck.js';
 import type { LastingSymptoms } from './symptom-samples.js';
 
 export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, AttemptOptions {
   readonly executionMode: ExecutionMode;
   /** Stops the run as soon as a history check or a property fails. */
-  readonly online: boolean;
+  readonly online?: boolean;
   readonly lasting?: LastingSymptoms;
+  /** Receives the run's violation, so that the caller cannot lose it by discarding the run. */
+  readonly seen?: SeenViolation[];
 }
 
 /** Runs and checks a plan. A run that passes is replaced by one of full length if it has ended too early. */
-export function runPlan(scenario: Scenario, swarm: SwarmPlan, options: PlanOptions): ScenarioRun {
-  const { endOnRecoveryFrom } = swarm;
-  const { seed, executionMode, online, lasting } = options;
-  const isSuperseded = (one: JudgedRun): boolean =>
-    hasEndedEarly(one, swarm) && hasEndedTooEarly(one.scenario, one.result, endOnRecoveryFrom!);
-  const run = runScenario(scenario, {
+export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOptions): ScenarioRun {
+  // Only the failure of a plan with an early end is sure to be repeated, and then followed to the end.
+  const expectsStuck = options.expectsStuck === true && plan.endOnRecoveryFrom !== undefined;
+  const first = runScenario(scenario, runOptionsOf(scenario, plan, options, expectsStuck));
+  const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
+  const run = isTooShort
+    ? runScenario(scenario, runOptionsOf(scenario, atFullLength(plan), options, expectsStuck))
+    : first;
+  if (run.verdict === 'violation') noteViolation(scenario, { plan, run }, options);
+  return run;
+}
+
+function runOptionsOf(scenario: Scenario, plan: SwarmPlan, options: PlanOptions, expectsStuck: boolean): RunOptions {
+  const { seed, executionMode, lasting, corruptions = isSampledForCorruptions(seed) } = options;
+  return {
     seed,
     executionMode,
-    ...swarm.added,
-    evidence: false,
-    // Each check must be exercised at some point in the campaign, but an individual run may leave a check with nothing
-    // to examine.
-    requireChecks: false,
-    corruptions: options.corruptions ?? isSampledForCorruptions(seed),
-    online,
-    warnings: options.warnings ?? true,
-    failsIfStuck: options.liveness !== false && failsIfStuck(scenario),
-    ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
-    ...(lasting && { shortcuts: { isSuperseded, ...lasting } }),
-    ...definedFields(options, ['bug', 'host', 'trace', 'observer', 'usualRefusals', 'expectsStuck']),
-  });
-  const needsFullLength = isSuperseded(run) || (hasEndedEarly(run, swarm) && run.stalls.length > 0);
-  return needsFullLength ? runPlan(scenario, atFullLength(swarm), options) : run;
+    corruptions,
+    expectsStuck,
+    ...plan.added,
+    ...PURPOSE.search,
+    ...(options.liveness !== false && stuckRuleOf(scenario)),
+    ...definedFields(plan, ['endOnRecoveryFrom']),
+    ...(lasting && { shortcuts: { isSuperseded: (run) => isSuperseded(run, plan), ...lasting } }),
+    ...definedFields(options, ['bug', 'host', 'trace', 'observer', 'online', 'warnings', 'usualRefusals']),
+  };
+}
+
+function noteViolation(scenario: Scenario, { plan, run }: Attempt, { seen, ...options }: PlanOptions): void {
+  // Without time to recover, correct systems often lack service, and a history may lack the reads that complete it.
+  const isCutShort = options.liveness === false;
+  const unsafe = isCutShort ? violationInStep(run.result) : safetyViolationOf(run);
+  const violation = unsafe ?? run.violations.find(({ property }) => !isCutShort || !isAboutService(property));
+  if (violation === undefined) return;
+  const recursWith = (given: PlanOptions): boolean => violates(runPlan(scenario, plan, given), violation.property);
+  // A continuation can take much longer than its run, and most violations need none.
+  const recurs = (): boolean => recursWith({ ...options, ...PURPOSE.safety }) || recursWith(options);
+  seen?.push({ plan, run, violation, recurs, ifRecurring: unsafe === undefined ? 'cleared' : 'failure' });
+}
+
+function isSuperseded(run: JudgedRun, plan: SwarmPlan): boolean {
+  return hasEndedEarly(run, plan) && hasEndedTooEarly(run.scenario, run.result, plan.endOnRecoveryFrom!);
 }
 
 function hasEndedEarly({ verdict, result }: JudgedRun, { endOnRecoveryFrom }: SwarmPlan): boolean {

@@ -1,16 +1,17 @@
 import { definedFields } from '../../collections/maps.js';
 import { extended } from '../../collections/objects.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
-import { Simulation, type HostServices, type RunResult, type TraceLog } from '../../engine/index.js';
-import type { RunOptions, Scenario, Settings } from '../../harness/index.js';
+import type { HostServices } from '../../engine/index.js';
+import type { Scenario, ScenarioRun, Settings } from '../../harness/index.js';
+import { judgePlan, type Attempt, type PlanRunner } from '../../harness/judge/judge-plan.js';
+import { findSoleServer, PROBE_SEED } from '../../harness/judge/sole-server.js';
 import { ReachRecord } from '../../harness/reach/reach-record.js';
-import { judge, simulationConfig } from '../../harness/run/run.js';
-import { violationInStep } from '../../harness/run/unrepeated.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import { FOLLOW_UPS, strategyOf, type Assignment } from '../strategies/portfolio.js';
+import { ProbeCache, type ProbeContext } from '../strategies/probes/probe-cache.js';
 import { dense } from '../strategies/strategies.js';
 import type {
-  Attempt,
+  AttemptOptions,
   Conclusion,
   PlannedRun,
   SearchContext,
@@ -18,7 +19,8 @@ import type {
   Strategy,
 } from '../strategies/strategy.js';
 import { isConclusion } from './judge-seed.js';
-import { attemptPlan, violates } from './seen-violations.js';
+import { runPlan } from './run-plan.js';
+import { runProbe } from './run-probe.js';
 import { SymptomSamples, type LastingSymptoms } from './symptom-samples.js';
 
 /** Options for `fuzzSeed`. */
@@ -57,7 +59,25 @@ export interface FuzzOptions {
   readonly assignment?: Assignment;
 }
 
-const PROBE_SEED = 'probe';
+const soleServers = new ProbeCache(({ scenario, probe }: ProbeContext) => findSoleServer(scenario, probe));
+
+/** Returns the means by which the judge makes a seed's runs. */
+export function runnerOf(probes: ProbeContext, run: PlanRunner['run']): PlanRunner {
+  return { scenario: probes.scenario, run, soleServer: () => soleServers.get(probes) };
+}
+
+/** @param options only the first seed of a worker runs the probes, so their host must not record the seed's coverage */
+export function probesOf(
+  scenario: Scenario,
+  options: Pick<FuzzOptions, 'bug' | 'host' | 'onRun'>,
+  seen: SeenViolation[],
+): ProbeContext {
+  const probe: ProbeContext['probe'] = (plan, hooks) => {
+    options.onRun?.({ ...plan.added, seed: PROBE_SEED });
+    return runProbe(scenario, plan, { ...definedFields(options, ['bug', 'host']), seen }, hooks);
+  };
+  return { scenario, bug: options.bug, seen, probe };
+}
 
 /** Runs the seed's strategy and, if that passes, the follow-ups. */
 export function searchSeed(
@@ -71,84 +91,67 @@ export function searchSeed(
   const { seen, isSample = false } = options;
   const announce = strategy.plan === undefined || isSample ? options.onRun : undefined;
   const samples = new SymptomSamples(scenario, options.bug, seed);
-  const attempt: SearchContext['run'] = (plan, more) => {
-    const planned = extended(plan.added, { seed });
-    const runSample = (sampleSeed: string): void => {
-      const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps']);
-      const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
-      const ofSample: SeenViolation[] = [];
-      searchSeed(scenario, sampleSeed, { ...shared, ...own, seen: ofSample, isSample: true }, online, probeHost);
-      // The sample's own seed reports a violation that recurs.
-      for (const violation of ofSample) seen.push({ ...violation, ifRecurring: 'cleared' });
-      options.onRun?.(planned);
+  const probes = probesOf(scenario, definedFields({ bug: options.bug, host: probeHost, onRun: announce }), seen);
+  const execute =
+    (purpose: AttemptOptions, reach: ReachRecord | null) =>
+    (plan: SwarmPlan): ScenarioRun => {
+      const planned = extended(plan.added, { seed });
+      const runSample = (sampleSeed: string): void => {
+        const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps']);
+        const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
+        const ofSample: SeenViolation[] = [];
+        searchSeed(scenario, sampleSeed, { ...shared, ...own, seen: ofSample, isSample: true }, online, probeHost);
+        // The sample's own seed reports a violation that recurs.
+        for (const violation of ofSample) seen.push({ ...violation, ifRecurring: 'cleared' });
+        options.onRun?.(planned);
+      };
+      const lasting = extended(samples.lasting(runSample), { isSample });
+      announce?.(planned);
+      const run = runPlan(
+        scenario,
+        plan,
+        extended(options, { seed, online, lasting, executionMode: 'direct', ...purpose }),
+      );
+      if (purpose.warnings !== false) samples.add(run);
+      reach?.takeRun(run);
+      return run;
     };
-    const lasting = extended(samples.lasting(runSample), { isSample });
-    announce?.(planned);
-    const all = extended(options, { seed, online, lasting, executionMode: 'direct', ...more });
-    const { run } = attemptPlan(scenario, plan, all, seen);
-    if (more?.warnings !== false) samples.add(run);
-    return { plan, run };
-  };
+  const judgeWith =
+    (reach: ReachRecord | null): SearchContext['judge'] =>
+    (plan, purpose = {}) => {
+      const run = execute(purpose, reach);
+      return purpose.liveness === false ? { plan, run: run(plan) } : judgePlan(plan, runnerOf(probes, run));
+    };
   const context: SearchContext = {
-    scenario,
     seed,
     turn,
-    bug: options.bug,
     host: options.host,
     reach: options.reach,
-    seen,
-    run(plan, more) {
-      const made = attempt(plan, more);
-      options.reach.takeRun(made.run);
-      return made;
-    },
-    probe(plan, hooks) {
-      const planned = { ...plan.added, seed: PROBE_SEED };
-      announce?.(planned);
-      // Only the first seed of a worker runs the probes, so they must not count towards the coverage of handlers.
-      const host = { ...probeHost, ...hooks };
-      const more = { ...definedFields(options, ['bug']), host, trace: 'events', executionMode: 'direct' } as const;
-      return runProbe(scenario, plan, { ...planned, ...more }, seen);
-    },
+    ...probes,
+    judge: judgeWith(options.reach),
     startSteering() {
       announce?.({ seed, isPartial: true });
       return options.announcesSteps === true ? announce : undefined;
     },
   };
-  const found = searchWith(strategy, context, attempt);
+  const found = searchWith(strategy, context, judgeWith(null));
   // Only the runs that every campaign makes for this seed are a sample.
   if (options.warnings !== false && options.assignment === undefined) samples.finish();
   return found;
 }
 
-/** @param runFollowUp a follow-up heeds only some of the checks, so its runs do not count towards the reach */
+/** @param judgeFollowUp a follow-up heeds only some of the checks, so its runs do not count towards the reach */
 function searchWith(
   strategy: Strategy,
   context: SearchContext,
-  runFollowUp: SearchContext['run'],
+  judgeFollowUp: SearchContext['judge'],
 ): readonly [Strategy, Attempt | Conclusion] {
   const own = strategy.search(context);
   const first = own ?? dense.search(context);
   if (!isConclusion(first) && first.run.verdict === 'ok')
     for (const followUp of FOLLOW_UPS) {
-      const found = followUp.search({ ...context, run: runFollowUp, passed: first });
+      const found = followUp.search({ ...context, judge: judgeFollowUp, passed: first });
       if (found !== null) return [followUp, found];
     }
   return [own === null ? dense : strategy, first];
-}
-
-function runProbe(scenario: Scenario, plan: SwarmPlan, options: RunOptions, seen: SeenViolation[]): TraceLog {
-  const simulate = (): RunResult => new Simulation(simulationConfig(scenario, options)).run();
-  const result = simulate();
-  const [violation] = result.violations;
-  if (violation !== undefined) {
-    const run = judge(scenario, { ...options, evidence: false }, result);
-    // Many seeds share a probe, and one repetition answers for all of them.
-    let hasRecurred: boolean | undefined;
-    const recurs = (): boolean => (hasRecurred ??= violates(simulate(), violation.property));
-    // A probe ends without time to recover, so its final checks mean nothing.
-    const isNotable = violationInStep(result) !== undefined && !run.expected;
-    seen.push({ plan, run, violation, recurs, ifRecurring: isNotable ? 'warning' : 'cleared' });
-  }
-  return result.trace!;
 }

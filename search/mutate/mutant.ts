@@ -40,3 +40,8 @@ export interface MutantList {
   }[];
   readonly mutants: readonly Mutant[];
 }
+
+/** Every mutant gets these seeds, which kill most. */
+export const FIRST_SEEDS = 6;
+/** By default, a mutant that has survived those and has no explanation gets this many. */
+export const SURVIVOR_SEEDS = 300;

@@ -35,12 +35,13 @@ export class Switches {
   private active = NONE;
   private executed: number = SEEN.elsewhere;
   private differs = ELSEWHERE_DIFFERS;
-  /** The number of switch evaluations so far. */
-  steps = 0;
+  /** The number of calls of handlers and evaluations of switches in the current run. */
+  private steps = 0;
+  private earlierStepsMax = 0;
   private stepsMax = Infinity;
 
   /**
-   * Selects the mutant for the next run.
+   * Selects the mutant for the next seed.
    *
    * @param stepsMax the number of times that a run may execute instrumented code before it is assumed to be stuck in an
    *   infinite loop
@@ -49,14 +50,26 @@ export class Switches {
     this.seen = new Uint8Array(mutants);
     this.chosen = mutant;
     this.steps = 0;
+    this.earlierStepsMax = 0;
     this.stepsMax = stepsMax;
     this.leave();
+  }
+
+  /** The steps of the longest run since the mutant was chosen. */
+  get longestRun(): number {
+    return Math.max(this.earlierStepsMax, this.steps);
+  }
+
+  beginRun(): void {
+    this.earlierStepsMax = this.longestRun;
+    this.steps = 0;
   }
 
   enter(): void {
     this.active = this.chosen;
     this.executed = SEEN.byHandler;
     this.differs = SEEN.byHandler | SEEN.differs;
+    this.countStep();
   }
 
   leave(): void {
@@ -158,6 +171,10 @@ export class Switches {
 
   private note(id: number): void {
     this.seen[id]! |= this.differs;
+    this.countStep();
+  }
+
+  private countStep(): void {
     if (++this.steps > this.stepsMax && this.executed === SEEN.byHandler) throw new Error('infinite loop');
   }
 }
@@ -174,8 +191,8 @@ function withSwitches<P extends AnyProtocol>(protocol: P, switches: Switches): P
   const around =
     (handler: Handler): Handler =>
     (...given) => {
-      switches.enter();
       try {
+        switches.enter();
         return handler(...given);
       } finally {
         switches.leave();
@@ -186,6 +203,11 @@ function withSwitches<P extends AnyProtocol>(protocol: P, switches: Switches): P
   const { onStart, onDisk, onConnection, onResult } = protocol;
   return {
     ...protocol,
+    // A seed makes several runs, and each begins by creating the state of its nodes.
+    durable(): unknown {
+      switches.beginRun();
+      return protocol.durable();
+    },
     ...(onStart && { onStart: around(onStart as Handler) }),
     ...(onDisk && { onDisk: all(onDisk) }),
     ...(onConnection && { onConnection: all(onConnection) }),

@@ -2,8 +2,9 @@ import { familyOf } from '../../engine/faults/fault.js';
 import type { Fault, Micros } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
 import { addedBy, type Added } from '../../harness/run/added.js';
-import { needsMajority } from '../../harness/swarm/allowed-faults.js';
+import { allowedFaults, needsMajority } from '../../harness/swarm/allowed-faults.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
+import { familiesOfParts } from '../../harness/swarm/system-faults.js';
 
 /** Completes a strategy's additions to a plan, which is `survivable` if the fault model requires that. */
 export function planOf(scenario: Scenario, added: Added, endOnRecoveryFrom?: Micros): SwarmPlan {
@@ -27,4 +28,10 @@ export function withinFaultsMax({ swarm }: Scenario, faults: readonly Fault[]): 
     left -= times;
     return times === 0 ? [] : { ...fault, ...(fault.times !== undefined && { times }) };
   });
+}
+
+/** True if the scenario lets the fuzzer add faults of these families. */
+export function allowsFamiliesOf(scenario: Scenario, faults: readonly Fault[]): boolean {
+  const families = scenario.swarm ? [...allowedFaults(scenario).families, ...familiesOfParts(scenario)] : [];
+  return faults.every((fault) => families.includes(familyOf(fault)));
 }

@@ -1,11 +1,9 @@
-import { familyOf } from '../../engine/faults/fault.js';
 import { UsageError, type HostServices } from '../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
-import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
-import { familiesOfParts } from '../../harness/swarm/system-faults.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
-import { failsIfStuck } from '../fuzz/fails-if-stuck.js';
+import { allowsFamiliesOf } from './plan-of.js';
 import { STRATEGIES } from './portfolio.js';
 
 /** The name that reports give in place of a strategy's. */
@@ -18,17 +16,12 @@ export function needsStoredPlan(strategy: string | undefined): boolean {
 
 /** Returns the run of a stored plan if it still fails. A plan is ignored once the scenario no longer allows it. */
 export function storedFailure(scenario: Scenario, stored: Repro, host: HostServices): ScenarioRun | null {
-  const families = scenario.swarm && [...allowedFaults(scenario).families, ...familiesOfParts(scenario)];
-  if (stored.faults?.some((fault) => families?.includes(familyOf(fault)) !== true) === true) return null;
+  if (!allowsFamiliesOf(scenario, stored.faults ?? [])) return null;
   // The scenario's present `strict` decides whether a warning fails.
   const { property: _, ...plan } = stored;
   try {
-    const run = runRepro(scenario, plan, {
-      host,
-      evidence: false,
-      warnings: true,
-      failsIfStuck: failsIfStuck(scenario),
-    });
+    // A plan of an earlier release lacks `fuzzed`.
+    const run = runRepro(scenario, { ...plan, fuzzed: true }, { host, ...PURPOSE.verdict });
     return run.verdict === 'violation' ? run : null;
   } catch (error) {
     if (error instanceof UsageError) return null;

@@ -1,13 +1,14 @@
 import type { HostServices, RunResult, TraceLog, Violation } from '../../engine/index.js';
 import type { CheckCoverage } from '../../harness/check/coverage.js';
 import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../harness/index.js';
+import type { Attempt } from '../../harness/judge/judge-plan.js';
 import type { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import type { FaultOutcome } from '../fuzz/fault-tally.js';
 import type { RequestMatrix } from '../fuzz/request-matrix.js';
 
 /**
- * A way to search for a failure. It turns a seed into explicit plans, and runs them.
+ * A way to search for a failure. It turns a seed into explicit plans, and has them judged.
  *
  * A plan may depend on the scenario, the code, the seed, profiling runs with fixed seeds, and earlier runs of the
  * same seed.
@@ -39,15 +40,15 @@ export interface SearchContext {
   /** The planted bug. It is part of the code, so a cache of profiling runs needs it in its key. */
   readonly bug: string | undefined;
   readonly host: HostServices;
-  /** The seed's reach. A strategy adds the runs that it makes without `run`. */
+  /** The seed's reach. A strategy adds the runs that it makes without `judge`. */
   readonly reach: ReachRecord;
-  /** The violations in the seed's runs. A strategy adds those of the runs that it makes without `run` or `probe`. */
+  /** The violations in the seed's runs. A strategy adds those of the runs that it makes without `judge` or `probe`. */
   readonly seen: SeenViolation[];
   /** For a follow-up, the attempt that passed. */
   readonly passed?: Attempt;
-  /** Runs and checks a plan. */
-  readonly run: (plan: SwarmPlan, options?: AttemptOptions) => Attempt;
-  /** Runs a plan with a fixed seed and without checks, and returns its events. */
+  /** Runs a plan, and returns the answer of `judgePlan`. The options are a `PURPOSE`, if it is no ordinary search. */
+  readonly judge: (plan: SwarmPlan, options?: AttemptOptions) => Attempt;
+  /** Runs a plan with a fixed seed, and returns its events. */
   readonly probe: (plan: SwarmPlan, hooks?: HostServices) => TraceLog;
   /**
    * Declares that the seed's runs are decided step by step. Announcing each step is slow, so the function that does so
@@ -70,12 +71,6 @@ export interface AttemptOptions extends Pick<
 > {
   /** False for a run in which a stuck subject would mean nothing. Default: true. */
   readonly liveness?: boolean;
-}
-
-/** A plan and its run. If the run did not pass, the fuzzer confirms it at full length and in both execution modes. */
-export interface Attempt {
-  readonly plan: SwarmPlan;
-  readonly run: ScenarioRun;
 }
 
 /** A violation in any run of a seed. `judgeSeed` accounts for it, whichever run the strategy returns. */

@@ -1,5 +1,6 @@
 import { UsageError } from '../../engine/index.js';
 import { runScenario, traceFooter, traceHeader, withSettings, type Settings } from '../../harness/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import type { Lesson } from './lesson.js';
@@ -53,7 +54,7 @@ function modelOf(run: string): RunModel {
     seed,
     ...(bug === undefined ? {} : { bug }),
     trace: 'states',
-    evidence: false,
+    ...PURPOSE.verdict,
   });
   const { trace, history } = checked.result;
   const header = traceHeader(checked, settings, 'states');

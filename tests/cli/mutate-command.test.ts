@@ -114,6 +114,22 @@ describe('mutate', () => {
     expect(await reportOf('js/scenario.js', '--only', 'rule.js', '--seeds', '3')).toMatchObject({ total: 1, runs: 6 });
   });
 
+  it('gives a survivor more seeds, unless --seeds limits them', async () => {
+    const rare = 'if (node.durable.known === 9 && node.random.chance("rare", 0.0005)) keep(node);';
+    const keep = 'export function keep({ durable }) {\n  durable.known = 0;\n  durable.known = 9;\n}\n';
+    place.write('rare/rule.js', rule + keep);
+    place.write('rare/scenario.js', scenario(rare).replace('{ isNewer }', '{ isNewer, keep }'));
+    const only = ['rare/scenario.js', '--only', 'rule.js:3', '--only', 'rule.js:4'];
+    expect((await reportOf(...only)).mutants).toMatchObject([
+      { fate: 'without-effect', seeds: 300 },
+      { fate: 'killed' },
+    ]);
+    expect((await reportOf(...only, '--seeds', '6')).mutants).toMatchObject([
+      { seeds: 6 },
+      { fate: 'never-run', seeds: 6 },
+    ]);
+  });
+
   it('writes nothing', () => {
     expect(readdirSync(place.path('js'))).toEqual(['rule.js', 'scenario.js']);
   });
@@ -146,9 +162,11 @@ describe('mutate', () => {
         "✗ js/scenario.js   1 of 1 mutant survived   0 killed
         1 scenario, up to 2 seeds each, N s
 
-        js/rule.js:1:41   changes some runs, but no check fails
+        js/rule.js:1:41   changes some runs, but no check fails in 2 seeds
           export const isNewer = (told, known) => told > known;
           told > known   →   told >= known
+
+        A rare bug can survive this search. For the seeds of a default campaign, add --seeds 1000.
       ",
       ]
     `);

@@ -107,7 +107,9 @@ describe('a sole primary', () => {
     expect(campaign(fixedPrimary(false, more), 100)).toEqual(OUTAGE);
   });
 
-  it('fails with planner 5', () => expect(campaign(fixedPrimary(false), 100, { planner: 5 })).toEqual(OUTAGE));
+  it.each([2, 5])('passes with planner %i too', (planner) => {
+    expect(campaign(fixedPrimary(false), 100, { planner }).limits).toContain('service while n1 stays down');
+  });
 });
 
 describe('presumed abort', () => {

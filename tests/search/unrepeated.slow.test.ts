@@ -41,9 +41,9 @@ describe.each([
 describe('a violation that recurs, in a run that the strategy replaces with a passing one', () => {
   const forgetful: Strategy = {
     name: 'forgetful',
-    search({ scenario, run }) {
-      run(planOf(scenario, {}));
-      return run(planOf(scenario, { until: ms(1_000) }));
+    search({ scenario, judge }) {
+      judge(planOf(scenario, {}));
+      return judge(planOf(scenario, { until: ms(1_000) }));
     },
   };
 
@@ -54,22 +54,6 @@ describe('a violation that recurs, in a run that the strategy replaces with a pa
     const { scenario } = failingIn((run) => run !== 2, {}, when);
     expect(fuzzSeed(scenario, '1', optionsFor(forgetful)).property).toBe(property);
   });
-});
-
-it('a violation that recurs in a probe is a warning of every seed that uses the probe', () => {
-  let isProbe = false;
-  let announced = 0;
-  // The only run that is not announced is the repetition of a probe.
-  const { scenario, counts } = failingIn((run) => isProbe || run > announced, { swarm: { strategies: ['chaos'] } });
-  const onRun: FuzzOptions['onRun'] = ({ seed }) => {
-    isProbe = seed === 'probe';
-    announced = counts.runs + 1;
-  };
-  for (const seed of ['1', '2'])
-    expect(fuzzSeed(scenario, seed, { settings: {}, onRun })).toMatchObject({
-      verdict: 'ok',
-      warnings: [{ first: seed, repro: { seed: 'probe', property: 'Calm' } }],
-    });
 });
 
 it('runSwarm keeps the violation of a run that could have ended early', () => {

@@ -8,6 +8,7 @@ import {
 } from '../../engine/index.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../diagnosis/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 import { catalogueOverview, type CatalogueOverview } from '../../teaching/catalogue/overview.js';
 import { thumbnailOf, type ThumbnailLine } from '../../teaching/catalogue/thumbnail.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
@@ -16,7 +17,7 @@ import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { reproOfTrace } from '../../diagnosis/repro/repro-of-trace.js';
 import { reproText } from '../../diagnosis/repro/repro-text.js';
-import { optionsOf, runRepro, scenarioOf } from '../../diagnosis/repro/run-repro.js';
+import { executeRepro, optionsOf, scenarioOf } from '../../diagnosis/repro/run-repro.js';
 import {
   openRun,
   readYamlScenario,
@@ -288,7 +289,7 @@ export class LiveEngine {
   /** @throws Error if the repro no longer gives the run from which it was made */
   private readUnchanged(text: string): [Scenario, Repro] {
     const { scenario, repro } = this.readRun(text);
-    const { digest } = runRepro(scenario, repro, { executionMode: 'recorded', evidence: false }).result;
+    const { digest } = executeRepro(scenario, repro, { executionMode: 'recorded', ...PURPOSE.observation }).result;
     if (digest !== (repro.digest ?? digest))
       throw new Error(`re-executing this run gives a different digest (${digest})`);
     return [scenario, repro];

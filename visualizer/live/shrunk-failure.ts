@@ -2,6 +2,7 @@ import { runScenario, type Scenario } from '../../harness/index.js';
 import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
 import { shrink, tryRepro, writtenOut, type ShrinkHost } from '../../diagnosis/shrink/index.js';
+import { PURPOSE } from '../../harness/run/purpose.js';
 
 /** A student is waiting, so the limits are low. */
 const RUNS_MAX = 500;
@@ -23,7 +24,7 @@ export async function shrunkFailure(scenario: Scenario, seed: string, beforeRun:
     writeOut: (repro) => Promise.resolve(announced(() => writtenOut(scenario, repro))),
     stopped: () => performance.now() > deadline,
   };
-  const failure = makeRepro(runScenario(scenario, { seed, evidence: false }), {});
+  const failure = makeRepro(runScenario(scenario, { seed, ...PURPOSE.verdict }), {});
   const small = await shrink(failure, host, { runsMax: RUNS_MAX });
   const digest = small && announced(() => confirmedDigest(scenario, small.repro));
   return small === null || digest === null ? null : { ...small.repro, digest };

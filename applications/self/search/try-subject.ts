@@ -2,6 +2,7 @@ import type { HostServices, SimulationConfig } from '../../../engine/index.js';
 import { failoverCoverage, type CheckCoverage } from '../../../harness/check/coverage.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import type { ReachRecord } from '../../../harness/reach/reach-record.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { runtimeVersionOf } from '../../../harness/run/runtime-version.js';
 import { BACKGROUND_RACES } from '../check/background-races.js';
 import { DEADLOCKS, LINEARIZABLE, outcomeCoverage } from '../check/check-run.js';
@@ -68,8 +69,7 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices,
       ...added,
       seed,
       host,
-      evidence: false,
-      requireChecks: false,
+      ...PURPOSE.search,
     });
   const unstarted = new Map(screening.passed);
   const runs = confirm(screening, round, (experiment) => (unstarted.delete(experiment), start(experiment)));

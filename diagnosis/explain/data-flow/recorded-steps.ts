@@ -3,8 +3,9 @@ import type { AnyProtocol, Invariant, Node, Plain, Random, TraceEvent, TraceLog 
 import { mapProtocols } from '../../../engine/parts/system-protocol.js';
 import { REPEATABLE, type AnyHandler } from '../../../engine/protocol/runtime.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import type { Repro } from '../../repro/repro.js';
-import { runRepro } from '../../repro/run-repro.js';
+import { executeRepro } from '../../repro/run-repro.js';
 import { TracedCalls } from '../calls.js';
 import { WITH_STATES } from '../narrator.js';
 import { identityOf } from '../../../engine/byzantine/twin-names.js';
@@ -72,7 +73,11 @@ export function recordSteps(
     invariants: [stateRecorder, ...(observer?.(() => calls.length - 1, own) ?? []), ...(own.invariants ?? [])],
   }));
   const versions = mapValues(scenario.versions, (version) => recording(version, calls));
-  const run = runRepro({ ...scenario, protocol, versions }, repro, { ...options, ...WITH_STATES, warnings: false });
+  const run = executeRepro({ ...scenario, protocol, versions }, repro, {
+    ...options,
+    ...WITH_STATES,
+    ...PURPOSE.comparison,
+  });
   return { run, steps: withEvents(calls, run.result.trace!) };
 }
 

@@ -2,8 +2,9 @@ import type { StackFrame } from '../../../engine/index.js';
 import { TESTS_END, TESTS_PASS } from '../../../engine/programs/test-properties.js';
 import { isInPackage } from '../../../engine/stack-frames.js';
 import { valueAt } from '../../../engine/trace/changes.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { isStallProperty } from '../../../harness/warnings/warning.js';
-import { runRepro } from '../../repro/run-repro.js';
+import { executeRepro } from '../../repro/run-repro.js';
 import { positionOf } from '../data-flow/call-site.js';
 import { throwingStep } from '../programs/exception-source.js';
 import { stuckStep } from '../programs/stuck-step.js';
@@ -61,6 +62,6 @@ function throwSite(event: number, { scenario, repro, options }: FailingRepro): r
   let site: readonly StackFrame[] = [];
   const report = (frames: readonly StackFrame[]): void => void (site = frames.length > 0 ? frames : site);
   const host = { ...options.host, throwReporter: (id: number) => (id === event ? report : undefined) };
-  runRepro(scenario, repro, { host, trace: 'events', evidence: false });
+  executeRepro(scenario, repro, { host, trace: 'events', ...PURPOSE.recurrence });
   return site;
 }

@@ -2,7 +2,8 @@ import { plainEquals, type Plain } from '../../../engine/index.js';
 import type { DocumentFinding, DocumentObserver } from '../../../engine/programs/document-observer.js';
 import { followsRecovery } from '../../../harness/check/liveness.js';
 import type { ScenarioRun } from '../../../harness/index.js';
-import { runRepro } from '../../repro/run-repro.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
+import { executeRepro } from '../../repro/run-repro.js';
 import type { FailingRepro } from '../suspect.js';
 
 /** The document of a replica after one of its steps. */
@@ -32,7 +33,7 @@ export function documentHistoryOf({ scenario, repro, failed, options }: FailingR
   const observe = (onRead?: DocumentObserver['onRead']): Observation => {
     const findings: DocumentFinding[] = [];
     const host = { ...options.host, documentObserver: { onRead, onFinding: findings.push.bind(findings) } };
-    const run = runRepro(scenario, repro, { host, trace: 'events', evidence: false, warnings: false });
+    const run = executeRepro(scenario, repro, { host, trace: 'events', ...PURPOSE.recurrence });
     return { run, finding: findings.at(-1) };
   };
   const withReads = observe((event, node, document) => versions.push({ event, node, document }));

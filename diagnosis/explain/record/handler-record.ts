@@ -1,7 +1,8 @@
 import type { Invariant, TraceLog } from '../../../engine/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { DETERMINISM } from '../../repro/determinism.js';
-import { runRepro } from '../../repro/run-repro.js';
+import { executeRepro } from '../../repro/run-repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { mostRelevant, searchBackwards } from '../data-flow/backward-search.js';
 import { lineIn, withSource } from '../data-flow/call-site.js';
@@ -19,22 +20,14 @@ import { WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
 import { handlerCandidates, type TracedFailure } from '../story/handler-candidates.js';
 import type { FailingRepro } from '../suspect.js';
-import {
-  NOT_CONTINUED,
-  stepReader,
-  type Recording,
-  type Rerun,
-  type RunRecord,
-  type Step,
-  type Witness,
-} from './run-record.js';
+import { stepReader, type Recording, type Rerun, type RunRecord, type Step, type Witness } from './run-record.js';
 
 const CAUSES_MAX = 20;
 
 /** Traces a failure from the values that reveal it back to the steps that wrote them and the messages that carried them. */
 export function recordHandlers(given: Omit<FailingRepro, 'failed'>): Recording {
   const { scenario, repro, options } = given;
-  const failed = runRepro(scenario, repro, { ...options, ...WITH_STATES });
+  const failed = executeRepro(scenario, repro, { ...options, ...WITH_STATES });
   const failing = { ...given, failed };
   const last = (outcomeOf(failed).isLiveness ? null : failingStep(failed)) ?? failed.result.trace!.length;
   const untraced: Recording = {
@@ -48,7 +41,7 @@ export function recordHandlers(given: Omit<FailingRepro, 'failed'>): Recording {
   const invariants = (scenario.protocol.invariants ?? []) as readonly Invariant<object>[];
   const broken = invariants.find(({ name }) => name === property);
   const reads = broken && new InvariantReads(broken);
-  const { run, steps } = recordSteps(scenario, repro, reads?.observer ?? null, { ...options, ...NOT_CONTINUED });
+  const { run, steps } = recordSteps(scenario, repro, reads?.observer ?? null, { ...options, ...PURPOSE.observation });
   // A protocol that keeps state outside its nodes does not repeat its run, so the recording may be of another run.
   if (run.result.digest !== failed.result.digest) return untraced;
   const history = new StepHistory(steps, run.result.trace!);

@@ -4,9 +4,10 @@ import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatSeconds } from '../../../engine/time.js';
 import type { ScenarioRun } from '../../../harness/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
-import { runRepro } from '../../repro/run-repro.js';
+import { executeRepro } from '../../repro/run-repro.js';
 import { withReadableBytes } from '../bytes-in-words.js';
 import { positionOf } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';
@@ -15,7 +16,7 @@ import { operationEvents } from '../programs/relevance.js';
 import { LibraryLines, ProbedLines } from '../library/library-lines.js';
 import { LibrarySteps, type Election } from '../library/library-steps.js';
 import type { DocumentHistory } from './document-history.js';
-import { NOT_CONTINUED, stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
+import { stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
 
 /** Two elections and two commits among three nodes take about this many steps. */
 const STEPS_MAX = 18;
@@ -36,11 +37,10 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
   const log = new LibrarySteps(trace, last);
   const probed = new ProbedLines();
   const host = { ...record.options.host, onLine: probed.onLine };
-  const { result } = runRepro(record.scenario, record.repro, {
+  const { result } = executeRepro(record.scenario, record.repro, {
     host,
     trace: 'events',
-    evidence: false,
-    ...NOT_CONTINUED,
+    ...PURPOSE.observation,
   });
   const lines = new LibraryLines(probed, log);
   // Code that reads the text of its own functions may run differently with probes.
@@ -79,7 +79,7 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
 }
 
 const rerun: Rerun = (scenario, repro, options) => {
-  const run = runRepro(scenario, repro, { ...options, ...WITH_STATES, warnings: false });
+  const run = executeRepro(scenario, repro, { ...options, ...WITH_STATES, ...PURPOSE.comparison });
   return { run, steps: stepsIn(run.result.trace!) };
 };
 

@@ -1,7 +1,8 @@
 import type { Scenario } from '../../../harness/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { reproOf, type Repro } from '../../repro/repro.js';
-import { runRepro, scenarioOf } from '../../repro/run-repro.js';
+import { executeRepro, scenarioOf } from '../../repro/run-repro.js';
 import { writtenOut, type WrittenOut } from '../../shrink/explicit-plan.js';
 import { nearbyPlan } from '../../shrink/nearby-plans.js';
 import { entryCount } from '../../shrink/plan-entries.js';
@@ -58,7 +59,7 @@ function* variationsOf(repro: Repro, written: WrittenOut): Generator<Repro> {
 
 function* failingVariations({ scenario, repro, options, rerun }: Source): Generator<readonly Step[]> {
   const written = writtenOut(scenario, repro, options);
-  const digests = new Set([runRepro(scenario, repro, { ...options, evidence: false }).result.digest]);
+  const digests = new Set([executeRepro(scenario, repro, { ...options, ...PURPOSE.recurrence }).result.digest]);
   let events = 0;
   for (const variation of variationsOf(repro, written)) {
     if (events > VARIATION_EVENTS_MAX) return;
@@ -66,7 +67,7 @@ function* failingVariations({ scenario, repro, options, rerun }: Source): Genera
     events += outcome.events;
     if (outcome.cause !== written.outcome?.cause) continue;
     const { plan: _, ...rest } = variation;
-    const { run, steps } = rerun(scenarioOf(scenario, variation), rest, { ...options, evidence: false });
+    const { run, steps } = rerun(scenarioOf(scenario, variation), rest, { ...options, ...PURPOSE.recurrence });
     if (!digests.has(run.result.digest)) yield steps;
     digests.add(run.result.digest);
   }
@@ -80,7 +81,7 @@ function* passingSeeds({ scenario, repro, options, rerun }: Source): Generator<r
     const { added, endOnRecoveryFrom } = drawSwarm(scenario, seed);
     const seeded = reproOf({ scenario, seed, bug, property: undefined, digest: null }, {}, added);
     const limited = { ...scenario, budget: { ...scenario.budget, events: eventsLeft } };
-    const all = { ...options, evidence: false, ...(endOnRecoveryFrom !== undefined && { endOnRecoveryFrom }) };
+    const all = { ...options, ...PURPOSE.recurrence, ...(endOnRecoveryFrom !== undefined && { endOnRecoveryFrom }) };
     const recorded = unlessRefused(() => rerun(limited, seeded, all));
     if (recorded === null) return;
     const { verdict, result } = recorded.run;

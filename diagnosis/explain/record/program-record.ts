@@ -1,6 +1,7 @@
 import type { TraceLog } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { runRepro } from '../../repro/run-repro.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
+import { executeRepro } from '../../repro/run-repro.js';
 import { withFirstTime } from '../fewer-links.js';
 import { Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
@@ -11,7 +12,7 @@ import { stuckStep } from '../programs/stuck-step.js';
 import type { FailingRepro } from '../suspect.js';
 import { documentHistoryOf } from './document-history.js';
 import { recordLibrary } from './library-record.js';
-import { NOT_CONTINUED, stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
+import { stepsIn, type Candidate, type Recording, type RunRecord, type Witness } from './run-record.js';
 
 /** The number of ranked steps that faults and crashes cannot displace, and the number that are worth a line. */
 const STEPS = { essential: 7, max: 12 };
@@ -22,18 +23,17 @@ const OUTCOMES: ReadonlySet<string> = new Set(['ok', 'fail', 'info']);
 export function recordPrograms(given: Omit<FailingRepro, 'failed'>): Recording {
   const { scenario, repro, options } = given;
   const early = new CodePositions();
-  const failed = runRepro(scenario, repro, { host: { ...options.host, ...early.host }, ...WITH_STATES });
+  const failed = executeRepro(scenario, repro, { host: { ...options.host, ...early.host }, ...WITH_STATES });
   const failing = { ...given, failed };
   const trace = failed.result.trace!;
   if (failed.verdict !== 'violation') return { failing, last: trace.length, chain: async () => [] };
   const story = rankedLinks(failed, (last) => {
     if (last <= early.last) return early;
     const late = new CodePositions(last);
-    runRepro(scenario, repro, {
+    executeRepro(scenario, repro, {
       host: { ...options.host, ...late.host },
       trace: 'events',
-      evidence: false,
-      ...NOT_CONTINUED,
+      ...PURPOSE.observation,
     });
     return late;
   });

@@ -13,9 +13,6 @@ import type { Statements } from '../programs/statements.js';
 import type { FailingRepro } from '../suspect.js';
 import type { DocumentHistory } from './document-history.js';
 
-/** The options for a repetition whose verdict is already known, so that it need not tell late from stuck again. */
-export const NOT_CONTINUED = { warnings: false, failsIfStuck: false, sought: undefined } as const;
-
 /** One step of any kind of node. */
 export interface Step {
   /** The start, delivery, timer or event of a connection that triggered the step. */

@@ -1,6 +1,7 @@
 import { countEach, groupBy } from '../../../collections/maps.js';
 import { UsageError, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
@@ -106,7 +107,7 @@ function stepsWithoutFaults({ scenario, repro, options, failed, stalls }: RunRec
     const { run, steps } = stalls!.rerun(
       { ...scenario, faults },
       { ...seeded, network, interventions: [] },
-      { ...options, evidence: false },
+      { ...options, ...PURPOSE.recurrence },
     );
     return run.violations[0]?.property === failed.violations[0]!.property ? [] : steps;
   } catch (error) {

@@ -4,7 +4,7 @@ import { awaitLateHandlers } from '../../workers/pool/late-handlers.js';
 import { loadMutants, type Mutable } from './load-mutants.js';
 import type { MutantList } from '../../../search/mutate/mutant.js';
 import { NONE } from '../../../search/mutate/switches.js';
-import { attempt, exerciseRoles, type TrialOutcome } from '../../../search/mutate/trial.js';
+import { attempt, exerciseInFull, type TrialOutcome } from '../../../search/mutate/trial.js';
 
 type TrialsJob = Extract<Job, { kind: 'trials' }>;
 
@@ -33,14 +33,23 @@ export async function executeTrials(
   progress: Int32Array,
 ): Promise<TrialOutcome[]> {
   const outcomes: TrialOutcome[] = [];
+  // The fuzzer keeps the profiling runs of each scenario, but they depend on the mutant.
+  const copies = scenarios.map((scenario) => ({ ...scenario }));
   for (const [i, trial] of trials.entries()) {
     if (Atomics.load(progress, SHARED.stop) === 1) break;
     Atomics.store(progress, SHARED.seed, i);
     switches.choose(mutant, mutants.length, trial.stepsMax);
-    const outcome = attemptWith(mutant, scenarios[trial.scenario]!, trial, host);
-    if (mutant === NONE) exerciseRoles(scenarios[trial.scenario]!, host);
+    const outcome = attemptWith(mutant, copies[trial.scenario]!, trial, host);
+    if (mutant === NONE && trial.seed === '1') exerciseInFull(copies[trial.scenario]!, host);
     await awaitLateHandlers();
-    outcomes.push({ ...outcome, steps: switches.steps, seen: mutant === NONE ? switches.seen : null });
+    const steps = switches.longestRun;
+    const isEndless = outcome.property === 'no-exceptions' && steps > trial.stepsMax;
+    outcomes.push({
+      ...outcome,
+      ...(isEndless && { property: 'termination' }),
+      steps,
+      seen: mutant === NONE ? switches.seen : null,
+    });
     if (outcome.verdict === 'violation') break;
   }
   return outcomes;
@@ -56,6 +65,6 @@ function attemptWith(mutant: number, ...given: Parameters<typeof attempt>): Retu
   } catch (error) {
     if (mutant === NONE) throw error;
     const { name, message } = error as Error;
-    return { verdict: 'violation', property: name, message, digest: null, events: 0 };
+    return { verdict: 'violation', property: name, message, digest: null };
   }
 }

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../engine/errors.js';
 import type { MutateReport } from '../../../report/json/mutate-report.js';
-import type { Kind, Mutant } from '../../../search/mutate/mutant.js';
+import { FIRST_SEEDS, SURVIVOR_SEEDS, type Kind, type Mutant } from '../../../search/mutate/mutant.js';
 import { onCluster, runTask, type TaskOptions } from '../task.js';
 import { Explanations } from './explanations.js';
 import { testMutants } from './test-mutants.js';
@@ -9,8 +9,8 @@ import { testMutants } from './test-mutants.js';
 export interface MutationPlan {
   readonly only?: readonly MutationSite[];
   readonly kinds?: readonly Kind[];
-  /** The number of seeds per scenario that a mutant must survive. */
-  readonly seeds: number;
+  /** The number of seeds per scenario that a mutant must survive. By default, it depends on the mutant. */
+  readonly seeds?: number;
 }
 
 /** A file, or one line in it. */
@@ -27,7 +27,7 @@ export interface MutationSite {
 export function mutate(targets: readonly string[], plan: MutationPlan, options: TaskOptions): Promise<MutateReport> {
   const begun = performance.now();
   const name = targets.join(' ');
-  const { seeds } = plan;
+  const { seeds = SURVIVOR_SEEDS } = plan;
   return runTask(options, {}, async (local) => {
     const task = onCluster(local);
     task.progress({ stage: 'mutate', done: 0, total: null, text: `${name}   loading` });
@@ -36,13 +36,20 @@ export function mutate(targets: readonly string[], plan: MutationPlan, options: 
     const chosen = list.mutants.flatMap((mutant, i) => (isChosen(mutant, plan) ? [i] : []));
     const total = chosen.length;
     if (total === 0) throw new UsageError('mutate', 'no code to mutate', 'check --only and --kinds');
-    const progress = (done: number, killed: number): void =>
-      task.progress({ stage: 'mutate', done, total, text: `${name}   ${done} of ${total} mutants   ${killed} killed` });
-    const found = await testMutants(list, { targets, seeds, chosen, progress }, task);
+    const progress = (done: number, killed: number, seed: number): void =>
+      task.progress({
+        stage: 'mutate',
+        done,
+        total,
+        text: `${name}   ${done} of ${total} mutants   ${killed} killed   seed ${seed}`,
+      });
+    const seedsFor = (mutant: number): number =>
+      plan.seeds ?? (explanations.whyOf(list.mutants[mutant]!) === null ? SURVIVOR_SEEDS : FIRST_SEEDS);
+    const found = await testMutants(list, { targets, seedsFor, chosen, progress }, task);
 
-    const mutants = found.fates.map(({ mutant, fate, by }) => {
+    const mutants = found.fates.map(({ mutant, fate, ...result }) => {
       const { functions: _functions, ...shownMutant } = mutant;
-      return { ...shownMutant, fate, by, why: fate === 'killed' ? null : explanations.whyOf(mutant) };
+      return { ...shownMutant, fate, ...result, why: fate === 'killed' ? null : explanations.whyOf(mutant) };
     });
     const survivors = mutants.filter(({ fate }) => fate !== 'killed' && fate !== 'open');
     const surviving = survivors.filter(({ why }) => why === null).length;

@@ -1,7 +1,8 @@
-import type { Mutant, MutantList } from '../../../search/mutate/mutant.js';
+import { FIRST_SEEDS, type Mutant, type MutantList } from '../../../search/mutate/mutant.js';
 import { NONE, SEEN } from '../../../search/mutate/switches.js';
 import type { Trial, TrialOutcome } from '../../../search/mutate/trial.js';
 import { RunawayHandler } from '../../workers/pool/executor.js';
+import { seedsFrom } from '../campaign/seeds.js';
 import { mapInParallel, type Task } from '../task.js';
 
 /** The result for one mutant. */
@@ -16,6 +17,8 @@ export interface Fate {
    */
   readonly fate: 'killed' | 'unnoticed' | 'without-effect' | 'never-run' | 'open';
   readonly by: Killer | null;
+  /** The number of seeds per scenario that the mutant has survived. */
+  readonly seeds: number;
 }
 
 export interface Killer {
@@ -35,107 +38,151 @@ export class BaselineFailure extends Error {
 
 export interface TestOptions {
   readonly targets: readonly string[];
-
-  /** The number of seeds per scenario that a mutant must survive. */
-  readonly seeds: number;
+  /** Returns the number of seeds per scenario that a mutant must survive. */
+  seedsFor(mutant: number): number;
   /** The indices of the mutants to test. */
   readonly chosen: readonly number[];
-  progress(done: number, killed: number): void;
+  progress(done: number, killed: number, seed: number): void;
 }
 
-/**
- * A mutant is treated as non-terminating if its run exceeds the original run's number of events or steps by this
- * factor, plus a fixed margin.
- */
+/** A mutant counts as non-terminating if a run has this many times the steps of the longest original, plus a margin. */
 const SLOWDOWN_MAX = 20;
-const EVENTS_SPARE = 10_000;
 const STEPS_SPARE = 1_000_000;
 
+/** Each of the first seeds is a round. Later rounds grow, because a mutant repeats its profiling runs in each. */
+const ROUND_GROWTH = 3;
+const ROUND_SEEDS_MAX = 200;
+
 /**
- * A run of the unmodified code. `seen` records which mutants would have computed a different value during this run. No
- * other mutant can change the outcome of the run.
+ * A seed of the unmodified code. `seen` records which mutants would have computed a different value during its runs. No
+ * other mutant can change the outcome of these runs.
  */
-interface Baseline extends Trial {
-  readonly digest: string | null;
+interface Baseline extends Pick<TrialOutcome, 'digest' | 'steps'> {
+  readonly trial: Trial;
   readonly seen: Uint8Array;
 }
 
-/** Tests each mutant against every scenario, one seed at a time, until a run kills it. */
+/** Tests each mutant against every scenario, in rounds of seeds, until a run kills it. */
 export async function testMutants(
   list: MutantList,
-  { targets, seeds, chosen, progress }: TestOptions,
+  options: TestOptions,
   task: Task,
 ): Promise<{ readonly fates: readonly Fate[]; readonly runs: number }> {
-  const { executor, signal } = task;
-  const { scenarios, mutants } = list;
-  const killers = new Map<number, Killer>();
-  const changed = new Set<number>();
-  const seen = new Uint8Array(mutants.length);
-  let runs = 0;
+  const test = new MutationTest(list, options, task);
+  while (!task.signal.aborted && test.pending().length > 0) await test.runRound();
+  return { fates: test.fates(), runs: test.runs };
+}
 
-  const killerOf = ({ scenario, seed }: Trial, property: string, message: string): Killer => {
-    return { scenario: scenarios[scenario]!.name, seed, property, message };
-  };
-  const baselineOf = async (trial: Trial): Promise<Baseline[]> => {
-    const [outcome] = await executor.submit({ kind: 'trials', targets, mutant: NONE, trials: [trial] }, { signal });
-    if (outcome === undefined) return [];
-    runs++;
-    const { verdict, property, message, digest, events, steps } = outcome;
-    if (verdict === 'violation') throw new BaselineFailure(killerOf(trial, property!, message!));
-    outcome.seen!.forEach((bits, i) => (seen[i]! |= bits));
-    const limits = { eventsMax: SLOWDOWN_MAX * events + EVENTS_SPARE, stepsMax: SLOWDOWN_MAX * steps + STEPS_SPARE };
-    return [{ ...trial, ...limits, digest, seen: outcome.seen! }];
-  };
-  const tryMutant = async (mutant: number, trials: readonly Baseline[]): Promise<void> => {
-    const plain = trials.map(({ seen: _seen, digest: _digest, ...trial }) => trial);
-    let outcomes: readonly TrialOutcome[];
-    try {
-      outcomes = await executor.submit({ kind: 'trials', targets, mutant, trials: plain }, { signal });
-    } catch (error) {
-      if (!(error instanceof RunawayHandler)) throw error;
-      killers.set(mutant, killerOf(trials[error.seedIndex]!, error.property, error.message));
-      return;
-    }
-    runs += outcomes.length;
-    outcomes.forEach(({ verdict, property, message, digest }, i) => {
-      if (digest !== trials[i]!.digest) changed.add(mutant);
-      if (verdict === 'violation') killers.set(mutant, killerOf(trials[i]!, property!, message!));
+class MutationTest {
+  runs = 0;
+  private seedsDone = 0;
+  private readonly killers = new Map<number, Killer>();
+  private readonly changed = new Set<number>();
+  /** The number of seeds that each mutant has survived, once it has had a round. */
+  private readonly survived = new Map<number, number>();
+  private readonly seen: Uint8Array;
+  /** The steps of each scenario's longest run without a mutation. */
+  private readonly longestRuns: number[];
+
+  constructor(
+    private readonly list: MutantList,
+    private readonly options: TestOptions,
+    private readonly task: Task,
+  ) {
+    this.seen = new Uint8Array(list.mutants.length);
+    this.longestRuns = list.scenarios.map(() => 0);
+  }
+
+  /** Returns the mutants that need further seeds. The first seeds show which of them are in handlers. */
+  pending(): number[] {
+    const { list, options, seedsDone } = this;
+    if (seedsDone > 0 && !list.scenarios.some(({ usesAllSeeds }) => usesAllSeeds)) return [];
+    return options.chosen
+      .filter((mutant) => !this.killers.has(mutant) && seedsDone < options.seedsFor(mutant))
+      .filter((mutant) => seedsDone < FIRST_SEEDS || isInHandlerCode(list.mutants, mutant, this.seen));
+  }
+
+  async runRound(): Promise<void> {
+    const { list, options, task, seedsDone } = this;
+    const pending = this.pending();
+    const usual = seedsDone < FIRST_SEEDS ? 1 : Math.min(ROUND_GROWTH * seedsDone, ROUND_SEEDS_MAX);
+    const last = Math.min(seedsDone + usual, ...new Set(pending.map((mutant) => options.seedsFor(mutant))));
+    const seeds = seedsFrom(String(seedsDone + 1), last - seedsDone);
+    const scenarios = list.scenarios.flatMap(({ usesAllSeeds }, i) => (usesAllSeeds || seedsDone === 0 ? i : []));
+    const baselines = (await mapInParallel(scenarios, task, (scenario) => this.baselinesOf(scenario, seeds))).flat();
+    // Within a seed, the cheapest scenarios come first.
+    baselines.sort((a, b) => Number(a.trial.seed) - Number(b.trial.seed) || a.steps - b.steps);
+    await mapInParallel(pending, task, async (mutant) => {
+      const relevant = baselines.filter(({ seen }) => (seen[mutant]! & SEEN.differs) !== 0);
+      if (relevant.length > 0) await this.tryMutant(mutant, relevant);
+      if (!task.signal.aborted) this.survived.set(mutant, last);
+      options.progress(this.survived.size, this.killers.size, last);
     });
-  };
+    this.seedsDone = last;
+  }
 
-  const tried = new Set<number>();
-  // Iterate over seeds in the outer loop, because most mutants are killed by the first seed of some scenario.
-  for (let seed = 1; seed <= seeds; seed++) {
-    const left = chosen.filter((mutant) => !killers.has(mutant));
-    const trials = scenarios.flatMap(({ usesAllSeeds }, scenario) =>
-      usesAllSeeds || seed === 1 ? [{ ...UNLIMITED, scenario, seed: `${seed}` }] : [],
-    );
-    if (left.length === 0 || trials.length === 0) break;
-    const baselines = (await mapInParallel(trials, task, baselineOf)).flat();
-    // Try the cheapest runs first.
-    baselines.sort((a, b) => a.stepsMax - b.stepsMax);
-    await mapInParallel(left, task, async (mutant) => {
-      const relevant = baselines.filter((one) => (one.seen[mutant]! & SEEN.differs) !== 0);
-      // A mutant that survives the first seed is also run once in both execution modes, to detect nondeterminism.
-      const both = seed === 2;
-      if (relevant.length > 0) await tryMutant(mutant, [{ ...relevant[0]!, both }, ...relevant.slice(1)]);
-      if (!signal.aborted) tried.add(mutant);
-      progress(tried.size, killers.size);
+  fates(): Fate[] {
+    const { mutants } = this.list;
+    return this.options.chosen
+      .filter((mutant) => isInHandlerCode(mutants, mutant, this.seen))
+      .map((mutant) => {
+        const by = this.killers.get(mutant) ?? null;
+        const seeds = by === null ? (this.survived.get(mutant) ?? 0) : Number(by.seed) - 1;
+        return { mutant: mutants[mutant]!, by, seeds, fate: this.fateOf(mutant) };
+      });
+  }
+
+  private fateOf(mutant: number): Fate['fate'] {
+    if (this.killers.has(mutant)) return 'killed';
+    if (!this.survived.has(mutant)) return 'open';
+    if ((this.seen[mutant]! & SEEN.byHandler) === 0) return 'never-run';
+    return this.changed.has(mutant) ? 'unnoticed' : 'without-effect';
+  }
+
+  private async baselinesOf(scenario: number, seeds: readonly string[]): Promise<Baseline[]> {
+    const trials = seeds.map((seed) => ({ scenario, seed, stepsMax: Infinity, both: false }));
+    const outcomes = await this.submit(NONE, trials);
+    return outcomes.map(({ verdict, property, message, digest, steps, seen }, i) => {
+      const trial = trials[i]!;
+      if (verdict === 'violation') throw new BaselineFailure(this.killerOf(trial, property!, message!));
+      seen!.forEach((bits, mutant) => (this.seen[mutant]! |= bits));
+      this.longestRuns[scenario] = Math.max(this.longestRuns[scenario]!, steps);
+      return { trial, digest, steps, seen: seen! };
     });
   }
 
-  const fates = chosen
-    .filter((mutant) => isInHandlerCode(mutants, mutant, seen))
-    .map((mutant): Fate => {
-      const by = killers.get(mutant) ?? null;
-      const survived = changed.has(mutant) ? 'unnoticed' : 'without-effect';
-      const known = (seen[mutant]! & SEEN.byHandler) === 0 ? 'never-run' : survived;
-      return { mutant: mutants[mutant]!, by, fate: by !== null ? 'killed' : tried.has(mutant) ? known : 'open' };
-    });
-  return { fates, runs };
-}
+  private async tryMutant(mutant: number, baselines: readonly Baseline[]): Promise<void> {
+    const trials = baselines.map(({ trial }, i) => ({
+      ...trial,
+      stepsMax: SLOWDOWN_MAX * this.longestRuns[trial.scenario]! + STEPS_SPARE,
+      // A mutant that survives the first seed is also run once in both execution modes, to detect nondeterminism.
+      both: i === 0 && trial.seed === '2',
+    }));
+    try {
+      for (const [i, { verdict, property, message, digest }] of (await this.submit(mutant, trials)).entries()) {
+        if (digest !== baselines[i]!.digest) this.changed.add(mutant);
+        if (verdict === 'violation') this.killers.set(mutant, this.killerOf(trials[i]!, property!, message!));
+      }
+    } catch (error) {
+      if (!(error instanceof RunawayHandler)) throw error;
+      this.killers.set(mutant, this.killerOf(trials[error.seedIndex]!, error.property, error.message));
+    }
+  }
 
-const UNLIMITED = { eventsMax: 10_000_000, stepsMax: Infinity, both: false };
+  private async submit(mutant: number, trials: readonly Trial[]): Promise<readonly TrialOutcome[]> {
+    const { executor, signal } = this.task;
+    const outcomes = await executor.submit(
+      { kind: 'trials', targets: this.options.targets, mutant, trials },
+      { signal },
+    );
+    this.runs += outcomes.length;
+    return outcomes;
+  }
+
+  private killerOf({ scenario, seed }: Trial, property: string, message: string): Killer {
+    return { scenario: this.list.scenarios[scenario]!.name, seed, property, message };
+  }
+}
 
 /**
  * True if a mutant is in the protocol's handlers, as opposed to the invariants, role functions or scenarios defined in

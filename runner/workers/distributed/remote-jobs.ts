@@ -87,9 +87,7 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     kind: z.literal('trials'),
     targets: names,
     mutant: z.int().min(-1),
-    trials: z
-      .array(z.strictObject({ scenario: count, seed: name, eventsMax: limit, stepsMax: limit, both: z.boolean() }))
-      .min(1),
+    trials: z.array(z.strictObject({ scenario: count, seed: name, stepsMax: limit, both: z.boolean() })).min(1),
   }),
 ]) as z.ZodType<RemoteJob>;
 

@@ -125,7 +125,6 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
         property: text.nullable(),
         message: text.nullable(),
         digest: text.nullable(),
-        events: count,
         steps: count,
         seen: z.instanceof(Uint8Array).nullable(),
       }),

@@ -8,6 +8,7 @@ import {
   type TraceFrame,
   ReplayMismatch,
 } from '../../../engine/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { readRepro, type Repro } from '../../../diagnosis/index.js';
 import { originOf } from '../../../diagnosis/repro/origin.js';
@@ -159,7 +160,7 @@ async function replayTrace(
   const notes =
     options.executionMode === 'direct'
       ? []
-      : executionModeNote(run, () => runScenario(scenario, { ...common, evidence: false }));
+      : executionModeNote(run, () => runScenario(scenario, { ...common, ...PURPOSE.verdict }));
   const chosen = outputs.htmlFile === undefined ? {} : await inMacrotask(() => choicesToRepeat(run, trace, common));
   return {
     file: job.file,
@@ -194,7 +195,7 @@ function recordedLength({ header, footer }: TraceFrame, scenario: Scenario): Add
  */
 function choicesToRepeat(run: ScenarioRun, { choices }: TraceFrame, options: RunOptions): Pick<Outputs, 'choices'> {
   if (choices === null || run.verdict !== 'violation') return {};
-  const { digest } = silently(() => runScenario(run.scenario, { ...options, evidence: false })).result;
+  const { digest } = silently(() => runScenario(run.scenario, { ...options, ...PURPOSE.verdict })).result;
   return digest === run.result.digest ? {} : { choices: { overrides: choicesByKey(choices) } };
 }
 
@@ -279,7 +280,7 @@ async function replayRepro(
     (services) => withFileErrors(name, text, () => runRepro(known, repro, { ...options, host: services })),
   );
   const runDirect =
-    options.executionMode === 'direct' ? undefined : () => runRepro(known, repro, { host, evidence: false });
+    options.executionMode === 'direct' ? undefined : () => runRepro(known, repro, { host, ...PURPOSE.verdict });
   const { run, notes } = reconciled(replayed, [outputs.previewViolation], runDirect);
   const failure = failureIn(run, repro.property);
   const shown = repro.property === undefined || failure === 'there';

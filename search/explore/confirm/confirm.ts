@@ -5,6 +5,7 @@ import { DEADLOCK } from '../../../harness/check/explored-run.js';
 import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import { reproOf, type Repro } from '../../../diagnosis/repro/repro.js';
 import { optionsOf, runRepro, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import type { Bounds } from '../model/limits/bounds.js';
 import type { ModelViolation } from '../model/monitors/violation.js';
 import { freshState, initialRow } from '../model/initial-state.js';
@@ -148,7 +149,7 @@ function take(
     interventions: simulation.interventions,
     ...(Object.keys(overrides).length > 0 && { overrides }),
   };
-  const run = runRepro(scenario, repro, { evidence: false });
+  const run = runRepro(scenario, repro, PURPOSE.recurrence);
   const property = run.violations[0]?.property;
   return whyDifferent(run, counterexample) ?? { ...repro, property: property!, digest: run.result.digest };
 }

@@ -1,11 +1,10 @@
+import { NO_ADDITIONS } from '../../../harness/swarm/swarm-plan.js';
 import type { Strategy } from '../strategy.js';
-
-const NOTHING = { allowed: [], families: [], drawn: [], added: {} };
 
 /** Adds nothing to the scenario, so seeds differ only in their random choices. */
 export const asWritten: Strategy = {
   name: 'as-written',
-  plan: () => NOTHING,
+  plan: () => NO_ADDITIONS,
   weight: () => 0,
-  search: ({ run }) => run(NOTHING),
+  search: ({ judge }) => judge(NO_ADDITIONS),
 };

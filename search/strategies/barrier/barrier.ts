@@ -6,7 +6,7 @@ import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { caseAt } from '../probes/case-at.js';
 import { observe } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
-import { runAimed } from '../probes/run-aimed.js';
+import { aimedPlan } from '../probes/aimed-plan.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 
@@ -46,7 +46,7 @@ export const barrier: Strategy = {
         return { do: 'link', ...links, rule: { hold: true }, at: first, for: every - 1, every, times: RELEASES };
       }),
     );
-    return runAimed(context, faults, Math.max(...faults.map((fault) => fault.at!)) + RELEASES * every);
+    return context.judge(aimedPlan(context, faults, Math.max(...faults.map((fault) => fault.at!)) + RELEASES * every));
   },
 };
 

@@ -6,7 +6,7 @@ import type { Scenario } from '../../../harness/index.js';
 import { faultPeriodOf, FEW_NODES, trafficOf } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { observe } from '../probes/observe.js';
-import { horizonOf, runAimed } from '../probes/run-aimed.js';
+import { horizonOf, aimedPlan } from '../probes/aimed-plan.js';
 import { tiersOf, type Tier } from '../probes/tiers.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
@@ -36,7 +36,9 @@ export const chaos: Strategy = {
     // On a connection, loss only causes retransmissions, whose back-off outlasts the fault.
     const mayLose = nodeKindOf(protocol).declaresMessages && trafficOf({ ...scenario, protocol }).isDatagram;
     const faults = upheavals({ random, nodes, families, labels, begin, end, period, roundTrip, mayLose });
-    return faults.length === 0 ? null : runAimed(context, faults, end, drawLoad(random, scenario, period, roundTrip));
+    return faults.length === 0
+      ? null
+      : context.judge(aimedPlan(context, faults, end, drawLoad(random, scenario, period, roundTrip)));
   },
 };
 

@@ -2,7 +2,6 @@ import type { Scenario } from '../../../harness/index.js';
 import { swarmFamilies } from '../../../harness/schema/swarm-schema.js';
 import { allowedFaults } from '../../../harness/swarm/allowed-faults.js';
 import { densePlan } from '../../../harness/swarm/dense-plan.js';
-import { sparingDesignedOutage } from '../designed-outage.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 
@@ -12,7 +11,7 @@ export const dense = {
   plan: densePlan,
   weight: (scenario) =>
     weightFor(scenario, { handlers: 6, programs: 3, peers: 6, cluster: asksForMore(scenario) ? 12 : 4 }),
-  search: (context) => sparingDesignedOutage(context, context.run(densePlan(context.scenario, context.seed))),
+  search: ({ scenario, seed, judge }) => judge(densePlan(scenario, seed)),
 } satisfies Strategy;
 
 /** True if the scenario asks for faults that the other strategies do not draw. */

@@ -2,14 +2,15 @@ import { familyOf } from '../../../engine/faults/fault.js';
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import type { Strategy } from '../strategy.js';
 
 export const endAtCrash: Strategy = {
   name: 'end-at-crash',
-  search({ passed, run }) {
+  search({ passed, judge }) {
     const plan = endingAtCrash(passed!.run, passed!.plan);
-    const attempt = plan && run(plan, { warnings: false, liveness: false });
+    const attempt = plan && judge(plan, PURPOSE.safety);
     return attempt && violatesHistoryCheck(attempt.run) ? attempt : null;
   },
 };

@@ -8,7 +8,7 @@ import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { observe, type Observation } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
-import { runAimed } from '../probes/run-aimed.js';
+import { aimedPlan } from '../probes/aimed-plan.js';
 import { crashOf } from '../probes/tiers.js';
 import type { SearchContext, Strategy } from '../strategy.js';
 import { runsLibrary, weightFor } from '../weight-for.js';
@@ -51,7 +51,8 @@ export const interrupt: Strategy = {
     const downtime = Math.max(1, Math.min(Math.floor(last / 4), random.logUniform(seen.roundTrip, limit / 4)));
     const frame = { ...context, seen, random, downtime, until: last - downtime };
     const steady = [...others, ...background].filter(({ point }) => point.isSteady && point.node!.nodes.length > 1);
-    if (turn % 3 === 0 && steady.length > 0) return runAimed(context, [powerFailure(frame, random.pick(steady))], last);
+    if (turn % 3 === 0 && steady.length > 0)
+      return context.judge(aimedPlan(context, [powerFailure(frame, random.pick(steady))], last));
     const ownTurn = steady.length > 0 ? turn - Math.ceil(turn / 3) : turn;
     const chosen = [
       inTurn(background, 2 * ownTurn),
@@ -59,7 +60,7 @@ export const interrupt: Strategy = {
       inTurn(others, ownTurn),
     ].flat();
     const outages = new Set(chosen.flatMap(({ point }) => point.outage ?? []));
-    return runAimed(context, [...outages, ...chosen.map((one) => crashAt(frame, one))], last);
+    return context.judge(aimedPlan(context, [...outages, ...chosen.map((one) => crashAt(frame, one))], last));
   },
 };
 

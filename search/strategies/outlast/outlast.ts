@@ -4,7 +4,7 @@ import { weightFor } from '../weight-for.js';
 import { seconds, type Fault, type Micros } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { distinctDelays, observe, type Observation } from '../probes/observe.js';
-import { horizonOf, runAimed } from '../probes/run-aimed.js';
+import { horizonOf, aimedPlan } from '../probes/aimed-plan.js';
 import { outagesOf } from '../probes/tiers.js';
 import { caseAt } from '../probes/case-at.js';
 
@@ -51,7 +51,7 @@ export const outlast: Strategy = {
     const end = at + length + instant;
     const isLonger = end > faultPeriodOf(scenario).last;
     const think = { uniform: [0, Math.ceil((2 * length) / OPERATIONS)] } as const;
-    return runAimed(context, faults, end, isLonger ? { think } : undefined);
+    return context.judge(aimedPlan(context, faults, end, isLonger ? { think } : undefined));
   },
 };
 

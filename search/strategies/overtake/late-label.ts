@@ -6,7 +6,7 @@ import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { mayBeDuplicated } from '../pressure/rules.js';
 import { observe } from '../probes/observe.js';
-import type { AimedPlan } from '../probes/run-aimed.js';
+import type { AimedPlan } from '../probes/aimed-plan.js';
 import type { SearchContext } from '../strategy.js';
 
 /** The length of the faults, in the scenario's round trips. */

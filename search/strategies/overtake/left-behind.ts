@@ -5,7 +5,7 @@ import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { observe } from '../probes/observe.js';
-import { horizonOf, type AimedPlan } from '../probes/run-aimed.js';
+import { horizonOf, type AimedPlan } from '../probes/aimed-plan.js';
 import type { SearchContext } from '../strategy.js';
 import { impatientLoad, leaderOf, takeoverTime } from './takeover-time.js';
 

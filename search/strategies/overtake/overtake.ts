@@ -4,7 +4,7 @@ import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
-import { runAimed } from '../probes/run-aimed.js';
+import { aimedPlan } from '../probes/aimed-plan.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 import { lateLabel } from './late-label.js';
@@ -30,7 +30,7 @@ export const overtake: Strategy = {
     const rare = hasLeader ? lateLabel : leftBehind;
     const [first, second] = isUsual ? [usual, rare] : [rare, usual];
     const plan = first(own, random) ?? second(own, random);
-    return plan && runAimed(context, plan.faults, plan.end, plan.load);
+    return plan && context.judge(aimedPlan(context, plan.faults, plan.end, plan.load));
   },
 };
 

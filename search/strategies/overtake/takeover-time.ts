@@ -7,7 +7,7 @@ import type { Scenario } from '../../../harness/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { planOf } from '../plan-of.js';
 import { observe } from '../probes/observe.js';
-import { mayVaryLoad } from '../probes/run-aimed.js';
+import { mayVaryLoad } from '../probes/aimed-plan.js';
 import type { SearchContext } from '../strategy.js';
 import { ProbeCache } from '../probes/probe-cache.js';
 

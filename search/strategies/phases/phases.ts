@@ -6,6 +6,8 @@ import { activityOf } from '../../../engine/run-result.js';
 import type { RunFacts } from '../../../harness/reach/reach-record.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { withPlan } from '../../../harness/run/plan.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
+import { violates } from '../../../harness/run/scenario-run.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
 import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
 import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
@@ -26,7 +28,6 @@ import { Schedule } from './schedule.js';
 import { allowsPhases, stageOf, type Stage } from './stage.js';
 import { trimmed } from './trim.js';
 import { prefixOf } from '../../../harness/script/script-prefix.js';
-import { violates } from '../../fuzz/seen-violations.js';
 
 /** The schedules of one seed together cost about as much as one ordinary run. */
 const SCHEDULES = 6;
@@ -124,8 +125,7 @@ function asOrdinaryRun({ stage, run: { now, interventions, system }, options }: 
       executionMode,
       interventions,
       explored: 'safety',
-      evidence: false,
-      requireChecks: false,
+      ...PURPOSE.search,
     }),
   );
   return comparedModes(direct!, recorded!);

@@ -19,7 +19,6 @@ import { drawSmallEnvironment } from '../small-environment.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 import { drawRule, type Frame } from './rules.js';
-import { runLoaded } from '../probes/run-aimed.js';
 
 /**
  * Keeps a few observed points under pressure for some periods of one timer: a message is often late or lost, or its
@@ -33,7 +32,7 @@ export const pressure: Strategy = {
     return weightFor(scenario, { handlers, programs: 0, peers: 0, cluster: 4, handlerCluster: 2 });
   },
   search(context) {
-    const { scenario, seed, run } = context;
+    const { scenario, seed, judge } = context;
     const { clients, swarm = {} } = scenario;
     if (hasOwnTimeline(scenario)) return null;
     const seen = observe(context);
@@ -54,7 +53,7 @@ export const pressure: Strategy = {
       ...(mayVary && { clients: { opening: drawLoad(frame) } }),
     };
     const endOnRecoveryFrom = clients === undefined || needsFullRuns(scenario) ? undefined : frame.end + 1;
-    return runLoaded(run, planOf(scenario, withConditions(scenario, seed, added, frame.end), endOnRecoveryFrom));
+    return judge(planOf(scenario, withConditions(scenario, seed, added, frame.end), endOnRecoveryFrom));
   },
 };
 

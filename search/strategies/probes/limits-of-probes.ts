@@ -2,7 +2,7 @@ import { formatDuration, type NotChecked } from '../../../engine/index.js';
 import type { SearchContext } from '../strategy.js';
 import { observe } from './observe.js';
 import { POINTS_MAX } from './points.js';
-import { horizonOf } from './run-aimed.js';
+import { horizonOf } from './aimed-plan.js';
 
 /** Returns the observed facts at which no strategy can aim. */
 export function limitsOfProbes(context: SearchContext): NotChecked[] {

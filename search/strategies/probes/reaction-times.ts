@@ -4,7 +4,7 @@ import { planOf } from '../plan-of.js';
 import { withoutRareRequests } from '../request-weights.js';
 import type { SearchContext } from '../strategy.js';
 import { distinctDelays, observe, VICTIMS_MAX } from './observe.js';
-import { mayVaryLoad } from './run-aimed.js';
+import { mayVaryLoad } from './aimed-plan.js';
 import { outagesOf } from './tiers.js';
 import { ProbeCache } from './probe-cache.js';
 

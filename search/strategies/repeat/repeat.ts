@@ -6,7 +6,7 @@ import { groupBy } from '../../../collections/maps.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
 import { observe } from '../probes/observe.js';
-import { horizonOf, runAimed } from '../probes/run-aimed.js';
+import { horizonOf, aimedPlan } from '../probes/aimed-plan.js';
 import { caseAt } from '../probes/case-at.js';
 
 /** The numbers of repetitions in successive passes. Most pools and retry limits have a size of 10, 20 or 100. */
@@ -42,7 +42,7 @@ export const repeat: Strategy = {
       end += Math.max(duration, Math.floor(Math.min(room, times * (2 * gap + duration + 4 * seen.roundTrip))));
       return { ...faultOf(aim, { from, until: end - duration }, duration), times };
     });
-    return runAimed(context, faults, end);
+    return context.judge(aimedPlan(context, faults, end));
   },
 };
 

@@ -1,14 +1,15 @@
 import { partsOf } from '../../../engine/parts/parts-of.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { fastClientLinks } from '../../../harness/swarm/focus.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import type { Strategy } from '../strategy.js';
 
 export const spreadCalls: Strategy = {
   name: 'spread-calls',
-  search({ scenario, passed, run }) {
+  search({ scenario, passed, judge }) {
     const plan = withSpreadCalls(scenario, passed!.plan);
-    const attempt = plan && run(plan, { warnings: false, liveness: false });
+    const attempt = plan && judge(plan, PURPOSE.safety);
     return attempt && violatesSafety(attempt.run) ? attempt : null;
   },
 };

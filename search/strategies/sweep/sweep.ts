@@ -1,3 +1,4 @@
+import { withLimits } from '../../../harness/judge/judge-plan.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
@@ -5,7 +6,7 @@ import { type Fault, type Micros } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
 import { observe } from '../probes/observe.js';
-import { runAimed, withLimits } from '../probes/run-aimed.js';
+import { aimedPlan } from '../probes/aimed-plan.js';
 import { limitsOfProbes } from '../probes/limits-of-probes.js';
 
 /** Enough clients to fill a connection pool, so that a broken connection has requests waiting for it. */
@@ -44,7 +45,7 @@ export const sweep: Strategy = {
     if (pass % 2 === 1) end = Math.max(end, add(aims[(turn + (pass - 1) / 2) % aims.length]!, nth + 1, end + slack));
     if (outage !== undefined) end = Math.max(end, outage.at! + outage.for!);
     const isCrowded = end <= seen.settled + 2 * slack && random.chance(0.4);
-    const attempt = runAimed(context, faults, end, isCrowded ? { extraClients: CROWD } : undefined);
+    const attempt = context.judge(aimedPlan(context, faults, end, isCrowded ? { extraClients: CROWD } : undefined));
     return withLimits(attempt, limitsOfProbes(context));
   },
 };

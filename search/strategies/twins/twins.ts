@@ -5,6 +5,7 @@ import { targetOf, targeted } from '../../../engine/faults/target-key.js';
 import { UsageError, type Fault, type Micros, type NotChecked } from '../../../engine/index.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import type { Scenario } from '../../../harness/index.js';
+import { withLimits } from '../../../harness/judge/judge-plan.js';
 import { clientsOf } from '../../../harness/run/run.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { allowedInPart } from '../../../harness/swarm/allowed-faults.js';
@@ -17,7 +18,6 @@ import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import { namedBy, slowestRoundTrip } from '../../../harness/swarm/time-scales.js';
 import { planOf } from '../plan-of.js';
 import type { Strategy } from '../strategy.js';
-import { withLimits } from '../probes/run-aimed.js';
 
 const ROUNDS_MAX = 10;
 const LIMIT = {
@@ -37,7 +37,7 @@ export const twins = {
   name: 'twins',
   plan: twinsPlan,
   weight: (scenario) => (clustersOf(scenario).length > 0 ? 15 : 0),
-  search: ({ scenario, seed, run }) => withLimits(run(twinsPlan(scenario, seed)), limitsOf(scenario)),
+  search: ({ scenario, seed, judge }) => withLimits(judge(twinsPlan(scenario, seed)), limitsOf(scenario)),
 } satisfies Strategy;
 
 function limitsOf({ clients, script, swarm }: Scenario): NotChecked[] {

@@ -6,5 +6,5 @@ export const uniform: Strategy = {
   name: 'uniform',
   plan: uniformPlan,
   weight: () => 0,
-  search: ({ scenario, seed, run }) => run(uniformPlan(scenario, seed)),
+  search: ({ scenario, seed, judge }) => judge(uniformPlan(scenario, seed)),
 };

@@ -11,12 +11,10 @@ import type { WalkFrame } from './walk-frame.js';
 import type { WalkPlan } from './walk-plan.js';
 
 /** A walk together with the state in which it leaves the system. */
-export interface EndedWalk {
+interface EndedWalk {
   readonly added: Added;
   /** No fault begins or ends after this time. */
   readonly quiet: Micros;
-  /** The node that still accepts requests, although it can serve none. */
-  readonly deafNode?: string;
 }
 
 interface Ending {
@@ -26,7 +24,7 @@ interface Ending {
 }
 
 const ENDINGS: Readonly<Record<EndingName, Ending>> = {
-  heal: { weight: () => 4, apply: healed },
+  heal: { weight: () => 4, apply: ({ added, frame }) => ({ added, quiet: frame.end }) },
   idle: {
     weight: ({ scenario }) => (!mayStopClients(scenario) ? 0 : hasPositions(scenario.protocol) ? 1.5 : 0.5),
     apply: ({ added, frame: { end } }) => ({
@@ -45,7 +43,7 @@ const ENDINGS: Readonly<Record<EndingName, Ending>> = {
     weight: (frame) => (hasSpareNode(frame) ? 4 : 0),
     apply(walk) {
       const deafNode = walk.frame.random.pick(walk.frame.nodes);
-      return { ...withPartition(walk, { from: { not: deafNode }, to: deafNode }), deafNode };
+      return withPartition(walk, { from: { not: deafNode }, to: deafNode });
     },
   },
   'partial-partition': {
@@ -65,10 +63,6 @@ export function withEnding(walk: WalkPlan): EndedWalk & { readonly ending: Endin
   const weights = endingsOf(frame.scenario).map((name): [number, EndingName] => [ENDINGS[name].weight(frame), name]);
   const ending = weights.some(([weight]) => weight > 0) ? frame.random.weighted(weights) : 'heal';
   return { ...ENDINGS[ending].apply(walk), ending };
-}
-
-export function healed({ added, frame }: WalkPlan): EndedWalk {
-  return { added, quiet: frame.end };
 }
 
 /** A check such as "eventually a write succeeds" was written for clients that keep asking. */

@@ -12,7 +12,7 @@ import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { observe } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import { reactionTimes } from '../probes/reaction-times.js';
-import { horizonOf, mayVaryLoad } from '../probes/run-aimed.js';
+import { horizonOf, mayVaryLoad } from '../probes/aimed-plan.js';
 import { drawRequestWeights, mostlyReads } from '../request-weights.js';
 import { drawSmallEnvironment } from '../small-environment.js';
 import type { SearchContext } from '../strategy.js';

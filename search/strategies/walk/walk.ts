@@ -12,7 +12,7 @@ import { limitsOfProbes } from '../probes/limits-of-probes.js';
 import { addedMarks, bestCoverage } from '../short-runs.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
 import { allowsWalk, hasWalks, weightFor } from '../weight-for.js';
-import { runForSafety, runInFull, runWithEnding, type WalkResult } from './run-walk.js';
+import { fullPlanOf, tryForSafety, tryWithEnding, type WalkResult } from './try-walk.js';
 import { drawWalk } from './walk-plan.js';
 
 /** The walks of one seed together cost about as much as one ordinary run. */
@@ -33,8 +33,8 @@ export const walk: Strategy = {
     const count = WALKS[nodeKindOf(scenario.protocol).isCostly ? 'costly' : 'cheap'];
     while (walks.length < count) {
       const plan = drawWalk(context, `walk ${walks.length} of ${seed}`);
-      if (walks.length === count - 1 && needsFullRuns(scenario)) return runInFull(context, plan);
-      const result = (hasEndings(scenario) ? runWithEnding : runForSafety)(context, plan);
+      if (walks.length === count - 1 && needsFullRuns(scenario)) return context.judge(fullPlanOf(plan));
+      const result = (hasEndings(scenario) ? tryWithEnding : tryForSafety)(context, plan);
       if (result.isFinal) return result.attempt;
       walks.push(result);
     }

@@ -57,7 +57,9 @@ describe('the strategy overtake', () => {
   it('lets many rounds overtake one message', () => {
     const swarm = { strategies: 'overtake' };
     const scenario = defineScenario({ name: 'a', summary: 'A.', protocol: rounds, nodes: 2, until: '3s', swarm });
-    expect(failures(scenario, 4, 'short-memory')).toMatchObject([{ strategy: 'overtake', property: 'Monotonic' }]);
+    // A restart of n1 in a profiling run also sends old rounds.
+    const own = failures(scenario, 4, 'short-memory').filter(({ strategy }) => strategy === 'overtake');
+    expect(own).toMatchObject([{ property: 'Monotonic' }]);
     expect(failures(scenario, 4)).toEqual([]);
   });
 

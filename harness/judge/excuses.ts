@@ -1,0 +1,182 @@
+import { definedFields } from '../../collections/maps.js';
+import { isServed } from '../../engine/clients/is-served.js';
+import { isEndless, isPermanentCrash } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
+import type { Fault, Micros, NodeId, NodeSelector, NotChecked, OpeningPhase } from '../../engine/index.js';
+import { isLivenessViolation } from '../check/liveness.js';
+import { PARTIAL_OUTAGES, SERVICE_CAUSES } from '../liveness/liveness-report.js';
+import type { Added } from '../run/added.js';
+import { declaredPermanent } from '../run/fault-model-notes.js';
+import { beforeFinalReads } from '../run/final-reads.js';
+import type { ScenarioRun } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import { faultPeriodOf, lengthFor, recoveryTimeOf } from '../swarm/plan-frame.js';
+import type { SwarmPlan } from '../swarm/swarm-plan.js';
+import { STUCK } from '../warnings/warning.js';
+
+/** A run that lacked service. Its plan has only the fuzzer's additions, so no excuse can remove a written fault. */
+interface ExcuseFacts {
+  readonly scenario: Scenario;
+  readonly plan: SwarmPlan;
+  readonly run: ScenarioRun;
+  readonly soleServer: () => NodeId | null;
+}
+
+/** A way in which a plan can ask more of a system than its scenario does. */
+interface Excuse {
+  readonly applies: (facts: ExcuseFacts) => boolean;
+  readonly milder: (facts: ExcuseFacts) => SwarmPlan;
+  readonly notChecked: (facts: ExcuseFacts) => NotChecked;
+  /** Set if the excuse would apply to its own milder plan, which therefore gets none. */
+  readonly isLastChance?: true;
+}
+
+/** The first excuse that applies is taken. The page "Liveness" has the same table for users. */
+export const EXCUSES: readonly Excuse[] = [
+  {
+    // Only a plan that was stored before the setting was added has such an outage.
+    applies: ({ scenario, plan }) => hasOutage(plan) && declaredPermanent(scenario) === false,
+    milder: withoutOutage,
+    notChecked: () => ({ check: "the plan's permanent outage", reason: 'the scenario has permanent: false' }),
+  },
+  {
+    // Two of five nodes are a minority, but if three nodes vote and two only learn, they can be most of the voters.
+    applies: ({ plan, run }) => hasOutage(plan) && run.result.recovery?.lacksVoters === true,
+    milder: withoutOutage,
+    notChecked: () => ({ check: 'some permanent outages', reason: 'they left no majority of the voters' }),
+  },
+  {
+    applies: (facts) => hasUnclaimedOutage(facts) && hasLostSoleServer(facts),
+    milder: withoutOutage,
+    notChecked: ({ soleServer }) => ({
+      check: `service while ${soleServer()} stays down`,
+      reason:
+        `only ${soleServer()} serves requests, and the other nodes use no timer or clock to notice that it is down; ` +
+        'to require a failover, set swarm.permanent: true',
+    }),
+  },
+  {
+    // Service was late while the clients waited for something that the outage took away, such as a shard.
+    applies: (facts) => hasUnclaimedOutage(facts) && hasCause(facts, SERVICE_CAUSES.partialOutage),
+    milder: withoutOutage,
+    notChecked: () => PARTIAL_OUTAGES,
+  },
+  {
+    // The limit does not allow for the backlog that another load leaves.
+    applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && hasChangedLoad(facts),
+    milder: withOwnWorkload,
+    notChecked: () => ({
+      check: 'the time limit of progress under other loads',
+      reason: "a run with a changed workload recovered late, so the scenario's own workload decided",
+    }),
+  },
+  {
+    // Clients can spend the whole limit waiting for the deaf node, which is no fault of the others.
+    applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && mayAskDeafNode(facts),
+    milder: ({ plan }) => withClients(plan, { ...plan.added.clients, target: { nodes: { not: deafNodeOf(plan)! } } }),
+    notChecked: () => ({
+      check: 'the time limit of progress for clients of a deaf node',
+      reason: 'a run recovered late, so clients that avoid that node decided',
+    }),
+  },
+  {
+    // The limits were chosen for shorter runs, and an exponential back-off can last as long again as the outage.
+    applies: (facts) => mayRecoverLater(facts) && faultsEndOf(facts) > faultPeriodOf(facts.scenario).last,
+    milder: withTwiceTheTime,
+    notChecked: ({ run }) => ({
+      check: `the time limit of ${run.violations[0]!.property} after long outages`,
+      reason: 'a run that outlasted "until" recovered late; raise "until" to enforce the limit',
+    }),
+    isLastChance: true,
+  },
+];
+
+function hasCause({ run }: ExcuseFacts, cause: string): boolean {
+  return run.violations[0]?.cause === cause;
+}
+
+function hasOutage({ added }: SwarmPlan): boolean {
+  return added.faults?.some(isPermanentCrash) === true;
+}
+
+/** Such an outage is a default of the fuzzer, and not a fault that the author claims to tolerate. */
+function hasUnclaimedOutage({ scenario, plan }: ExcuseFacts): boolean {
+  return hasOutage(plan) && declaredPermanent(scenario) === undefined;
+}
+
+function hasLostSoleServer({ run: { result }, soleServer }: ExcuseFacts): boolean {
+  const server = soleServer();
+  if (server === null || result.history.some((event) => isServed(event) && event.node !== server)) return false;
+  return result.struckFaults.some(
+    (fault) => isPermanentCrash(fault) && hasTarget(fault) && [targetOf(fault)].flat().includes(server),
+  );
+}
+
+function withoutOutage({ plan }: ExcuseFacts): SwarmPlan {
+  const { faults = [] } = plan.added;
+  const isKept = (fault: Fault): boolean => !isPermanentCrash(fault);
+  const drawn = plan.drawn.filter((_, i) => isKept(faults[i]!));
+  const families = plan.families.filter((family) => drawn.includes(family));
+  return { ...plan, drawn, families, added: { ...plan.added, faults: faults.filter(isKept) } };
+}
+
+function hasChangedLoad({ scenario, plan }: ExcuseFacts): boolean {
+  const opening = plan.added.clients?.opening;
+  if (opening === undefined || scenario.clients?.opening !== undefined) return false;
+  return Object.keys(opening).length > Object.keys(openingWithoutLoad(plan) ?? {}).length;
+}
+
+/** Under a lasting fault, the opening phase also says from when the clients avoid the nodes that cannot serve them. */
+function openingWithoutLoad({ added: { clients = {} } }: SwarmPlan): OpeningPhase | undefined {
+  const { target, opening } = clients;
+  if (typeof target !== 'object' || opening === undefined) return undefined;
+  return { until: opening.until, ...definedFields(opening, ['target']) };
+}
+
+function withOwnWorkload({ plan }: ExcuseFacts): SwarmPlan {
+  return withClients(plan, definedFields({ ...plan.added.clients, opening: openingWithoutLoad(plan) }));
+}
+
+function withClients(plan: SwarmPlan, clients: NonNullable<Added['clients']>): SwarmPlan {
+  return { ...plan, added: { ...plan.added, clients } };
+}
+
+/** Returns the receiver of a lasting one-way partition. */
+function deafNodeOf({ added }: SwarmPlan): NodeSelector | undefined {
+  const lasting = added.faults?.find((fault) => fault.do === 'partition' && isEndless(fault));
+  return lasting?.do === 'partition' && 'to' in lasting.shape ? lasting.shape.to : undefined;
+}
+
+/** The fuzzer sends the clients to random running nodes only if the scenario leaves them a choice. */
+function mayAskDeafNode({ scenario, plan, run }: ExcuseFacts): boolean {
+  const target = plan.added.clients?.target;
+  if (typeof target !== 'object' || typeof scenario.clients?.target === 'object') return false;
+  const asksAnyNode = 'nodes' in target && typeof target.nodes === 'object' && 'random' in target.nodes;
+  return asksAnyNode && deafNodeOf(plan) !== undefined && run.result.struckFaults.some(isEndless);
+}
+
+function mayRecoverLater({ run }: ExcuseFacts): boolean {
+  const [first] = run.violations;
+  if (first === undefined || !isLivenessViolation(run, first)) return false;
+  return first.property !== STUCK && first.cause !== SERVICE_CAUSES.stuck;
+}
+
+/** Returns the time for which `lengthFor` gives the run's length. The faults of a shrunk plan may end sooner. */
+function faultsEndOf({ scenario, run }: ExcuseFacts): Micros {
+  const planned = run.scenario.until - recoveryTimeOf(scenario);
+  return run.scenario.plan === undefined ? planned : Math.min(planned, beforeFinalReads(run.result).quietSince);
+}
+
+/** A `heal` that finds nothing to end restarts the time limits. */
+function withTwiceTheTime(facts: ExcuseFacts): SwarmPlan {
+  const { scenario, plan } = facts;
+  const { faults = [] } = plan.added;
+  const at = 2 * faultsEndOf(facts);
+  // It names a partition that does not exist if it would otherwise end a lasting one.
+  const heal: Fault = { do: 'heal', ...(faults.some(isEndless) && { name: 'none' }), at };
+  return {
+    ...plan,
+    added: { ...plan.added, faults: [...faults, heal], ...lengthFor(scenario, at) },
+    ...(plan.endOnRecoveryFrom !== undefined && { endOnRecoveryFrom: at + 1 }),
+  };
+}

@@ -1,0 +1,61 @@
+import type { NodeId, NotChecked } from '../../engine/index.js';
+import { optional } from '../check/coverage.js';
+import { isLivenessViolation } from '../check/liveness.js';
+import type { ScenarioRun } from '../run/scenario-run.js';
+import type { Scenario } from '../schema/scenario.js';
+import type { SwarmPlan } from '../swarm/swarm-plan.js';
+import { strictProperty } from '../warnings/warning.js';
+import { EXCUSES } from './excuses.js';
+import { safetyViolationOf } from './safety-violation.js';
+
+/** A plan and its run. */
+export interface Attempt {
+  readonly plan: SwarmPlan;
+  readonly run: ScenarioRun;
+}
+
+/** The means by which the judge makes runs. All of them have the same seed and the same code. */
+export interface PlanRunner {
+  /** The scenario as the user wrote it. */
+  readonly scenario: Scenario;
+  readonly run: (plan: SwarmPlan) => ScenarioRun;
+  /** Returns the result of `findSoleServer`, which takes a run and so should be cached. */
+  readonly soleServer: () => NodeId | null;
+}
+
+/** A request that waits for a node which stays down gets these warnings, and `strict` turns them into violations. */
+const WAITING_PROPERTIES: readonly string[] = [strictProperty('hang'), strictProperty('timeout')];
+
+/**
+ * Decides whether a system fails a plan that the fuzzer has drawn, and returns the attempt that shows the verdict. If
+ * service is lacking and an excuse applies, its milder plan decides. Judging the plan of a failure gives that failure
+ * again, so its repro has the same verdict in every command.
+ *
+ * @param run the plan's run, if the caller has already made it
+ */
+export function judgePlan(plan: SwarmPlan, runner: PlanRunner, run = runner.run(plan)): Attempt {
+  const attempt = { plan, run };
+  if (!mayBeExcused(run)) return attempt;
+  const facts = { ...runner, ...attempt };
+  const excuse = EXCUSES.find(({ applies }) => applies(facts));
+  if (excuse === undefined) return attempt;
+  const milder = excuse.milder(facts);
+  const limits = [excuse.notChecked(facts)];
+  if (excuse.isLastChance !== true) return withLimits(judgePlan(milder, runner), limits);
+  const last = runner.run(milder);
+  const hasFailedAgain = last.verdict === 'violation' && mayBeExcused(last);
+  return hasFailedAgain ? attempt : withLimits({ plan: milder, run: last }, limits);
+}
+
+function mayBeExcused(run: ScenarioRun): boolean {
+  const [first] = run.violations;
+  if (first === undefined) return run.warnings.length > 0;
+  const lacksService = isLivenessViolation(run, first) || WAITING_PROPERTIES.includes(first.property);
+  return lacksService && safetyViolationOf(run) === undefined;
+}
+
+/** Lists limits of the search as not checked, if the attempt passed. */
+export function withLimits({ plan, run }: Attempt, limits: readonly NotChecked[]): Attempt {
+  const coverage = [...run.coverage, ...limits.map(({ check, reason }) => optional(check, reason))];
+  return { plan, run: run.verdict === 'ok' ? { ...run, coverage } : run };
+}

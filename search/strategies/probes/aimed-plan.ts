@@ -1,0 +1,62 @@
+import { seconds, type Fault, type Micros, type OpeningPhase } from '../../../engine/index.js';
+import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import type { Scenario } from '../../../harness/index.js';
+import { withConditions } from '../../../harness/swarm/conditions.js';
+import { checksFinalState } from '../../../harness/swarm/dense-plan.js';
+import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
+import { faultPeriodOf, hasOwnTimeline, lengthFor } from '../../../harness/swarm/plan-frame.js';
+import { planOf, withinFaultsMax } from '../plan-of.js';
+import type { SearchContext } from '../strategy.js';
+import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
+
+/** The most that a run of programs is made longer. It outlasts the common timeouts of one and two minutes. */
+const EXTENSION_MAX = seconds(150);
+
+/** The arguments of `aimedPlan`. */
+export interface AimedPlan {
+  readonly faults: readonly Fault[];
+  readonly end: Micros;
+  readonly load?: Omit<OpeningPhase, 'until'>;
+}
+
+/** True if a plan may give the clients an opening phase. */
+export function mayVaryLoad(scenario: Scenario): boolean {
+  const { clients } = scenario;
+  return clients !== undefined && !hasOwnTimeline(scenario) && isUnlimited(clients) && clients.opening === undefined;
+}
+
+/** Returns the time by which aimed faults must have ended. It is after `until` if a run may be made longer. */
+export function horizonOf(scenario: Scenario): Micros {
+  const { clients, protocol, availability, recovery, budget } = scenario;
+  const hasFixedLength =
+    hasOwnTimeline(scenario) ||
+    (clients?.stop ?? availability ?? recovery ?? budget) !== undefined ||
+    (clients !== undefined && !isUnlimited(clients)) ||
+    // The options of such an invariant often say when the faults have ended.
+    (nodeKindOf(protocol).hasUserHandlers && protocol.invariants?.some(({ atEnd }) => atEnd !== undefined) === true);
+  // The author of a protocol knows its timers and chooses `until` to suit, unlike the user of a library.
+  const extension = nodeKindOf(protocol).hasUserHandlers ? scenario.until : EXTENSION_MAX;
+  return faultPeriodOf(scenario).last + (hasFixedLength ? 0 : extension);
+}
+
+/**
+ * Returns the plan of faults that have all ended at `end`, with the scenario's usual time for recovery after them.
+ *
+ * @param load the behaviour of the clients until then, if the scenario lets it vary
+ */
+export function aimedPlan(
+  { scenario, seed }: SearchContext,
+  faults: readonly Fault[],
+  end: Micros,
+  load?: Omit<OpeningPhase, 'until'>,
+): SwarmPlan {
+  const { clients, swarm, protocol } = scenario;
+  const added = {
+    faults: withinFaultsMax(scenario, faults),
+    ...lengthFor(scenario, end),
+    ...(mayVaryLoad(scenario) && load && { clients: { opening: { ...load, until: end } } }),
+    ...(swarm?.disk === false && nodeKindOf(protocol).boot !== undefined && { disk: { loseUnsynced: false } }),
+  };
+  const mayEndEarly = clients !== undefined && !hasOwnTimeline(scenario) && !checksFinalState(scenario);
+  return planOf(scenario, withConditions(scenario, seed, added, end), mayEndEarly ? end + 1 : undefined);
+}

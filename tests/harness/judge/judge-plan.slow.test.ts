@@ -1,0 +1,179 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { shrunk } from '../../../api/test-support/find-failure.js';
+import { expectHolds, expectNoFailure } from '../../../api/testing.js';
+import { readRepro, runRepro, tryRepro, writtenOut } from '../../../diagnosis/index.js';
+import { reproText } from '../../../diagnosis/repro/repro-text.js';
+import { reproOf } from '../../../diagnosis/repro/repro.js';
+import { defineProtocol, invariant, ms, seconds } from '../../../engine/index.js';
+import { RUNTIME_VERSION } from '../../../engine/programs/runtime-version.js';
+import { withSettings } from '../../../harness/index.js';
+import { tryVariation } from '../../../search/fixes/try-variation.js';
+import { fuzzSeed, runSwarm } from '../../../search/index.js';
+import { attempt } from '../../../search/mutate/trial.js';
+import { planOf } from '../../../search/strategies/plan-of.js';
+import { storedFailure } from '../../../search/strategies/stored-plan.js';
+import { backOff, needsPeer, slowQueue, soleServer, unreplicatedShard } from './excusable-systems.js';
+
+const RESTART = { do: 'crash', whom: 'all', at: ms(60), for: ms(10) };
+const ASKING_RUNNING_NODES = { opening: { until: ms(500), target: 'random' }, target: { nodes: { random: 3 } } };
+const losing = (whom) => ({ faults: [RESTART, { do: 'crash', whom, at: ms(300) }], clients: ASKING_RUNNING_NODES });
+
+/** Each plan fails its correct system in some seeds, unless it is excused. */
+const CASES = [
+  { limit: "the plan's permanent outage", scenario: soleServer({ swarm: { permanent: false } }), added: losing('n1') },
+  { limit: 'service while n1 stays down', scenario: soleServer(), added: losing('n1') },
+  { limit: 'partial outages', scenario: unreplicatedShard(), added: losing('n3') },
+  {
+    limit: 'the time limit of progress under other loads',
+    scenario: slowQueue(),
+    added: { faults: [RESTART], clients: { opening: { until: seconds(1), extraClients: 15 } } },
+  },
+  {
+    limit: 'the time limit of progress for clients of a deaf node',
+    scenario: needsPeer(),
+    added: {
+      faults: [RESTART, { do: 'partition', shape: { from: { not: 'n2' }, to: 'n2' }, at: ms(300) }],
+      clients: ASKING_RUNNING_NODES,
+    },
+  },
+  {
+    limit: 'the time limit of progress after long outages',
+    scenario: backOff(),
+    added: { faults: [{ ...RESTART, for: ms(3_940) }], until: seconds(5.2) },
+  },
+];
+
+const SEEDS = Array.from({ length: 20 }, (_, i) => String(i + 1));
+
+function reproFor({ scenario, added }, seed, bug?) {
+  const run = { scenario, seed, bug, property: 'progress', digest: null, runtimeVersion: RUNTIME_VERSION };
+  return reproOf(run, {}, added);
+}
+
+const fuzzed = (repro) => readRepro(reproText({ ...repro, fuzzed: true }), 'repro.json');
+
+function withExplicitPlan(scenario, repro) {
+  const { faults: _, clients: __, ...rest } = repro;
+  return { ...rest, plan: writtenOut(scenario, repro).plan };
+}
+
+function throws(call): boolean {
+  try {
+    call();
+    return false;
+  } catch (error) {
+    expect(error.name).toBe('ScenarioFailure');
+    return true;
+  }
+}
+
+/** Asks each command that reads a repro whether it fails. */
+function failuresOf(scenario, repro) {
+  return {
+    replay: runRepro(scenario, repro).verdict === 'violation',
+    variation: tryVariation(scenario, repro, {}).failure !== undefined,
+    shrink: tryRepro(scenario, { ...repro, continuesInFull: true }).cause !== null,
+    storedPlan: storedFailure(scenario, repro, {}) !== null,
+    expectHolds: throws(() => expectHolds(scenario, repro)),
+  };
+}
+
+const dissenters = (answers, fails) => Object.keys(answers).filter((command) => answers[command] !== fails);
+
+describe.each(CASES)('the excuse for $limit', (excusable) => {
+  const { scenario, limit } = excusable;
+  const failing = () =>
+    SEEDS.map((seed) => reproFor(excusable, seed)).find((repro) => runRepro(scenario, repro).verdict === 'violation');
+
+  it('clears the plan and its explicit form, but only if the fuzzer drew it', () => {
+    for (const repro of [failing(), withExplicitPlan(scenario, failing())]) {
+      expect(runRepro(scenario, repro).violations).toMatchObject([{ property: 'progress' }]);
+      const { verdict, coverage } = runRepro(scenario, fuzzed(repro));
+      expect(verdict).toBe('ok');
+      expect(coverage).toContainEqual({ check: limit, reason: expect.any(String), isRequired: false });
+      expect(tryRepro(scenario, fuzzed(repro)).cause).toBeNull();
+    }
+  });
+
+  it('does not clear a system that stops serving', () => {
+    expect(runRepro(scenario, fuzzed({ ...failing(), bug: 'wedged' })).verdict).toBe('violation');
+  });
+});
+
+describe('no excuse', () => {
+  it('removes a fault that the user wrote', () => {
+    const scenario = soleServer({ faults: [{ do: 'crash', target: 'n1', at: '300ms' }] });
+    const repro = fuzzed(reproFor({ scenario, added: { faults: [RESTART] } }, '1'));
+    for (const form of [repro, withExplicitPlan(scenario, repro)])
+      expect(runRepro(scenario, form).violations).toMatchObject([{ property: 'progress' }]);
+  });
+
+  it('clears a violation of safety that follows one of liveness', () => {
+    const allUp = invariant({
+      name: 'All Up',
+      says: 'All run.',
+      memory: () => null,
+      atEnd: (_, { nodes }) => (nodes.every(({ status }) => status === 'up') ? null : 'one is down'),
+    });
+    const read = (node, { ref }) => node.reply(ref, 'never written');
+    const scenario = soleServer({
+      protocol: defineProtocol({ name: 'liar', onRequest: { read }, invariants: [allUp] }),
+      clients: { count: 1, operations: [{ request: 'read' }] },
+      check: { consistency: 'linearizable', model: 'kv' },
+      swarm: { permanent: false },
+    });
+    const repro = fuzzed(reproFor({ scenario, added: { faults: losing('n1').faults.slice(1) } }, '1'));
+    expect(runRepro(scenario, repro).violations).toMatchObject([{ property: 'All Up' }, { property: 'linearizable' }]);
+  });
+});
+
+describe('all commands agree', () => {
+  const cases = fc.constantFrom(...CASES);
+  const seeds = fc.integer({ min: 1, max: 200 }).map(String);
+  const bugs = fc.constantFrom(undefined, undefined, 'wedged');
+
+  it('about a plan, whichever strategy proposes it', () => {
+    const verdicts = new Set();
+    const agree = (excusable, seed, bug, planner) => {
+      // Earlier planners have no endings.
+      const isVersioned = excusable.scenario.swarm.endings === undefined;
+      const scenario = withSettings(excusable.scenario, isVersioned ? { 'swarm.planner': planner } : {});
+      const plan = planOf(scenario, excusable.added);
+      const strategy = { name: 'any', search: ({ judge }) => judge(plan) };
+      const { verdict } = fuzzSeed(scenario, seed, { settings: {}, bug, assignment: { strategy, turn: 0 } });
+      verdicts.add(verdict);
+      const answers = {
+        ...failuresOf(scenario, fuzzed(reproFor(excusable, seed, bug))),
+        runSwarm: runSwarm(scenario, seed, plan, { bug }, 'direct').verdict === 'violation',
+      };
+      expect(dissenters(answers, verdict === 'violation')).toEqual([]);
+    };
+    fc.assert(fc.property(cases, seeds, bugs, fc.constantFrom('1', '5', '8'), agree), { seed: 1, numRuns: 40 });
+    expect(verdicts).toEqual(new Set(['ok', 'violation']));
+  });
+
+  it('about a seed of the portfolio, and about the repro of its failure', () => {
+    const verdicts = new Set();
+    const agree = (excusable, seed, bug) => {
+      const scenario = withSettings(excusable.scenario, bug ? { bug } : {});
+      const { verdict, repro } = fuzzSeed(scenario, seed, { settings: {} });
+      verdicts.add(verdict);
+      const mutate = attempt(scenario, { seed, both: false }, {}).verdict === 'violation';
+      expect(dissenters({ mutate, ...(repro && failuresOf(scenario, repro)) }, verdict === 'violation')).toEqual([]);
+    };
+    fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 60 });
+    expect(verdicts).toEqual(new Set(['ok', 'violation']));
+  });
+
+  it('that a sole server passes listed seeds, which also run with every earlier planner', async () => {
+    await expect(expectNoFailure(soleServer(), { seeds: SEEDS })).resolves.toBeUndefined();
+  });
+
+  it('that a shrunk failure passes after its fix, although a smaller plan would only lose the sole server', async () => {
+    const scenario = soleServer({ bug: 'wedged' });
+    const { repro } = await shrunk(scenario, fuzzed(reproFor({ scenario, added: losing('n1') }, '1')));
+    expect(repro.plan.faults).toMatchObject([{ do: 'crash', for: expect.any(Number) }]);
+    expect(runRepro(soleServer(), repro).verdict).toBe('ok');
+  });
+});

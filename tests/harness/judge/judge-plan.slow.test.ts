@@ -114,6 +114,7 @@ describe('no excuse', () => {
       name: 'All Up',
       says: 'All run.',
       memory: () => null,
+      afterStep: () => null,
       atEnd: (_, { nodes }) => (nodes.every(({ status }) => status === 'up') ? null : 'one is down'),
     });
     const read = (node, { ref }) => node.reply(ref, 'never written');

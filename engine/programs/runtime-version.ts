@@ -1,10 +1,10 @@
 import { versionedRules, type Rules } from '../../collections/versioned-rules.js';
+import { LATEST_RELEASE, type RuntimeVersion } from '../releases.js';
 
-/** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
-export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
+export type { RuntimeVersion };
 
 /** The version that new runs use. */
-export const RUNTIME_VERSION: RuntimeVersion = 8;
+export const RUNTIME_VERSION: RuntimeVersion = LATEST_RELEASE.runtimeVersion;
 
 /** Declares the rules of one module, each with the version in which it first applies. */
 export function defineRules<Name extends string>(

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { parseDuration, type Distribution, type Micros, type Plain, type NodeSelector } from '../../engine/index.js';
 import { DURATION_UNITS } from '../../engine/time.js';
+import { versionsOf } from '../../engine/releases.js';
 
 /*
  * Building blocks shared by the scenario, fault and repro schemas: durations, distributions, node selectors and link
@@ -143,4 +144,4 @@ export const linkRule = {
 
 export const types = z.array(name).optional().describe('Applies only to messages of these types');
 
-export const runtimeVersion = z.literal([1, 2, 3, 4, 5, 6, 7, 8]).optional();
+export const runtimeVersion = z.literal(versionsOf('runtimeVersion')).optional();

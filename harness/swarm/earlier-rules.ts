@@ -1,4 +1,6 @@
 import type { Settings } from '../schema/settings.js';
+import { definedFields } from '../../collections/maps.js';
+import { RELEASES, versionsOf } from '../../engine/releases.js';
 
 /** The setting that selects the planner, as in `--set swarm.planner=1`. */
 export const PLANNER_SETTING = 'swarm.planner';
@@ -6,9 +8,8 @@ export const RUNTIME_SETTING = 'runtimeVersion';
 /** The runtime version of the last release whose clients also called services, and whose campaigns record none. */
 export const RUNTIME_WITH_SERVICE_TARGETS = 2;
 /** The versions of the last release whose campaigns record a runtime version only if it selects the clients' targets. */
-export const RULES_OF_1_0 = { planner: 4, runtimeVersion: 4 } as const;
-const RULES_OF_1_1 = { planner: 5, runtimeVersion: 5 } as const;
-export const RULES_OF_1_3 = { planner: 7, runtimeVersion: 7 } as const;
+export const RULES_OF_1_0 = RELEASES['1.0.0'];
+export const RULES_OF_1_3 = RELEASES['1.3.0'];
 
 /** The versions of the rules that turn a scenario's seeds into runs. */
 export interface SeedRules {
@@ -31,20 +32,26 @@ export function withCurrentRules(settings: Settings = {}): Settings {
  *
  * Each combination makes a different run of the same seed. A seed that was kept because it failed must therefore also
  * run with these settings, or it may no longer test that failure.
+ *
+ * @param candidates the rules with which the seed may have failed. Default: those of all releases.
  */
-export function earlierRules({ planner, runtimeVersion, unrecordedRuntime }: SeedRules): Settings[] {
-  const combination = (earlierPlanner: number, earlierRuntime: number | undefined): Settings => ({
-    ...(earlierPlanner < (planner ?? 0) && { [PLANNER_SETTING]: String(earlierPlanner) }),
-    ...(earlierRuntime !== undefined &&
-      earlierRuntime < (runtimeVersion ?? 0) && { [RUNTIME_SETTING]: String(earlierRuntime) }),
-  });
-  const planners = Array.from({ length: RULES_OF_1_0.planner }, (_, i) => RULES_OF_1_0.planner - i);
-  const combinations = [
-    combination(RULES_OF_1_3.planner, RULES_OF_1_3.runtimeVersion),
-    combination(RULES_OF_1_1.planner, RULES_OF_1_1.runtimeVersion),
-    combination(RULES_OF_1_0.planner, RULES_OF_1_0.runtimeVersion),
-    ...planners.map((earlier) => combination(earlier, unrecordedRuntime)),
-  ];
+export function earlierRules(
+  current: SeedRules,
+  candidates: readonly SeedRules[] = releasedRules(current),
+): Settings[] {
+  const combinations = candidates.map(({ planner = Infinity, runtimeVersion = Infinity }): Settings => ({
+    ...(planner < (current.planner ?? 0) && { [PLANNER_SETTING]: String(planner) }),
+    ...(runtimeVersion < (current.runtimeVersion ?? 0) && { [RUNTIME_SETTING]: String(runtimeVersion) }),
+  }));
   const distinct = new Map(combinations.map((settings) => [JSON.stringify(settings), settings]));
   return [...distinct.values()].filter((settings) => Object.keys(settings).length > 0);
+}
+
+/** Up to release 1.0, a planner did not imply a runtime version, so those planners get the scenario's unrecorded one. */
+function releasedRules({ unrecordedRuntime }: SeedRules): SeedRules[] {
+  const early = versionsOf('planner')
+    .filter((planner) => planner <= RULES_OF_1_0.planner)
+    .map((planner) => ({ planner, ...definedFields({ runtimeVersion: unrecordedRuntime }) }));
+  const later = Object.values(RELEASES).filter(({ planner }) => planner >= RULES_OF_1_0.planner);
+  return [...early, ...later].reverse();
 }

@@ -1,12 +1,12 @@
 import { versionedRules, type Rules } from '../../collections/versioned-rules.js';
+import { LATEST_RELEASE, versionsOf, type PlannerVersion } from '../../engine/releases.js';
 
-/** A version of the planner. */
-export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
+export type { PlannerVersion };
 
-export const PLANNER_VERSIONS: readonly PlannerVersion[] = [1, 2, 3, 4, 5, 6, 7, 8];
+export const PLANNER_VERSIONS: readonly PlannerVersion[] = versionsOf('planner');
 
 /** The version of the planner that scenarios use by default. A seed may have a different fault plan in each version. */
-export const PLANNER_VERSION = 8;
+export const PLANNER_VERSION: PlannerVersion = LATEST_RELEASE.planner;
 
 /** Declares rules by which seeds become plans, each with the version in which it first applies. */
 export function definePlannerRules<Name extends string>(

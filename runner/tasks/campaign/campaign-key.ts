@@ -9,6 +9,7 @@ import { codeVersion } from '../../input/loading/code-version.js';
 import type { Settings } from '../../../harness/index.js';
 import type { SignedFailure } from '../../../diagnosis/causes/signature.js';
 import { namePart } from './repro-files.js';
+import { RELEASES } from '../../../engine/releases.js';
 
 /** All the inputs that determine the results of a campaign. A campaign can be resumed only if its key is unchanged. */
 export interface CampaignKey {
@@ -127,11 +128,9 @@ function runtimeIn({ runtimeVersion, settings }: CampaignKey, other: CampaignKey
   return runtimeVersion ?? Number(unrecorded);
 }
 
-/** The keys of these releases record all that makes their seeds differ from today's, such as the planner. */
-const RESUMABLE_VERSIONS: readonly string[] = ['0.1.0', '1.0.0', '1.1.0', '1.2.0', '1.3.0'];
-
+/** The key of a known release records all that makes its seeds differ from today's, such as the planner. */
 function releaseOf(version: string): string {
-  return RESUMABLE_VERSIONS.includes(version) ? VERSION : version;
+  return Object.hasOwn(RELEASES, version) ? VERSION : version;
 }
 
 function setAsideText({ setAside = [] }: CampaignKey): string {

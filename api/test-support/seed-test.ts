@@ -27,12 +27,13 @@ import type { SeedOutcome } from '../../search/index.js';
 import { needsStoredPlan, STORED_PLAN } from '../../search/strategies/stored-plan.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { concludedTotals } from '../../search/fuzz/check-tally.js';
+import { getOrInsert } from '../../collections/maps.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
   /**
-   * The number of seeds, or a list of seeds. Default: 100. Listed seeds, like those in `seedsFile`, also run with each
-   * earlier version of the swarm planner.
+   * The number of seeds, or a list of seeds. Default: 100. Listed seeds also run with each earlier version of the swarm
+   * planner.
    */
   readonly seeds?: number | readonly string[];
   /** The first seed. A number counts up (`7`, `8`, …); `storm` gives `storm-1`, `storm-2`, …. Default: `1`. */
@@ -41,7 +42,7 @@ export interface SeedOptions {
   readonly bug?: string;
   /**
    * A file that lists seeds that have failed before. These seeds run first, and any newly failing seed is added to the
-   * file.
+   * file, with the version of its planner.
    */
   readonly seedsFile?: string;
   /** Whether to add failing seeds to `seedsFile`. Default: true, unless the environment variable `CI` is set. */
@@ -87,7 +88,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const reproduce = `${call}, { ${again} })`;
   const look = page ?? `${call}, { ${again}, page: 'run.html' })`;
   const isKept = file !== null && keepSeeds && verdict === 'violation';
-  const kept = isKept ? saveSeed(file, seedsFile!, scenario, found.outcome) : null;
+  const kept = isKept ? saveSeed(file, seedsFile!, found.run.scenario, found.outcome) : null;
   const advice = { reproduce, look, ...(page === undefined ? {} : { page }) };
   throw new ScenarioFailure(await simulate(scenario, () => textOf(found, advice, bug, kept)));
 }
@@ -102,10 +103,15 @@ function runsOf(
   if (chosen.length === 0) throw new UsageError('seeds', 'a test needs at least one seed');
   const kept = new Set(typeof seeds === 'number' ? file?.seeds() : seeds);
   const current = { scenario, settings: {} };
-  const earlier = (kept.size === 0 ? [] : earlierRules(seedRulesOf(scenario))).map((settings) => ({
-    scenario: withSettings(scenario, settings),
-    settings,
-  }));
+  // Seeds with the same rules share a scenario, and so its profiling runs.
+  const variants = new Map<string, Scenario>();
+  const earlierRuns = (seed: string): Omit<SeedRun, 'seed'>[] => {
+    const recorded = typeof seeds === 'number' ? file?.rulesOf(seed) : undefined;
+    return earlierRules(seedRulesOf(scenario), recorded).map((settings) => ({
+      scenario: getOrInsert(variants, JSON.stringify(settings), () => withSettings(scenario, settings)),
+      settings,
+    }));
+  };
   const plans = (file?.plans() ?? []).filter(
     (plan) => plan.scenario === scenario.name && plan.bug === (bug ?? scenario.bug),
   );
@@ -114,7 +120,7 @@ function runsOf(
     return own.length === 0 ? [current] : own.map((stored) => ({ ...current, stored }));
   };
   return [...new Set([...kept, ...chosen])].flatMap((seed) =>
-    [...currentRuns(seed), ...(kept.has(seed) ? earlier : [])].map((variant) => ({ seed, ...variant })),
+    [...currentRuns(seed), ...(kept.has(seed) ? earlierRuns(seed) : [])].map((variant) => ({ seed, ...variant })),
   );
 }
 
@@ -127,11 +133,11 @@ function isCi(): boolean {
  * Adds the seed to the file and returns a message that describes the outcome. Write errors are reported in that message
  * rather than thrown, so that they cannot hide the test failure.
  */
-function saveSeed(file: SeedsFile, path: string, { name }: Scenario, outcome: SeedOutcome): string | null {
+function saveSeed(file: SeedsFile, path: string, scenario: Scenario, outcome: SeedOutcome): string | null {
   const { seed, property, strategy, repro } = outcome;
   const plan = strategy !== STORED_PLAN && needsStoredPlan(strategy) ? repro! : undefined;
   try {
-    return file.add(seed, `${name}: ${property}`, plan)
+    return file.add(seed, `${scenario.name}: ${property}`, plan, seedRulesOf(scenario))
       ? `seed ${seed} in ${shown(path)}; it will run first from now on`
       : null;
   } catch (error) {

@@ -7,7 +7,7 @@
 import { test } from 'vitest';
 import type { Experiment, Scenario } from '../harness/index.js';
 import { assertScenario } from './test-support/assert-scenario.js';
-import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
+import { testBoundsAsync, type ExplorationOptions } from './test-support/exploration-test.js';
 import { withCallerStack, callersOf } from './test-support/scenario-failure.js';
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 
@@ -48,9 +48,9 @@ export function testExploration(scenario: Scenario | Experiment, options: Explor
   assertScenario(scenario);
   const callers = callersOf(testExploration);
   const name = `${scenario.name}${options.bug === undefined ? '' : ` with ${options.bug}`} within bounds`;
-  test(name, { timeout: NO_TIMEOUT }, () => {
+  test(name, { timeout: NO_TIMEOUT }, async () => {
     try {
-      testBounds(scenario, options, 'testExploration(scenario');
+      await testBoundsAsync(scenario, options, 'testExploration(scenario');
     } catch (error) {
       throw withCallerStack(callers, error);
     }

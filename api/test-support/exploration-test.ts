@@ -7,12 +7,16 @@ import { counterexampleReport, exploreReport, searchReport } from '../../report/
 import { exploreScreen } from '../../report/text/explore-screen.js';
 import type { Scenario } from '../../harness/index.js';
 import { confirm, startingRepro } from '../../search/explore/confirm/confirm.js';
-import { buildModel } from '../../search/explore/model/build-model.js';
+import { buildModel, type ProtocolModel } from '../../search/explore/model/build-model.js';
 import { setUp } from '../../search/explore/model/setup.js';
-import { sizeAttempts, type SizeAttempt } from '../../search/explore/own-size.js';
-import { searchToEnd } from '../../search/explore/search/search.js';
+import { sizeAttempts } from '../../search/explore/own-size.js';
+import { search } from '../../search/explore/search/search.js';
 import { failureText, printed } from './failure-text.js';
 import { ScenarioFailure } from './scenario-failure.js';
+import { yieldAtTimes } from './yield-at-times.js';
+import type { ModelViolation } from '../../search/explore/model/monitors/violation.js';
+import type { PathStep } from '../../search/explore/model/step.js';
+import type { SearchResult } from '../../search/explore/search/search-types.js';
 
 /** Options for exploring a scenario in a test. */
 export interface ExplorationOptions {
@@ -26,6 +30,14 @@ export interface ExplorationOptions {
   readonly page?: string;
 }
 
+/** Work that pauses after each call of `next`. */
+type Slices<Result> = Generator<unknown, Result, undefined>;
+
+interface SearchedModel {
+  readonly model: ProtocolModel;
+  readonly result: SearchResult<PathStep, ModelViolation>;
+}
+
 const STATES_MAX = 5_000_000;
 const RULES = { bounds: rules.record, bug: rules.string, statesMax: rules.count, page: rules.string };
 
@@ -37,12 +49,27 @@ const RULES = { bounds: rules.record, bug: rules.string, statesMax: rules.count,
  * @throws ScenarioFailure unless the verdict is `ok`
  */
 export function testBounds(scenario: Scenario, options: ExplorationOptions, call: string): string {
+  const slices = testInSlices(scenario, options, call);
+  let slice = slices.next();
+  while (slice.done !== true) slice = slices.next();
+  return slice.value;
+}
+
+/** Like `testBounds`, but yields to the event loop during the search. */
+export async function testBoundsAsync(scenario: Scenario, options: ExplorationOptions, call: string): Promise<void> {
+  const slices = testInSlices(scenario, options, call);
+  do await yieldAtTimes();
+  while (slices.next().done !== true);
+}
+
+function* testInSlices(scenario: Scenario, options: ExplorationOptions, call: string): Slices<string> {
   checkOptions(options, RULES);
   const { bounds = {}, bug, statesMax = STATES_MAX, page } = options;
   const withBug = bug === undefined ? {} : { bug };
   const startMs = performance.now();
-  const ambient: string[] = [];
-  const { model, result } = watchingAmbientCalls(ambient, () =>
+  const ambient = new Set<string>();
+  const { model, result } = yield* watchingAmbientCalls(
+    ambient,
     searchAtAffordableSize(scenario, bounds, bug, statesMax),
   );
   const { counterexample } = result;
@@ -55,7 +82,7 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
     ...withBug,
     ...searchReport(
       result,
-      diagnosticsOf(model, result.verdict === 'undecided', ambient),
+      diagnosticsOf(model, result.verdict === 'undecided', [...ambient]),
       (performance.now() - startMs) / 1_000,
     ),
     ...(counterexample && {
@@ -70,29 +97,34 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   throw new ScenarioFailure(`${screen}\n\n${failureText(scenario, repro, { ...advice, seen: report.counterexample })}`);
 }
 
-/** The search itself reads no clock and draws no random numbers, so every such call in `body` is the protocol's. */
-function watchingAmbientCalls<T>(warnings: string[], body: () => T): T {
-  const restore = watchAmbientCalls(new Int32Array(SHARED.length).fill(1), (warning) => warnings.push(warning));
-  try {
-    return body();
-  } finally {
-    restore();
+/** The search itself reads no clock and draws no random numbers, so every such call in a slice is the protocol's. */
+function* watchingAmbientCalls<T>(warnings: Set<string>, slices: Slices<T>): Slices<T> {
+  for (;;) {
+    const restore = watchAmbientCalls(new Int32Array(SHARED.length).fill(1), (warning) => warnings.add(warning));
+    try {
+      const slice = slices.next();
+      if (slice.done === true) return slice.value;
+    } finally {
+      restore();
+    }
+    yield;
   }
 }
 
-function searchAtAffordableSize(
+function* searchAtAffordableSize(
   scenario: Scenario,
   bounds: Partial<ExplorationBounds>,
   bug: string | undefined,
   statesMax: number,
-) {
-  const run = ({ bounds: size, trialStatesMax = Infinity }: SizeAttempt) => {
-    const model = buildModel(scenario, { bounds: { ...bounds, ...size }, bug });
-    return { model, result: searchToEnd(model, { statesMax: Math.min(statesMax, trialStatesMax) }) };
-  };
+): Slices<SearchedModel> {
   const { size } = setUp(scenario, bounds, bug, null);
-  const attempts = sizeAttempts<ReturnType<typeof run>>(size, ({ result }) => result.verdict !== 'undecided');
+  const attempts = sizeAttempts<SearchedModel>(size, ({ result }) => result.verdict !== 'undecided');
   let next = attempts.next();
-  while (next.done !== true) next = attempts.next(run(next.value));
+  while (next.done !== true) {
+    const { bounds: ofSize, trialStatesMax = Infinity } = next.value;
+    const model = buildModel(scenario, { bounds: { ...bounds, ...ofSize }, bug });
+    const result = yield* search(model, { statesMax: Math.min(statesMax, trialStatesMax) });
+    next = attempts.next({ model, result });
+  }
   return next.value;
 }

@@ -4,7 +4,7 @@ import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
 import { rethrowWithSeed } from '../../runner/workers/jobs/rethrow-with-seed.js';
 import type { Added, Scenario, Settings } from '../../harness/index.js';
-import { simulate } from './simulate.js';
+import { simulate, simulateFailure } from './simulate.js';
 
 export interface SeedRun {
   readonly seed: string;
@@ -69,13 +69,13 @@ function isExpected({ expects }: Scenario, property: string | null): boolean {
 export async function shrunk(scenario: Scenario, repro: Repro): Promise<ShrinkState | null> {
   const small = await shrink(repro, hostOf(scenario, cpuMs() + SHRINK_MS), { runsMax: SHRINK_RUNS });
   if (small === null) return null;
-  return (await simulate(scenario, () => confirmedDigest(scenario, small.repro))) === null ? null : small;
+  return (await simulateFailure(scenario, () => confirmedDigest(scenario, small.repro))) === null ? null : small;
 }
 
 function hostOf(scenario: Scenario, deadline: number): ShrinkHost {
   return {
-    run: (repros) => Promise.all(repros.map((repro) => simulate(scenario, () => tryRepro(scenario, repro)))),
-    writeOut: (repro) => simulate(scenario, () => writtenOut(scenario, repro)),
+    run: (repros) => Promise.all(repros.map((repro) => simulateFailure(scenario, () => tryRepro(scenario, repro)))),
+    writeOut: (repro) => simulateFailure(scenario, () => writtenOut(scenario, repro)),
     stopped: () => cpuMs() > deadline,
   };
 }

@@ -11,7 +11,7 @@ import { runEvidence } from '../../search/fixes/run-evidence.js';
 import { failureText, type Advice } from './failure-text.js';
 import { shrunk } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
-import { simulate } from './simulate.js';
+import { simulate, simulateFailure } from './simulate.js';
 
 /** Options for `expectFixed`. */
 export interface FixOptions {
@@ -38,7 +38,7 @@ export async function testFix(written: Scenario, saved: Repro, runs: number, adv
   if (search.result === 'found' && first !== undefined) {
     const small = (await shrunk(scenario, first.repro)) ?? first;
     throw new ScenarioFailure(
-      `${verdict}\n${await simulate(scenario, () => failureText(scenario, small.repro, { ...advice, seen: first }))}`,
+      `${verdict}\n${await simulateFailure(scenario, () => failureText(scenario, small.repro, { ...advice, seen: first }))}`,
     );
   }
   const text = [

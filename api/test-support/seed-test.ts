@@ -16,7 +16,7 @@ import { failureText } from './failure-text.js';
 import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
-import { simulate } from './simulate.js';
+import { simulateFailure } from './simulate.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { warnOfDoubts, warnOfLimits } from './warn-of-limits.js';
 import { rareFinalChecks } from '../../search/fuzz/skipped-final-checks.js';
@@ -90,7 +90,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const isKept = file !== null && keepSeeds && verdict === 'violation';
   const kept = isKept ? saveSeed(file, seedsFile!, found.run.scenario, found.outcome) : null;
   const advice = { reproduce, look, ...(page === undefined ? {} : { page }) };
-  throw new ScenarioFailure(await simulate(scenario, () => textOf(found, advice, bug, kept)));
+  throw new ScenarioFailure(await simulateFailure(scenario, () => textOf(found, advice, bug, kept)));
 }
 
 /** A saved or listed seed may have failed under the rules of an earlier release, so it runs with those too. */

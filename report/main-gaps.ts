@@ -13,6 +13,8 @@ const IDLE_REASONS_MAX = 3;
 /** The entries that are not rules of `rankedGaps`, by their names. An entry that is missing here has the rank `idle`. */
 const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
   ['agreement between servers', { rank: 'major', remedy: 'check against a model to compare them' }],
+  ['overlapping faults (the walk)', { rank: 'major' }],
+  ['permanent outages', { rank: 'major' }],
   ['known causes', { rank: 'major' }],
   ['fault families', { rank: 'major', remedy: 'add them to "faults", or run more seeds' }],
   ['fault targets', { rank: 'major', remedy: 'add nodes, since "survivable" keeps a majority intact' }],

@@ -56,10 +56,8 @@ function soleServerOf(scenario: Scenario, { bug }: Repro, { host = {} }: Pick<Ru
   const options = { ...PURPOSE.observation, ...definedFields({ bug }), seed: PROBE_SEED, trace: 'events' } as const;
   const watchdog = definedFields(host, ['now', 'progress']);
   return getOrInsert(known, bug, () =>
-    findSoleServer(
-      scenario,
-      ({ added }, hooks) =>
-        runScenario(scenario, { ...options, ...added, host: { ...watchdog, ...hooks } }).result.trace!,
+    findSoleServer(scenario, ({ added }, hooks) =>
+      runScenario(scenario, { ...options, ...added, host: { ...watchdog, ...hooks } }),
     ),
   );
 }

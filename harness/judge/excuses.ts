@@ -4,15 +4,17 @@ import { isEndless, isPermanentCrash } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros, NodeId, NodeSelector, NotChecked, OpeningPhase } from '../../engine/index.js';
 import { isLivenessViolation } from '../check/liveness.js';
+import { declaredPermanent } from '../description/outage-policy.js';
+import { descriptionOf } from '../description/system-description.js';
 import { PARTIAL_OUTAGES, SERVICE_CAUSES } from '../liveness/liveness-report.js';
 import type { Added } from '../run/added.js';
-import { declaredPermanent } from '../run/fault-model-notes.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, lengthFor, recoveryTimeOf } from '../swarm/plan-frame.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
-import { STUCK } from '../warnings/warning.js';
+import { forbids, STUCK } from '../warnings/warning.js';
+import { lostNodesOf } from './outage-warning.js';
 
 /** A run that lacked service. Its plan has only the fuzzer's additions, so no excuse can remove a written fault. */
 interface ExcuseFacts {
@@ -26,8 +28,9 @@ interface ExcuseFacts {
 interface Excuse {
   readonly applies: (facts: ExcuseFacts) => boolean;
   readonly milder: (facts: ExcuseFacts) => SwarmPlan;
-  readonly notChecked: (facts: ExcuseFacts) => NotChecked;
-  /** Set if the excuse would apply to its own milder plan, which therefore gets none. */
+  /** The line for `not checked`. An excuse without one gives a warning instead. */
+  readonly notChecked?: (facts: ExcuseFacts) => NotChecked;
+  /** Set if the excuse would apply to its own milder plan, which therefore gets none. If that fails too, the next excuse is tried. */
   readonly isLastChance?: true;
 }
 
@@ -89,6 +92,7 @@ export const EXCUSES: readonly Excuse[] = [
     }),
     isLastChance: true,
   },
+  { applies: hasFailedTrial, milder: withoutOutage },
 ];
 
 function hasCause({ run }: ExcuseFacts, cause: string): boolean {
@@ -102,6 +106,13 @@ function hasOutage({ added }: SwarmPlan): boolean {
 /** Such an outage is a default of the fuzzer, and not a fault that the author claims to tolerate. */
 function hasUnclaimedOutage({ scenario, plan }: ExcuseFacts): boolean {
   return hasOutage(plan) && declaredPermanent(scenario) === undefined;
+}
+
+/** A failure whose plan could have ended early is first confirmed at full length, as the warning's repro will run. */
+function hasFailedTrial({ scenario, plan, run }: ExcuseFacts): boolean {
+  if (!hasOutage(plan) || descriptionOf(scenario).outages.mode !== 'trial' || lostNodesOf(run).length === 0)
+    return false;
+  return run.verdict === 'ok' || (plan.endOnRecoveryFrom === undefined && !forbids(scenario, 'stall'));
 }
 
 function hasLostSoleServer({ run: { result }, soleServer }: ExcuseFacts): boolean {

@@ -6,6 +6,7 @@ import type { Scenario } from '../schema/scenario.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
 import { strictProperty } from '../warnings/warning.js';
 import { EXCUSES } from './excuses.js';
+import { withOutageWarning } from './outage-warning.js';
 import { safetyViolationOf } from './safety-violation.js';
 
 /** A plan and its run. */
@@ -37,14 +38,15 @@ export function judgePlan(plan: SwarmPlan, runner: PlanRunner, run = runner.run(
   const attempt = { plan, run };
   if (!mayBeExcused(run)) return attempt;
   const facts = { ...runner, ...attempt };
-  const excuse = EXCUSES.find(({ applies }) => applies(facts));
-  if (excuse === undefined) return attempt;
-  const milder = excuse.milder(facts);
-  const limits = [excuse.notChecked(facts)];
-  if (excuse.isLastChance !== true) return withLimits(judgePlan(milder, runner), limits);
-  const last = runner.run(milder);
-  const hasFailedAgain = last.verdict === 'violation' && mayBeExcused(last);
-  return hasFailedAgain ? attempt : withLimits({ plan: milder, run: last }, limits);
+  for (const { applies, milder, notChecked, isLastChance } of EXCUSES) {
+    if (!applies(facts)) continue;
+    const eased = milder(facts);
+    const decisive = isLastChance ? { plan: eased, run: runner.run(eased) } : judgePlan(eased, runner);
+    if (isLastChance && decisive.run.verdict === 'violation' && mayBeExcused(decisive.run)) continue;
+    if (notChecked !== undefined) return withLimits(decisive, [notChecked(facts)]);
+    return { ...decisive, run: withOutageWarning(runner.scenario, run, decisive.run) };
+  }
+  return attempt;
 }
 
 function mayBeExcused(run: ScenarioRun): boolean {

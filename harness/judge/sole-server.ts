@@ -1,5 +1,6 @@
-import type { AnyProtocol, HostServices, NodeId, TraceLog } from '../../engine/index.js';
+import type { AnyProtocol, HostServices, NodeId } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { NO_ADDITIONS, type SwarmPlan } from '../swarm/swarm-plan.js';
 
@@ -15,7 +16,7 @@ const TIME_MEMBERS: ReadonlySet<unknown> = new Set(['setTimer', 'monotonic', 'wa
  */
 export function findSoleServer(
   scenario: Scenario,
-  probe: (plan: SwarmPlan, hooks: HostServices) => TraceLog,
+  probe: (plan: SwarmPlan, hooks: HostServices) => ScenarioRun,
 ): NodeId | null {
   if (!showsUseOfTime(scenario.protocol)) return null;
   const active = new Set<NodeId>();
@@ -25,7 +26,7 @@ export function findSoleServer(
     intercept: (_event, handler) => (node, first, second) =>
       handler(reportingUseOfTime(node as { id: NodeId }, active), first, second),
   };
-  const trace = probe({ ...NO_ADDITIONS, added: { clients: { target: 'random' } } }, hooks);
+  const trace = probe({ ...NO_ADDITIONS, added: { clients: { target: 'random' } } }, hooks).result.trace!;
   const servers = new Set(Array.from(trace.events(['ok']), ({ peer }) => peer as NodeId));
   const [server = null] = servers;
   return new Set([...servers, ...active]).size === 1 && unusedTimers.size === 0 ? server : null;

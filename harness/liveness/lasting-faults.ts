@@ -2,6 +2,7 @@ import type { LastingFault } from '../../engine/faults/fault-periods.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol, HistoryEvent, RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { declaredPermanent } from '../description/outage-policy.js';
 import { nameList } from '../reach/gaps.js';
 import type { Scenario } from '../schema/scenario.js';
 import { LASTING_PARTITIONS } from '../schema/swarm-schema.js';
@@ -29,9 +30,10 @@ export function hasPositions(protocol: AnyProtocol): boolean {
  * True if the scenario claims to serve everything although a fault lasts. An unreplicated shard or a write-all store
  * cannot, so the default of `swarm.permanent` is no such claim.
  */
-export function claimsFullService({ protocol, replacedSwarm, swarm = replacedSwarm }: Scenario): boolean {
+export function claimsFullService(scenario: Scenario): boolean {
+  const { protocol, replacedSwarm, swarm = replacedSwarm } = scenario;
   if (swarm?.endings?.some((ending) => LASTING_PARTITIONS.includes(ending)) === true) return true;
-  return swarm?.permanent ?? protocol.faultModel?.permanent ?? hasPositions(protocol);
+  return declaredPermanent(scenario) ?? hasPositions(protocol);
 }
 
 /** True if a fault lasts under which the system may serve only some of its requests. */

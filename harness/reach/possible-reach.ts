@@ -5,6 +5,7 @@ import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { checkReachOf, namesOfChecks } from '../check/checks.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
+import { declaredPermanent } from '../description/outage-policy.js';
 import { entryProtocol } from '../schema/parts.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/swarm-schema.js';
@@ -26,7 +27,7 @@ export function possibleReach(scenario: Scenario, offered: Iterable<string> = []
   const declared = [...Object.keys(entryProtocol(scenario, protocol).onRequest), ...offered];
   const faults = possibleFaults(scenario);
   const mayCrash = faults.includes('crash');
-  const mayStayDown = swarm?.permanent === true || protocol.faultModel?.permanent !== false;
+  const mayStayDown = declaredPermanent(scenario) === true || protocol.faultModel?.permanent !== false;
   // The result of a scenario without any check already says that it checked nothing.
   const hasChecks = (protocol.invariants ?? []).length + namesOfChecks(scenario).length > 0;
   const { neverSucceeded = [] } = checkReachOf(scenario) ?? {};

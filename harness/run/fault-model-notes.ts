@@ -1,6 +1,6 @@
 import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { followsRecovery, isLivenessViolation } from '../check/liveness.js';
-import type { Scenario } from '../schema/scenario.js';
+import { declaredPermanent } from '../description/outage-policy.js';
 import type { ScenarioRun } from './scenario-run.js';
 
 const PERMANENT_OUTAGE =
@@ -24,9 +24,4 @@ export function faultModelNotes(run: ScenarioRun): string[] {
 function hasDefaultOutage({ scenario, added }: ScenarioRun): boolean {
   const faults = added.faults ?? scenario.plan?.faults ?? [];
   return declaredPermanent(scenario) === undefined && faults.some(isPermanentCrash);
-}
-
-/** Returns the value that the scenario or its protocol gives to `permanent`, if either does. */
-export function declaredPermanent({ protocol, replacedSwarm, swarm = replacedSwarm }: Scenario): boolean | undefined {
-  return swarm?.permanent ?? protocol.faultModel?.permanent;
 }

@@ -164,6 +164,13 @@ export interface ScenarioRun {
    * @internal
    */
   readonly symptoms?: ReadonlyMap<string, number>;
+  /**
+   * The run in which a node stayed down, if it caused one of this run's warnings. `claim` is the value of
+   * `swarm.permanent` under which it fails.
+   *
+   * @internal
+   */
+  readonly triedOutage?: { readonly warning: Warning; readonly claim: string; readonly run: ScenarioRun };
   /** @internal See `Liveness.traffic`. */
   readonly stallTraffic?: readonly string[];
   /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */

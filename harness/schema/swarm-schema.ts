@@ -49,10 +49,10 @@ export const swarm = z
         'Allows delayed syncs, so that crashes can lose or tear writes. Default: crashes lose but do not tear writes, unless families is set. Ignored if the scenario sets disk',
       ),
     permanent: z
-      .boolean()
+      .union([z.boolean(), name, z.array(name).min(1), z.strictObject({ not: z.union([name, z.array(name)]) })])
       .optional()
       .describe(
-        "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number",
+        'Claims that the system keeps serving while a minority of its nodes, or of the selected ones, stays down for good. With false, no node does. Default: see the page on liveness',
       ),
     endings: z
       .array(z.enum(ENDINGS))

@@ -15,12 +15,10 @@ export interface AllowedFaults {
   readonly disk: boolean;
   /** True if such a crash may also tear a write. Most protocols assume that a step's writes are atomic. */
   readonly torn: boolean;
-  /** True if a minority of the nodes may stay down until the end of a run. */
-  readonly permanent: boolean;
 }
 
 /** Combines a scenario's `swarm` field with its protocol's fault model. The scenario takes precedence. */
-export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): AllowedFaults {
+export function allowedFaults({ swarm = {}, protocol, disk }: Scenario): AllowedFaults {
   const model = protocol.faultModel ?? {};
   const families = new Set(swarmFamilies({ families: swarm.families ?? model.families }));
   // A scenario that asks for these additions allows their families, whatever the protocol's model says.
@@ -33,7 +31,6 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
     duplicates: swarm.duplicates ?? model.duplicates ?? true,
     disk: disk === undefined && (swarm.disk ?? (swarm.families === undefined && model.disk !== false)),
     torn: (swarm.disk ?? model.disk) === true,
-    permanent: swarm.permanent ?? model.permanent ?? (typeof nodes === 'number' && model.byzantine === undefined),
   };
 }
 

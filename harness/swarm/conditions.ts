@@ -2,8 +2,8 @@ import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { DRIFT_PPM_DRAWN_MAX } from '../../engine/nodes/clock.js';
 import { targeted } from '../../engine/faults/target-key.js';
 import type { Action, ClockConfig, DiskConfig, Fault, FaultFamily, Micros } from '../../engine/index.js';
-import { copiesOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { descriptionOf } from '../description/system-description.js';
 import { addedBy, type Added } from '../run/added.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { allowedEverywhere } from './allowed-faults.js';
@@ -94,15 +94,8 @@ export function withConditions(scenario: Scenario, key: string, added: Added, en
   const needsDiskSetting = nodeKindOf(scenario.protocol).boot === undefined || scenario.swarm?.disk === false;
   const disk = needsDiskSetting ? drawDisk(frame) : {};
   const nodes = nodesOf(scenario).slice(0, added.nodes);
-  const standing = end !== undefined && isOneCluster(scenario) ? standingFaults(frame, nodes, end) : [];
+  const standing = end !== undefined && descriptionOf(scenario).isOneCluster ? standingFaults(frame, nodes, end) : [];
   return addedBy({ clocks, disk, ...added, faults: [...standing, ...(added.faults ?? [])] });
-}
-
-/** True for one cluster of handlers or of a library, which may get any number of faults. */
-export function isOneCluster(scenario: Scenario): boolean {
-  const { protocol, swarm, groupSize } = scenario;
-  if (swarm === undefined || swarm.faultsMax !== undefined || groupSize !== undefined) return false;
-  return copiesOf(scenario).length === 1 && nodeKindOf(protocol).canHoldMessages === true;
 }
 
 function standingFaults(frame: ConditionFrame, nodes: readonly string[], end: Micros): Fault[] {

@@ -1,3 +1,4 @@
+import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { LEADING_ROLES } from '../../engine/faults/service-quorums.js';
 import { targeted } from '../../engine/faults/target-key.js';
 import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
@@ -5,30 +6,22 @@ import { familyOf } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { declaredPermanent } from '../description/outage-policy.js';
+import { descriptionOf } from '../description/system-description.js';
 import { addedBy, type Added } from '../run/added.js';
-import { namesNodeAbove } from '../schema/missing-nodes.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import type { Scenario } from '../schema/scenario.js';
 import { allowedEverywhere, needsMajority, type AllowedFaults } from './allowed-faults.js';
 import { drawClocks, drawDisk } from './conditions.js';
 import { clusterFaults } from './fault-episodes.js';
 import { withFewerRestarts } from './fewer-restarts.js';
-import { needsFullRuns } from './final-invariants.js';
 import { drawFocus, type Focus } from './focus.js';
 import { withInterruptingCrashes } from './interrupting-crashes.js';
 import { loneFailover } from './lone-failover.js';
 import { drawOpening } from './opening-phase.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawOutageWindow, mayHaveOutages, outages, OUTAGES } from './outages.js';
-import {
-  drawWindow,
-  FEW_NODES,
-  hasOwnTimeline,
-  mayBeQuorumSize,
-  SMALLER,
-  trafficOf,
-  type FaultWindow,
-  type PlanFrame,
-} from './plan-frame.js';
+import { askingRunningNodes, randomVictims, victimsOf } from './permanent-outage.js';
+import { drawWindow, FEW_NODES, SMALLER, trafficOf, type FaultWindow, type PlanFrame } from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
 import { plannerRulesOf } from './planner-version.js';
 import { SeededDraws } from './seeded-draws.js';
@@ -36,7 +29,6 @@ import { drawEnvironment, withEnvironment } from './swarm-environment.js';
 import type { SwarmPlan } from './swarm-plan.js';
 import { callDepth, familiesOfParts, outageOfBackend, systemFaults } from './system-faults.js';
 import { shortestWorkTime } from './time-scales.js';
-import { historyCheckOf } from '../check/history/history-checks.js';
 
 /**
  * From planner 3 on, the fraction of the short and long runs that use `asynchronousFaults`. A protocol with a leader
@@ -81,7 +73,7 @@ export function densePlan(written: Scenario, seed: string): SwarmPlan {
   const outline = drawOutline(random, draws, scenario, allowed);
   const { window, hasParts, isPermanent, isLone } = outline;
   // A protocol may have a fixed quorum size, which a smaller cluster still reaches only while all its nodes are up.
-  const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(SMALLER);
+  const isSmaller = !isPermanent && descriptionOf(scenario).smallerCluster === 'allowed' && random.chance(SMALLER);
   const environment = { ...drawEnvironment(draws, written), ...(isSmaller && { nodes: FEW_NODES }) };
   const frame: PlanFrame = {
     ...window,
@@ -124,13 +116,22 @@ function drawOutline(random: PlanRandom, draws: SeededDraws, scenario: Scenario,
   const hasProcesses =
     plannerRulesOf(scenario).processOutages && !hasParts && nodeKindOf(scenario.protocol).hasProcesses === true;
   const hasOutages = hasProcesses && mayHaveOutages(allowed) && draws.chance('outages', OUTAGES);
-  const drawn = (hasOutages ? drawOutageWindow : drawWindow)(random, scenario);
-  const loneAt = loneOutageTime(draws, scenario, allowed);
+  const drawn = hasOutages
+    ? drawOutageWindow(random, scenario)
+    : drawWindow(random, scenario, descriptionOf(scenario).timeline.exists);
+  const loneAt = loneOutageTime(draws, scenario);
   const isLone = loneAt !== undefined;
   const window = isLone ? { ...drawn, begin: 0, end: loneAt } : drawn;
-  const isPermanent =
-    isLone || (mayLoseNodes(scenario, allowed) && random.chance(window.kind === 'flood' ? 0.6 : 0.12));
+  const isPermanent = isLone || drawIsPermanent(random, draws, scenario, window);
   return { window, hasParts, hasProcesses, hasOutages, isPermanent, isLone };
+}
+
+/** A trial or a selection draws from another stream, so that the seeds without an outage keep their plans. */
+function drawIsPermanent(random: PlanRandom, draws: SeededDraws, scenario: Scenario, { kind }: FaultWindow): boolean {
+  if (victimsOf(scenario).countMax === 0) return false;
+  const probability = kind === 'flood' ? 0.6 : 0.12;
+  const { mode, selected } = descriptionOf(scenario).outages;
+  return mode === 'trial' || selected ? draws.chance('permanent outage', probability) : random.chance(probability);
 }
 
 function hasManyRounds({ kind }: FaultWindow): boolean {
@@ -151,52 +152,18 @@ function drawFaults(draws: SeededDraws, frame: PlanFrame, outline: PlanOutline) 
   const isSerial = hasManyRounds(frame) && random.chance(0.35);
   const episodes = hasOutages ? outages(frame) : (hasParts ? systemFaults : clusterFaults)(frame, isSerial);
   const candidates = loneFailover(draws, frame) ?? (hasProcesses ? withFewerRestarts(draws, episodes) : episodes);
-  const outage = isPermanent ? (hasParts ? outageOfBackend : permanentOutage)(frame) : [];
+  const losesBackend = hasParts && descriptionOf(scenario).outages.selected === undefined;
+  const outage = isPermanent ? (losesBackend ? outageOfBackend : permanentOutage)(frame) : [];
   const sampled = random.sample(isLone ? [] : candidates, (scenario.swarm?.faultsMax ?? Infinity) - outage.length);
   const mayInterrupt = plannerRulesOf(scenario).interruptingCrashes && !hasOutages;
   return { temporary: mayInterrupt ? withInterruptingCrashes(draws, frame, sampled) : sampled, outage };
 }
 
 function mayEndEarly(scenario: Scenario, { window, isPermanent }: PlanOutline): boolean {
+  const { checksFinalState, timeline } = descriptionOf(scenario);
   // With a permanent outage, checks of the final state could blame the protocol for the nodes that are down.
-  const isComplete = isPermanent ? expectsLostNodes(scenario) : window.kind === 'long' || checksFinalState(scenario);
-  return scenario.clients !== undefined && !hasOwnTimeline(scenario) && !isComplete;
-}
-
-/** True if the scenario itself asks for a check that may need the end of the run. */
-export function checksFinalState(scenario: Scenario): boolean {
-  const { properties = [], check, protocol, recovery } = scenario;
-  if (recovery !== undefined) return true;
-  if (hasFinalInvariant(protocol) || needsFullRuns(scenario)) return true;
-  return properties.length > 0 || historyCheckOf({ check })?.needsFullRun === true;
-}
-
-/** True if one of the invariants explicitly asks for full runs. */
-export function hasFinalInvariant({ invariants = [] }: Scenario['protocol']): boolean {
-  return invariants.some(({ needsFullRun }) => needsFullRun);
-}
-
-/** True if nothing in the scenario depends on its number of nodes, as far as can be told without running it. */
-export function mayUseFewerNodes(scenario: Scenario): boolean {
-  const { nodes, swarm = {}, groupSize, options = {}, protocol, input } = scenario;
-  if (typeof nodes !== 'number' || nodes <= FEW_NODES) return false;
-  if (nodeKindOf(protocol).usesHostNames || protocol.faultModel?.byzantine !== undefined) return false;
-  if ((swarm.nodesMin ?? groupSize) !== undefined || hasOwnTimeline(scenario)) return false;
-  return !mayBeQuorumSize(options, nodes) && !namesNodeAbove([input, protocol.options], FEW_NODES);
-}
-
-/**
- * True if a minority of the nodes may stay down. Clients whose progress is checked must be able to do without them.
- * Before planner 5, only a scenario with such clients got a permanent outage.
- */
-export function mayLoseNodes(scenario: Scenario, { permanent, families }: AllowedFaults): boolean {
-  const { progress, clients, groupSize, swarm } = scenario;
-  if (!permanent || !families.includes('crash')) return false;
-  if (groupSize !== undefined || (hasOwnTimeline(scenario) && swarm?.permanent !== true)) return false;
-  const minority = minorityOf(nodesOf(scenario));
-  if (minority === 0) return false;
-  if (progress === undefined || clients === undefined) return plannerRulesOf(scenario).outagesWithoutClients;
-  return choosesFreely(clients) || (typeof clients.target === 'string' && clients.count > minority);
+  const isComplete = isPermanent ? expectsLostNodes(scenario) : window.kind === 'long' || checksFinalState;
+  return scenario.clients !== undefined && !timeline.exists && !isComplete;
 }
 
 /**
@@ -204,14 +171,15 @@ export function mayLoseNodes(scenario: Scenario, { permanent, families }: Allowe
  * after other faults seldom hits a settled leader, and restarts hide the defect: a follower that has just restarted has
  * an election timer, even if it never sets one again.
  */
-function loneOutageTime(draws: SeededDraws, scenario: Scenario, allowed: AllowedFaults): Micros | undefined {
+function loneOutageTime(draws: SeededDraws, scenario: Scenario): Micros | undefined {
   const { clients, progress, until } = scenario;
   const checksRecovery = progress !== undefined || hasFinalChecks(scenario);
-  if (!plannerRulesOf(scenario).loneOutages || !checksRecovery || !mayLoseNodes(scenario, allowed)) return undefined;
+  if (!plannerRulesOf(scenario).loneOutages || !checksRecovery || victimsOf(scenario).countMax === 0) return undefined;
   if (!draws.chance('lone outage', LONE_OUTAGE[clients === undefined ? 'withoutClients' : 'withClients']))
     return undefined;
   // A correct system has settled within the time that it has to recover.
-  return Math.floor(Math.min(progress ?? until / 5, until / 2));
+  const settled = Math.floor(Math.min(progress ?? until / 5, until / 2));
+  return plannerRulesOf(scenario).describedSystems ? Math.max(settled, preparationEnd(clients)) : settled;
 }
 
 function hasFinalChecks({ protocol, properties = [] }: Scenario): boolean {
@@ -220,25 +188,15 @@ function hasFinalChecks({ protocol, properties = [] }: Scenario): boolean {
 
 /** True if the scenario asks for permanent outages and has final checks, which must then hold while nodes are down. */
 function expectsLostNodes(scenario: Scenario): boolean {
-  const { swarm, protocol } = scenario;
-  const isAsked = (swarm?.permanent ?? protocol.faultModel?.permanent) === true;
+  const isAsked = declaredPermanent(scenario) === true;
   return plannerRulesOf(scenario).finalChecksInOutages && isAsked && hasFinalChecks(scenario);
 }
 
-export function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {
-  return target === 'leader' || target === 'random';
-}
-
-export function minorityOf(nodes: readonly string[]): number {
-  return Math.floor((nodes.length - 1) / 2);
-}
-
 /** Returns a crash without a restart. It comes last, so that no other fault's end revives the nodes. */
-function permanentOutage({ random, nodes, end }: PlanFrame): Fault[] {
-  const minority = minorityOf(nodes);
-  return minority === 0
-    ? []
-    : [targeted({ do: 'crash', target: { random: random.integer(1, minority) }, at: end + 1 })];
+function permanentOutage({ scenario, random, nodes, end }: PlanFrame): Fault[] {
+  const victims = victimsOf(scenario, nodes);
+  if (victims.countMax === 0) return [];
+  return [targeted({ do: 'crash', target: randomVictims(victims, random.integer(1, victims.countMax)), at: end + 1 })];
 }
 
 function drawClients(
@@ -248,26 +206,10 @@ function drawClients(
   isCalm: boolean,
 ): NonNullable<Added['clients']> {
   const { scenario } = frame;
-  const isAsWritten = isCalm || hasOwnTimeline(scenario) || clients.opening !== undefined;
+  const isAsWritten = isCalm || descriptionOf(scenario).timeline.exists || clients.opening !== undefined;
   // A seed with a focus has fast client links.
   const roundTrip = frame.roundTrip * Math.max(1, callDepth(scenario) - (frame.focus === undefined ? 0 : 1));
   const opening = isAsWritten ? clients.opening : drawOpening({ ...frame, roundTrip }, clients);
-  if (!hasOutage || !choosesFreely(clients)) return isAsWritten ? {} : { opening: opening! };
-  return askingRunningNodes(clients, frame, opening);
-}
-
-/**
- * Returns settings by which clients ask only running nodes after `end`, if they are free to choose. Otherwise all of them
- * could spend the whole progress limit waiting for nodes that are down, and a correct protocol would fail.
- */
-export function askingRunningNodes(
-  clients: ClientsConfig,
-  { nodes, end }: Pick<PlanFrame, 'nodes' | 'end'>,
-  opening = clients.opening,
-): NonNullable<Added['clients']> {
-  if (!choosesFreely(clients)) return {};
-  return {
-    opening: { until: end, target: clients.target ?? 'leader', ...opening },
-    target: { nodes: { random: nodes.length } },
-  };
+  const avoiding = hasOutage ? askingRunningNodes(frame, opening) : undefined;
+  return avoiding ?? (isAsWritten ? {} : { opening: opening! });
 }

@@ -14,3 +14,8 @@ export function finalInvariantsOf({ invariants = [] }: AnyProtocol): Invariant<o
 export function needsFullRuns(scenario: Scenario): boolean {
   return plannerRulesOf(scenario).fullRunsForFinalChecks && finalInvariantsOf(scenario.protocol).length > 0;
 }
+
+/** True if one of the invariants explicitly asks for full runs. */
+export function hasFinalInvariant({ invariants = [] }: Scenario['protocol']): boolean {
+  return invariants.some(({ needsFullRun }) => needsFullRun);
+}

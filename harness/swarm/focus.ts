@@ -4,10 +4,12 @@ import { copiesOf, isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
+import { declaredPermanent } from '../description/outage-policy.js';
+import { descriptionOf } from '../description/system-description.js';
 import type { Added } from '../run/added.js';
 import { resizedSystem } from '../run/resized-system.js';
 import type { Scenario } from '../schema/scenario.js';
-import { FEW_NODES, hasOwnTimeline, mayBeQuorumSize, SMALLER } from './plan-frame.js';
+import { FEW_NODES, mayBeQuorumSize, SMALLER } from './plan-frame.js';
 import type { SeededDraws } from './seeded-draws.js';
 import { callDepth, clustersOf } from './system-faults.js';
 
@@ -26,7 +28,7 @@ export function drawFocus(draws: SeededDraws, scenario: Scenario): Focus | null 
   const clusters = isComposed(scenario.protocol) ? clustersOf(scenario) : [];
   if (clusters.length === 0 || !draws.chance('focused', FOCUSED)) return null;
   const part = draws.pick('focus', clusters);
-  const added = hasOwnTimeline(scenario)
+  const added = descriptionOf(scenario).timeline.exists
     ? {}
     : { ...fastClientLinks(scenario), ...smallerPart(scenario, part, draws.chance('smaller part', SMALLER)) };
   return { part: part.name, protocol: part.protocol, added };
@@ -51,7 +53,7 @@ function smallerPart(scenario: Scenario, part: Part<AnyProtocol>, hasFewerNodes:
     typeof nodes === 'number' &&
     nodes > FEW_NODES &&
     !mayBeQuorumSize({ ...options, ...scenario.options }, nodes) &&
-    scenario.swarm?.permanent !== true;
+    declaredPermanent(scenario) !== true;
   const size = { ...(hasFewerNodes && mayLoseNodes && { nodes: FEW_NODES }), ...(copies > 1 && { copies: 1 }) };
   if (Object.keys(size).length === 0) return {};
   const parts = { [part.name]: size };

@@ -4,7 +4,6 @@ import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { lastCompleteStart } from '../check/load/goodput.js';
-import { loadChangesOf } from '../check/load/load-changes.js';
 import type { Added } from '../run/added.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from './allowed-faults.js';
@@ -87,17 +86,6 @@ export function ifAllowed({ allowed }: PlanFrame, family: FaultFamily, weight: n
   return allowed.families.includes(family) ? weight : 0;
 }
 
-/**
- * True if the scenario fixes when things happen. Such a run keeps the scenario's length and workload, because its own
- * faults and operations were written for them.
- */
-export function hasOwnTimeline(scenario: Scenario): boolean {
-  const { faults = [], script = [], swarm = {}, clients } = scenario;
-  if ((clients?.load ?? clients?.warmUp) !== undefined || loadChangesOf(scenario).length > 0) return true;
-  const { late, requests = [], powerCutsAfter = [] } = swarm;
-  return late === true || faults.length + script.length + requests.length + powerCutsAfter.length > 0;
-}
-
 /** Returns the longest time that a recovery may take, and the time by which all faults must have ended. */
 export function faultPeriodOf(scenario: Scenario): Record<'limit' | 'last', Micros> {
   const { until, clients, recovery, progress = until / 5 } = scenario;
@@ -125,12 +113,13 @@ export function recoveryTimeOf(scenario: Scenario): Micros {
 /**
  * Draws the fault window of a seed. The planner does not know the protocol's timeouts. It assumes that they lie between
  * the round trip time and the progress limit, because a limit is normally a few timeouts long.
+ *
+ * @param isOwn true if the scenario has a timeline of its own, any part of which the window may cover
  */
-export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow {
+export function drawWindow(random: PlanRandom, scenario: Scenario, isOwn: boolean): FaultWindow {
   const { clients } = scenario;
   const { limit, last } = faultPeriodOf(scenario);
   const roundTrip = slowestRoundTrip(scenario);
-  const isOwn = hasOwnTimeline(scenario);
   // A run that cannot end early costs the same whatever its window, so it favours long windows.
   const kind = random.weighted<RunKind>([
     [2.5, 'brief'],

@@ -68,6 +68,8 @@ export const rulesOfPlanner = definePlannerRules({
   endings: 8,
   /** Walks vary the mix of requests, and protocols of handlers have their own weights and tuning of the walk. */
   widerWalks: 8,
+  /** Named nodes, a timeline of its own or a lack of clients no longer cost a scenario its walks and its outages. */
+  describedSystems: 9,
 });
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */

@@ -12,7 +12,7 @@ import type { RunPlan, Scenario } from '../../harness/index.js';
 import { finalReadsOf } from '../../harness/run/final-reads.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { allowedEverywhere, needsMajority } from '../../harness/swarm/allowed-faults.js';
-import { hasFinalInvariant } from '../../harness/swarm/dense-plan.js';
+import { hasFinalInvariant } from '../../harness/swarm/final-invariants.js';
 import { SeededDraws } from '../../harness/swarm/seeded-draws.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
 

@@ -17,6 +17,7 @@ import { endingsCoverage } from '../strategies/walk/walk.js';
 import { addedTotals, totalsOfRun, type CheckTotal } from './check-tally.js';
 import { isConclusion, judgeSeed } from './judge-seed.js';
 import { HandlerCoverage } from './missed.js';
+import { omittedSearch } from './omitted-search.js';
 import { canCheckOnline, runPlan, type PlanOptions } from './run-plan.js';
 import { probesOf, runnerOf, searchSeed, type FuzzOptions } from './search-seed.js';
 import { outcomeOfAttempt, outcomeOfConclusion, withSeenWarning, type SeedOutcome } from './seed-outcome.js';
@@ -56,7 +57,11 @@ export function fuzzSeed(scenario: Scenario, seed: string, options: FuzzOptions)
 }
 
 function omittedChecks(scenario: Scenario): readonly CheckTotal[] {
-  return totalsOfRun([...(omitsTwins(scenario) ? [NO_TWINS] : []), ...endingsCoverage(scenario)]);
+  return totalsOfRun([
+    ...(omitsTwins(scenario) ? [NO_TWINS] : []),
+    ...omittedSearch(scenario),
+    ...endingsCoverage(scenario),
+  ]);
 }
 
 function outcomeOfSeed(scenario: Scenario, seed: string, given: FuzzOptions, reach: ReachRecord): SeedOutcome {

@@ -1,12 +1,12 @@
 import { isEndless } from '../../engine/faults/fault.js';
-import type { Fault, HostServices, TraceLog, Violation } from '../../engine/index.js';
+import type { Fault, HostServices, Violation } from '../../engine/index.js';
+import { choosesFreely } from '../../harness/description/outage-policy.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { safetyViolationOf } from '../../harness/judge/safety-violation.js';
 import { PROBE_SEED } from '../../harness/judge/sole-server.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
 import { violates } from '../../harness/run/scenario-run.js';
 import { violationInStep } from '../../harness/run/unrepeated.js';
-import { choosesFreely } from '../../harness/swarm/dense-plan.js';
 import { horizonOf } from '../strategies/probes/aimed-plan.js';
 import { lengthFor } from '../../harness/swarm/plan-frame.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
@@ -18,22 +18,24 @@ type ProbeOptions = Pick<PlanOptions, 'bug' | 'host'> & { readonly seen: SeenVio
 
 const PROBE = { seed: PROBE_SEED, executionMode: 'direct' } as const;
 
-/** Makes a profiling run, adds its violation to `seen`, and returns its events. */
-export function runProbe(scenario: Scenario, plan: SwarmPlan, given: ProbeOptions, hooks?: HostServices): TraceLog {
+/** Makes a profiling run, and adds its violation to `seen`. */
+export function runProbe(scenario: Scenario, plan: SwarmPlan, given: ProbeOptions, hooks?: HostServices): ScenarioRun {
   const { seen, ...code } = given;
   const options = { ...code, ...plan.added, ...PROBE, ...PURPOSE.profiling };
   const run = runScenario(scenario, { ...options, host: { ...code.host, ...hooks }, trace: 'events' });
-  const unsafe = run.expected ? undefined : safetyViolationOf(run);
+  // A smaller cluster is only being tested, and need not work.
+  const mayFail = run.expected || plan.added.nodes !== undefined;
+  const unsafe = mayFail ? undefined : safetyViolationOf(run);
   const failure = unsafe && asFailure(scenario, plan, unsafe, code);
   const violation = unsafe ?? run.result.violations[0];
   if (failure !== undefined) seen.push(failure);
   else if (violation !== undefined) {
     // A probe ends without time to recover, so its final checks mean nothing.
-    const isNotable = violationInStep(run.result) !== undefined && !run.expected;
+    const isNotable = violationInStep(run.result) !== undefined && !mayFail;
     const recurs = recurrenceOf(violation, () => runScenario(scenario, options));
     seen.push({ plan, run, violation, recurs, ifRecurring: isNotable ? 'warning' : 'cleared' });
   }
-  return run.result.trace!;
+  return run;
 }
 
 /**
@@ -64,7 +66,7 @@ function asFailure(
 function isAllowed(scenario: Scenario, { added }: SwarmPlan): boolean {
   const { swarm, clients } = scenario;
   const { faults = [] } = added;
-  const overridesTargets = added.clients?.target !== undefined && clients !== undefined && !choosesFreely(clients);
+  const overridesTargets = added.clients?.target === 'random' && clients !== undefined && !choosesFreely(clients);
   return !overridesTargets && faults.length <= (swarm?.faultsMax ?? Infinity) && allowsFamiliesOf(scenario, faults);
 }
 

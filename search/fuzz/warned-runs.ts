@@ -1,6 +1,6 @@
 import type { ScenarioRun, Settings, Warning } from '../../harness/index.js';
 import { strictProperty } from '../../harness/warnings/warning.js';
-import { reproOf, type Repro } from '../../diagnosis/repro/repro.js';
+import { makeRepro, reproOf, type Repro } from '../../diagnosis/repro/repro.js';
 
 /** The runs of a campaign that had a warning with one cause. The message and the repro are those of the first. */
 export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause'> {
@@ -11,11 +11,17 @@ export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause'> 
 }
 
 /** Returns a repro in which a warning of the run is a violation, so that it can be shrunk and explained. */
-export function reproOfWarning(run: ScenarioRun, { kind }: Warning, settings: Settings): Repro {
+export function reproOfWarning(run: ScenarioRun, warning: Warning, settings: Settings): Repro {
+  if (run.triedOutage?.warning === warning) {
+    const { claim, run: failed } = run.triedOutage;
+    if (failed.verdict === 'ok') return reproOfWarning(failed, warning, settings);
+    // With the claim, the search that confirms a fix fails on such outages too.
+    return { ...makeRepro(failed, { ...settings, 'swarm.permanent': claim }), fuzzed: true };
+  }
   const { scenario, seed, bug, runtimeVersion, result, added } = run;
   // A repro runs at full length.
   const digest = result.ending === 'finished' ? result.digest : null;
-  const shown = { property: strictProperty(kind), digest, recordedWith: result.hostEnvironment };
+  const shown = { property: strictProperty(warning.kind), digest, recordedWith: result.hostEnvironment };
   return reproOf({ scenario, seed, bug, runtimeVersion, ...shown }, settings, added);
 }
 

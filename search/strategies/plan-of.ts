@@ -1,13 +1,16 @@
 import { familyOf } from '../../engine/faults/fault.js';
 import type { Fault, Micros } from '../../engine/index.js';
+import { descriptionOf } from '../../harness/description/system-description.js';
 import type { Scenario } from '../../harness/index.js';
 import { addedBy, type Added } from '../../harness/run/added.js';
 import { allowedFaults, needsMajority } from '../../harness/swarm/allowed-faults.js';
+import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import { familiesOfParts } from '../../harness/swarm/system-faults.js';
 
 /** Completes a strategy's additions to a plan, which is `survivable` if the fault model requires that. */
-export function planOf(scenario: Scenario, added: Added, endOnRecoveryFrom?: Micros): SwarmPlan {
+export function planOf(scenario: Scenario, added: Added, earlyEnd?: Micros): SwarmPlan {
+  const endOnRecoveryFrom = earlyEnd && afterOwnTimeline(scenario, earlyEnd);
   const { faults = [] } = added;
   const drawn = faults.map(familyOf);
   const families = [...new Set(drawn)];
@@ -16,8 +19,13 @@ export function planOf(scenario: Scenario, added: Added, endOnRecoveryFrom?: Mic
     families,
     drawn,
     added: addedBy({ ...added, ...(needsMajority(scenario, faults) && { survivable: true }) }),
-    ...(endOnRecoveryFrom !== undefined && { endOnRecoveryFrom }),
+    ...(endOnRecoveryFrom !== undefined && endOnRecoveryFrom < Infinity && { endOnRecoveryFrom }),
   };
+}
+
+/** Delays the end of a run until the scenario's own events are over. Before planner 9, a walk cut them off. */
+export function afterOwnTimeline(scenario: Scenario, end: Micros): Micros {
+  return plannerRulesOf(scenario).describedSystems ? Math.max(end, descriptionOf(scenario).timeline.end + 1) : end;
 }
 
 /** Keeps the first injections that `swarm.faultsMax` allows. Each repetition of a fault counts. */

@@ -47,13 +47,19 @@ export function withoutRareRequests(scenario: Scenario): Weights {
  */
 export function mostlyReads(scenario: Scenario): Weights {
   const weights = usualWeights(scenario);
-  const read = ['read', ...READ_SYNONYMS].find((request) => (weights.get(request) ?? 0) > 0);
+  const read = readRequestsOf(scenario).find((request) => (weights.get(request) ?? 0) > 0);
   if (read === undefined) return undefined;
   const others = sumOf([...weights], ([request, weight]) => (request === read ? 0 : weight));
   if (weights.get(read)! >= READS_PER_UPDATE * others) return undefined;
   // The new weight applies to each operation with that request.
   const operations = scenario.clients!.operations.filter(({ request }) => request === read);
   return { [read]: (READS_PER_UPDATE * others) / operations.length };
+}
+
+/** Returns the usual names of a read and, from planner 9 on, those that the scenario's check takes for one. */
+export function readRequestsOf(scenario: Scenario): string[] {
+  const check = plannerRulesOf(scenario).describedSystems ? historyCheckOf(scenario) : undefined;
+  return ['read', ...READ_SYNONYMS, ...(check === undefined || check.isTransactional ? [] : check.reads.names)];
 }
 
 function usualWeights({ clients }: Scenario): Map<string, number> {

@@ -1,9 +1,17 @@
-import type { Added, Scenario } from '../../harness/index.js';
-import { mayUseFewerNodes } from '../../harness/swarm/dense-plan.js';
-import { FEW_NODES, SMALLER } from '../../harness/swarm/plan-frame.js';
+import { preparationEnd } from '../../engine/clients/client-phase.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
+import { descriptionOf } from '../../harness/description/system-description.js';
+import type { Added } from '../../harness/index.js';
+import { faultPeriodOf, FEW_NODES, SMALLER } from '../../harness/swarm/plan-frame.js';
 import type { PlanRandom } from '../../harness/swarm/plan-random.js';
 import { SeededDraws } from '../../harness/swarm/seeded-draws.js';
 import { drawEnvironment } from '../../harness/swarm/swarm-environment.js';
+import { planOf } from './plan-of.js';
+import { ProbeCache } from './probes/probe-cache.js';
+import { outagesOf } from './probes/tiers.js';
+import type { SearchContext } from './strategy.js';
+
+const smallClusters = new ProbeCache(worksWithFewNodes);
 
 /**
  * Varies the size and the options as `dense` does, and often shrinks the cluster to three nodes.
@@ -11,10 +19,26 @@ import { drawEnvironment } from '../../harness/swarm/swarm-environment.js';
  * @param key determines the options; usually the seed
  */
 export function drawSmallEnvironment(
-  scenario: Scenario,
+  context: SearchContext,
   key: string,
   random: PlanRandom,
 ): Pick<Added, 'nodes' | 'options'> {
-  const isSmaller = mayUseFewerNodes(scenario) && random.chance(SMALLER);
-  return { ...drawEnvironment(new SeededDraws(key), scenario), ...(isSmaller && { nodes: FEW_NODES }) };
+  const isSmaller = mayShrinkCluster(context) && random.chance(SMALLER);
+  return { ...drawEnvironment(new SeededDraws(key), context.scenario), ...(isSmaller && { nodes: FEW_NODES }) };
+}
+
+export function mayShrinkCluster(context: SearchContext): boolean {
+  const { smallerCluster } = descriptionOf(context.scenario);
+  return smallerCluster === 'tested' ? smallClusters.get(context) : smallerCluster === 'allowed';
+}
+
+/** The code may name a node or a quorum size that the scenario does not mention, perhaps only in a failover. */
+function worksWithFewNodes({ scenario, probe }: SearchContext): boolean {
+  const begin = preparationEnd(scenario.clients);
+  const slot = Math.floor((faultPeriodOf(scenario).last - begin) / (FEW_NODES + 1));
+  const faults = nodeNames(FEW_NODES).flatMap((node, i) => {
+    const [outage] = outagesOf(scenario, node);
+    return outage === undefined ? [] : { ...outage, at: begin + (i + 1) * slot, for: Math.ceil(0.8 * slot) };
+  });
+  return probe(planOf(scenario, { nodes: FEW_NODES, faults })).verdict === 'ok';
 }

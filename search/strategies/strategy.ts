@@ -1,4 +1,4 @@
-import type { HostServices, RunResult, TraceLog, Violation } from '../../engine/index.js';
+import type { HostServices, RunResult, Violation } from '../../engine/index.js';
 import type { CheckCoverage } from '../../harness/check/coverage.js';
 import type { Added, RunOptions, RunPlan, Scenario, ScenarioRun, Settings } from '../../harness/index.js';
 import type { Attempt } from '../../harness/judge/judge-plan.js';
@@ -48,8 +48,8 @@ export interface SearchContext {
   readonly passed?: Attempt;
   /** Runs a plan, and returns the answer of `judgePlan`. The options are a `PURPOSE`, if it is no ordinary search. */
   readonly judge: (plan: SwarmPlan, options?: AttemptOptions) => Attempt;
-  /** Runs a plan with a fixed seed, and returns its events. */
-  readonly probe: (plan: SwarmPlan, hooks?: HostServices) => TraceLog;
+  /** Runs a plan with a fixed seed, and returns the run with its events. */
+  readonly probe: (plan: SwarmPlan, hooks?: HostServices) => ScenarioRun;
   /**
    * Declares that the seed's runs are decided step by step. Announcing each step is slow, so the function that does so
    * is returned only when the seed is repeated after it has lost its worker.

@@ -1,9 +1,7 @@
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { descriptionOf } from '../../harness/description/system-description.js';
 import type { Scenario } from '../../harness/index.js';
-import { nodesOf } from '../../harness/schema/scenario.js';
-import { allowedEverywhere } from '../../harness/swarm/allowed-faults.js';
-import { isOneCluster } from '../../harness/swarm/conditions.js';
-import { FEW_NODES, hasOwnTimeline } from '../../harness/swarm/plan-frame.js';
+import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
 import { tiersOf } from './probes/tiers.js';
 
@@ -22,10 +20,7 @@ interface Weights {
   readonly peers: number;
   /** For programs that exchange messages through the hooks. Default: as for handlers. */
   readonly libraries?: number;
-  /**
-   * From planner 7 on, replaces `handlers` where walks suit the scenario. They do not suit one without clients, such as
-   * an election, which mostly fails by never recovering, or one with a timeline of its own, which a walk cuts short.
-   */
+  /** From planner 7 on, replaces `handlers` where walks suit the system. */
   readonly cluster?: number;
   /** From planner 8 on, replaces `cluster` for a protocol of handlers. */
   readonly handlerCluster?: number;
@@ -42,27 +37,12 @@ export function isTunedForHandlers(scenario: Scenario): boolean {
   return plannerRulesOf(scenario).widerWalks && !runsLibrary(scenario);
 }
 
-/** True for one cluster whose nodes can be separated, and whose requests need no script or preparation. */
-export function allowsWalk(scenario: Scenario): boolean {
-  const { script = [], clients, clocks, prefix } = scenario;
-  if (!isOneCluster(scenario) || nodesOf(scenario).length < 2) return false;
-  if (script.length > 0 || (prefix ?? clients?.warmUp ?? clients?.load) !== undefined || clocks?.byHand === true)
-    return false;
-  return allowedEverywhere(scenario).families.some((family) => ['crash', 'partition', 'link'].includes(family));
-}
-
-/** True if the default portfolio includes `walk`. */
-export function hasWalks(scenario: Scenario): boolean {
-  return plannerRulesOf(scenario).clusterWeights && allowsWalk(scenario);
-}
-
 /** Selects the weight that applies to a scenario. */
 export function weightFor(scenario: Scenario, weights: Weights): number {
   const { handlers, programs, peers, libraries, handlerCluster } = weights;
   const cluster = (isTunedForHandlers(scenario) ? handlerCluster : undefined) ?? weights.cluster;
   if (libraries !== undefined && runsLibrary(scenario)) return libraries;
-  const suitsWalks = scenario.clients !== undefined && !hasOwnTimeline(scenario);
-  if (cluster !== undefined && suitsWalks && hasWalks(scenario)) return cluster;
+  if (cluster !== undefined && descriptionOf(scenario).suitsWalks) return cluster;
   if (nodeKindOf(scenario.protocol).hasProcesses !== true) return handlers;
   const tiers = tiersOf(scenario);
   const arePeers = tiers.length === 1 && tiers[0]!.nodes.length >= FEW_NODES;

@@ -1,7 +1,7 @@
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { Scenario } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
-import { hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { aimedPlan } from '../probes/aimed-plan.js';
@@ -36,7 +36,8 @@ export const overtake: Strategy = {
 
 function applies(scenario: Scenario): boolean {
   const { swarm, groupSize } = scenario;
-  if (hasOwnTimeline(scenario) || swarm?.late === false || (swarm?.faultsMax ?? groupSize) !== undefined) return false;
+  if (descriptionOf(scenario).keepsWorkload || swarm?.late === false || (swarm?.faultsMax ?? groupSize) !== undefined)
+    return false;
   const { families } = allowedEverywhere(scenario);
   return nodesOf(scenario).length > 1 && (families.includes('link') || families.includes('pause'));
 }

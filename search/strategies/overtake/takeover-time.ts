@@ -47,7 +47,8 @@ function measure(context: SearchContext): Micros | null {
   const until = settled + limit;
   const opening = { ...impatientLoad(scenario, limit / 4, roundTrip), until };
   const faults = [targeted({ do: 'pause', target: leader, at: settled })];
-  const trace = probe(planOf(scenario, { faults, until, ...(mayVaryLoad(scenario) && { clients: { opening } }) }));
+  const trace = probe(planOf(scenario, { faults, until, ...(mayVaryLoad(scenario) && { clients: { opening } }) }))
+    .result.trace!;
   if (![...trace.events(['fault'])].some(({ name }) => name === 'begin')) return null;
   // Followers may serve some requests without a leader, and others may be rare, so the middle one counts.
   const delays = firstSuccesses(trace, settled);

@@ -8,8 +8,8 @@ import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/i
 import { withPlan } from '../../../harness/run/plan.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { violates } from '../../../harness/run/scenario-run.js';
+import { nodesOf } from '../../../harness/schema/scenario.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
-import { mayUseFewerNodes } from '../../../harness/swarm/dense-plan.js';
 import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
@@ -20,6 +20,7 @@ import { comparedModes, DETERMINISM } from '../../../diagnosis/repro/determinism
 import type { FamilyCount } from '../../fuzz/fault-tally.js';
 import { planOf } from '../plan-of.js';
 import { addedMarks, bestCoverage } from '../short-runs.js';
+import { mayShrinkCluster } from '../small-environment.js';
 import { weightFor } from '../weight-for.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
 import { drawHabits, drawLongHabits } from './habits.js';
@@ -92,9 +93,9 @@ const stages = new WeakMap<Scenario, Map<string, Stage>>();
 /** Varies the size and the options as `dense` does. A stage is slow to validate, so the usual ones are kept. */
 function drawStage(context: SearchContext, random: PlanRandom): Stage {
   const { scenario, seed, bug } = context;
-  const mayShrink = scenario.prefix === undefined && mayUseFewerNodes(scenario);
+  const mayShrink = scenario.prefix === undefined && mayShrinkCluster(context);
   // A scenario with four nodes was probably written for a bug that needs all of them.
-  const isSmaller = mayShrink && random.chance(scenario.nodes === FEW_NODES + 1 ? 0.2 : 0.5);
+  const isSmaller = mayShrink && random.chance(nodesOf(scenario).length === FEW_NODES + 1 ? 0.2 : 0.5);
   const environment = { ...drawEnvironment(new SeededDraws(seed), scenario), ...(isSmaller && { nodes: FEW_NODES }) };
   // A script has its own clocks. Late syncs would change nothing, because a schedule waits for them.
   const reboots = scenario.prefix === undefined ? withConditions(scenario, seed, {}).clocks : undefined;

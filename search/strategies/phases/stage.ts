@@ -1,18 +1,21 @@
 import { definedFields } from '../../../collections/maps.js';
+import { DEFAULT_WARM_UP } from '../../../engine/clients/warm-up.js';
 import { seconds, type ClientsConfig, type Micros, type OperationSpec } from '../../../engine/index.js';
 import { usualArguments } from '../../../engine/clients/workload.js';
 import { TRUE_CLOCKS } from '../../../engine/nodes/clock.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import { kindsOf } from '../../../engine/protocol/request-kinds.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { RunPlan, Scenario } from '../../../harness/index.js';
 import { withPlan } from '../../../harness/run/plan.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { callTypes } from '../../../harness/script/scripted-run.js';
 import { allowedEverywhere, type AllowedFaults } from '../../../harness/swarm/allowed-faults.js';
-import { isOneCluster } from '../../../harness/swarm/conditions.js';
 import { faultPeriodOf, trafficOf } from '../../../harness/swarm/plan-frame.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { workTimeAmong } from '../../../harness/swarm/time-scales.js';
 import type { ScriptPrefix } from '../../../harness/script/script-prefix.js';
+import { readRequestsOf } from '../request-weights.js';
 
 /** Random quorums of more nodes rarely overlap in just one node, which is what most bugs need. */
 const NODES_MAX = 9;
@@ -36,11 +39,20 @@ export interface Stage {
 
 /** True for one cluster of handlers or of a library, whose messages may be delayed and lost without limit on the number of faults. */
 export function allowsPhases(scenario: Scenario): boolean {
-  const { protocol, script = [], clients, clocks } = scenario;
+  const { protocol, clocks } = scenario;
   const { length } = nodesOf(scenario);
-  if (!isOneCluster(scenario) || length < 2 || length > NODES_MAX) return false;
-  if (script.length > 0 || clients?.warmUp !== undefined || clocks?.byHand === true) return false;
+  if (!descriptionOf(scenario).isOneCluster || length < 2 || length > NODES_MAX) return false;
+  if (needsPreparation(scenario) || clocks?.byHand === true) return false;
   return Object.keys(protocol.onMessage).length > 0 && allowedEverywhere(scenario).families.includes('link');
+}
+
+/** A schedule has no script and no warm-up. From planner 9 on, it does without those that only read. */
+function needsPreparation(scenario: Scenario): boolean {
+  const { script = [], clients } = scenario;
+  const warmUp = clients?.warmUp === undefined ? [] : (clients.warmUp.operations ?? DEFAULT_WARM_UP);
+  const mayOmitReads = plannerRulesOf(scenario).describedSystems && descriptionOf(scenario).hasWorkload;
+  const omissible = mayOmitReads ? readRequestsOf(scenario) : [];
+  return [...script, ...warmUp].some(({ request }) => !omissible.includes(request));
 }
 
 /** @param script the run that the schedules continue, whose clocks are manual */

@@ -2,13 +2,14 @@ import { groupBy } from '../../../collections/maps.js';
 import type { OpeningPhase } from '../../../engine/index.js';
 import { nodeNames } from '../../../engine/nodes/node-names.js';
 import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { Scenario } from '../../../harness/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
 import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
-import { faultPeriodOf, hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
+import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { workTimeAmong } from '../../../harness/swarm/time-scales.js';
@@ -27,18 +28,18 @@ import { drawRule, type Frame } from './rules.js';
 export const pressure: Strategy = {
   name: 'pressure',
   weight(scenario) {
-    if (hasOwnTimeline(scenario) || nodeKindOf(scenario.protocol).hasProcesses === true) return 0;
+    if (descriptionOf(scenario).keepsWorkload || nodeKindOf(scenario.protocol).hasProcesses === true) return 0;
     const handlers = plannerRulesOf(scenario).deeperPortfolio ? 8 : 4;
     return weightFor(scenario, { handlers, programs: 0, peers: 0, cluster: 4, handlerCluster: 2 });
   },
   search(context) {
     const { scenario, seed, judge } = context;
     const { clients, swarm = {} } = scenario;
-    if (hasOwnTimeline(scenario)) return null;
+    if (descriptionOf(scenario).keepsWorkload) return null;
     const seen = observe(context);
     if (seen.points.length === 0) return null;
     const random = new PlanRandom(seed);
-    const environment = drawSmallEnvironment(scenario, seed, random);
+    const environment = drawSmallEnvironment(context, seed, random);
     const nodes = nodeNames(environment.nodes ?? scenario.nodes);
     const frame: Frame = { scenario, random, nodes, ...drawPeriod(random, scenario, seen) };
     const faults = drawPoints(random, seen).flatMap((point) => drawRule(frame, point));

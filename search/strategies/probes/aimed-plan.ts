@@ -1,10 +1,10 @@
 import { seconds, type Fault, type Micros, type OpeningPhase } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { Scenario } from '../../../harness/index.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
-import { checksFinalState } from '../../../harness/swarm/dense-plan.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
-import { faultPeriodOf, hasOwnTimeline, lengthFor } from '../../../harness/swarm/plan-frame.js';
+import { faultPeriodOf, lengthFor } from '../../../harness/swarm/plan-frame.js';
 import { planOf, withinFaultsMax } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
@@ -22,14 +22,19 @@ export interface AimedPlan {
 /** True if a plan may give the clients an opening phase. */
 export function mayVaryLoad(scenario: Scenario): boolean {
   const { clients } = scenario;
-  return clients !== undefined && !hasOwnTimeline(scenario) && isUnlimited(clients) && clients.opening === undefined;
+  return (
+    clients !== undefined &&
+    !descriptionOf(scenario).keepsWorkload &&
+    isUnlimited(clients) &&
+    clients.opening === undefined
+  );
 }
 
 /** Returns the time by which aimed faults must have ended. It is after `until` if a run may be made longer. */
 export function horizonOf(scenario: Scenario): Micros {
   const { clients, protocol, availability, recovery, budget } = scenario;
   const hasFixedLength =
-    hasOwnTimeline(scenario) ||
+    descriptionOf(scenario).keepsLength ||
     (clients?.stop ?? availability ?? recovery ?? budget) !== undefined ||
     (clients !== undefined && !isUnlimited(clients)) ||
     // The options of such an invariant often say when the faults have ended.
@@ -57,6 +62,7 @@ export function aimedPlan(
     ...(mayVaryLoad(scenario) && load && { clients: { opening: { ...load, until: end } } }),
     ...(swarm?.disk === false && nodeKindOf(protocol).boot !== undefined && { disk: { loseUnsynced: false } }),
   };
-  const mayEndEarly = clients !== undefined && !hasOwnTimeline(scenario) && !checksFinalState(scenario);
+  const { keepsLength, checksFinalState } = descriptionOf(scenario);
+  const mayEndEarly = clients !== undefined && !keepsLength && !checksFinalState;
   return planOf(scenario, withConditions(scenario, seed, added, end), mayEndEarly ? end + 1 : undefined);
 }

@@ -93,7 +93,7 @@ function runProbe(
     },
   };
   const plan = planOf(scenario, { faults: outages, until });
-  for (const event of probe(plan, hooks).events(['send', 'mark'])) {
+  for (const event of probe(plan, hooks).result.trace!.events(['send', 'mark'])) {
     const { kind, name, time } = event;
     const [node, peer] = [tierOf.get(event.node), tierOf.get(event.peer)];
     if (kind === 'mark') sightings.push({ event: { mark: name! }, node, peer, isOnConnection: false, time });

@@ -41,7 +41,7 @@ function reactionsTo(context: SearchContext, victim: string): Micros[] {
   // The first messages of a rare request would look like a slow reaction.
   const weights = mayVaryLoad(scenario) && withoutRareRequests(scenario);
   const load = weights && { clients: { opening: { until, weights } } };
-  const trace = probe(planOf(scenario, { faults: [{ ...outage, at }], until, ...load }));
+  const trace = probe(planOf(scenario, { faults: [{ ...outage, at }], until, ...load })).result.trace!;
   const nodes = new Set<unknown>(tiers.flatMap((tier) => tier.nodes));
   const isAmongNodes = ({ kind, node, peer }: TraceEvent): boolean =>
     nodes.has(node) && (kind !== 'send' || nodes.has(peer));

@@ -4,6 +4,7 @@ import type { Action, FaultFamily, NodeSelector } from '../../../engine/index.js
 import { partOfNode, protocolOfNode, protocolsOf } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { familyOf } from '../../../engine/faults/fault.js';
+import { withoutNumbers } from '../../../harness/description/peers.js';
 import { nodesOf, type Scenario } from '../../../harness/schema/scenario.js';
 import { allowedInPart } from '../../../harness/swarm/allowed-faults.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
@@ -28,10 +29,6 @@ export function tiersOf(scenario: Scenario): Tier[] {
     nodes,
     families: nodes.map((node) => familiesAt(scenario, node)).reduce((a, b) => a.filter((one) => b.includes(one))),
   }));
-}
-
-function withoutNumbers(node: string): string {
-  return node.replaceAll(/\d+/g, '');
 }
 
 function familiesAt(scenario: Scenario, node: string): readonly FaultFamily[] {

@@ -13,7 +13,7 @@ export function usualRefusals(context: SearchContext): readonly string[] {
 }
 
 function measure({ scenario, probe }: SearchContext): string[] {
-  const trace = probe(planOf(scenario, { network: { loss: 0, duplicate: 0 } }));
+  const trace = probe(planOf(scenario, { network: { loss: 0, duplicate: 0 } })).result.trace!;
   const events = trace.events(['invoke', 'ok', 'fail', 'info']);
   const log = new ServiceLog(
     Array.from(events, ({ body }) => body as unknown as HistoryEvent),

@@ -1,11 +1,12 @@
 import { isPermanentCrash } from '../../../engine/faults/fault.js';
 import type { Fault, Micros } from '../../../engine/index.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { Added, Scenario } from '../../../harness/index.js';
 import { claimsFullService, hasPositions } from '../../../harness/liveness/lasting-faults.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { LASTING_PARTITIONS, type EndingName } from '../../../harness/schema/swarm-schema.js';
-import { askingRunningNodes, checksFinalState, mayLoseNodes } from '../../../harness/swarm/dense-plan.js';
-import { FEW_NODES, hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
+import { askingRunningNodes } from '../../../harness/swarm/permanent-outage.js';
+import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { losingMinority } from './losing-minority.js';
 import type { WalkFrame } from './walk-frame.js';
 import type { WalkPlan } from './walk-plan.js';
@@ -26,7 +27,7 @@ interface Ending {
 const ENDINGS: Readonly<Record<EndingName, Ending>> = {
   heal: { weight: () => 4, apply: ({ added, frame }) => ({ added, quiet: frame.end }) },
   idle: {
-    weight: ({ scenario }) => (!mayStopClients(scenario) ? 0 : hasPositions(scenario.protocol) ? 1.5 : 0.5),
+    weight: (frame) => (!mayStopClients(frame) ? 0 : hasPositions(frame.scenario.protocol) ? 1.5 : 0.5),
     apply: ({ added, frame: { end } }) => ({
       added: { ...added, clients: { ...added.clients, stop: end } },
       quiet: end,
@@ -34,7 +35,7 @@ const ENDINGS: Readonly<Record<EndingName, Ending>> = {
   },
   crash: {
     weight(frame) {
-      if (!hasSpareNode(frame) || !mayLoseNodes(frame.scenario, frame.allowed)) return 0;
+      if (!hasSpareNode(frame) || frame.victims.countMax === 0) return 0;
       return claimsFullService(frame.scenario) ? 5 : 3;
     },
     apply: withMinorityDown,
@@ -66,8 +67,9 @@ export function withEnding(walk: WalkPlan): EndedWalk & { readonly ending: Endin
 }
 
 /** A check such as "eventually a write succeeds" was written for clients that keep asking. */
-function mayStopClients(scenario: Scenario): boolean {
-  return !hasOwnTimeline(scenario) && !checksFinalState(scenario) && scenario.availability === undefined;
+function mayStopClients({ scenario, end }: WalkFrame): boolean {
+  const { keepsLength, timeline, checksFinalState } = descriptionOf(scenario);
+  return !keepsLength && timeline.end <= end && !checksFinalState && scenario.availability === undefined;
 }
 
 /** A protocol may have a fixed quorum size, which a cluster that the fuzzer has shrunk reaches only with all its nodes. */
@@ -90,6 +92,6 @@ function withLastingFaults({ added, frame }: WalkPlan, faults: readonly Fault[],
   const drawn = added.clients?.opening;
   // A request that the walk has left out must not disturb its last fault.
   const opening = drawn?.weights === undefined ? drawn : { ...drawn, until: quiet };
-  const clients = askingRunningNodes(frame.scenario.clients!, frame, opening);
+  const clients = askingRunningNodes(frame, opening);
   return { added: { ...added, faults, clients: { ...added.clients, ...clients } }, quiet };
 }

@@ -1,6 +1,7 @@
+import { isPermanentCrash } from '../../../engine/faults/fault.js';
 import { targeted } from '../../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../../engine/index.js';
-import { minorityOf } from '../../../harness/swarm/dense-plan.js';
+import { randomVictims, type Victims } from '../../../harness/swarm/permanent-outage.js';
 import { cutOff } from './moves.js';
 import type { WalkPlan } from './walk-plan.js';
 
@@ -12,21 +13,33 @@ const ABSENCE_MAX = 5;
  * that every survivor is needed.
  */
 export function losingMinority(walk: WalkPlan): Fault[] {
-  const { random, nodes, allowed, begin, end, timeout } = walk.frame;
+  const { random, victims, allowed, begin, end, timeout } = walk.frame;
   const mayLeaveBehind = allowed.families.includes('partition') && end - begin >= ABSENCE_MAX * timeout;
-  const faults = random.weighted([
-    [walk.lastMove === undefined ? 0 : 4, losingLastVictim],
-    [2, losingLeader],
-    [2, ({ added }: WalkPlan) => [...(added.faults ?? []), randomOutage(1, end + 1)]],
-    [mayLeaveBehind ? 3 : 0, losingFirstContact],
-    [mayLeaveBehind ? 2 : 0, losingSuccessor],
-  ])(walk);
-  const others = random.chance(0.75) ? minorityOf(nodes) - 1 : 0;
-  return others === 0 ? faults : [...faults, randomOutage(others, end + 1)];
+  const lastVictim = walk.lastMove?.target;
+  const mayLoseLastVictim =
+    lastVictim !== undefined && (lastVictim === 'subject' || victims.among?.includes(lastVictim) !== false);
+  const faults = random
+    .weighted([
+      [mayLoseLastVictim ? 4 : 0, losingLastVictim],
+      [2, losingLeader],
+      [2, ({ added }: WalkPlan) => [...(added.faults ?? []), randomOutage(victims, 1, end + 1)]],
+      [mayLeaveBehind ? 3 : 0, losingFirstContact],
+      [mayLeaveBehind ? 2 : 0, losingSuccessor],
+    ])(walk)
+    .map((fault) => confinedTo(victims, fault));
+  const others = random.chance(0.75) ? victims.countMax - 1 : 0;
+  return others === 0 ? faults : [...faults, randomOutage(victims, others, end + 1)];
 }
 
-function randomOutage(count: number, at: Micros): Fault {
-  return targeted({ do: 'crash', target: { random: count }, at });
+/** Lets an outage that waits for a message count only those whose sender may stay down. */
+function confinedTo({ among }: Victims, fault: Fault): Fault {
+  if (among === undefined || fault.when === undefined || !isPermanentCrash(fault)) return fault;
+  const sender = fault.when.delivered === undefined ? { node: among } : { peer: among };
+  return { ...fault, when: { ...fault.when, ...sender } };
+}
+
+function randomOutage(victims: Victims, count: number, at: Micros): Fault {
+  return targeted({ do: 'crash', target: randomVictims(victims, count), at });
 }
 
 /** The victim dies in the middle of whatever the move interrupts. The end of a crash at that time would revive it. */
@@ -39,8 +52,8 @@ function losingLastVictim({ added: { faults = [] }, lastMove }: WalkPlan): Fault
 }
 
 /** The first node that serves a client is a leader. Without it, a node that the walk has left behind is needed. */
-function losingLeader({ added: { faults = [] }, frame: { end, timeout } }: WalkPlan): Fault[] {
-  const when = { sent: 'reply:ok', from: end + 1, until: end + 2 * timeout };
+function losingLeader({ added: { faults = [] }, frame: { end, timeout, leaderLabel } }: WalkPlan): Fault[] {
+  const when = { sent: leaderLabel, from: end + 1, until: end + 2 * timeout };
   return [...faults, targeted({ do: 'crash', target: 'subject', when })];
 }
 
@@ -65,13 +78,13 @@ function losingFirstContact(walk: WalkPlan): Fault[] {
  * needed, but must first give up its own version of those positions, with no later write to cover them.
  */
 function losingSuccessor(walk: WalkPlan): Fault[] {
-  const { random, end, timeout } = walk.frame;
+  const { random, end, timeout, leaderLabel } = walk.frame;
   const from = end - (ABSENCE_MAX - 1) * timeout;
   const { at: _, ...absence } = cutOff('subject', from, end - from - timeout);
-  const when = { sent: 'reply:ok', nth: random.integer(1, 3), from: from + timeout, until: end };
+  const when = { sent: leaderLabel, nth: random.integer(1, 3), from: from + timeout, until: end };
   return [
     ...faultsBefore(walk, from - timeout),
-    { ...absence, when: { sent: 'reply:ok', from, until: from + timeout } },
+    { ...absence, when: { sent: leaderLabel, from, until: from + timeout } },
     targeted({ do: 'crash', target: 'subject', when }),
   ];
 }

@@ -1,5 +1,6 @@
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import type { Attempt } from '../../../harness/judge/judge-plan.js';
 import { patienceOf } from '../../../harness/liveness/recovery-period.js';
@@ -7,7 +8,7 @@ import { PURPOSE } from '../../../harness/run/purpose.js';
 import { lengthFor } from '../../../harness/swarm/plan-frame.js';
 import type { SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
 import { forbids } from '../../../harness/warnings/warning.js';
-import { planOf } from '../plan-of.js';
+import { afterOwnTimeline, planOf } from '../plan-of.js';
 import { usualRefusals } from '../probes/usual-refusals.js';
 import type { SearchContext } from '../strategy.js';
 import { withEnding } from './endings.js';
@@ -23,7 +24,9 @@ export interface WalkResult {
 
 /** Tries a walk only until its last fault. */
 export function tryForSafety({ scenario, judge }: SearchContext, walk: WalkPlan): WalkResult {
-  const short = judge(planOf(scenario, { ...walk.added, until: walk.frame.end, explored: 'safety' }), PURPOSE.safety);
+  const { end } = walk.frame;
+  const until = Math.min(afterOwnTimeline(scenario, end), Math.max(end, scenario.until));
+  const short = judge(planOf(scenario, { ...walk.added, until, explored: 'safety' }), PURPOSE.safety);
   if (!violatesSafety(short.run)) return { attempt: short, isFinal: false };
   // With a recovery period, the failure has an ordinary plan, which a corrected protocol passes in full.
   const whole = judge(fullPlanOf(walk));
@@ -35,10 +38,11 @@ export function tryForSafety({ scenario, judge }: SearchContext, walk: WalkPlan)
 export function tryWithEnding(context: SearchContext, walk: WalkPlan): WalkResult {
   const { scenario, judge } = context;
   const { added, quiet, ending } = withEnding(walk);
+  const earlyEnd = descriptionOf(scenario).hasWorkload ? walk.frame.end + 1 : undefined;
   const plan =
     ending === 'idle'
       ? planOf(scenario, { ...added, until: quiet + patienceOf(scenario) })
-      : planOf(scenario, { ...added, ...lengthFor(scenario, quiet) }, walk.frame.end + 1);
+      : planOf(scenario, { ...added, ...lengthFor(scenario, quiet) }, earlyEnd);
   const short = judge(plan, { ...PURPOSE.walk, usualRefusals: usualRefusals(context) });
   // Only a run that looks for all warnings applies `strict`.
   const isForbidden = short.run.verdict === 'ok' && short.run.warnings.some(({ kind }) => forbids(scenario, kind));

@@ -1,6 +1,7 @@
 import type { Micros } from '../../../engine/index.js';
 import type { Scenario } from '../../../harness/index.js';
 import type { AllowedFaults } from '../../../harness/swarm/allowed-faults.js';
+import type { Victims } from '../../../harness/swarm/permanent-outage.js';
 import type { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { WalkTuning } from './walk-tuning.js';
 
@@ -11,6 +12,9 @@ export interface WalkFrame {
   readonly tuning: WalkTuning;
   readonly allowed: AllowedFaults;
   readonly nodes: readonly string[];
+  readonly victims: Victims;
+  /** The label of a message whose sender is probably a leader. */
+  readonly leaderLabel: string;
   /** The labels of the messages between nodes. */
   readonly labels: readonly string[];
   /** The labels that the probes saw only after an outage, such as that of a snapshot, in the order of their appearance. */

@@ -2,13 +2,17 @@ import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
 import type { ClientsConfig, Distribution, Fault, Micros, OpeningPhase } from '../../../engine/index.js';
 import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { Added } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
-import { allowedEverywhere } from '../../../harness/swarm/allowed-faults.js';
 import { withConditions } from '../../../harness/swarm/conditions.js';
 import { withTail } from '../../../harness/swarm/late-messages.js';
+import { victimsOf } from '../../../harness/swarm/permanent-outage.js';
 import { faultPeriodOf, trafficOf } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
+import { afterOwnTimeline } from '../plan-of.js';
+import { neededNodes } from '../probes/needed-nodes.js';
 import { observe } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import { reactionTimes } from '../probes/reaction-times.js';
@@ -18,6 +22,7 @@ import { drawSmallEnvironment } from '../small-environment.js';
 import type { SearchContext } from '../strategy.js';
 import { runsLibrary } from '../weight-for.js';
 import { periodFaults, type MoveStart } from './periods.js';
+import { withAdditions } from './walk-additions.js';
 import type { WalkFrame } from './walk-frame.js';
 import { drawsTrait, walkTuningOf } from './walk-tuning.js';
 
@@ -31,28 +36,34 @@ export interface WalkPlan {
 /** The length of a walk, in timeouts. */
 const LENGTH = { min: 8, max: 14 };
 
+/** The fraction of the walks with `lateCopies`. */
+const LATE_COPIES = 0.05;
+
 /** @param key determines the walk */
 export function drawWalk(context: SearchContext, key: string): WalkPlan {
   const { scenario } = context;
   const { clients } = scenario;
   const random = new PlanRandom(key);
-  const environment = drawSmallEnvironment(scenario, key, random);
+  const environment = drawSmallEnvironment(context, key, random);
   const frame = drawFrame(context, random, nodesOf(scenario).slice(0, environment.nodes));
   const rules = networkRules(frame);
   const { faults, lastMove } = periodFaults(frame);
-  const added = {
+  const drawn = {
     ...environment,
-    faults: [...rules, ...faults],
+    faults: [...rules, ...lateCopies(frame, key), ...faults],
     ...(clients && mayVaryLoad(scenario) && { clients: { opening: drawLoad(frame, clients) } }),
   };
+  const added = plannerRulesOf(scenario).describedSystems ? withAdditions(frame, key, drawn) : drawn;
   return { added: withConditions(scenario, key, added, frame.end), frame, lastMove };
 }
 
 function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly string[]): WalkFrame {
   const { scenario } = context;
-  const { begin, roundTrip, points } = observe(context);
+  const { roundTrip, points } = observe(context);
   const { limit } = faultPeriodOf(scenario);
-  const allowed = allowedEverywhere(scenario);
+  const { faults: allowed, hasEndings, hasWorkload, peerGroups } = descriptionOf(scenario);
+  const needed = hasEndings ? neededNodes(context) : [];
+  const tried = peerGroups.flat().filter((node) => !needed.includes(node));
   const protocol = protocolOfNode(scenario.protocol, nodes[0]!);
   const { types, isDatagram } = trafficOf({ ...scenario, protocol });
   const timeout = Math.max(4 * roundTrip, drawTimeout(context, random, limit));
@@ -65,19 +76,31 @@ function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly s
     tuning: walkTuningOf(scenario),
     allowed,
     nodes,
+    victims: victimsOf(scenario, nodes, tried),
+    leaderLabel: hasWorkload ? 'reply:ok' : (labelsOf(points.filter(({ isSteady }) => isSteady))[0] ?? '*'),
     labels: nodeKindOf(protocol).declaresMessages ? types : labelsOf(points),
     recoveryLabels: labelsOf(points).filter((label) => !healthyLabels.includes(label)),
     steadyLabels: points
       .filter(({ isSteady }) => isSteady)
       .flatMap((point) => labelsOf([point]).map((label) => [point.times.length, label] as const)),
     isDatagram,
-    begin,
-    end: Math.max(begin + 1, Math.min(horizonOf(scenario), begin + timeout * random.integer(LENGTH.min, LENGTH.max))),
+    ...drawPeriod(context, random, timeout),
     timeout,
     roundTrip: Math.ceil(Math.max(roundTrip, slowRoundTrip)),
     // On a connection, a late message blocks all later ones.
     delayMax: scenario.swarm?.late === false ? 0 : Math.ceil(isDatagram ? limit : limit / 4),
   };
+}
+
+/** If the scenario's own timeline outlasts a walk, half of the walks end with it, and the others cover an earlier part. */
+function drawPeriod(context: SearchContext, random: PlanRandom, timeout: Micros): Pick<WalkFrame, 'begin' | 'end'> {
+  const { scenario } = context;
+  const { begin } = observe(context);
+  const horizon = horizonOf(scenario);
+  const end = Math.max(begin + 1, Math.min(horizon, begin + timeout * random.integer(LENGTH.min, LENGTH.max)));
+  const slack = Math.min(horizon, afterOwnTimeline(scenario, end)) - end;
+  const delay = slack <= 0 ? 0 : random.pick([slack, random.integer(0, slack)]);
+  return { begin: begin + delay, end: end + delay };
 }
 
 function labelsOf(points: readonly Point[]): string[] {
@@ -114,6 +137,23 @@ function networkRules(frame: WalkFrame): Fault[] {
   if (mayOvertake && labels.length > 0 && random.chance(0.35))
     faults.push({ ...throughout, types: random.sample(labels, random.integer(1, 2)), rule: { latency: late(60) } });
   return faults;
+}
+
+/**
+ * Repeats whole exchanges: most messages have a second copy, and all late copies have the same delay, so they keep their
+ * order. For example, Lock, Prepare and Commit of one transaction all arrive again after the next one has committed.
+ *
+ * @param key selects a stream of its own, so that the other walks are the same as in planner 8
+ */
+function lateCopies(frame: WalkFrame, key: string): Fault[] {
+  const { scenario, allowed, isDatagram, begin, end, timeout, roundTrip, delayMax } = frame;
+  const isAllowed = allowed.families.includes('link') && allowed.duplicates && isDatagram && delayMax > 0;
+  if (!isAllowed || !plannerRulesOf(scenario).describedSystems) return [];
+  const random = new PlanRandom(`late copies in ${key}`);
+  if (!random.chance(LATE_COPIES)) return [];
+  const late = { constant: Math.min(delayMax, random.logUniform(timeout / 2, 5 * timeout)) };
+  const latency = withTail({ uniform: [0, roundTrip] }, 40, late);
+  return [{ do: 'link', from: 'all', to: 'all', rule: { duplicate: 1, latency }, at: begin, for: end - begin }];
 }
 
 /** Each client sends a few requests in a period, and soon gives up on a node that is cut off. */

@@ -1,17 +1,22 @@
+import type { NotChecked } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { optional, type CheckCoverage } from '../../../harness/check/coverage.js';
 import { isAboutService } from '../../../harness/check/liveness.js';
+import { descriptionOf } from '../../../harness/description/system-description.js';
+import { withLimits } from '../../../harness/judge/judge-plan.js';
 import { nodesOf, type Scenario } from '../../../harness/schema/scenario.js';
 import { LASTING_PARTITIONS } from '../../../harness/schema/swarm-schema.js';
 import { needsFullRuns } from '../../../harness/swarm/final-invariants.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { faultOutcome, FaultTally } from '../../fuzz/fault-tally.js';
-import { planOf } from '../plan-of.js';
+import { NO_OUTAGES, untriedOutages } from '../../fuzz/omitted-search.js';
+import { afterOwnTimeline, planOf } from '../plan-of.js';
 import { limitsOfProbes } from '../probes/limits-of-probes.js';
+import { neededNodes } from '../probes/needed-nodes.js';
 import { addedMarks, bestCoverage } from '../short-runs.js';
 import type { Conclusion, SearchContext, Strategy } from '../strategy.js';
-import { allowsWalk, hasWalks, weightFor } from '../weight-for.js';
+import { weightFor } from '../weight-for.js';
 import { fullPlanOf, tryForSafety, tryWithEnding, type WalkResult } from './try-walk.js';
 import { drawWalk } from './walk-plan.js';
 
@@ -28,13 +33,17 @@ export const walk: Strategy = {
     hasWalks(scenario) ? weightFor(scenario, { handlers: 3, programs: 0, peers: 0, cluster: 14 }) : 0,
   search(context) {
     const { scenario, seed } = context;
-    if (!allowsWalk(scenario)) return null;
+    const { whyNoWalk, hasEndings, hasWorkload } = descriptionOf(scenario);
+    if (whyNoWalk !== null) return null;
+    // Without requests, no ending is early.
+    const needsFullWalk = needsFullRuns(scenario) && (hasWorkload || !hasEndings);
     const walks: WalkResult[] = [];
-    const count = WALKS[nodeKindOf(scenario.protocol).isCostly ? 'costly' : 'cheap'];
+    const count = walksPerSeed(scenario);
     while (walks.length < count) {
       const plan = drawWalk(context, `walk ${walks.length} of ${seed}`);
-      if (walks.length === count - 1 && needsFullRuns(scenario)) return context.judge(fullPlanOf(plan));
-      const result = (hasEndings(scenario) ? tryWithEnding : tryForSafety)(context, plan);
+      if (walks.length === count - 1 && needsFullWalk)
+        return withLimits(context.judge(fullPlanOf(plan)), sparedNodes(context));
+      const result = (hasEndings ? tryWithEnding : tryForSafety)(context, plan);
       if (result.isFinal) return result.attempt;
       walks.push(result);
     }
@@ -42,9 +51,15 @@ export const walk: Strategy = {
   },
 };
 
-/** Without a workload, an ending would have no subject to serve. */
-function hasEndings(scenario: Scenario): boolean {
-  return plannerRulesOf(scenario).endings && (scenario.clients?.operations.length ?? 0) > 0;
+function hasWalks(scenario: Scenario): boolean {
+  return plannerRulesOf(scenario).clusterWeights && descriptionOf(scenario).whyNoWalk === null;
+}
+
+/** A walk that cannot end early is a whole run, so its seed gets no second one. */
+function walksPerSeed(scenario: Scenario): number {
+  const { hasEndings, hasWorkload } = descriptionOf(scenario);
+  const isWholeRun = (hasEndings && !hasWorkload) || afterOwnTimeline(scenario, 0) > scenario.until / 2;
+  return WALKS[isWholeRun || nodeKindOf(scenario.protocol).isCostly ? 'costly' : 'cheap'];
 }
 
 const REFUSING_NODE = optional('refusals by a single node', 'a kind or a key counts as served if any node serves it');
@@ -52,17 +67,25 @@ const REFUSING_NODE = optional('refusals by a single node', 'a kind or a key cou
 /** Lists the stalls that a scenario's endings cannot show. An ending that it asks for is unchecked until a walk has it. */
 export function endingsCoverage(scenario: Scenario): CheckCoverage[] {
   const { swarm, progress } = scenario;
+  const { whyNoWalk, hasEndings } = descriptionOf(scenario);
   const asked = swarm?.endings ?? [];
   const untried = asked.map((ending) => optional(endingCheck(ending), 'no walk had it; see the page "Liveness"'));
   const omitted = LASTING_PARTITIONS.filter((ending) => !asked.includes(ending));
-  const couldHaveThem = progress !== undefined && nodesOf(scenario).length >= FEW_NODES && hasEndings(scenario);
-  if (!couldHaveThem || !allowsWalk(scenario)) return untried;
+  const couldHaveThem = progress !== undefined && nodesOf(scenario).length >= FEW_NODES && hasEndings;
+  if (!couldHaveThem || whyNoWalk !== null) return untried;
   const partitions = optional('lasting partitions', `swarm.endings does not list ${omitted.join(' or ')}`);
   return [...untried, ...(omitted.length > 0 ? [partitions] : []), REFUSING_NODE];
 }
 
 function endingCheck(ending: string): string {
   return `the ending ${ending}`;
+}
+
+function sparedNodes(context: SearchContext): NotChecked[] {
+  const needed = descriptionOf(context.scenario).hasEndings ? neededNodes(context) : [];
+  return needed.length === 0
+    ? []
+    : [{ check: NO_OUTAGES, reason: untriedOutages(needed, 'because service then always ends') }];
 }
 
 function conclusionOf(context: SearchContext, made: readonly WalkResult[]): Conclusion {
@@ -72,7 +95,7 @@ function conclusionOf(context: SearchContext, made: readonly WalkResult[]): Conc
   for (const { plan, run } of walks) faults.take(faultOutcome(scenario, plan, run.result));
   const results = walks.map(({ run }) => run.result);
   const checks = walks.flatMap(({ run }) => (run.verdict === 'ok' ? run.coverage : []));
-  const meant = checks.filter(({ check }) => hasEndings(scenario) || !isAboutService(check));
+  const meant = checks.filter(({ check }) => descriptionOf(scenario).hasEndings || !isAboutService(check));
   const endings = (scenario.swarm?.endings ?? [])
     .filter((asked) => made.some(({ ending }) => ending === asked))
     .map((ending) => optional(endingCheck(ending), null));
@@ -83,7 +106,7 @@ function conclusionOf(context: SearchContext, made: readonly WalkResult[]): Conc
     plan: planOf(scenario, {}),
     run: undefined,
     warned: walks.find(({ run }) => run.warnings.length > 0)?.run,
-    coverage: bestCoverage([...meant, ...endings, ...undecided, ...limitsOfProbes(context)]),
+    coverage: bestCoverage([...meant, ...endings, ...undecided, ...limitsOfProbes(context), ...sparedNodes(context)]),
     totals: {
       events: results.reduce((sum, { events }) => sum + events, 0),
       digest: results.at(-1)!.digest,

@@ -1,0 +1,98 @@
+import type { ClientsConfig } from '../../engine/index.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import type { AllowedFaults } from '../swarm/allowed-faults.js';
+import { plannerRulesOf } from '../swarm/planner-version.js';
+import { namedBy } from '../swarm/time-scales.js';
+import type { OwnTimeline } from './own-timeline.js';
+
+/** The nodes that the fuzzer may take away for good, and the meaning of a lack of service without them. */
+export interface OutagePolicy {
+  /**
+   * - `required`: the system must go on serving.
+   * - `trial`: the scenario has not claimed that, so a lack of service is a warning.
+   * - `none`: no node stays down.
+   */
+  readonly mode: 'required' | 'trial' | 'none';
+  /** The nodes that `swarm.permanent` selects. Absent if it selects none in particular. */
+  readonly selected?: readonly string[];
+  /** The number of nodes that the scenario's own faults already take from the minority. */
+  readonly alreadyLost: number;
+  /** With `none`, the reason, unless the user has switched the outages off. */
+  readonly whyNone?: string;
+}
+
+/** Returns the claim of the scenario or its protocol, if either makes one. Before planner 9, a selection makes none. */
+export function declaredPermanent({ protocol, replacedSwarm, swarm = replacedSwarm }: Scenario): boolean | undefined {
+  const written = swarm?.permanent;
+  if (typeof written === 'boolean') return written;
+  const selectsNodes = written !== undefined && plannerRulesOf({ swarm }).describedSystems;
+  return selectsNodes || protocol.faultModel?.permanent;
+}
+
+export function outagePolicyOf(scenario: Scenario, faults: AllowedFaults, timeline: OwnTimeline): OutagePolicy {
+  const { swarm, protocol } = scenario;
+  const none = { mode: 'none', alreadyLost: 0 } as const;
+  if (swarm === undefined || !faults.families.includes('crash')) return none;
+  const isDefault = hasOutagesByDefault(scenario, timeline);
+  if (!plannerRulesOf(scenario).describedSystems) return { ...none, ...(isDefault && { mode: 'required' }) };
+  const { permanent } = swarm;
+  // The fault model of a composed system is ours, and no declaration.
+  if (permanent === false || (declaredPermanent(scenario) === false && !isComposed(protocol))) return none;
+  const isRequired = isDefault || permanent !== undefined;
+  const whyNone = whyImpossible(scenario, timeline) ?? (isRequired ? undefined : whyNoTrial(scenario));
+  if (whyNone !== undefined) return { ...none, whyNone };
+  const selected = permanent === undefined || permanent === true ? undefined : namedBy(scenario, permanent);
+  return {
+    mode: isRequired ? 'required' : 'trial',
+    alreadyLost: timeline.lostNodes,
+    ...(selected && { selected: [...selected] }),
+  };
+}
+
+/** The rule up to planner 8. These scenarios have always had to survive an outage, whether or not they claim to. */
+function hasOutagesByDefault(scenario: Scenario, timeline: OwnTimeline): boolean {
+  const { progress, clients, groupSize, swarm, nodes, protocol } = scenario;
+  const isAllowed =
+    declaredPermanent(scenario) ?? (typeof nodes === 'number' && protocol.faultModel?.byzantine === undefined);
+  if (!isAllowed || groupSize !== undefined || (timeline.exists && swarm?.permanent !== true)) return false;
+  if (minorityOf(nodesOf(scenario)) === 0) return false;
+  if (progress === undefined || clients === undefined) return plannerRulesOf(scenario).outagesWithoutClients;
+  return typeof clients.target !== 'object' && !mayAllBeStranded(scenario, clients);
+}
+
+function whyImpossible(scenario: Scenario, { lostNodes }: OwnTimeline): string | undefined {
+  const { groupSize, progress, clients } = scenario;
+  const minority = minorityOf(nodesOf(scenario));
+  if (groupSize !== undefined) return 'the nodes form several groups (groupSize)';
+  if (minority === 0) return 'fewer than three nodes have no minority to lose';
+  if (lostNodes >= minority) return "the scenario's own lasting faults leave no further node to lose";
+  if (progress !== undefined && clients !== undefined && mayAllBeStranded(scenario, clients))
+    return 'every client could be tied to a node that is down (set clients.target to random, or add clients)';
+  return undefined;
+}
+
+/** For these systems, a minority of all nodes says little about the losses that they tolerate. */
+function whyNoTrial({ protocol, standby = [] }: Scenario): string | undefined {
+  const remedy = 'set swarm.permanent to the nodes that may stay down, or to false';
+  if (isComposed(protocol)) return `the system has several parts (${remedy})`;
+  if (protocol.faultModel?.byzantine !== undefined) return `the protocol is Byzantine (${remedy})`;
+  return standby.length > 0 ? `some nodes are on standby (${remedy})` : undefined;
+}
+
+function mayAllBeStranded(scenario: Scenario, clients: ClientsConfig): boolean {
+  if (choosesFreely(clients)) return false;
+  const { target } = clients;
+  // A role is looked up for each request.
+  const named = typeof target === 'object' ? namedBy(scenario, target.nodes) : undefined;
+  if (named === undefined) return clients.count <= minorityOf(nodesOf(scenario));
+  return scenario.swarm?.permanent === true && named !== null && named.size <= minorityOf(nodesOf(scenario));
+}
+
+export function choosesFreely({ target = 'leader' }: ClientsConfig): boolean {
+  return target === 'leader' || target === 'random';
+}
+
+export function minorityOf(nodes: readonly string[]): number {
+  return Math.floor((nodes.length - 1) / 2);
+}

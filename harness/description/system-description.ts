@@ -1,0 +1,135 @@
+import { getOrInsert } from '../../collections/maps.js';
+import { familyOf } from '../../engine/faults/fault.js';
+import { copiesOf } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { historyCheckOf } from '../check/history/history-checks.js';
+import { namesNodeAbove } from '../schema/missing-nodes.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { allowedEverywhere, type AllowedFaults } from '../swarm/allowed-faults.js';
+import { hasFinalInvariant, needsFullRuns } from '../swarm/final-invariants.js';
+import { faultPeriodOf, FEW_NODES, mayBeQuorumSize } from '../swarm/plan-frame.js';
+import { plannerRulesOf } from '../swarm/planner-version.js';
+import { outagePolicyOf, type OutagePolicy } from './outage-policy.js';
+import { ownTimelineOf, type OwnTimeline } from './own-timeline.js';
+import { peerGroupsOf } from './peers.js';
+
+/**
+ * The facts about a system that the planner, the judge and the result read. The scenario's planner selects the rules by
+ * which they are derived. `search/strategies/probes/` adds the facts that only runs can show.
+ */
+export interface SystemDescription {
+  readonly peerGroups: readonly (readonly string[])[];
+  /** The faults that any node may get. */
+  readonly faults: AllowedFaults;
+  readonly timeline: OwnTimeline;
+  readonly outages: OutagePolicy;
+  /** True for one cluster of handlers or of a library, which may get any number of faults. */
+  readonly isOneCluster: boolean;
+  /** True if clients generate requests, whose answers show that the system works. */
+  readonly hasWorkload: boolean;
+  /** True if the scenario itself asks for a check that may need the end of the run. */
+  readonly checksFinalState: boolean;
+  /** The reason why the walk does not apply, or null if it does. */
+  readonly whyNoWalk: string | null;
+  /** True if the walk gets about half of the seeds. */
+  readonly suitsWalks: boolean;
+  /** True if something can show that the system has recovered from a walk. */
+  readonly hasEndings: boolean;
+  /** True if the timeline was written for the scenario's workload, so that a strategy must not vary it. */
+  readonly keepsWorkload: boolean;
+  /** True if the timeline was written for the scenario's length, so that a run must not be longer or end early. */
+  readonly keepsLength: boolean;
+  /** Whether a seed may use only three of the nodes. With `tested`, a profiling run must first show that they work. */
+  readonly smallerCluster: 'allowed' | 'tested' | 'never';
+}
+
+const descriptions = new WeakMap<Scenario, SystemDescription>();
+
+export function descriptionOf(scenario: Scenario): SystemDescription {
+  return getOrInsert(descriptions, scenario, () => describe(scenario));
+}
+
+function describe(scenario: Scenario): SystemDescription {
+  const { clients, script = [] } = scenario;
+  const rules = plannerRulesOf(scenario);
+  const faults = allowedEverywhere(scenario);
+  const timeline = ownTimelineOf(scenario);
+  const whyNoWalk = whyNoCluster(scenario) ?? whyClusterHasNoWalk(scenario, faults, timeline);
+  const hasWalks = rules.clusterWeights && whyNoWalk === null;
+  const hasWorkload = (clients?.operations.length ?? 0) > 0;
+  const checksFinalState = hasChecksOfFinalState(scenario);
+  // A final check may need a scripted request to succeed, whose timeout was chosen to outlast the scenario's faults.
+  const needsScript = script.length > 0 && (checksFinalState || !hasWorkload);
+  const keepsWorkload = timeline.exists && (!rules.describedSystems || !hasWalks || needsScript);
+  return {
+    peerGroups: peerGroupsOf(scenario),
+    faults,
+    timeline,
+    outages: outagePolicyOf(scenario, faults, timeline),
+    isOneCluster: whyNoCluster(scenario) === null,
+    hasWorkload,
+    checksFinalState,
+    whyNoWalk,
+    suitsWalks: hasWalks && (rules.describedSystems || (clients !== undefined && !timeline.exists)),
+    hasEndings: rules.endings && (hasWorkload || (rules.describedSystems && checksFinalState)),
+    keepsWorkload,
+    keepsLength: keepsWorkload || timeline.end > faultPeriodOf(scenario).last,
+    smallerCluster: smallerClusterOf(scenario, faults, timeline),
+  };
+}
+
+function whyNoCluster(scenario: Scenario): string | null {
+  const { protocol, swarm, groupSize } = scenario;
+  if (swarm === undefined) return 'the scenario has no "swarm"';
+  if (copiesOf(scenario).length > 1) return 'the system has several parts (fuzz each cluster alone too)';
+  if (nodeKindOf(protocol).canHoldMessages !== true) return 'it needs handlers, or the hooks for libraries';
+  if (groupSize !== undefined) return 'the nodes form several groups (groupSize)';
+  return swarm.faultsMax === undefined ? null : 'swarm.faultsMax limits the number of faults';
+}
+
+function whyClusterHasNoWalk(scenario: Scenario, faults: AllowedFaults, timeline: OwnTimeline): string | null {
+  const { script = [], clients, clocks, prefix } = scenario;
+  const { describedSystems } = plannerRulesOf(scenario);
+  if (nodesOf(scenario).length < 2) return 'there is only one node';
+  if (prefix !== undefined || clocks?.byHand === true) return 'the clocks advance only by hand';
+  if (describedSystems ? timeline.changesLoad : clients?.load !== undefined) return 'the load changes during the run';
+  if (!describedSystems && (script.length > 0 || clients?.warmUp !== undefined))
+    return 'a script or a warm-up needs planner 9';
+  return canSeparateNodes(faults) ? null : 'no allowed fault separates the nodes';
+}
+
+export function canSeparateNodes({ families }: AllowedFaults): boolean {
+  return families.some((family) => ['crash', 'partition', 'link'].includes(family));
+}
+
+function hasChecksOfFinalState(scenario: Scenario): boolean {
+  const { properties = [], check, protocol, recovery } = scenario;
+  if (recovery !== undefined) return true;
+  if (hasFinalInvariant(protocol) || needsFullRuns(scenario)) return true;
+  return properties.length > 0 || historyCheckOf({ check })?.needsFullRun === true;
+}
+
+function smallerClusterOf(
+  scenario: Scenario,
+  allowed: AllowedFaults,
+  timeline: OwnTimeline,
+): SystemDescription['smallerCluster'] {
+  if (dependsOnSize(scenario)) return 'never';
+  if (typeof scenario.nodes === 'number' && !timeline.exists) return 'allowed';
+  const { faults = [] } = scenario;
+  // Two wiped disks are a minority of five nodes, but not of three.
+  const areHarmless =
+    timeline.lostNodes === 0 &&
+    faults.every((fault) => allowed.families.includes(familyOf(fault)) && familyOf(fault) !== 'disk');
+  return plannerRulesOf(scenario).describedSystems && areHarmless ? 'tested' : 'never';
+}
+
+/** True if something in the scenario depends on its number of nodes, as far as can be told without running it. */
+function dependsOnSize(scenario: Scenario): boolean {
+  const { swarm = {}, groupSize, options = {}, protocol, input } = scenario;
+  const nodes = nodesOf(scenario);
+  if (nodes.length <= FEW_NODES || nodes.some((node, i) => node !== `n${i + 1}`)) return true;
+  if (nodeKindOf(protocol).usesHostNames || protocol.faultModel?.byzantine !== undefined) return true;
+  if ((swarm.nodesMin ?? groupSize) !== undefined || mayBeQuorumSize(options, nodes.length)) return true;
+  return namesNodeAbove([{ ...input, nodes: undefined }, protocol.options], FEW_NODES);
+}

@@ -1,0 +1,41 @@
+import { descriptionOf } from '../description/system-description.js';
+import { nameList } from '../reach/gaps.js';
+import { lastingFaultsOf } from '../liveness/lasting-faults.js';
+import type { ScenarioRun } from '../run/scenario-run.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import type { Warning } from '../warnings/warning.js';
+
+/**
+ * Adds the warning that a system lacked service in an outage which its scenario does not claim to survive.
+ *
+ * @param passed the same plan's run without that outage
+ */
+export function withOutageWarning(scenario: Scenario, failed: ScenarioRun, passed: ScenarioRun): ScenarioRun {
+  const [violation] = failed.violations;
+  const harm =
+    violation ?? failed.warnings.find(({ cause }) => !passed.warnings.some((usual) => usual.cause === cause));
+  if (passed.verdict !== 'ok' || harm === undefined) return passed;
+  const down = lostNodesOf(failed);
+  const claimed = descriptionOf(scenario)
+    .peerGroups.filter((group) => group.some((node) => down.includes(node)))
+    .flat();
+  // JSON is valid in YAML, in TypeScript and after --set.
+  const claim =
+    claimed.length === nodesOf(scenario).length
+      ? 'true'
+      : `[${claimed.map((node) => JSON.stringify(node)).join(', ')}]`;
+  const symptom = violation === undefined ? harm.message : `${violation.property} is violated`;
+  const warning: Warning = {
+    kind: 'kind' in harm ? harm.kind : 'stall',
+    cause: `permanent outage of ${claim}`,
+    message:
+      `while ${nameList(down, 'and')} ${down.length === 1 ? 'stays' : 'stay'} down, ${symptom}. ` +
+      `If the system must survive that, add swarm: { permanent: ${claim} }; if not, add swarm: { permanent: false }`,
+  };
+  return { ...passed, warnings: [warning, ...passed.warnings], triedOutage: { warning, claim, run: failed } };
+}
+
+/** Returns the nodes that were still crashed when the workload ended. */
+export function lostNodesOf({ result }: ScenarioRun): string[] {
+  return [...new Set(lastingFaultsOf(result).flatMap(({ fault, nodes }) => (fault.do === 'crash' ? nodes : [])))];
+}

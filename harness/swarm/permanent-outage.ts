@@ -1,0 +1,68 @@
+import type { ClientsConfig, Micros, NodeSelector } from '../../engine/index.js';
+import { choosesFreely, minorityOf } from '../description/outage-policy.js';
+import { descriptionOf } from '../description/system-description.js';
+import type { Added } from '../run/added.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import { FEW_NODES } from './plan-frame.js';
+import { plannerRulesOf } from './planner-version.js';
+import { namedBy } from './time-scales.js';
+
+/** The nodes of one run that may stay down. */
+export interface Victims {
+  /** Absent if any node may. */
+  readonly among?: readonly string[];
+  /** It is 0 if none may. */
+  readonly countMax: number;
+}
+
+/**
+ * @param nodes the nodes of the run, which may be fewer than the scenario's
+ * @param tried the nodes that a trial may lose. Without a profiling run, only those with two peers seem replaceable.
+ */
+export function victimsOf(scenario: Scenario, nodes = nodesOf(scenario), tried?: readonly string[]): Victims {
+  const { outages, peerGroups } = descriptionOf(scenario);
+  if (outages.mode === 'none') return { countMax: 0 };
+  const countMax = Math.max(0, minorityOf(nodes) - outages.alreadyLost);
+  const chosen =
+    outages.mode === 'trial'
+      ? (tried ?? peerGroups.filter(({ length }) => length >= FEW_NODES).flat())
+      : outages.selected;
+  if (chosen === undefined) return { countMax };
+  const among = nodes.filter((node) => chosen.includes(node));
+  // Two of three replicas are a minority of seven nodes, but no group may lose more than one node or its own minority.
+  const groups = peerGroups.filter((group) => group.some((node) => among.includes(node)));
+  const limits = [among, ...groups].map((group) => Math.max(1, minorityOf(group)));
+  return { ...(among.length < nodes.length && { among }), countMax: Math.min(countMax, among.length, ...limits) };
+}
+
+export function randomVictims({ among }: Victims, count: number): NodeSelector {
+  return { random: count, ...(among && { of: among }) };
+}
+
+/**
+ * Returns settings by which clients ask only running nodes after `end`, if they have a choice. Otherwise all of them
+ * could spend the whole progress limit waiting for nodes that are down, and a correct protocol would fail.
+ */
+export function askingRunningNodes(
+  { scenario, nodes, end }: { readonly scenario: Scenario; readonly nodes: readonly string[]; readonly end: Micros },
+  opening = scenario.clients?.opening,
+): Added['clients'] {
+  const { clients } = scenario;
+  const running = clients && runningTargets(scenario, clients, { random: nodes.length });
+  return (
+    running && { opening: { until: end, target: clients.target ?? 'leader', ...opening }, target: { nodes: running } }
+  );
+}
+
+function runningTargets(
+  scenario: Scenario,
+  clients: ClientsConfig,
+  running: { random: number },
+): Exclude<NodeSelector, string> | undefined {
+  if (choosesFreely(clients)) return running;
+  const { target } = clients;
+  if (typeof target !== 'object' || target.isPinned || !plannerRulesOf(scenario).describedSystems) return undefined;
+  // Clients whose selector matches no node ask any node, which the scenario has not allowed.
+  const hasChoice = (namedBy(scenario, target.nodes)?.size ?? 0) > Math.max(1, victimsOf(scenario).countMax);
+  return hasChoice ? { not: [{ not: target.nodes }, { not: running }] } : undefined;
+}

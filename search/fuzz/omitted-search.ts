@@ -1,0 +1,47 @@
+import { isComposed } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { experimentsOf } from '../../harness/check/checks.js';
+import { optional, type CheckCoverage } from '../../harness/check/coverage.js';
+import { canSeparateNodes, descriptionOf } from '../../harness/description/system-description.js';
+import type { Scenario } from '../../harness/index.js';
+import { nameList } from '../../harness/reach/gaps.js';
+import { victimsOf } from '../../harness/swarm/permanent-outage.js';
+import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
+import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
+
+const NO_WALK = 'overlapping faults (the walk)';
+export const NO_OUTAGES = 'permanent outages';
+
+/** Lists the parts of the default search that a cluster does not get, unless its user has switched them off. */
+export function omittedSearch(scenario: Scenario): CheckCoverage[] {
+  const { swarm, prefix } = scenario;
+  const isDefault = swarm !== undefined && (swarm.strategies ?? prefix ?? experimentsOf(scenario)) === undefined;
+  if (!isDefault || !plannerRulesOf(scenario).describedSystems || !isCluster(scenario)) return [];
+  const { whyNoWalk, faults, outages } = descriptionOf(scenario);
+  const whyNoOutages = outages.whyNone ?? whyUntried(scenario);
+  return [
+    ...(whyNoWalk !== null && canSeparateNodes(faults) ? [optional(NO_WALK, whyNoWalk)] : []),
+    ...(whyNoOutages === undefined ? [] : [optional(NO_OUTAGES, whyNoOutages)]),
+  ];
+}
+
+/** Returns the line for nodes that a trial leaves alone. */
+export function untriedOutages(nodes: readonly string[], because: string): string {
+  return `${nameList(nodes, 'and')} never stayed down, ${because} (set swarm.permanent to the nodes that may, or to false)`;
+}
+
+/** Two copies of an application in front of a database do not replicate anything. */
+function isCluster(scenario: Scenario): boolean {
+  const { peerGroups } = descriptionOf(scenario);
+  if (isComposed(scenario.protocol)) return peerGroups.some(({ length }) => length >= FEW_NODES);
+  return peerGroups.flat().length >= (nodeKindOf(scenario.protocol).canHoldMessages === true ? 2 : FEW_NODES);
+}
+
+/** A walk with an ending tries the other nodes too, and lists those that it leaves alone. */
+function whyUntried(scenario: Scenario): string | undefined {
+  const { outages, whyNoWalk, hasEndings, peerGroups } = descriptionOf(scenario);
+  if (outages.mode !== 'trial' || (whyNoWalk === null && hasEndings)) return undefined;
+  const { among } = victimsOf(scenario);
+  const untried = peerGroups.flat().filter((node) => among?.includes(node) === false);
+  return untried.length === 0 ? undefined : untriedOutages(untried, 'for lack of two peers');
+}

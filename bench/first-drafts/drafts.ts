@@ -26,7 +26,26 @@ export const LIVENESS_TUNING_DRAFTS: readonly string[] = ['shards', 'small-raft'
 /** The protocols that only measure the checks for stalls. Move one to the list above before you tune on it. */
 export const LIVENESS_HELD_OUT_DRAFTS: readonly string[] = ['durable-vr', 'lock-queue', 'sequence-paxos'];
 
+/** Liveness bugs in other shapes of system: without clients, with transactions, and with unequal roles. */
+export const SHAPES_TUNING_DRAFTS: readonly string[] = ['gossip', 'intents', 'regions'];
+
+/** One more protocol of each shape, which only measures the search. Move one to the list above before you tune on it. */
+export const SHAPES_HELD_OUT_DRAFTS: readonly string[] = ['leader-latch', 'row-locks', 'auto-failover'];
+
+/** The sets by their names on the command line. */
+export const DRAFT_SETS: Readonly<Record<string, readonly string[]>> = {
+  'held-out': HELD_OUT_DRAFTS,
+  tuning: TUNING_DRAFTS,
+  'liveness-held-out': LIVENESS_HELD_OUT_DRAFTS,
+  'liveness-tuning': LIVENESS_TUNING_DRAFTS,
+  'shapes-held-out': SHAPES_HELD_OUT_DRAFTS,
+  'shapes-tuning': SHAPES_TUNING_DRAFTS,
+};
+
+/** The benchmark `explanations` takes every TypeScript scenario in this folder, so it leaves out these drafts. */
+const YAML_DRAFTS: readonly string[] = [...SHAPES_TUNING_DRAFTS, ...SHAPES_HELD_OUT_DRAFTS];
+
 /** Returns the path of a draft's scenario from the root of the repository. */
 export function scenarioFileOf(draft: string): string {
-  return `bench/first-drafts/${draft}/scenario.ts`;
+  return `bench/first-drafts/${draft}/scenario.${YAML_DRAFTS.includes(draft) ? 'yaml' : 'ts'}`;
 }

@@ -5,15 +5,21 @@ import {
   HELD_OUT_DRAFTS,
   LIVENESS_HELD_OUT_DRAFTS,
   LIVENESS_TUNING_DRAFTS,
+  scenarioFileOf,
+  SHAPES_HELD_OUT_DRAFTS,
+  SHAPES_TUNING_DRAFTS,
   TUNING_DRAFTS,
 } from '../../bench/first-drafts/drafts.js';
+import { keysOf, type Step } from '../../bench/first-drafts/list-append.js';
+import { runScenario, withSettings } from '../../harness/index.js';
 import { loadScenario } from '../../runner/input/loading/load.js';
 import { Workplace } from '../cli/workplace.js';
 
 const FOLDER = fileURLToPath(new URL('../../bench/first-drafts', import.meta.url));
 const SAFETY_DRAFTS = [...TUNING_DRAFTS, ...HELD_OUT_DRAFTS];
 const LIVENESS_DRAFTS = [...LIVENESS_TUNING_DRAFTS, ...LIVENESS_HELD_OUT_DRAFTS];
-const DRAFTS = [...SAFETY_DRAFTS, ...LIVENESS_DRAFTS];
+const DRAFTS = [...SAFETY_DRAFTS, ...LIVENESS_DRAFTS, ...SHAPES_TUNING_DRAFTS, ...SHAPES_HELD_OUT_DRAFTS];
+const TRANSACTION_DRAFTS = ['intents', 'row-locks'];
 
 const place = new Workplace();
 cpSync(FOLDER, place.path('bench/first-drafts'), { recursive: true });
@@ -32,6 +38,19 @@ async function violates(file: string, text: string): Promise<boolean> {
   return status === 1;
 }
 
+/** Returns true if clients ask for a key in the second half of the witness, and no transaction with it succeeds. */
+async function blocksKey(file: string, text: string): Promise<boolean> {
+  place.write(file, text);
+  const scenario = await loadScenario(place.path(file));
+  const { result, verdict, bug } = runScenario(scenario, { seed: '1' });
+  if (bug === undefined) expect(verdict, file).toBe('ok');
+  const late = result.history.filter(({ time }) => time > scenario.until / 2);
+  const keysIn = (type: string): string[] =>
+    keysOf(late.filter((event) => event.type === type).flatMap(({ value }) => value as Step[]));
+  const served = keysIn('ok');
+  return keysIn('invoke').some((key) => !served.includes(key));
+}
+
 it('each draft belongs to one set, and a third are held out', () => {
   expect(readdirSync(FOLDER).filter((name) => !name.includes('.'))).toEqual(DRAFTS.toSorted());
   expect(3 * HELD_OUT_DRAFTS.length).toBeGreaterThanOrEqual(SAFETY_DRAFTS.length);
@@ -39,14 +58,31 @@ it('each draft belongs to one set, and a third are held out', () => {
 });
 
 it.each(DRAFTS)('each bug of %s has a witness, which the corrected twin passes', async (draft) => {
-  const { protocol } = await loadScenario(`${FOLDER}/${draft}/scenario.ts`);
+  const { protocol } = await loadScenario(scenarioFileOf(draft));
+  const showsHarm = TRANSACTION_DRAFTS.includes(draft) ? blocksKey : violates;
   const witnesses = readdirSync(`${FOLDER}/${draft}/witnesses`);
   expect(witnesses.map((name) => name.split('.')[0]).sort()).toEqual(Object.keys(protocol.bugs).sort());
   for (const name of witnesses) {
     const file = `bench/first-drafts/${draft}/witnesses/${name}`;
     const text = readFileSync(place.path(file), 'utf8');
-    expect(await violates(file, text), name).toBe(true);
-    expect(await violates(file, text.replace(/^ *"?bug"?: .*\n/m, '')), name).toBe(false);
+    expect(await showsHarm(file, text), name).toBe(true);
+    expect(await showsHarm(file, text.replace(/^ *"?bug"?: .*\n/m, '')), name).toBe(false);
+  }
+});
+
+it.each([
+  ['gossip', ['n1', 'n5']],
+  ['regions', ['d1', 'd2', 'd3']],
+  ['leader-latch', ['app1', 'app2', 'app3']],
+  ['row-locks', ['cn1', 'cn2', 'cn3']],
+  ['auto-failover', ['db1', 'db2', 'db3']],
+])('the corrected %s survives the loss of any of %j', async (draft, replaceable) => {
+  const written = await loadScenario(scenarioFileOf(draft));
+  for (const target of replaceable) {
+    const faults = JSON.stringify([{ do: 'crash', target, at: '1s' }]);
+    const scenario = withSettings(written, { faults, 'swarm.permanent': 'true' });
+    const { verdict, warnings } = runScenario(scenario, { seed: '1' });
+    expect({ verdict, warnings }, target).toEqual({ verdict: 'ok', warnings: [] });
   }
 });
 

@@ -1,0 +1,20 @@
+name: intents
+summary: Three unreplicated shards, each of which coordinates transactions.
+protocol: ./protocol.ts
+nodes: 3
+until: 6s
+clients:
+  count: 3
+  target: random
+  operations:
+    - { request: txn, args: [[r, x, null], [append, y, $unique], [r, z, null]] }
+    - { request: txn, args: [[r, y, null], [append, x, $unique]] }
+    - { request: txn, args: [[append, x, $unique], [append, y, $unique]] }
+    - { request: txn, args: [[append, y, $unique], [append, z, $unique], [append, x, $unique]] }
+    - { request: txn, args: [[r, x, null], [append, x, $unique]] }
+    - { request: txn, args: [[r, z, null], [append, y, $unique], [append, z, $unique]] }
+    - { request: txn, args: [[r, x, null], [r, y, null], [r, z, null]] }
+    - { request: txn, args: [[append, z, $unique], [r, x, null], [r, z, null]] }
+check: { isolation: strict-serializable }
+progress: 2s
+swarm: { permanent: false }

@@ -1,0 +1,52 @@
+import { withSettings } from '../../harness/index.js';
+import { FUZZ_RUNS } from '../../search/fuzz/default-runs.js';
+import { fuzzSeed, type SeedOutcome } from '../../search/fuzz/fuzz-seed.js';
+import { subjectsOf, type Subject } from '../bug-subjects.js';
+import { cpuClock } from '../timing/cpu-clock.js';
+import type { CampaignOptions } from './campaign-options.js';
+import { scenarioFileOf } from './drafts.js';
+
+export interface Campaign {
+  readonly failure: SeedOutcome | undefined;
+  /** The first seed that passed with a warning. Every warning has a repro. */
+  readonly warning: SeedOutcome | undefined;
+  readonly seconds: number;
+}
+
+const clock = cpuClock();
+
+/** Returns the bugs of a draft, or with `twins` its corrected protocol. */
+export async function subjectsOfDraft(draft: string, { twins }: CampaignOptions): Promise<Subject[]> {
+  const bugs = await subjectsOf(scenarioFileOf(draft));
+  if (twins) return [{ name: `${draft} corrected`, scenario: bugs[0]!.scenario }];
+  return bugs.map((subject) => ({ ...subject, name: `${draft} ${subject.bug}` }));
+}
+
+/** Runs the seeds of `fuzz --seed FIRST`. Each campaign has its own copy of the scenario, and so makes its own probes. */
+function runCampaign({ scenario: written, bug }: Subject, first: number, options: CampaignOptions): Campaign {
+  const settings = { 'swarm.planner': options.planner };
+  const scenario = withSettings(written, settings);
+  const startNs = clock.nowNs();
+  let failure: SeedOutcome | undefined;
+  let warning: SeedOutcome | undefined;
+  for (let seed = first; seed < first + options.runs && failure === undefined; seed++) {
+    const outcome = fuzzSeed(scenario, String(seed), { settings, ...(bug && { bug }) });
+    if (outcome.verdict === 'violation') failure = outcome;
+    else if (outcome.warnings !== undefined) warning ??= outcome;
+  }
+  return { failure, warning, seconds: (clock.nowNs() - startNs) / 1e9 };
+}
+
+/** A shortened campaign starts at the same seed as the default one. */
+export function runCampaigns(subject: Subject, options: CampaignOptions): Campaign[] {
+  const stride = Math.max(FUZZ_RUNS, options.runs);
+  return Array.from({ length: options.campaigns }, (_, i) => runCampaign(subject, 1 + i * stride, options));
+}
+
+export function hasFailed({ failure }: Campaign): boolean {
+  return failure !== undefined;
+}
+
+export function hasOnlyWarned({ failure, warning }: Campaign): boolean {
+  return failure === undefined && warning !== undefined;
+}

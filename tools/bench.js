@@ -20,6 +20,7 @@ const BENCHMARKS = {
   'explore-protocols': { measures: 'the bounds and the bugs that exploration reaches in the built-in protocols' },
   strategies: { measures: 'the time that each search strategy needs to find each bug' },
   'first-drafts': { measures: 'how often a default campaign finds the bugs of the benchmark protocols' },
+  spellings: { measures: 'the bugs that a campaign still reports after a harmless edit of the scenario' },
   weights: { measures: "each strategy's failures per CPU second, and whether other weights would find more bugs" },
   planners: { measures: 'the bugs that each planner finds in the same CPU time' },
   invariants: { measures: 'the slips in invariants that a campaign notices, and the cost of that', runsSource: true },

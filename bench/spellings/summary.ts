@@ -1,0 +1,35 @@
+import { hasFailed, hasOnlyWarned, type Campaign } from '../first-drafts/campaign.js';
+
+/** The campaigns for one bug or corrected protocol in one spelling, and those for its scenario as written. */
+export interface Trial {
+  readonly spelling: string;
+  readonly campaigns: readonly Campaign[];
+  readonly original: readonly Campaign[];
+}
+
+export function isReported(campaign: Campaign): boolean {
+  return hasFailed(campaign) || hasOnlyWarned(campaign);
+}
+
+function countsOf(trials: readonly Trial[]): Record<'reported' | 'failed' | 'warned', number> {
+  const reported = trials.filter(({ campaigns }) => campaigns.some(isReported)).length;
+  const failed = trials.filter(({ campaigns }) => campaigns.some(hasFailed)).length;
+  return { reported, failed, warned: reported - failed };
+}
+
+/** A bug counts if any of its campaigns reports it. The numbers of campaigns show whether it has become rarer. */
+export function bugSummaryOf(trials: readonly Trial[]): string {
+  const { reported, failed, warned } = countsOf(trials);
+  const percent = Math.floor((100 * reported) / trials.length);
+  const respelled = trials.flatMap(({ campaigns }) => campaigns).filter(isReported);
+  const asWritten = trials.flatMap(({ original }) => original).filter(isReported);
+  return (
+    `${reported} of ${trials.length} bugs (${percent}%): ${failed} failed, ${warned} only warned; ` +
+    `reported by ${respelled.length} campaigns, and by ${asWritten.length} as written`
+  );
+}
+
+export function twinSummaryOf(trials: readonly Trial[]): string {
+  const { failed, warned } = countsOf(trials);
+  return `${trials.length} corrected protocols: ${failed} failed, ${warned} only warned`;
+}

@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { runCampaigns, type Campaign } from '../../bench/first-drafts/campaign.js';
+import { DRAFT_SETS, scenarioFileOf } from '../../bench/first-drafts/drafts.js';
+import { respell, SPELLINGS } from '../../bench/spellings/respell.js';
+import { bugSummaryOf, twinSummaryOf } from '../../bench/spellings/summary.js';
+import { runScenario, withSettings } from '../../harness/index.js';
+import { loadScenario } from '../../runner/input/loading/load.js';
+import type { SeedOutcome } from '../../search/fuzz/fuzz-seed.js';
+
+it.each(Object.values(DRAFT_SETS).flat())('the corrected %s passes in every spelling', async (draft) => {
+  const written = await loadScenario(scenarioFileOf(draft));
+  for (const spelling of Object.keys(SPELLINGS)) {
+    const scenario = respell(written, spelling);
+    if (scenario === undefined) continue;
+    expect(scenario.input, spelling).not.toEqual(written.input);
+    const { verdict, undecided, violations } = runScenario(withSettings(scenario, { until: '3500ms' }), { seed: '1' });
+    expect.soft(verdict, `${spelling}: ${violations[0]?.message ?? undecided}`).toBe('ok');
+  }
+});
+
+it('every spelling applies to counted nodes with clients and liveness bugs', async () => {
+  const written = await loadScenario(scenarioFileOf('small-raft'));
+  expect(Object.keys(SPELLINGS).filter((spelling) => respell(written, spelling) === undefined)).toEqual([]);
+});
+
+it('arguments keep their names if a bug needs the check of the history', async () => {
+  expect(respell(await loadScenario(scenarioFileOf('caspaxos')), 'argument-names')).toBeUndefined();
+});
+
+it.each(['request-names', 'argument-names'])('a run has as many events with other %s', async (spelling) => {
+  // Random latencies depend on the name of the request.
+  const written = withSettings(await loadScenario(scenarioFileOf('xa')), { 'network.latency': '5ms' });
+  const respelled = runScenario(respell(written, spelling)!, { seed: '1' });
+  expect(respelled.result.events).toBe(runScenario(written, { seed: '1' }).result.events);
+});
+
+it('a campaign keeps its first warning apart from a failure', async () => {
+  const subject = { name: 'xa', scenario: await loadScenario(scenarioFileOf('xa')), bug: 'forgets-transactions' };
+  const options = { drafts: [], campaigns: 1, runs: 8, twins: false };
+  // A stuck key is only a warning up to planner 7.
+  const [earlier] = runCampaigns(subject, { ...options, planner: '7' });
+  expect(earlier?.warning).toMatchObject({ verdict: 'ok' });
+  const [later] = runCampaigns(subject, { ...options, planner: '8' });
+  expect(later?.failure).toMatchObject({ verdict: 'violation' });
+});
+
+it('a bug counts as warned only if none of its campaigns fails', () => {
+  const outcome = { seed: '1' } as SeedOutcome;
+  const passed: Campaign = { failure: undefined, warning: undefined, seconds: 1 };
+  const warned = { ...passed, warning: outcome };
+  const failed = { ...passed, failure: outcome };
+  const trials = [
+    [warned, failed],
+    [warned, passed],
+    [passed, passed],
+  ].map((campaigns) => ({ spelling: 'named-nodes', campaigns, original: [failed, failed] }));
+  expect(bugSummaryOf(trials)).toBe(
+    '2 of 3 bugs (66%): 1 failed, 1 only warned; reported by 3 campaigns, and by 6 as written',
+  );
+  expect(twinSummaryOf(trials)).toBe('3 corrected protocols: 1 failed, 1 only warned');
+});

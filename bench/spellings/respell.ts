@@ -9,8 +9,8 @@ type Spelling = (scenario: Scenario) => Partial<ScenarioDefinition> | undefined;
 type Request = Pick<NonNullable<ScenarioDefinition['script']>[number], 'request' | 'args'>;
 
 const WARM_UP = seconds(1);
-/** A warm-up needs an answer from each node that `target` allows. In these scenarios, one such node only redirects. */
-const WITHOUT_WARM_UP: readonly string[] = ['bookkeeper', 'hermes', 'lock-queue', 'shards'];
+/** By default, a warm-up needs an answer from each node that `target` allows. In these scenarios, one such node only redirects. */
+const WITH_REDIRECTING_TARGET: readonly string[] = ['bookkeeper', 'hermes', 'lock-queue', 'shards'];
 
 /** Returns a read of a key. A protocol without reads gets the first request of its workload. */
 function readOf(scenario: Scenario, key: string): Request | undefined {
@@ -33,8 +33,9 @@ export const SPELLINGS: Readonly<Record<string, Spelling>> = {
   'warm-up'(scenario) {
     const { clients } = scenario.input;
     const read = readOf(scenario, '$key');
-    if (clients === undefined || read === undefined || WITHOUT_WARM_UP.includes(scenario.name)) return undefined;
-    return { clients: { ...clients, warmUp: { operations: [read] }, start: WARM_UP }, until: scenario.until + WARM_UP };
+    if (clients === undefined || read === undefined) return undefined;
+    const warmUp = { operations: [read], everyNode: !WITH_REDIRECTING_TARGET.includes(scenario.name) };
+    return { clients: { ...clients, warmUp, start: WARM_UP }, until: scenario.until + WARM_UP };
   },
   'target-list'({ input: { clients }, nodes }) {
     if (clients === undefined || typeof clients.target === 'object') return undefined;

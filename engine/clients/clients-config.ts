@@ -155,6 +155,8 @@ export interface WarmUpConfig {
   readonly operations?: readonly Pick<RequestSpec, 'request' | 'args'>[];
   /** The number of clients that share the keys. Default 1. */
   readonly concurrency?: number;
+  /** If false, one answer to each request is enough, whichever nodes `target` allows. Default: true. */
+  readonly everyNode?: boolean;
 }
 
 /** Client settings that apply from the start of a run until a given time. Omitted settings keep their usual values. */

@@ -58,13 +58,13 @@ export class WarmUp {
     if (share.key >= 0) this.sendAfter(0, open.client, event);
   }
 
-  private begin({ count, keys = 1, warmUp: { concurrency = 1 } = {} }: ClientsConfig): void {
+  private begin({ count, keys = 1, warmUp: { concurrency = 1, everyNode = true } = {} }: ClientsConfig): void {
     const { groups } = this.kernel.nodes;
     const clients = Array.from({ length: count }, (_, client) => client);
     for (const group of new Set(clients.map((client) => groups.ofClient(client)))) {
       const own = clients.filter((client) => groups.ofClient(client) === group);
       const targets = new Set(this.pool.phase.targets.readers(group, own, false).map(({ node }) => node));
-      const nodes = targets.size === 0 ? [NONE] : [...targets];
+      const nodes = targets.size === 0 || !everyNode ? [NONE] : [...targets];
       const stride = Math.min(concurrency, own.length, keys);
       this.progress.requests += keys * this.operations.length * nodes.length;
       for (const [i, client] of own.slice(0, stride).entries()) {

@@ -1,9 +1,24 @@
+import { getOrInsert } from '../../collections/maps.js';
+import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { descriptionOf } from '../description/system-description.js';
 import { nameList } from '../reach/gaps.js';
 import { lastingFaultsOf } from '../liveness/lasting-faults.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import type { Warning } from '../warnings/warning.js';
+import type { SwarmPlan } from '../swarm/swarm-plan.js';
+import { forbids, type Warning } from '../warnings/warning.js';
+
+const claiming = new WeakMap<Scenario, Scenario>();
+
+/**
+ * Returns the scenario in which a plan runs. A trial of an outage asks for full service, as the line that its warning
+ * suggests would, so that a single stuck key gets that warning too. In a strict scenario it would fail instead.
+ */
+export function withTrialClaim(scenario: Scenario, { added }: SwarmPlan): Scenario {
+  const isTrial = descriptionOf(scenario).outages.mode === 'trial' && added.faults?.some(isPermanentCrash) === true;
+  if (!isTrial || forbids(scenario, 'stall')) return scenario;
+  return getOrInsert(claiming, scenario, () => ({ ...scenario, swarm: { ...scenario.swarm, permanent: true } }));
+}
 
 /**
  * Adds the warning that a system lacked service in an outage which its scenario does not claim to survive.

@@ -31,7 +31,7 @@ export interface Added {
   /** Overrides the scenario's disk settings, field by field. */
   readonly disk?: DiskConfig;
   /** Overrides these fields of the scenario's clients. Ignored if the scenario has no clients. */
-  readonly clients?: Pick<ClientsConfig, 'target' | 'calls' | 'opening' | 'stop'>;
+  readonly clients?: Pick<ClientsConfig, 'target' | 'calls' | 'opening' | 'stop' | 'warmUp'>;
   /** Overrides the scenario's clock settings, field by field. */
   readonly clocks?: ClockConfig;
   /** Replaces the scenario's length. */

@@ -47,6 +47,10 @@ export const warmUp = z.strictObject({
     .min(1)
     .optional()
     .describe('The requests to send for each key, in order. Default: read'),
+  everyNode: z
+    .boolean()
+    .optional()
+    .describe('If false, one answer to each request is enough, whichever nodes the target allows. Default: true'),
   concurrency: count.optional().describe('The number of clients that share the keys. Default: 1'),
 });
 

@@ -51,7 +51,7 @@ export const reproSchema = z.strictObject({
   network: network.optional().describe("Overrides individual fields of the scenario's network"),
   disk: disk.optional().describe("Overrides individual fields of the scenario's disk"),
   clients: clients
-    .pick({ target: true, calls: true, opening: true, stop: true })
+    .pick({ target: true, calls: true, opening: true, stop: true, warmUp: true })
     .optional()
     .describe("Overrides these fields of the scenario's clients"),
   clocks: planSchema.shape.clocks.describe("Overrides individual fields of the scenario's clocks"),

@@ -5,6 +5,7 @@ import { isAboutService } from '../../harness/check/liveness.js';
 import { areCheckedOnline } from '../../harness/check/properties/online-properties.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import type { Attempt } from '../../harness/judge/judge-plan.js';
+import { withTrialClaim } from '../../harness/judge/outage-warning.js';
 import { safetyViolationOf } from '../../harness/judge/safety-violation.js';
 import { hasEndedTooEarly } from '../../harness/liveness/early-end.js';
 import { PURPOSE, stuckRuleOf } from '../../harness/run/purpose.js';
@@ -28,10 +29,11 @@ export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, 
 export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOptions): ScenarioRun {
   // Only the failure of a plan with an early end is sure to be repeated, and then followed to the end.
   const expectsStuck = options.expectsStuck === true && plan.endOnRecoveryFrom !== undefined;
-  const first = runScenario(scenario, runOptionsOf(scenario, plan, options, expectsStuck));
+  const claiming = withTrialClaim(scenario, plan);
+  const first = runScenario(claiming, runOptionsOf(scenario, plan, options, expectsStuck));
   const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
   const run = isTooShort
-    ? runScenario(scenario, runOptionsOf(scenario, atFullLength(plan), options, expectsStuck))
+    ? runScenario(claiming, runOptionsOf(scenario, atFullLength(plan), options, expectsStuck))
     : first;
   if (run.verdict === 'violation') noteViolation(scenario, { plan, run }, options);
   return run;

@@ -18,9 +18,16 @@ export function planOf(scenario: Scenario, added: Added, earlyEnd?: Micros): Swa
     allowed: families,
     families,
     drawn,
-    added: addedBy({ ...added, ...(needsMajority(scenario, faults) && { survivable: true }) }),
+    added: addedBy({ ...sparingWarmUp(scenario, added), ...(needsMajority(scenario, faults) && { survivable: true }) }),
     ...(endOnRecoveryFrom !== undefined && endOnRecoveryFrom < Infinity && { endOnRecoveryFrom }),
   };
+}
+
+/** A warm-up asks every node that the clients may ask, and would never finish if a plan added one that only redirects. */
+function sparingWarmUp({ clients }: Scenario, added: Added): Added {
+  const target = added.clients?.opening?.target;
+  if (clients?.warmUp === undefined || target !== 'random' || clients.target === target) return added;
+  return { ...added, clients: { ...added.clients, warmUp: { ...clients.warmUp, everyNode: false } } };
 }
 
 /** Delays the end of a run until the scenario's own events are over. Before planner 9, a walk cut them off. */

@@ -16,5 +16,5 @@ export const scenario = defineScenario({
   },
   check: { consistency: 'linearizable', model: 'kv' },
   progress: '2s',
-  swarm: {},
+  swarm: { permanent: { not: 'meta' } },
 });

@@ -16,5 +16,5 @@ export const scenario = defineScenario({
   },
   check: { consistency: 'linearizable', model: 'kv' },
   progress: '1s',
-  swarm: {},
+  swarm: { permanent: { not: MASTER } },
 });

@@ -10,5 +10,6 @@ export const scenario = defineScenario({
   clients: { count: 3, keys: 2, timeout: '300ms', operations: [{ request: 'read' }, { request: 'write' }] },
   check: { consistency: 'linearizable', model: 'kv' },
   progress: '1s',
-  swarm: {},
+  // The in-sync set may shrink to one node, whose loss then ends the service by design.
+  swarm: { permanent: false },
 });

@@ -38,5 +38,5 @@ export const scenario = defineScenario({
   },
   check: { isolation: 'snapshot-isolation' },
   progress: '1s',
-  swarm: {},
+  swarm: { permanent: ['a1', 'a2'] },
 });

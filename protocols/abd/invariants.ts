@@ -11,6 +11,10 @@ export const REMEMBERED_TAGS_MAX = 20_000;
 interface Held {
   readonly value: KeyValueDatum;
   readonly at: string;
+  /** The incarnation of that node, as the simulator counts it and as the node does. */
+  readonly incarnation: number;
+  readonly life: number;
+  isReplicated: boolean;
 }
 
 export const oneValuePerTag: Invariant<Abd> = invariant({
@@ -23,20 +27,32 @@ export const oneValuePerTag: Invariant<Abd> = invariant({
     seen: new Map<string, { readonly life: number; readonly stored: number }>(),
   }),
   vacuous: ({ tags }) => (tags.size > 0 ? null : 'no value was stored'),
-  afterStep({ tags, seen }, { id, durable, volatile: { lastStored, stored } }) {
+  afterStep({ tags, seen }, { id, incarnation, durable, volatile: { lastStored, stored } }) {
     const before = seen.get(id);
     if (before !== undefined && before.stored === stored && before.life === durable.life) return null;
     seen.set(id, { life: durable.life, stored });
     const register = lastStored === null ? undefined : durable.registers.get(lastStored);
     if (register === undefined) return null;
     const tag = `${lastStored} ${showTag(register.tag)}`;
-    const known = getOrInsert(tags, tag, () => ({ value: register.value, at: id }), REMEMBERED_TAGS_MAX);
+    const held = { value: register.value, at: id, incarnation, life: durable.life, isReplicated: false };
+    if (wasUndone(tags.get(tag), held)) tags.delete(tag);
+    const known = getOrInsert(tags, tag, () => held, REMEMBERED_TAGS_MAX);
+    known.isReplicated ||= known.at !== id;
     if (!sameValue(known.value, register.value)) {
       return `tag ${tag} has two values: ${showValue(known.value)} at ${known.at} and ${showValue(register.value)} at ${id}`;
     }
     return null;
   },
 });
+
+/**
+ * A crash before the first sync undoes a whole incarnation, including its `life`. It has sent nothing, so a single writer
+ * may issue its tags again.
+ */
+function wasUndone(earlier: Held | undefined, now: Held): boolean {
+  if (earlier === undefined || earlier.isReplicated || earlier.at !== now.at) return false;
+  return earlier.life === now.life && earlier.incarnation !== now.incarnation;
+}
 
 interface Incarnation {
   readonly life: number;

@@ -52,7 +52,7 @@ export const scenarios: readonly ScenarioInput[] = [
     faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }],
     check: linearizableStore,
     progress: '1500ms',
-    swarm: {},
+    swarm: { permanent: { not: 'n1' } },
   },
   {
     name: 'abd/majority-lost',

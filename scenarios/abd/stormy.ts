@@ -39,6 +39,7 @@ export const stormySingleWriter: ScenarioInput = {
     'A writer that skips the query must recover its highest tag from disk after a crash. It therefore stores each ' +
     'value locally before sending it to other nodes.',
   options: { writer: 'n1' },
+  swarm: { ...stormy.swarm, permanent: { not: 'n1' } },
 };
 
 export const stormySmall: ScenarioInput = {

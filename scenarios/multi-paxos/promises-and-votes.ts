@@ -19,7 +19,8 @@ export const scenarios: readonly ScenarioInput[] = [
     faults: [{ do: 'crash', target: { random: 3, of: { not: 'leader' } }, at: '1s', for: '3s' }],
     check: linearizableStore,
     progress: '1500ms',
-    swarm: {},
+    // Phase 1 needs more than a majority.
+    swarm: { permanent: false },
   },
   {
     name: 'multi-paxos/flexible-quorums-stuck',

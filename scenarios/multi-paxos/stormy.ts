@@ -104,5 +104,7 @@ export const scenarios: readonly ScenarioInput[] = [
       'Any two nodes that voted for a command include at least one of the four nodes that a new leader hears from. ' +
       'Two votes are therefore enough to choose a command, and every later leader finds it.',
     options: { q1: 4, q2: 2, snapshotAfter: 20 },
+    // Phase 1 needs more than a majority.
+    swarm: { ...stormy.swarm, permanent: false },
   },
 ];

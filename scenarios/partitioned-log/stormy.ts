@@ -21,7 +21,8 @@ export const storm = {
     },
   ],
   progress: '2500ms',
-  swarm: { late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'] },
+  // A partition waits for its last in-sync replica, and so does not survive the loss of that node.
+  swarm: { late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'], permanent: false },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioInput = {

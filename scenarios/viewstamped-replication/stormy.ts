@@ -33,7 +33,8 @@ export const stormy: ScenarioInput = {
   check: linearizableStore,
   progress: '2s',
   properties: [...shortElections('viewstamped-replication', 'usual'), ...served, replicasRecover],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true },
+  // The property "replicas recover" expects every node to return.
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true, permanent: false },
 };
 
 export const stormySmall: ScenarioInput = {

@@ -56,7 +56,8 @@ export const stormySmall: ScenarioInput = {
     'With a snapshot after every transaction, a follower that misses even one must be sent the whole state. This ' +
     'scenario is meant for fuzzing; without swarm testing it behaves like zab/stormy.',
   options: {},
-  swarm: { ...stormy.swarm, nodesMin: 3, options: true },
+  // Two followers must join, which takes all of three nodes.
+  swarm: { ...stormy.swarm, nodesMin: 3, options: true, permanent: false },
 };
 
 export const stormySync: ScenarioInput = {

@@ -7,6 +7,8 @@ import { nodesOf } from '../../../harness/schema/scenario.js';
 import { LASTING_PARTITIONS, type EndingName } from '../../../harness/schema/swarm-schema.js';
 import { askingRunningNodes } from '../../../harness/swarm/permanent-outage.js';
 import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
+import { horizonOf } from '../probes/aimed-plan.js';
 import { losingMinority } from './losing-minority.js';
 import type { WalkFrame } from './walk-frame.js';
 import type { WalkPlan } from './walk-plan.js';
@@ -83,9 +85,17 @@ function withPartition(walk: WalkPlan, shape: Extract<Fault, { do: 'partition' }
 }
 
 function withMinorityDown(walk: WalkPlan): EndedWalk {
-  const faults = losingMinority(walk);
+  const faults = losingMinority(walk).map((fault) => beforeClientsStop(walk.frame, fault));
   const triggersEnd = faults.filter(isPermanentCrash).map(({ when }) => when?.until ?? 0);
   return withLastingFaults(walk, faults, Math.max(walk.frame.end + 1, ...triggersEnd));
+}
+
+/** A longer run does not help if the clients stop at a fixed time, so the outage must leave them time to be served. */
+function beforeClientsStop({ scenario }: WalkFrame, fault: Fault): Fault {
+  const { when } = fault;
+  if (when?.until === undefined || scenario.clients?.stop === undefined) return fault;
+  if (!isPermanentCrash(fault) || !plannerRulesOf(scenario).describedSystems) return fault;
+  return { ...fault, when: { ...when, until: Math.max(when.from ?? 0, Math.min(when.until, horizonOf(scenario))) } };
 }
 
 function withLastingFaults({ added, frame }: WalkPlan, faults: readonly Fault[], quiet: Micros): EndedWalk {

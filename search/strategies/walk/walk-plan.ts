@@ -98,7 +98,8 @@ function drawPeriod(context: SearchContext, random: PlanRandom, timeout: Micros)
   const { begin } = observe(context);
   const horizon = horizonOf(scenario);
   const end = Math.max(begin + 1, Math.min(horizon, begin + timeout * random.integer(LENGTH.min, LENGTH.max)));
-  const slack = Math.min(horizon, afterOwnTimeline(scenario, end)) - end;
+  // An ending may wait two timeouts for its trigger.
+  const slack = Math.min(horizon - 2 * timeout, afterOwnTimeline(scenario, end)) - end;
   const delay = slack <= 0 ? 0 : random.pick([slack, random.integer(0, slack)]);
   return { begin: begin + delay, end: end + delay };
 }

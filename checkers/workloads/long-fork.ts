@@ -4,19 +4,14 @@ import { append } from '../../collections/maps.js';
 import { transactionsOf, type Transaction } from '../transactions/transaction.js';
 import { canonical, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
+import { forkedPairs, overlappingReads, shareTwoKeys, type GroupRead } from './overlapping-reads.js';
 import { WorkloadFindings, type Workload } from './workload.js';
-
-/** A read of a group of keys, and the keys for which it returned a written value. */
-interface View {
-  readonly read: Transaction;
-  readonly written: ReadonlySet<string>;
-}
 
 /**
  * Jepsen's long fork workload. Each key is written once, as in `[["w", 3, 1]]`, and groups of keys are read together,
  * as in `[["r", 3, null], ["r", 4, null]]`. A long fork occurs if one read sees only the write of key 3 and another
  * sees only the write of key 4, which is impossible if commits have a single order. Parallel snapshot isolation allows
- * long forks, but snapshot isolation does not.
+ * long forks, but snapshot isolation does not. Unlike in Jepsen, the groups may overlap.
  */
 export const longFork: Workload = eachKey({
   name: 'long-fork',
@@ -28,32 +23,36 @@ export const longFork: Workload = eachKey({
     const { transactions } = transactionsOf(history, 'rw-register');
     const findings = new WorkloadFindings(options);
     const values = valuesOf(transactions);
-    const groups = new Map<string, View[]>();
+    const groups = new Map<string, GroupRead[]>();
     for (const read of transactions) {
       if (read.outcome !== 'ok' || read.operations.some(({ f }) => f !== 'r')) continue;
       if (!findings.take(read.operations.length, 100 * read.operations.length)) break;
-      const view = { read, written: writtenIn(read, values) };
-      const keys = [...new Set(read.operations.map(({ key }) => canonical(key)))]
-        .sort((a, b) => (a < b ? -1 : 1))
-        .join();
-      append(groups, keys, view);
+      const keys = new Set(read.operations.map(({ key }) => canonical(key)));
+      const group = [...keys].sort((a, b) => (a < b ? -1 : 1)).join();
+      append(groups, group, { read, keys: groups.get(group)?.[0]?.keys ?? keys, written: writtenIn(read, values) });
     }
-    for (const views of groups.values()) findForks(views, findings);
     const reads = [...groups.values()];
+    for (const views of reads) findForks(views, findings);
+    const overlapping = overlappingReads(reads.flat());
+    for (const [first, second] of forkedPairs(overlapping, findings)) {
+      // `findForks` has reported the forks within a group.
+      if (first.keys !== second.keys) reportIfForked(first, second, findings);
+    }
     const writes = transactions.filter(({ operations }) => operations.some(({ f }) => f !== 'r'));
     findings.requireWrite(
       writes,
       reads.some((views) => views.some(({ written }) => written.size > 0)),
     );
     if (groups.size === 0) findings.comparedNothing('no group of keys was read');
-    else if (!reads.some(canFork)) findings.comparedNothing('no group of two or more keys was read twice');
+    else if (!reads.some(canFork) && !shareTwoKeys(overlapping, findings))
+      findings.comparedNothing('no group of two or more keys was read twice');
     return findings.result('long-fork', transactions.length);
   },
 });
 
-/** A fork needs two reads of the same group of at least two keys. */
-function canFork([first, second]: readonly View[]): boolean {
-  return second !== undefined && (first as View).read.operations.length > 1;
+/** A fork within a group needs two reads and two keys. */
+function canFork([, second]: readonly GroupRead[]): boolean {
+  return second !== undefined && second.keys.size > 1;
 }
 
 /**
@@ -114,19 +113,27 @@ function writtenIn({ id, call, operations }: Transaction, values: ReadonlyMap<st
  * read that saw fewer. It is therefore enough to sort the reads by the number of writes they saw, and compare
  * neighbours.
  */
-function findForks(views: readonly View[], findings: WorkloadFindings): void {
+function findForks(views: readonly GroupRead[], findings: WorkloadFindings): void {
   const rising = [...views].sort((a, b) => a.written.size - b.written.size);
   for (const [i, more] of rising.entries()) {
     const less = rising[i - 1];
     if (less === undefined || !findings.take(less.written.size)) continue;
-    const missed = [...less.written].find((key) => !more.written.has(key));
-    if (missed === undefined) continue;
-    const seen = [...more.written].find((key) => !less.written.has(key));
-    findings.add(
-      'long-fork',
-      [less.read.id, more.read.id],
-      () =>
-        `T${less.read.id} saw the write of key ${missed} but not of key ${seen}, and T${more.read.id} saw the opposite`,
-    );
+    reportIfForked(less, more, findings);
   }
+}
+
+function reportIfForked(first: GroupRead, second: GroupRead, findings: WorkloadFindings): void {
+  const onlyInFirst = keySeenOnlyBy(first, second);
+  const onlyInSecond = keySeenOnlyBy(second, first);
+  if (onlyInFirst === undefined || onlyInSecond === undefined) return;
+  findings.add(
+    'long-fork',
+    [first.read.id, second.read.id],
+    () =>
+      `T${first.read.id} saw the write of key ${onlyInFirst} but not of key ${onlyInSecond}, and T${second.read.id} saw the opposite`,
+  );
+}
+
+function keySeenOnlyBy({ written }: GroupRead, other: GroupRead): string | undefined {
+  return [...written].find((key) => other.keys.has(key) && !other.written.has(key));
 }

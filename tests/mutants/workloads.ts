@@ -5,13 +5,20 @@ const mutant = mutantsIn(
   'tests/checkers/workloads/workloads.test.ts',
   'tests/checkers/workloads/kafka.test.ts',
   'tests/checkers/workloads/watch.test.ts',
+  'tests/checkers/workloads/long-fork.test.ts',
 );
 
 export const mutants: readonly Mutant[] = [
   mutant('bank-total', 'bank', 'else if (total !== expected)', 'else if (false)'),
   mutant('bank-accounts-of-transfers', 'bank', "if (f !== 'transfer' || !isValueRecord(input)) continue;", 'continue;'),
   mutant('bank-one-read-tells-nothing', 'bank', 'statements.length === 1 && options.total === undefined', 'false'),
-  mutant('long-fork-neighbours', 'long-fork', 'if (missed === undefined) continue;', 'continue;'),
+  mutant('long-fork-neighbours', 'long-fork', 'reportIfForked(less, more, findings);', ''),
+  mutant('long-fork-across-groups', 'long-fork', 'first.keys !== second.keys', 'false'),
+  mutant('long-fork-reported-once', 'long-fork', 'first.keys !== second.keys', 'true'),
+  mutant('long-fork-common-keys', 'long-fork', 'other.keys.has(key) && ', ''),
+  mutant('long-fork-overlap-is-input', 'long-fork', ' && !shareTwoKeys(overlapping, findings)', ''),
+  mutant('long-fork-two-shared-keys', 'overlapping-reads', '(isShared).length > 1', '(isShared).length > 2'),
+  mutant('long-fork-longer-cycles', 'overlapping-reads', 'cyclic.length > 0 &&', 'false &&'),
   mutant('long-fork-by-size', 'long-fork', 'a.written.size - b.written.size', '0'),
   mutant('long-fork-one-write-a-key', 'long-fork', 'if (values.has(key))', 'if (false)'),
   mutant('set-lost-only-once-known', 'set-full', 'absent.call > known.at ? absent', 'absent.call > -1 ? absent'),

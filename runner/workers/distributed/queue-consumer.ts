@@ -2,6 +2,7 @@ import type { Job as QueuedJob, Worker } from 'bullmq';
 import type { SeedOutcome } from '../../../search/index.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import { WorkerPool } from '../pool/pool.js';
+import { RETRY_MS, withBackOff } from './back-off.js';
 import { decode, invalidMessage, toCompressedJson } from './encoding.js';
 import { keysOf, PREFIX } from './keys.js';
 import { requestSchema, toRemoteError, type Offer, type Reply, type Request } from './messages.js';
@@ -15,7 +16,6 @@ import type { ThreadSlots } from './thread-slots.js';
  * simply run again: machines also die for reasons of their own, and take all their jobs with them.
  */
 const STALLS_BEFORE_SUSPICION = 2;
-const RETRY_MS = 500;
 /** The time after which the threads of an idle queue are terminated, to free their memory for other queues. */
 const IDLE_MS = 5_000;
 
@@ -49,7 +49,8 @@ export class QueueConsumer {
     private readonly workerId: string,
   ) {
     const { leaseMs } = queue.offer;
-    this.worker = new connection.bullmq.Worker<unknown>(queue.name, (job, token) => this.process(job, token), {
+    const PausingWorker = withBackOff(connection.bullmq.Worker);
+    this.worker = new PausingWorker(queue.name, (job, token) => this.process(job, token), {
       connection: connection.redis,
       prefix: PREFIX,
       skipVersionCheck: true,

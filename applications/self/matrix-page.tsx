@@ -7,16 +7,19 @@ import {
   type MatrixCell,
   type RequestMatrix,
 } from '../../search/fuzz/request-matrix.js';
-import type { FuzzReport } from '../../report/json/campaign-reports.js';
+import type { FuzzReport, MergeReport } from '../../report/json/campaign-reports.js';
 import style from './matrix-page.css?raw';
 import { pageText } from '../../report/html/page.js';
 
-export type MatrixReport = Pick<FuzzReport, 'scenario' | 'runs' | 'failures' | 'matrix' | 'notChecked'>;
+export type MatrixReport = Pick<FuzzReport, 'scenario' | 'runs' | 'failures' | 'matrix' | 'notChecked'> &
+  Partial<Pick<MergeReport, 'missing'>>;
 
 /** The addresses of the runs that have been written. */
 type Links = ReadonlyMap<MatrixCell, string>;
 
-const STATUSES: Readonly<Record<CellRun['status'], readonly [mark: string, meaning: string]>> = {
+type Statuses = Readonly<Record<CellRun['status'], readonly [mark: string, meaning: string]>>;
+
+const STATUSES: Statuses = {
   violation: ['✗', 'a violation'],
   warning: ['!', 'a warning'],
   undecided: ['?', 'undecided'],
@@ -25,9 +28,17 @@ const STATUSES: Readonly<Record<CellRun['status'], readonly [mark: string, meani
   'not compared': ['○', 'nothing to compare'],
 };
 
+/** A missing shard may have a violation in any cell. */
+const PARTIAL_STATUSES: Statuses = { ...STATUSES, ok: ['?', 'equal to a serial order in the merged shards'] };
+
 /** Renders the pairs of requests and the faults that a campaign with `model: self` has tried. */
-export function matrixPage({ scenario, runs, notChecked }: MatrixReport, matrix: RequestMatrix, links: Links): string {
+export function matrixPage(
+  { scenario, runs, notChecked, missing = [] }: MatrixReport,
+  matrix: RequestMatrix,
+  links: Links,
+): string {
   const { requests, cells } = matrix;
+  const statuses = missing.length > 0 ? PARTIAL_STATUSES : STATUSES;
   const pairs = (requests.length * (requests.length + 1)) / 2;
   const found = cells
     .filter(({ worst }) => worst && worst.status !== 'ok')
@@ -43,9 +54,10 @@ export function matrixPage({ scenario, runs, notChecked }: MatrixReport, matrix:
         {counted(runs, 'seed')} tried {cells.filter(({ fault }) => fault === undefined).length} of{' '}
         {counted(pairs, 'pair')} of requests. Each cell shows its worst result, and opens that run.
       </p>
-      <Matrix matrix={matrix} links={links} />
+      {missing.length > 0 && <p>Missing shards: {missing.join(', ')}. Any cell may have a worse result there.</p>}
+      <Matrix matrix={matrix} links={links} statuses={statuses} />
       <ul class="legend">
-        {Object.entries(STATUSES).map(([status, words]) => (
+        {Object.entries(statuses).map(([status, words]) => (
           <li key={status} data-status={status}>
             {words.join(' ')}
           </li>
@@ -83,13 +95,15 @@ function nameOf({ requests, fault }: Pick<MatrixCell, 'requests' | 'fault'>): st
   return [...requests, fault ?? []].flat().join(' + ');
 }
 
+interface CellContext {
+  readonly links: Links;
+  readonly statuses: Statuses;
+}
+
 function Matrix({
   matrix: { requests, cells },
-  links,
-}: {
-  readonly matrix: RequestMatrix;
-  readonly links: Links;
-}): JSX.Element {
+  ...context
+}: CellContext & { readonly matrix: RequestMatrix }): JSX.Element {
   const byKey = new Map(cells.map((cell) => [cellKey(cell), cell]));
   const faults = [...new Set(cells.flatMap(({ fault }) => fault ?? []))];
   return (
@@ -117,13 +131,13 @@ function Matrix({
                 column < row ? (
                   <td key={other} />
                 ) : (
-                  <Cell key={other} cell={byKey.get(cellKey({ requests: [request, other] }))} links={links} />
+                  <Cell key={other} cell={byKey.get(cellKey({ requests: [request, other] }))} {...context} />
                 ),
               )}
               {faults.map((fault) => {
                 const cell = byKey.get(cellKey({ requests: [request], fault }));
                 return cell ? (
-                  <Cell key={fault} cell={cell} links={links} />
+                  <Cell key={fault} cell={cell} {...context} />
                 ) : (
                   <td key={fault} class="quiet">
                     none planned
@@ -138,7 +152,7 @@ function Matrix({
   );
 }
 
-function Cell({ cell, links }: { readonly cell: MatrixCell | undefined; readonly links: Links }): JSX.Element {
+function Cell({ cell, links, statuses }: CellContext & { readonly cell: MatrixCell | undefined }): JSX.Element {
   if (cell?.worst === undefined) return <td class="untried quiet">not tried</td>;
   const {
     experiments,
@@ -147,8 +161,8 @@ function Cell({ cell, links }: { readonly cell: MatrixCell | undefined; readonly
   } = cell;
   return (
     <td data-status={status}>
-      <a {...linkTo(cell, links)} title={message ?? `${nameOf(cell)}: ${STATUSES[status][1]}`}>
-        {STATUSES[status][0]} {kind ?? status}
+      <a {...linkTo(cell, links)} title={message ?? `${nameOf(cell)}: ${statuses[status][1]}`}>
+        {statuses[status][0]} {kind ?? status}
         {status === 'accepted' && <small>accepted</small>}
         <small>{experiments < points ? `${experiments} of ${points} points` : counted(experiments, 'test case')}</small>
         {!links.has(cell) && <small>run not written</small>}

@@ -116,7 +116,7 @@ export const mergeShape = fuzzShape.omit({ campaign: true }).extend({
   shards: objects({ shard: z.string(), file: z.string(), runs: count, interrupted: z.boolean() }).describe(
     'The shards that were merged; 2/4 means the second of four',
   ),
-  missing: strings.describe('Shards for which no file was given'),
+  missing: strings.describe('Shards for which no file was given. Without a failure, they make the verdict undecided'),
 });
 
 export type FuzzReport = z.infer<typeof fuzzShape>;

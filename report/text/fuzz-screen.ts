@@ -2,7 +2,7 @@ import { legible } from '../../checkers/report/legible.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import { partsText } from '../../diagnosis/explain/explanation.js';
 import type { WarnedRuns } from '../../search/index.js';
-import type { FuzzReport } from '../json/campaign-reports.js';
+import type { FuzzReport, MergeReport } from '../json/campaign-reports.js';
 import { withUntriedCounted } from '../main-gaps.js';
 import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
@@ -24,7 +24,7 @@ import { legibleReport } from './legible-report.js';
 import { checksNothing } from '../../harness/check/checks-nothing.js';
 import { hasExtraViolation } from '../../search/invariants/doubted-invariant.js';
 
-type Summary = Omit<FuzzReport, 'campaign'>;
+type Summary = Omit<FuzzReport, 'campaign'> & Partial<Pick<MergeReport, 'missing'>>;
 
 const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
@@ -68,9 +68,9 @@ export function fuzzScreen(campaign: Summary, terminal: Terminal, shown = 0, isF
   return lines.join('\n');
 }
 
-/** True if the campaign is undecided although each of its runs was decided. */
-function isUnchecked({ verdict, undecided }: Summary): boolean {
-  return verdict === 'undecided' && undecided === 0;
+/** True if the campaign is undecided although each of its runs was decided, and no shard is missing. */
+function isUnchecked({ verdict, undecided, missing = [] }: Summary): boolean {
+  return verdict === 'undecided' && undecided === 0 && missing.length === 0;
 }
 
 function isIdle({ checked }: Summary): boolean {
@@ -97,7 +97,7 @@ function verdictMark(report: Summary, { paint }: Terminal): string {
 }
 
 function outcomes(report: Summary): string[] {
-  const { runs, failed, undecided, setAside, stalled = [], warnings = [] } = report;
+  const { runs, failed, undecided, setAside, stalled = [], warnings = [], missing = [] } = report;
   const parts = [many(failed, 'failure')];
   if (setAside !== undefined) parts.push(`${setAside} set aside`);
   if (undecided > 0) parts.push(`${undecided} undecided`);
@@ -107,6 +107,7 @@ function outcomes(report: Summary): string[] {
   if (hasExtraViolation(report)) parts.push('a violation in an extra run');
   else if (isIdle(report) && report.verdict === 'ok') parts.push('nothing was checked');
   else if (report.rarelyChecked !== undefined) parts.push('most runs skipped a final check');
+  if (missing.length > 0) parts.push(`${many(missing.length, 'shard')} missing`);
   if (report.interrupted) parts.push('interrupted');
   return parts;
 }

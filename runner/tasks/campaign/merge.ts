@@ -60,6 +60,9 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const repros = new ReproFiles(folder, campaignName(key), '.json', series);
   const examined = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.examined ?? {})));
   const present = new Set(shards.map((shard) => shard.place.shard));
+  const missing = Array.from({ length: place.of }, (_, shard) => shard)
+    .filter((shard) => !present.has(shard))
+    .map((shard) => shardText({ shard, of: place.of }));
   const report = fuzzReport(
     // The report's commands must repeat the same faults, although the default planner may have changed.
     key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
@@ -71,6 +74,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   return {
     ...(state.failed > 0 ? report : withDoubts(report, longest?.doubtedInvariants ?? [])),
     ...coverageOfCampaign(tally, folder),
+    ...(missing.length > 0 && report.verdict === 'ok' && { verdict: 'undecided' }),
     interrupted: shards.some(({ isOver }) => !isOver),
     shards: shards.map((shard) => ({
       shard: shardText(shard.place),
@@ -78,9 +82,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
       runs: shard.tally.runs,
       interrupted: !shard.isOver,
     })),
-    missing: Array.from({ length: place.of }, (_, shard) => shard)
-      .filter((shard) => !present.has(shard))
-      .map((shard) => shardText({ shard, of: place.of })),
+    missing,
   };
 }
 

@@ -1,9 +1,13 @@
+import { isServed } from '../../engine/clients/is-served.js';
 import type { Aftermath, ContinuationOptions, Steering } from '../../engine/control/aftermath.js';
-import { seconds, type HistoryEvent, type Micros, type ObservedEvent, type RunResult } from '../../engine/index.js';
+import { seconds, type HistoryEvent, type Micros, type RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { Repetitions } from '../run/repetitions.js';
 import type { JudgedRun } from '../run/scenario-run.js';
+import { excuseRequests } from './excuse-requests.js';
 import { patienceOf } from './recovery-period.js';
 import { WHOLE_SERVICE } from './stalls.js';
+import { outcomeIn } from './subjects.js';
 import type { Moment, SubjectResult, Suspect } from './suspect.js';
 
 /** A subject is stuck only if the continuation has not served it in this many times the limit. */
@@ -15,7 +19,6 @@ const IDLE = { events: 10_000, duration: seconds(120) };
 /** A type belongs to the traffic of a stall if it has this fraction of the count of the most frequent type. */
 const FREQUENT = 0.05;
 const TYPES_MAX = 12;
-const OUTCOMES: ReadonlySet<ObservedEvent['kind']> = new Set(['ok', 'fail', 'info']);
 
 /** The answers for one run. Every subject that they omit was served. */
 export interface Liveness {
@@ -35,6 +38,8 @@ export class LivenessJudge {
   private moment: Moment;
   private deliveries: ReadonlyMap<string, number> | undefined;
   private readonly limit: Micros;
+  /** The kinds of request that were served, and that failed, after the continuation had lasted for one limit. */
+  private readonly later = { served: new Set<string>(), failed: new Set<string>() };
 
   constructor(
     private readonly run: JudgedRun,
@@ -49,8 +54,9 @@ export class LivenessJudge {
   }
 
   readonly options = {
-    observer: ({ kind, body }) => {
-      if (OUTCOMES.has(kind)) for (const suspect of this.followed) suspect.see?.(body as unknown as HistoryEvent);
+    observer: (event) => {
+      const outcome = outcomeIn(event);
+      if (outcome !== undefined) this.see(outcome);
       return undefined;
     },
     wantedKeys: () => this.open.flatMap(({ key }) => key ?? []),
@@ -60,6 +66,12 @@ export class LivenessJudge {
       return isAffordable && this.open.length > 0 && !this.hasFoundStuck ? STORM_BUDGET_FACTOR : 1;
     },
   } satisfies ContinuationOptions;
+
+  private see(outcome: HistoryEvent): void {
+    for (const suspect of this.followed) suspect.see?.(outcome);
+    if (outcome.time - this.moment.start <= this.limit) return;
+    this.later[isServed(outcome) ? 'served' : 'failed'].add(outcome.f);
+  }
 
   /** Call this at every poll of the continuation. */
   poll(now: Micros): ReturnType<Steering> {
@@ -86,19 +98,30 @@ export class LivenessJudge {
     return this.open.some((suspect) => suspect.seemsStuck(this.moment));
   }
 
-  /** @param runWithoutFaults is called at most once */
-  conclude(runWithoutFaults: () => RunResult | undefined): Liveness {
-    const { moment, suspects } = this;
+  /** True if the probes have tried each operation in vain. A service may stop entirely after it has met `progress`. */
+  private get servesNothing(): boolean {
+    const { served, failed } = this.later;
+    const repeated = this.run.scenario.clients?.operations.filter(({ times }) => times === undefined) ?? [];
+    return served.size === 0 && repeated.every(({ request }) => failed.has(request));
+  }
+
+  conclude(repetitions: Repetitions): Liveness {
+    const { run, moment, suspects } = this;
     const service = suspects.find(({ cause }) => cause === WHOLE_SERVICE)?.conclude(moment, () => undefined);
+    // Nothing excuses a service that has stopped entirely.
+    const hasStopped = service?.answer === 'stuck';
     let control: { readonly result: RunResult | undefined } | undefined;
     const withoutFaults = (): RunResult | undefined =>
-      service?.answer === 'stuck' ? undefined : (control ??= { result: runWithoutFaults() }).result;
-    const all = suspects.flatMap((suspect) =>
+      hasStopped
+        ? undefined
+        : (control ??= { result: repetitions.withoutFaults(run.scenario, ({ result }) => result) }).result;
+    const results = suspects.flatMap((suspect) =>
       suspect.cause === WHOLE_SERVICE ? [] : suspect.conclude(moment, withoutFaults),
     );
+    const all = hasStopped || this.servesNothing ? results : excuseRequests(run, results, repetitions, moment.horizon);
     const unserved = [...all, ...(service ? [service] : [])].filter(({ answer }) => answer !== 'late');
     const isShown = (result: SubjectResult): boolean =>
-      this.run.stalls.includes(result.stall) || !unserved.some((wider) => implies(wider, result));
+      run.stalls.includes(result.stall) || !unserved.some((wider) => implies(wider, result));
     const isStuck = unserved.some(({ answer }) => answer === 'stuck');
     const traffic = isStuck && this.deliveries && frequentTypes(this.deliveries);
     return { service, subjects: all.filter(isShown), ...(traffic && { traffic }) };
@@ -117,5 +140,7 @@ function implies(wider: SubjectResult, { stall, answer }: SubjectResult): boolea
   const { request, key, part } = wider.stall;
   if (request === undefined || (key ?? part) !== undefined) return false;
   if (stall.node !== undefined) return wider.answer === 'stuck' && answer !== 'stuck';
+  // One key may be refused for a good reason while another hangs.
+  if (wider.answer === 'excused' && answer === 'stuck') return false;
   return stall.request === request && stall.key !== undefined;
 }

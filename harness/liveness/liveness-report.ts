@@ -9,6 +9,7 @@ import { asExpected, type JudgedRun, type ScenarioRun } from '../run/scenario-ru
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { FEW_NODES } from '../swarm/plan-frame.js';
 import { STUCK, type Warning } from '../warnings/warning.js';
+import { usedExemptions } from './exemptions.js';
 import { whyReplicasUnchecked } from './find-suspects.js';
 import { allowsPartialOutage, hasPositions } from './lasting-faults.js';
 import type { Liveness } from './liveness-judge.js';
@@ -22,11 +23,19 @@ export const PARTIAL_OUTAGES: NotChecked = {
 };
 
 const CUT_SHORT = 'the continuation could not tell late from stuck';
+const EXEMPTION_ADVICE = 'if that is intended, add this to the scenario:';
 
 export function warningOf(result: Pick<SubjectResult, 'stall' | 'cause' | 'sequel'>): Warning {
   const { stall, cause, sequel } = result;
   const message = sequel === null ? stall.message : `${stall.message}; ${sequel}`;
   return { kind: 'stall', message, cause, ...definedFields(stall, ['part', 'node']) };
+}
+
+/** Like `warningOf`, but ends with the line that would exempt the request. */
+export function advisingWarningOf(result: SubjectResult): Warning {
+  const warning = warningOf(result);
+  if (result.exemptionLine === undefined) return warning;
+  return { ...warning, message: `${warning.message}; ${EXEMPTION_ADVICE} ${result.exemptionLine}` };
 }
 
 /**
@@ -47,7 +56,8 @@ export function serviceDiagnosis(
     return stalls.length === 0 ? {} : { diagnosis: message, cause: part ?? 'stalled' };
   }
   const stuck = subjects.find(({ answer }) => answer === 'stuck');
-  if (stuck) return { diagnosis: `service is partly stuck: ${warningOf(stuck).message}`, cause: SERVICE_CAUSES.stuck };
+  if (stuck)
+    return { diagnosis: `service is partly stuck: ${advisingWarningOf(stuck).message}`, cause: SERVICE_CAUSES.stuck };
   const unserved = subjects.find(({ answer, stall }) => answer === 'by design' && stall.request !== undefined);
   if (unserved && allowsPartialOutage(scenario, result))
     return {
@@ -68,12 +78,19 @@ function isSettled({ answer, isReported, sequel }: SubjectResult): boolean {
 
 /** Turns the warnings about stuck subjects into violations, if the run has `progress` and has not failed yet. */
 export function failIfStuck(run: ScenarioRun, { subjects }: Liveness): ScenarioRun {
-  const stuck = subjects.filter(({ answer }) => answer === 'stuck').map(warningOf);
-  if (stuck.length === 0 || run.verdict === 'violation' || run.scenario.progress === undefined) return run;
-  const violations = stuck.map(({ kind: _, ...fields }) => ({ property: STUCK, ...fields }));
-  const warnings = run.warnings.filter((warning) => !stuck.some(({ message }) => warning.message.startsWith(message)));
+  const violations = subjects.filter(({ answer }) => answer === 'stuck').map(violationOf);
+  if (violations.length === 0 || run.verdict === 'violation' || run.scenario.progress === undefined) return run;
+  const warnings = run.warnings.filter(
+    (warning) => !violations.some(({ message }) => warning.message.startsWith(message)),
+  );
   const expected = asExpected(run.scenario, 'violation', violations);
   return { ...run, verdict: 'violation', undecided: null, expected, violations, warnings };
+}
+
+function violationOf(result: SubjectResult): Violation {
+  const { kind: _, ...fields } = warningOf(result);
+  const { exemptionLine } = result;
+  return { property: STUCK, ...fields, ...(exemptionLine && { details: [EXEMPTION_ADVICE, exemptionLine] }) };
 }
 
 /** Lists the ways in which a subject of this run may be stuck without a failure or a warning. */
@@ -81,6 +98,7 @@ export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCov
   const { scenario, result } = run;
   if (run.verdict === 'violation') return [];
   const limits = new Map<string, string>();
+  for (const { check, reason } of usedExemptions(scenario, result.history)) limits.set(check, reason);
   for (const subject of subjects) {
     const { answer, isReported, isCutShort = false } = subject;
     const { message } = warningOf(subject);

@@ -88,7 +88,7 @@ function lastChangeText(scenario: Scenario, time: Micros): string {
 }
 
 /** True if the scenario is meant to show that the protocol stalls, for example without a majority. */
-function expectsStall({ expects }: Scenario): boolean {
+export function expectsStall({ expects }: Scenario): boolean {
   return typeof expects === 'object' && expects.violation === 'progress';
 }
 

@@ -3,14 +3,13 @@ import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { HistoryEvent, Micros, RunResult } from '../../engine/index.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { oneLine, roughly } from '../warnings/warning-text.js';
+import { areFailuresExempt } from './exemptions.js';
 import { allowsPartialOutage, lastingFaultsText } from './lasting-faults.js';
-import { keyTextOf, ServiceLog } from './service-log.js';
+import { ServiceLog } from './service-log.js';
 import { FAILURES_MIN, isRefusal } from './service-record.js';
 import { causeOfStall, type Stall } from './stalls.js';
+import { concerns, MISSING_PROBES_MAX } from './subjects.js';
 import type { Answer, Moment, SubjectResult, Suspect } from './suspect.js';
-
-/** If this many probes have missed a subject, the workload no longer asks for it. */
-const MISSING_PROBES_MAX = 200;
 
 /** A kind of request, a kind with one key or, if the stall names neither, the whole service. */
 export class RequestSuspect implements Suspect {
@@ -41,7 +40,7 @@ export class RequestSuspect implements Suspect {
 
   see(outcome: HistoryEvent): void {
     if (!this.isProbed) return;
-    if (!this.matches(outcome)) this.missed++;
+    if (!concerns(outcome, this)) this.missed++;
     else if (isServed(outcome)) this.servedAt ??= outcome.time;
     else this.failures.push(outcome);
   }
@@ -60,20 +59,22 @@ export class RequestSuspect implements Suspect {
   }
 
   conclude(moment: Moment, withoutFaults: () => RunResult | undefined): SubjectResult {
-    const { run, servedAt } = this;
+    const { run, servedAt, request, key, failures } = this;
     if (servedAt !== undefined) return this.result('late', this.servedText(servedAt));
-    if (!this.isProbed || (this.failures.length === 0 && !this.isEvident)) return this.result('not checked', null);
+    if (!this.isProbed || (failures.length === 0 && !this.isEvident)) return this.result('not checked', null);
     const lasting = lastingFaultsText(run.result);
-    const error = this.isEvident ? undefined : this.failures.at(-1)?.error;
+    const error = this.isEvident ? undefined : failures.at(-1)?.error;
     const sequel =
       `still not served ${roughly(moment.now - moment.start)} after the run` +
       `${error === undefined ? '' : ` (${oneLine(error)})`}${lasting === null ? '' : `, while ${lasting}`}`;
+    if (request !== undefined && areFailuresExempt(run.scenario, request, failures))
+      return { ...this.result('excused', `${sequel}; exempted by allowStuck`), isReported: false };
     if (!this.seemsStuck(moment)) return { ...this.result('not checked', sequel), isCutShort: true };
-    if (this.request === undefined) return this.result('stuck', sequel);
+    if (request === undefined) return this.result('stuck', sequel);
     if (allowsPartialOutage(run.scenario, run.result)) return this.result('by design', sequel);
-    return this.isAlsoRefused(this.request, withoutFaults)
+    return this.isAlsoRefused(request, withoutFaults)
       ? this.result('by design', `${sequel}; it is also refused without faults`)
-      : this.result('stuck', sequel);
+      : { ...this.result('stuck', sequel), stuck: { request, key, failures } };
   }
 
   /** Another key may be the one that sells out in the other run, so every key counts. */
@@ -91,14 +92,9 @@ export class RequestSuspect implements Suspect {
   /** A service that has served none of these operations before has not resumed, but begun. */
   private servedText(time: Micros): string {
     const hasServed = this.run.result.history.some(
-      (event) => event.time < time && isServed(event) && this.matches(event),
+      (event) => event.time < time && isServed(event) && concerns(event, this),
     );
     return `it ${hasServed ? 'resumed' : 'was first served'} at ${roughly(time)}`;
-  }
-
-  private matches(event: HistoryEvent): boolean {
-    const { request = event.f, key } = this;
-    return event.f === request && (key === undefined || keyTextOf(event) === key);
   }
 }
 

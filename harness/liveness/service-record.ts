@@ -55,6 +55,11 @@ export class ServiceRecord {
     if (this.failures.length > 0) this.failures.length = 0;
   }
 
+  /** The failures since the last success that are in the recovery period. */
+  get recentFailures(): HistoryEvent[] {
+    return this.failures.filter(({ time }) => time >= this.from);
+  }
+
   get lastServedText(): string {
     const { lastServedAt } = this;
     return lastServedAt < 0 ? 'not served during the run' : `not served after t = ${formatDuration(lastServedAt)}`;
@@ -140,6 +145,15 @@ export class ServiceRecord {
 /** True for an error that a node has given as its answer. */
 export function isRefusal(outcome: HistoryEvent): boolean {
   return !isServed(outcome) && outcome.error !== TIMED_OUT && outcome.error !== NOT_TAKEN;
+}
+
+/**
+ * Returns the distinct refusals in the second half of a series of failures. The first half may have passing errors, such
+ * as "starting". The result is empty for a request that only waits.
+ */
+export function lastingRefusals(failures: readonly HistoryEvent[]): string[] {
+  const later = failures.slice(Math.floor(failures.length / 2));
+  return [...new Set(later.filter(isRefusal).map(({ error = '' }) => error))];
 }
 
 function mayBeCoincidence(failures: number, failureRate: number): boolean {

@@ -3,6 +3,7 @@ import { formatDuration, ms, type Micros, type PartResult, type RunResult } from
 import { partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
 import { behind, dispensableParts, type SystemPart } from '../check/part-graph.js';
+import { endsExempt } from './exemptions.js';
 import { recoveryPeriodOf, type RecoveryPeriod } from './recovery-period.js';
 import { ServiceLog } from './service-log.js';
 import type { ServiceRecord } from './service-record.js';
@@ -55,7 +56,7 @@ export function findStalls(scenario: Scenario, result: RunResult, from: Micros):
   const stalls = servicesOf(scenario, result, from).flatMap(({ part, copy, request, record }): Stall[] => {
     const stopped = record.whyStopped(isHurried ? fitted(period) : period);
     const why = stopped ?? (hasEndlessFault ? null : record.whyCollapsed(period));
-    if (why === null) return [];
+    if (why === null || endsExempt(scenario, request, record)) return [];
     const message = `${request} was ${why}`;
     return [part ? { part: part.name, request, message: `${copy} stalled: ${message}` } : { request, message }];
   });

@@ -1,11 +1,17 @@
 import { requestsOf } from '../../engine/clients/requests-of.js';
+import type { HistoryEvent, ObservedEvent } from '../../engine/index.js';
 import type { LaggingReplica } from '../../engine/nodes/replica-positions.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { ServiceLog } from './service-log.js';
+import { endsExempt } from './exemptions.js';
+import { keyTextOf, type ServiceLog } from './service-log.js';
 import type { ServiceRecord } from './service-record.js';
+import type { Suspect } from './suspect.js';
 
 /** A subject that has recovered is in doubt again after this many failures in a row. */
 const RELAPSE_FAILURES = 3;
+/** If this many probes have missed a subject, the workload no longer asks for it. */
+export const MISSING_PROBES_MAX = 200;
+const OUTCOMES: ReadonlySet<ObservedEvent['kind']> = new Set(['ok', 'fail', 'info']);
 
 export interface RequestSubject {
   readonly request: string;
@@ -13,14 +19,18 @@ export interface RequestSubject {
   readonly record: ServiceRecord;
 }
 
-/** Returns the workload's kinds of request, each followed by its keys. A key that was used once is probably unique. */
-export function requestSubjectsOf({ clients }: Scenario, log: ServiceLog): RequestSubject[] {
-  const requests = new Set(requestsOf(clients?.operations).map(({ request }) => request));
-  return [...log.kinds].flatMap(([request, ofKind]) => {
+/**
+ * Returns the workload's kinds of request, each followed by its keys, unless they are exempt. A key that was used once
+ * is probably unique.
+ */
+export function requestSubjectsOf(scenario: Scenario, log: ServiceLog): RequestSubject[] {
+  const requests = new Set(requestsOf(scenario.clients?.operations).map(({ request }) => request));
+  const subjects = [...log.kinds].flatMap(([request, ofKind]) => {
     const keys = Array.from(log.keysOf(request), ([key, record]) => ({ request, key, record }));
     const reused = keys.filter(({ record }) => record.operations.length > 1);
     return requests.has(request) ? [{ request, record: ofKind }, ...reused] : [];
   });
+  return subjects.filter(({ request, record }) => !endsExempt(scenario, request, record));
 }
 
 export function hasRelapsed({ failures }: ServiceRecord): boolean {
@@ -34,4 +44,14 @@ export function hasRelapsed({ failures }: ServiceRecord): boolean {
 export function isBehind({ currentAsOf }: LaggingReplica, log: ServiceLog): boolean {
   const recoveries = Array.from(log.kinds.values(), ({ recoveredAt = 0 }) => recoveredAt);
   return currentAsOf < Math.max(log.from + 1, ...recoveries);
+}
+
+/** True if an event belongs to a subject. A subject without a request is the whole service. */
+export function concerns(event: HistoryEvent, { request = event.f, key }: Pick<Suspect, 'request' | 'key'>): boolean {
+  return event.f === request && (key === undefined || keyTextOf(event) === key);
+}
+
+/** Returns the end of an operation, if the event is one. */
+export function outcomeIn({ kind, body }: ObservedEvent): HistoryEvent | undefined {
+  return OUTCOMES.has(kind) ? (body as unknown as HistoryEvent) : undefined;
 }

@@ -38,10 +38,20 @@ export interface Moment {
  * - `late`: it was served after the limit, with the same faults in place.
  * - `stuck`: it was never served, although clients kept asking.
  * - `by design`: it was never served, but the scenario does not claim that it would be.
+ * - `excused`: a request is exempt, or depends on a scripted request that a fault took away.
+ * - `blocking`: a request also waits for ever without faults.
  * - `idle`: a replica stayed behind only while nothing was added to the log.
  * - `not checked`: nobody asked often enough, or the continuation ended too soon.
  */
-export type Answer = 'late' | 'stuck' | 'by design' | 'idle' | 'not checked';
+export type Answer = 'late' | 'stuck' | 'by design' | 'excused' | 'blocking' | 'idle' | 'not checked';
+
+/** A kind of request, or a kind with one key, that a continuation has never served. */
+export interface StuckRequest {
+  readonly request: string;
+  readonly key: string | undefined;
+  /** Its outcomes in the continuation. */
+  readonly failures: readonly HistoryEvent[];
+}
 
 export interface SubjectResult {
   readonly answer: Answer;
@@ -54,4 +64,8 @@ export interface SubjectResult {
   readonly isReported: boolean;
   /** True if the subject is not checked because the continuation ended too soon. */
   readonly isCutShort?: boolean;
+  /** The evidence with which `excuseRequests` compares its control runs. */
+  readonly stuck?: StuckRequest;
+  /** The line with which the scenario would exempt the request. */
+  readonly exemptionLine?: string;
 }

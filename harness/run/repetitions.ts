@@ -5,6 +5,7 @@ import {
   type HostServices,
   type Micros,
   type RunResult,
+  type ScriptedOperation,
   type SimulationConfig,
   type Violation,
 } from '../../engine/index.js';
@@ -21,6 +22,8 @@ interface UndisturbedOptions {
   readonly eventsMax?: number;
   /** Replaces the time at which the workload stops. With 0, the script is left out too. */
   readonly clientsStop: Micros | undefined;
+  /** Replaces the script. */
+  readonly script?: readonly ScriptedOperation[] | undefined;
 }
 
 /** Makes a run again, without a trace or the caller's observer. The original run cannot be continued afterwards. */
@@ -53,12 +56,12 @@ export class Repetitions {
    * Runs the workload on a healthy system. The run is twice as long, so that a stock which the original has used up runs
    * out here too. Returns undefined if it cannot be simulated.
    */
-  withoutFaults({ until }: Scenario): RunResult | undefined {
-    return this.undisturbed({ until: 2 * until, clientsStop: 2 * until }, ({ result }) => result);
+  withoutFaults<T>({ until }: Scenario, examine: Examine<T>, script?: readonly ScriptedOperation[]): T | undefined {
+    return this.undisturbed({ until: 2 * until, clientsStop: 2 * until, script }, examine);
   }
 
   /** Runs a healthy system, whose standby nodes still start. Returns undefined if it cannot be simulated. */
-  undisturbed<T>({ until, eventsMax, clientsStop }: UndisturbedOptions, examine: Examine<T>): T | undefined {
+  undisturbed<T>({ until, eventsMax, clientsStop, script }: UndisturbedOptions, examine: Examine<T>): T | undefined {
     const { finalPhase: _, observer: __, ...config } = this.configure({}).config;
     const { protocol, clients, faults = [], network, budget } = config;
     if (nodeKindOf(protocol).isRealTime === true) return undefined;
@@ -70,6 +73,7 @@ export class Repetitions {
       choices: {},
       network: { ...network, loss: 0, duplicate: 0 },
       ...(clients && clientsStop !== undefined && { clients: { ...clients, stop: clientsStop } }),
+      ...(script && { script }),
       ...(clientsStop === 0 && { script: [] }),
       ...(eventsMax !== undefined && { budget: { ...budget, events: eventsMax } }),
     };

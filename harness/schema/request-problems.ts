@@ -13,9 +13,9 @@ interface RequestWithKeep extends Asked {
   readonly keep?: string | undefined;
 }
 
-/** Validates the requests in a scenario's `clients`, `script`, `swarm` and `finalReads`. */
+/** Validates the requests in a scenario's `clients`, `script`, `swarm`, `finalReads` and `allowStuck`. */
 export function requestProblems(
-  { clients, script, swarm, finalReads }: ScenarioData,
+  { clients, script, swarm, finalReads, allowStuck = [] }: ScenarioData,
   protocol: AnyProtocol,
 ): Problem[] {
   const inRequest = (
@@ -47,7 +47,18 @@ export function requestProblems(
   const reads = final.flatMap((one, i) => inRequest(one, ['finalReads', 'operations', i], [], entry));
   const first = clients?.warmUp === undefined ? [] : (clients.warmUp.operations ?? DEFAULT_WARM_UP);
   const warmUp = first.flatMap((one, i) => inRequest(one, ['clients', 'warmUp', 'operations', i], [], entry));
-  return [...operations, ...warmUp, ...scripted, ...administration, ...reads, ...openingWeightProblems(clients)];
+  const exempt = allowStuck.flatMap(({ request }, i) =>
+    request === undefined ? [] : unknownRequest(request, ['allowStuck', i, 'request'], protocol),
+  );
+  return [
+    ...operations,
+    ...warmUp,
+    ...scripted,
+    ...administration,
+    ...reads,
+    ...exempt,
+    ...openingWeightProblems(clients),
+  ];
 }
 
 function openingWeightProblems(clients: ScenarioData['clients']): Problem[] {

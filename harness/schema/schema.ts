@@ -12,6 +12,7 @@ import type {
 import type { WithTarget } from '../../engine/faults/target-key.js';
 import { historyCheckSchema } from '../check/history/history-checks.js';
 import { clients, finalReads, scripted } from './clients-schema.js';
+import { exemption } from './exemption-schema.js';
 import { fault } from './fault-schema.js';
 import { cpu, recovery } from './load-schema.js';
 import { network } from './network-schema.js';
@@ -205,6 +206,10 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'Requires some request to be served within this time after the last fault ends, if a majority is reachable',
     ),
+  allowStuck: z
+    .array(exemption)
+    .optional()
+    .describe('The requests or refusals that may last for ever without counting as stuck. Default: none'),
   availability: probability.optional().describe('Requires at least this fraction of the operations to succeed'),
   recovery: recovery.optional().describe('Requires most operations to be served again after the last fault or spike'),
   runtimeVersion: runtimeVersion.describe('Runs programs by the rules of an earlier release, to repeat its seeds'),

@@ -3,10 +3,17 @@ import type { Violation } from '../../engine/index.js';
 import { isElectionRule } from '../../engine/programs/election-rules.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
+import { excuseBlockedClients } from '../liveness/blocked-clients.js';
 import { findSuspects } from '../liveness/find-suspects.js';
 import { followSuspects, needsUndisturbedEnd, type Followed } from '../liveness/follow-suspects.js';
 import type { Liveness } from '../liveness/liveness-judge.js';
-import { failIfStuck, livenessLimits, serviceDiagnosis, warningOf } from '../liveness/liveness-report.js';
+import {
+  advisingWarningOf,
+  failIfStuck,
+  livenessLimits,
+  serviceDiagnosis,
+  warningOf,
+} from '../liveness/liveness-report.js';
 import { patienceOf } from '../liveness/recovery-period.js';
 import { causeOfStall } from '../liveness/stalls.js';
 import { beforeFinalReads } from '../run/final-reads.js';
@@ -51,14 +58,15 @@ export function account(ended: EndedRun): ScenarioRun {
   const { liveness, findings, ...accounts } = wantsWarnings ? allAccounts(ended) : livenessAccounts(ended);
   const diagnosis = first && diagnosisOf(run, accounts.warnings, liveness, findings);
   const warnings = isTalking ? merged(accounts.warnings, findChatter(ended)) : accounts.warnings;
+  const judged = excuseBlockedClients(ended, liveness);
   const accounted = {
-    ...run,
+    ...judged,
     ...accounts,
     ...(liveness.traffic && { stallTraffic: liveness.traffic }),
     warnings,
     result: aftermath.result,
-    violations: run.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
-    coverage: [...run.coverage, ...accounts.coverage, ...livenessLimits(run, liveness)],
+    violations: judged.violations.map((violation) => (violation === first ? { ...first, ...diagnosis } : violation)),
+    coverage: [...judged.coverage, ...accounts.coverage, ...livenessLimits(judged, liveness)],
   };
   // A strict scenario keeps its own name for the failure.
   const isStrict = options.warnings !== false && forbids(run.scenario, 'stall');
@@ -82,7 +90,7 @@ function allAccounts(ended: EndedRun): Accounts {
   const followed: Followed = isSeparate
     ? followSuspects(run, suspects, { unused: undefined, repetitions, isBrief: options.expectsStuck === true })
     : findings;
-  const liveness = followed.judge.conclude(() => repetitions.withoutFaults(run.scenario));
+  const liveness = followed.judge.conclude(repetitions);
   const reported = liveness.subjects.filter(({ isReported, stall }) => isReported && !isMerelyLong(stall, findings));
   return {
     liveness,
@@ -102,11 +110,11 @@ function livenessAccounts({ run, options, aftermath, repetitions }: EndedRun): A
     repetitions,
     isBrief: options.expectsStuck === true,
   });
-  const liveness = followed.judge.conclude(() => repetitions.withoutFaults(run.scenario));
+  const liveness = followed.judge.conclude(repetitions);
   const reported = liveness.subjects.filter(
-    ({ isReported, answer }) => isReported && answer !== 'late' && answer !== 'by design',
+    ({ isReported, answer }) => isReported && answer !== 'late' && answer !== 'by design' && answer !== 'excused',
   );
-  const warnings = [...reported.map(warningOf), ...violationIn(followed, run)];
+  const warnings = [...reported.map(advisingWarningOf), ...violationIn(followed, run)];
   return { liveness, stalls: reported.map(({ stall }) => stall), warnings, coverage: [] };
 }
 

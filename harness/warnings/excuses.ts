@@ -42,7 +42,7 @@ export class Excuses {
       // The fuzzer's administrative requests, such as a change of leader, disturb a system as faults do.
       ...(added.script ?? []).map(({ at }) => ({ from: at, to: at })),
     ];
-    const rules = [scenario.network, added.network].flatMap(rulesOf);
+    const rules = [scenario.network, added.network].flatMap(linkRulesOf);
     const { timeout = DEFAULT_TIMEOUT } = scenario.clients ?? {};
     this.isSlow = rules.some(({ latency }) => latency && 2 * compileDistribution(latency).sample(TAIL) >= timeout);
     // A connection sends a lost message again, which the statistics do not show.
@@ -103,7 +103,7 @@ export class Excuses {
   }
 }
 
-function rulesOf(network: NetworkConfig = {}): LinkRule[] {
+export function linkRulesOf(network: NetworkConfig = {}): LinkRule[] {
   return [network, ...(network.links ?? [])];
 }
 

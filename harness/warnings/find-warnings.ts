@@ -7,10 +7,11 @@ import type { ProgramTrouble, Wait } from '../../engine/programs/wait.js';
 import { FRAMES_MAX } from '../../engine/stack-frames.js';
 import { withoutNames } from '../without-names.js';
 import { growingQueues } from '../check/load/growing-queues.js';
+import { isExempt } from '../liveness/exemptions.js';
 import { recoveryStart } from '../liveness/recovery-period.js';
 import type { Stall } from '../liveness/stalls.js';
 import type { LivenessJudge } from '../liveness/liveness-judge.js';
-import { warningOf } from '../liveness/liveness-report.js';
+import { advisingWarningOf, warningOf } from '../liveness/liveness-report.js';
 import type { SubjectResult } from '../liveness/suspect.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
@@ -126,7 +127,7 @@ function shortcutNote(steady: SteadyContinuation | undefined): string {
 function stalls({ run, trouble, outstanding, steady }: Findings, reported: readonly SubjectResult[]): Warning[] {
   return reported.map((result): Warning => {
     const { answer, sequel } = result;
-    if (answer !== 'late') return warningOf({ ...result, sequel: sequel && sequel + shortcutNote(steady) });
+    if (answer !== 'late') return advisingWarningOf({ ...result, sequel: sequel && sequel + shortcutNote(steady) });
     // Probes are a light load, and one of them may succeed although most requests fail.
     const isDoubtful = run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0;
     return isDoubtful ? warningOf({ ...result, sequel: null }) : { ...warningOf(result), kind: 'late' };
@@ -137,7 +138,8 @@ function stalls({ run, trouble, outstanding, steady }: Findings, reported: reado
 function silences({ trouble, probes, outstanding }: Findings, reported: readonly SubjectResult[]): Warning[] {
   const isReported = ({ request }: Silence): boolean =>
     reported.some(
-      ({ stall, answer }) => stall.request === request && (answer === 'stuck' || !probes.servedAt.has(request)),
+      ({ stall, answer }) =>
+        stall.request === request && (answer === 'stuck' || answer === 'blocking' || !probes.servedAt.has(request)),
     );
   const all = outstanding.silences(trouble).filter((one) => one.lastAskedAt > outstanding.end && !isReported(one));
   const ofNodes = all.filter(({ isClient }) => !isClient);
@@ -165,6 +167,7 @@ function unknownOutcomes(findings: Findings): Warning[] {
   const unexplained = trouble.unknown.filter(
     (one) =>
       one.startedAt <= outstanding.end &&
+      !(one.error === TIMED_OUT && isExempt(run.scenario, one.request)) &&
       !asserted.has(`${one.client} ${one.endedAt}`) &&
       !excuses.excuses(one, hasRecovered(one)),
   );

@@ -3,6 +3,7 @@ import type { RecoveryResults, Steering, Trouble } from '../../engine/control/af
 import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { isExempt } from '../liveness/exemptions.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses, slowestSince } from './excuses.js';
@@ -91,9 +92,11 @@ export class Outstanding {
     // A recorded request is repeated verbatim, so it may get status 500 as a duplicate for good. The serial runs of
     // `model: self` decide whether such a status is right.
     const isVerbatim = nodeKindOf(this.run.scenario.protocol).recordedStates !== undefined;
-    const hasStatus = ({ request }: Silence): boolean =>
-      unknown.findLast((outcome) => outcome.request === request)?.error.startsWith('status ') === true;
-    const unanswered = isVerbatim ? silences.filter((silence) => !hasStatus(silence)) : silences;
+    const isAllowed = ({ request }: Silence): boolean => {
+      const { error = '' } = unknown.findLast((outcome) => outcome.request === request) ?? {};
+      return (isVerbatim && error.startsWith('status ')) || isExempt(this.run.scenario, request, error);
+    };
+    const unanswered = silences.filter((silence) => !isAllowed(silence));
     return unanswered.filter(
       ({ since, lastAskedAt, attempts, isClient, hasAnswered }) =>
         since <= this.end &&
@@ -107,7 +110,10 @@ export class Outstanding {
   overdue({ open }: Trouble): Trouble['open'] {
     const { isLossy, quietSince } = this.excuses;
     if (isLossy) return [];
-    return open.filter(({ startedAt }) => startedAt >= quietSince && startedAt < this.overdueBefore);
+    return open.filter(
+      ({ startedAt, request }) =>
+        startedAt >= quietSince && startedAt < this.overdueBefore && !isExempt(this.run.scenario, request),
+    );
   }
 
   /**

@@ -1,18 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../../api/testing.js';
-import { runRepro, shrink, tryRepro, writtenOut } from '../../../diagnosis/index.js';
+import { runRepro } from '../../../diagnosis/index.js';
 import { defineProtocol, ms, seconds } from '../../../engine/index.js';
 import { runScenario } from '../../../harness/index.js';
-import { campaign, fuzz, lossOf, relay, restartOf, run, scenarioOf, seeds, shop } from './systems.js';
-
-const shrunk = async (scenario, found) => {
-  const host = {
-    run: async (repros) => repros.map((repro) => tryRepro(scenario, repro)),
-    writeOut: async (repro) => writtenOut(scenario, repro),
-    stopped: () => false,
-  };
-  return (await shrink(found, host, { runsMax: 60 })).repro;
-};
+import { campaign, fuzz, lossOf, relay, restartOf, run, scenarioOf, seeds, shop, shrunk } from './systems.js';
 
 describe('a service that needs a node which stays down', () => {
   const needsAll = relay((node) => [...node.peers, node.id]);

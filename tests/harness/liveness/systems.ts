@@ -1,3 +1,4 @@
+import { shrink, tryRepro, writtenOut } from '../../../diagnosis/index.js';
 import { defineProtocol, ms, seconds } from '../../../engine/index.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
 import { fuzzSeed } from '../../../search/index.js';
@@ -18,6 +19,15 @@ export const fuzz = (protocol, more?, seed = '1') => fuzzSeed(scenarioOf(protoco
 export const seeds = (count: number) => Array.from({ length: count }, (_, i) => String(i + 1));
 export const campaign = (scenario, count: number) =>
   seeds(count).map((seed) => fuzzSeed(scenario, seed, { settings: {} }));
+
+export const shrunk = async (scenario, found) => {
+  const host = {
+    run: async (repros) => repros.map((repro) => tryRepro(scenario, repro)),
+    writeOut: async (repro) => writtenOut(scenario, repro),
+    stopped: () => false,
+  };
+  return (await shrink(found, host, { runsMax: 60 })).repro;
+};
 
 export const restartOf = (target: string) => ({ do: 'crash', target, at: '1s', for: '300ms' });
 export const lossOf = (target: string) => ({ do: 'crash', target, at: '1s' });

@@ -1,0 +1,57 @@
+import { isServed } from '../../engine/clients/is-served.js';
+import type { History, HistoryEvent } from '../../engine/index.js';
+import { optional } from '../check/coverage.js';
+import { applyChecks } from '../run/apply-checks.js';
+import { beforeFinalReads } from '../run/final-reads.js';
+import type { JudgedRun } from '../run/scenario-run.js';
+import type { EndedRun } from '../warnings/follow-up.js';
+import { isExempt } from './exemptions.js';
+import type { Liveness } from './liveness-judge.js';
+import { checkProgress, expectsStall, violationsOf } from './progress.js';
+import { recoveryStart } from './recovery-period.js';
+import { concerns } from './subjects.js';
+
+const BLOCKED = 'the clients spent its time limit on requests that need not be served';
+
+/**
+ * Withdraws a violation of `progress` if service was late only because nobody asked for anything that could be served.
+ * For example, three clients with a timeout of 700 ms may each call `take` on an empty queue twice, and so send their
+ * first `size` after a limit of 1 s.
+ */
+export function excuseBlockedClients(ended: EndedRun, liveness: Liveness): JudgedRun {
+  const { run, options, aftermath, events } = ended;
+  if (!wereClientsBlocked(ended, liveness)) return run;
+  // The violation may have hidden that another check is undecided.
+  const { progress: _, ...withoutProgress } = run.scenario;
+  const watch = { events: [...events], findings: () => run.online };
+  const rechecked = applyChecks(withoutProgress, options, aftermath.result, watch);
+  const coverage = [...rechecked.coverage, optional('progress', BLOCKED)];
+  return { ...rechecked, scenario: run.scenario, progress: { unjudged: BLOCKED }, coverage };
+}
+
+function wereClientsBlocked({ run, aftermath }: EndedRun, { service, subjects }: Liveness): boolean {
+  const { scenario, added } = run;
+  if (service?.answer !== 'late' || run.violations.length > 1) return false;
+  if (expectsStall(scenario) || added.explored !== undefined) return false;
+  if (subjects.some(({ answer }) => answer === 'stuck')) return false;
+  const excused = subjects.filter(({ answer }) => answer === 'blocking' || answer === 'excused');
+  const isExcused = (event: HistoryEvent): boolean =>
+    isExempt(scenario, event.f, event.error) || excused.some(({ stall }) => concerns(event, stall));
+  const workload = beforeFinalReads(aftermath.result);
+  const history = withoutOperations(workload.history, (last) => !isServed(last) && isExcused(last));
+  if (history.length === workload.history.length) return false;
+  const from = recoveryStart(workload.quietSince, scenario, added);
+  const progress = checkProgress(scenario, added.faults ?? [], { ...workload, history }, from, true);
+  return progress !== null && violationsOf(progress).length === 0;
+}
+
+/** @param isRemoved receives the end of each operation, or its invocation if it is still open */
+function withoutOperations(history: History, isRemoved: (last: HistoryEvent) => boolean): History {
+  const ends = new Map<HistoryEvent['process'], HistoryEvent>();
+  const kept: HistoryEvent[] = [];
+  for (const event of history.toReversed()) {
+    if (event.type !== 'invoke') ends.set(event.process, event);
+    if (!isRemoved(ends.get(event.process) ?? event)) kept.push(event);
+  }
+  return kept.reverse();
+}

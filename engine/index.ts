@@ -14,6 +14,7 @@ export {
   type TimerHandlers,
 } from './protocol/protocol.js';
 export { invariant, type Invariant } from './protocol/invariant.js';
+export { agreedLeader, type AgreedLeaderOptions } from './election/agreed-leader.js';
 export type {
   NarratedMark,
   NarratedStep,

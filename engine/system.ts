@@ -5,6 +5,7 @@ import { FinalPhase } from './clients/final-phase.js';
 import { checkConfig } from './config-check.js';
 import type { SimulationConfig, SimulationInput } from './config.js';
 import type { ClientsConfig } from './clients/clients-config.js';
+import { electionFacts } from './election/election-facts.js';
 import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
 import { kindOf } from './faults/fault.js';
@@ -89,7 +90,7 @@ export class System {
     const hooks = new PostStepHooks(kernel);
     this.steps = new StepRunner(kernel, sender, timers, hooks);
     const dispatch = (entry: PendingIndex): void => this.dispatcher.dispatch(entry);
-    this.invariants = new Invariants(config.protocol, kernel);
+    this.invariants = new Invariants(config.protocol, kernel, (group) => electionFacts(kernel, this.faults, group));
     const notice = config.network?.notice;
     this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, this.invariants, dispatch, config.disk, notice);
     const { system } = config.protocol;

@@ -1,13 +1,15 @@
-import { invariant, type Invariant, type Micros } from '../engine/index.js';
+import { formatValue } from '../engine/content/format-plain.js';
+import { agreedLeader, invariant, type Invariant, type Micros, type NodeView } from '../engine/index.js';
 import { ELECTION_RULES } from '../engine/programs/election-rules.js';
 import { formatSeconds } from '../engine/time.js';
 import { termination } from './javascript/globals/process-exit.js';
 import { exposers } from './javascript/process/exposed-state.js';
 import { ProgramSystem } from './program-system.js';
-import type { ProgramsShape } from './programs-definition.js';
+import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
 
 /** In such a role, a node may expose the term that it proposes, and give it up again. */
 const PRE_VOTE_ROLE = /pre[-_ ]?(candidate|vot|elect)|prospective/i;
+const NON_LEADING_ROLE = /follower|candidate/i;
 
 interface HeldTerm {
   readonly term: number | bigint;
@@ -54,6 +56,21 @@ export const singleVote: Invariant<ProgramsShape> = invariant({
   },
   vacuous: ({ hasVotes }) => (hasVotes ? null : 'no node called splitbrain.voted'),
 });
+
+/** Returns the invariant that a definition's `agreedLeader` selects, if any. */
+export function agreedLeaderChecks(selected: ProgramsDefinition['agreedLeader'] = false): Invariant<ProgramsShape>[] {
+  if (selected === false) return [];
+  return [agreedLeader(exposedLeader, selected === true ? {} : selected)];
+}
+
+/** A library may update `leader` only when it hears from another node, so the role decides whether the node leads. */
+function exposedLeader({ id, volatile: { role, leader } }: NodeView<ProgramsShape>): string | null | undefined {
+  if (leader === undefined) return undefined;
+  const roleName = typeof role === 'string' ? role : '';
+  if (roleName.toLowerCase() === 'leader') return id;
+  if (leader === id && NON_LEADING_ROLE.test(roleName)) return null;
+  return leader === null || typeof leader === 'string' ? leader : formatValue(leader);
+}
 
 /**
  * A library that is shutting down may report term 0, a line of a log may be late, and a child process may restart while

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { types } from 'node:util';
 import { isRecord } from '../collections/objects.js';
+import { AGREED_LEADER_OPTIONS, areAgreedLeaderOptions } from '../engine/election/agreed-leader.js';
 import { formatValue } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
 import { US_PER_MS, type Micros } from '../engine/time.js';
@@ -66,6 +67,10 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
       typeof value === 'boolean' ||
       value === 'strict' ||
       (Array.isArray(value) && value.every(oneOf(...CONSENSUS_CHECKS)[1])),
+  ],
+  agreedLeader: [
+    `true, or ${AGREED_LEADER_OPTIONS}`,
+    (value) => typeof value === 'boolean' || areAgreedLeaderOptions(value),
   ],
   convergence: [
     'true, or an object with withinMs (a number > 0) and keeps (a list of requests)',

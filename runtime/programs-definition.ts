@@ -1,4 +1,4 @@
-import type { Invariant, Plain } from '../engine/index.js';
+import type { AgreedLeaderOptions, Invariant, Plain } from '../engine/index.js';
 import type { FaultModel } from '../engine/faults/fault-model.js';
 import type { Decoder } from './decoder.js';
 import type { Program } from './program.js';
@@ -67,6 +67,8 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
    * `vote` then only warn, as they do in a list that has `election` without them.
    */
   readonly consensus?: boolean | 'strict' | readonly ConsensusCheck[];
+  /** Checks that, in the end, exactly one node leads, and all running nodes expose its name as `leader`. */
+  readonly agreedLeader?: boolean | AgreedLeaderOptions;
   /** Ends every run with a recovery period, after which the nodes' `splitbrain.document` must be equal. */
   readonly convergence?: boolean | ConvergenceOptions;
   /**

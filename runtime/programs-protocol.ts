@@ -14,6 +14,7 @@ import type { RuntimeVersion } from '../engine/programs/runtime-version.js';
 import type { NodeKind } from '../engine/protocol/node-kind.js';
 import { consensusChecks } from './consensus-checks.js';
 import { convergenceChecks } from './convergence/convergence-checks.js';
+import { agreedLeaderChecks } from './election-checks.js';
 import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
@@ -78,6 +79,7 @@ export function programsProtocol<State extends object>(
   const ofPrograms = new Set(table.all.flatMap((program) => program.invariants ?? []));
   const readyMade = [
     ...consensusChecks(definition.consensus),
+    ...agreedLeaderChecks(definition.agreedLeader),
     ...convergenceChecks(definition.convergence, definition.requests),
   ];
   const invariants = [...readyMade, ...(definition.invariants ?? []), ...ofPrograms];

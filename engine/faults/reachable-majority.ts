@@ -73,14 +73,11 @@ function hasQuorumIn(
   excluded?: ReadonlySet<Endpoint>,
   mayBeHub: (node: Endpoint) => boolean = () => true,
 ): boolean {
-  const { nodes, network, clientNames, config } = kernel;
+  const { nodes, network, clientNames } = kernel;
   const [from, to] = nodes.groups.range(group);
   const all = Array.from({ length: to - from }, (_, i) => from + i);
-  const standby = new Set(config.standby);
-  const initialMembers = all.filter((node) => !standby.has(nodes.ids[node]!));
-  const present = all.filter((node) => nodes.status[node] === STATUS.up || nodes.status[node] === STATUS.down);
-  // A stopped node still counts as a member, unless a standby node has replaced it.
-  const members = Math.max(initialMembers.length, present.length);
+  const present = all.filter((node) => isPresent(kernel, node));
+  const members = memberCount(kernel, all);
   const size = sizeOf(nodes.runtimes[from]!.protocol.faultModel, members, nodes.options[from]!);
   // A quorum cannot count on a Byzantine node.
   const counts = (node: Endpoint): boolean => nodes.byzantine[node] === 0 && excluded?.has(node) !== true;
@@ -93,6 +90,17 @@ function hasQuorumIn(
     const neighbours = running.filter((node) => connected(hub, node));
     return neighbours.length >= size && neighbours.some(hasClient) && mayBeHub(hub);
   });
+}
+
+/** A stopped node still counts as a member, unless a standby node has replaced it. */
+export function memberCount(kernel: Kernel, all: readonly Endpoint[]): number {
+  const standby = new Set(kernel.config.standby);
+  const initialMembers = all.filter((node) => !standby.has(kernel.nodes.ids[node]!));
+  return Math.max(initialMembers.length, all.filter((node) => isPresent(kernel, node)).length);
+}
+
+function isPresent({ nodes }: Kernel, node: Endpoint): boolean {
+  return nodes.status[node] === STATUS.up || nodes.status[node] === STATUS.down;
 }
 
 /**

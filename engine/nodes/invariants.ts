@@ -4,6 +4,7 @@ import { asProtocolFault, ProtocolFault } from '../errors.js';
 import type { EndedOperation } from '../clients/final-reads-config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { BrokenRule } from '../programs/election-rules.js';
+import type { ElectionFacts } from '../protocol/electorate.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { NodeView, World } from '../protocol/node.js';
 import type { Invariant } from '../protocol/invariant.js';
@@ -68,6 +69,7 @@ export class Invariants implements Restorable {
   constructor(
     private readonly protocol: AnyProtocol,
     private readonly kernel: Kernel,
+    private readonly electionsOf: (group: number) => ElectionFacts,
   ) {
     this.exist = (protocol.invariants ?? []).length > 0;
   }
@@ -96,6 +98,7 @@ export class Invariants implements Restorable {
           () => this.kernel.now,
           range,
           (node) => this.watch(node, index),
+          this.electionsOf(index),
         );
         groups.push({
           world,

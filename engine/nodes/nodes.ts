@@ -4,6 +4,7 @@ import type { Disk } from './disk.js';
 import { EqualGroups, type NodeGroups } from './node-groups.js';
 import { UsageError } from '../errors.js';
 import { ProtocolCode } from '../protocol/protocol-code.js';
+import type { ElectionFacts } from '../protocol/electorate.js';
 import type { NodeView, World } from '../protocol/node.js';
 import type { Role } from '../protocol/protocol.js';
 import type { NodeId, Plain } from '../protocol/shape.js';
@@ -244,6 +245,7 @@ export class TableWorld implements World<object> {
     private readonly range: readonly [from: Endpoint, to: Endpoint] = [0, table.count],
     /** Called when a node outside `range` is looked up. */
     private readonly onOutsider?: (node: Endpoint) => void,
+    readonly elections?: ElectionFacts,
   ) {}
   get now(): Micros {
     return this.clock();

@@ -129,7 +129,8 @@ export class ReplicaPositions {
     return replica;
   }
 
-  private read(node: Endpoint): ReplicaPosition | null {
+  /** Returns null for a node that is not running, or is no replica. */
+  read(node: Endpoint): ReplicaPosition | null {
     const { nodes } = this.kernel;
     if (!nodes.isUp(node) || nodes.isPaused(node) || nodes.byzantine[node] === 1) return null;
     const { protocol } = nodes.runtimes[node]!;

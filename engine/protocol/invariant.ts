@@ -66,6 +66,12 @@ export interface Invariant<P, Memory = unknown> {
    * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
    */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;
+  /**
+   * The time that `atEnd` needs between the last fault and the end of the run.
+   *
+   * @internal
+   */
+  readonly settlingTime?: Micros;
   /** True if `atEnd` is the whole check. Planners up to 6 then let runs reach their end too, as later ones do anyway. */
   readonly needsFullRun?: boolean;
   /** True if fuzzing may end runs after their recovery. That is faster, but only a few runs then call `atEnd`. */

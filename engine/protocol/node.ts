@@ -20,6 +20,7 @@ import type {
 } from './shape.js';
 import type { AnyRequest, Backend, CallOptions, RequestOutcome } from './ports.js';
 import type { Micros } from '../time.js';
+import type { ElectionFacts } from './electorate.js';
 
 /**
  * The only source of randomness for handlers. Each call takes a label that names the decision, such as
@@ -267,4 +268,10 @@ export interface World<P = Shape> {
   readonly nodes: readonly NodeView<P>[];
   /** Returns a node by name, or undefined if it does not exist or is a standby that has never started. */
   node(id: NodeId): NodeView<P> | undefined;
+  /**
+   * Absent in the explorer, whose runs have no end time.
+   *
+   * @internal
+   */
+  readonly elections?: ElectionFacts | undefined;
 }

@@ -1,0 +1,139 @@
+import { isRecord, isStrings } from '../../collections/objects.js';
+import { formatValue } from '../content/format-plain.js';
+import { UsageError } from '../errors.js';
+import { invariant, type Invariant } from '../protocol/invariant.js';
+import type { NodeView, World } from '../protocol/node.js';
+import { formatDuration, ms, type Micros } from '../time.js';
+import { describeLeaders, hasAgreedSince, isAgreed, noteClaim, type LeaderClaims } from './leader-claims.js';
+
+const WITHIN_MS = 2000;
+const NO_TIMED_RUN = 'it needs a run that reaches "until", as in run and fuzz';
+export const AGREED_LEADER_OPTIONS = 'an object with withinMs (a number > 0) and nodes (a list of names)';
+
+/** The settings of the check Agreed Leader. */
+export interface AgreedLeaderOptions {
+  /** The time that the nodes get to agree. Allow for several failed elections in a row. Default: 2,000. */
+  readonly withinMs?: number;
+  /** The nodes that take part in the election. Default: all, except for services such as a database. */
+  readonly nodes?: readonly string[];
+}
+
+interface Memory {
+  readonly claims: LeaderClaims;
+  /** False while every answer was undefined, as for a misspelled field. */
+  hasInput: boolean;
+  /** The members that each node knows, separated by commas. */
+  readonly members: Map<string, string>;
+  /** The last time that a node went down or learned of other members. Neither needs a fault. */
+  disturbedAt: Micros;
+  /** A final phase heals the faults after the check, so the reason cannot be worked out later. */
+  whyNotChecked: string | null;
+}
+
+/**
+ * Returns the final check Agreed Leader: in the end, exactly one node leads, and all running nodes name it. It fails if
+ * they have not agreed at any moment in the run's last `withinMs`. Nodes that are down, paused or cut off do not count.
+ * Without a connected majority, or if a fault began or ended in that time, the run lists it as not checked.
+ *
+ * @param leaderOf returns the node's own name if it leads, the name of the node that it follows, or null
+ * @throws UsageError if an argument is invalid
+ * @example
+ * ```ts
+ * import { agreedLeader, defineProtocol, seconds, Simulation } from 'splitbrain';
+ *
+ * const protocol = defineProtocol<{ volatile: { leader: string } }>({
+ *   name: 'no-failover',
+ *   volatile: () => ({ leader: 'n1' }),
+ *   invariants: [agreedLeader(({ volatile }) => volatile.leader)],
+ * });
+ * const faults = [{ do: 'crash', target: 'n1', at: seconds(1) }] as const;
+ * const { violations } = new Simulation({ protocol, nodes: 3, seed: '1', until: seconds(5), faults }).run();
+ * const message = violations[0]?.message;
+ * message; // => 'no agreed leader in the last 2 s: n2, n3 follow n1 (down); nothing happens after 1 s'
+ * ```
+ */
+export function agreedLeader<P>(
+  leaderOf: (node: NodeView<P>) => string | null | undefined,
+  options: AgreedLeaderOptions = {},
+): Invariant<P> {
+  if (typeof leaderOf !== 'function') throw invalid("a function that returns a node's leader", leaderOf);
+  if (!areAgreedLeaderOptions(options)) throw invalid(AGREED_LEADER_OPTIONS, options);
+  const within = ms(options.withinMs ?? WITHIN_MS);
+  return invariant({
+    name: 'Agreed Leader',
+    says: 'In the end, exactly one node leads, and all running nodes name it.',
+    isCheckedByRuntime: true,
+    whileDown: true,
+    settlingTime: within,
+    memory: (): Memory => ({
+      claims: new Map(),
+      members: new Map(),
+      hasInput: false,
+      disturbedAt: 0,
+      whyNotChecked: NO_TIMED_RUN,
+    }),
+    afterStep(memory, node, world) {
+      // Times in the memory would keep the explorer from recognizing equal states.
+      if (world.elections === undefined || options.nodes?.includes(node.id) === false) return null;
+      const members = world.elections.membersKnownTo(node.id)?.join() ?? '';
+      if (!node.up || members !== memory.members.get(node.id)) memory.disturbedAt = world.now;
+      memory.members.set(node.id, members);
+      const leader = node.up ? leaderOf(node) : undefined;
+      if (leader !== undefined) memory.hasInput = true;
+      noteClaim(memory.claims, node.id, { leader: leader || null, since: world.now }, world.now - within);
+      return null;
+    },
+    atEnd(memory, world) {
+      const answer = judge(memory, world, { leaderOf, within, nodes: options.nodes });
+      memory.whyNotChecked = answer.kind === 'not checked' ? answer.reason : null;
+      return answer.kind === 'violated' ? answer.message : null;
+    },
+    vacuous: ({ whyNotChecked }) => whyNotChecked,
+  });
+}
+
+interface Rule<P> {
+  readonly leaderOf: (node: NodeView<P>) => string | null | undefined;
+  readonly within: Micros;
+  readonly nodes: readonly string[] | undefined;
+}
+
+type Answer =
+  | { readonly kind: 'agreed' }
+  | { readonly kind: 'violated'; readonly message: string }
+  | { readonly kind: 'not checked'; readonly reason: string };
+
+function judge<P>(memory: Memory, world: World<P>, { leaderOf, within, nodes }: Rule<P>): Answer {
+  const electorate = world.elections?.electorate(nodes);
+  if (electorate === undefined) return notChecked(NO_TIMED_RUN);
+  if (electorate.kind === 'unable') return notChecked(electorate.reason);
+  if (!memory.hasInput) return notChecked('no node reported its leader: it was always undefined');
+  const from = electorate.until - within;
+  const limit = formatDuration(within);
+  if (from < Math.max(electorate.quietSince, memory.disturbedAt))
+    return notChecked(`the run ended less than ${limit} after its start, a fault or a change of members`);
+  const present = world.nodes.filter(({ id }) => electorate.nodes.includes(id));
+  const named = new Map(present.map((node) => [node.id, leaderOf(node) || null]));
+  if (isAgreed(named)) return { kind: 'agreed' };
+  if (hasAgreedSince(memory.claims, electorate.nodes, from))
+    return notChecked(`a new election began less than ${limit} before the end`);
+  const silence = world.now < electorate.until ? `; nothing happens after ${formatDuration(world.now)}` : '';
+  const message = `no agreed leader in the last ${limit}: ${describeLeaders(named, electorate.absent)}${silence}`;
+  return { kind: 'violated', message };
+}
+
+function notChecked(reason: string): Answer {
+  return { kind: 'not checked', reason };
+}
+
+export function areAgreedLeaderOptions(options: unknown): boolean {
+  if (!isRecord(options)) return false;
+  const { withinMs = WITHIN_MS, nodes, ...unknown } = options;
+  const hasValidTime = typeof withinMs === 'number' && Number.isFinite(withinMs) && withinMs > 0;
+  const hasValidNodes = nodes === undefined || (isStrings(nodes) && nodes.length > 0);
+  return hasValidTime && hasValidNodes && Object.keys(unknown).length === 0;
+}
+
+function invalid(expected: string, value: unknown): UsageError {
+  return new UsageError('agreed-leader', `agreedLeader: expected ${expected}, got ${formatValue(value)}`);
+}

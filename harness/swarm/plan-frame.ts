@@ -117,9 +117,12 @@ export function lengthFor(scenario: Scenario, quiet: Micros): Pick<Added, 'until
 
 /** A property may allow more time than `progress`, and is checked only if the run lasts that long. */
 export function recoveryTimeOf(scenario: Scenario): Micros {
-  const { until, progress = 0, properties = [] } = scenario;
+  const { until, progress = 0, properties = [], protocol } = scenario;
   const limits = properties.map((property) => ('within' in property ? (property.within ?? 0) : 0));
-  return Math.ceil(Math.max(until - faultPeriodOf(scenario).last, 1.2 * Math.max(progress, ...limits)));
+  const settlingTimes = (protocol.invariants ?? []).map(({ settlingTime = 0 }) => settlingTime);
+  return Math.ceil(
+    Math.max(until - faultPeriodOf(scenario).last, 1.2 * Math.max(progress, ...limits, ...settlingTimes)),
+  );
 }
 
 /**

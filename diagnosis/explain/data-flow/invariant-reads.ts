@@ -111,6 +111,7 @@ export class InvariantReads implements AccessListener {
     const view = (node: NodeView<object>): NodeView<object> => this.view(node);
     return {
       now: real.now,
+      elections: real.elections,
       get nodes() {
         return real.nodes.map(view);
       },

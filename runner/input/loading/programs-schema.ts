@@ -52,6 +52,16 @@ export const programsSchema = z.strictObject({
     .union([z.boolean(), z.literal('strict'), z.array(z.enum(CONSENSUS_CHECKS))])
     .optional()
     .describe('The ready-made checks of exposed roles, votes and applied commands. With true, term and vote only warn'),
+  agreedLeader: z
+    .union([
+      z.boolean(),
+      z.strictObject({
+        withinMs: z.number().positive().optional().describe('The time that the nodes get to agree. Default: 2,000'),
+        nodes: z.array(z.string()).min(1).optional().describe('The nodes that take part. Default: all except services'),
+      }),
+    ])
+    .optional()
+    .describe('Checks that, in the end, exactly one node leads, and all running nodes expose its name as "leader"'),
   convergence: z
     .union([
       z.boolean(),

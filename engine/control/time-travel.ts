@@ -6,6 +6,7 @@ import type { Driver } from './driver.js';
 import type { HandAction, Intervention } from './intervention.js';
 import { reachableFrom, takeMemento, type Depth } from './memento.js';
 import { afterEvents, Snapshots, type Target, type Snapshot } from './snapshots.js';
+import { protocolsOf } from '../parts/parts-of.js';
 
 /** One branch of a live run: its interventions and how far it has been run. */
 export interface Future {
@@ -197,7 +198,8 @@ export class TimeTravel {
     const interventions = this.future.interventions.slice(0, this.driver.made);
     const { os, config } = this.system;
     // If the state of nodes cannot be copied, the only snapshot is the one from before they started.
-    const canCopy = nodeKindOf(config.protocol).canCopyState && config.protocol.instantiate === undefined;
+    const sharesModules = protocolsOf(config.protocol).every(({ instantiate }) => instantiate === undefined);
+    const canCopy = nodeKindOf(config.protocol).canCopyState && sharesModules;
     if (this[depth].has(events, interventions) || (!canCopy && due > 0)) return;
     const saved = this.save(depth);
     const restore = (): void => {

@@ -110,7 +110,7 @@ function requestFinder(configs: PartConfigs): (part: string) => Requests {
 
 /** Returns a protocol that declares all of `requests`, and passes those without a handler to `onAnyRequest`. */
 export function withForwarding(protocol: AnyProtocol, requests: Requests): AnyProtocol {
-  const { onAnyRequest, onRequest } = protocol;
+  const { onAnyRequest, onRequest, instantiate } = protocol;
   if (onAnyRequest === undefined) return protocol;
   const forwarded = [...requests].filter(([name]) => !Object.hasOwn(onRequest, name));
   const declared = forwarded.filter(([, kinds]) => kinds !== undefined);
@@ -118,5 +118,6 @@ export function withForwarding(protocol: AnyProtocol, requests: Requests): AnyPr
     ...protocol,
     onRequest: { ...onRequest, ...Object.fromEntries(forwarded.map(([name]) => [name, onAnyRequest])) },
     requests: { ...protocol.requests, ...Object.fromEntries(declared) },
+    ...(instantiate && { instantiate: () => withForwarding(instantiate(), requests) }),
   } as AnyProtocol;
 }

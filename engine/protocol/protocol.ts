@@ -31,6 +31,7 @@ import type {
 } from './shape.js';
 import type { SystemLayout } from './system-layout.js';
 import type { ValidOptions } from './valid-options.js';
+import { withDefinitionSite } from './definition-site.js';
 
 /** The return type of handlers. It allows `return helper()` but rejects `async` handlers. */
 export type Nothing = void | undefined;
@@ -334,7 +335,7 @@ export function defineProtocol<P extends object>(definition: Definition<P>): Pro
   // TypeScript cannot resolve the conditional types in Definition<P> here, so the defaults are filled in through a
   // cast.
   const given = definition as unknown as Partial<Protocol<P>> & ProtocolCore<P>;
-  return Object.freeze({
+  const protocol = Object.freeze({
     ...given,
     source: given.source ?? '',
     summary: given.summary ?? '',
@@ -351,4 +352,5 @@ export function defineProtocol<P extends object>(definition: Definition<P>): Pro
       ]),
     ),
   });
+  return withDefinitionSite(protocol);
 }

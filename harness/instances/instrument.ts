@@ -1,4 +1,4 @@
-import type { AnyNode, parse as acornParse } from 'acorn';
+import type { AnyNode, Identifier, parse as acornParse } from 'acorn';
 import { isObject } from '../../collections/objects.js';
 
 type Parse = typeof acornParse;
@@ -17,6 +17,8 @@ export interface InstrumentedCode {
 
 /** The parameter through which a module's code reaches its `ModuleInstance`. */
 const INSTANCE = '$instance';
+/** The parameter that has the module's index. */
+const MODULE = '$moduleIndex';
 /** The names of the global object, as in `globalThis.seen = new Map()`. */
 export const GLOBAL_NAMES: readonly string[] = ['globalThis', 'global', 'self'];
 
@@ -25,7 +27,7 @@ export function asFunction(code: string): string {
   // `with` slows down every use of a global, so only code that may define globals gets it.
   const usesGlobalObject = GLOBAL_NAMES.some((name) => code.includes(name));
   const scope = usesGlobalObject ? `with (${INSTANCE}.globals) ` : '';
-  return `function (exports, module, require, ${INSTANCE}) { ${scope}(() => {${code}\n})(); }`;
+  return `function (exports, module, require, ${INSTANCE}, ${MODULE}) { ${scope}(() => {${code}\n})(); }`;
 }
 
 /**
@@ -47,9 +49,15 @@ export function withHooks(code: string, parse: Parse): InstrumentedCode {
 
 function scopeHook(statements: readonly AnyNode[], parameters: readonly AnyNode[]): Insertion[] {
   const first = statements.find((statement) => !('directive' in statement));
-  const readers = [...parameters, ...statements].flatMap(declaredNames).map((name) => `() => ${name}`);
-  const text = `;if (${INSTANCE}.isLoading) ${INSTANCE}.variables.push(${readers.join(', ')});`;
+  const variables = [...parameters, ...statements].flatMap(declaredNames).map(variableCode);
+  const text = `;if (${INSTANCE}.isLoading) ${INSTANCE}.variables.push(${variables.join(', ')});`;
   return first === undefined ? [] : [{ at: first.start, text }];
+}
+
+/** Returns the source of a `ModuleVariable`. */
+function variableCode({ name, loc }: Identifier): string {
+  const { line, column } = loc!.start;
+  return `{ name: '${name}', line: ${line}, column: ${column + 1}, module: ${MODULE}, read: () => ${name} }`;
 }
 
 /** The function keeps its name and its line, so that stack traces and explanations show only the student's code. */
@@ -70,8 +78,8 @@ function privateFieldHook(member: AnyNode): Insertion[] {
   return [{ at: member.start, text: `;static { if (${INSTANCE}.isLoading) ${register} }` }];
 }
 
-function declaredNames(node: AnyNode | null): string[] {
-  if (node?.type === 'Identifier') return [node.name];
+function declaredNames(node: AnyNode | null): Identifier[] {
+  if (node?.type === 'Identifier') return [node];
   if (node?.type === 'VariableDeclaration') return node.declarations.flatMap(({ id }) => declaredNames(id));
   if (node?.type === 'FunctionDeclaration' || node?.type === 'ClassDeclaration') return declaredNames(node.id);
   if (node?.type === 'ObjectPattern') return node.properties.flatMap(declaredNames);

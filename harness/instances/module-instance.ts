@@ -6,9 +6,29 @@ type Require = (specifier: string) => unknown;
 
 /** A user's file as a CommonJS function (see `asFunction`), and the index of each user's file that it imports. */
 export type OwnModule = readonly [
-  (exports: Exported, module: { exports: Exported }, require: Require, instance: ModuleInstance) => void,
+  (exports: Exported, module: { exports: Exported }, require: Require, instance: ModuleInstance, index: number) => void,
   Readonly<Record<string, number>>,
 ];
+
+/** A variable of a module, or of a closure that was created while the modules were loading. */
+export interface ModuleVariable {
+  readonly name: string;
+  /** The position of its declaration in the compiled code. */
+  readonly line: number;
+  readonly column: number;
+  /** The index of the module that declares it. */
+  readonly module: number;
+  readonly read: () => unknown;
+}
+
+/** Reads a variable. Its function may have returned before it reached the declaration. */
+export function valueIfSet({ read }: ModuleVariable): unknown {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
 
 /** A call of the labs' `execute` with any command but a read. */
 export interface Update {
@@ -41,7 +61,7 @@ export class ModuleInstance {
   /** The properties that the handlers have added to `node`. */
   readonly nodeProperties: Record<string, unknown> = {};
   /** `withHooks` fills these lists while `isLoading` is true. */
-  readonly variables: (() => unknown)[] = [];
+  readonly variables: ModuleVariable[] = [];
   readonly privateFields: ((owner: object) => unknown)[] = [];
   isLoading = false;
   latestStep: ObservedStep = { request: undefined, updates: [] };
@@ -70,12 +90,17 @@ export class ModuleInstance {
     return other;
   }
 
-  /** Evaluates the entry module and its imports, and returns its exports. */
-  load(): Exported {
+  /** Evaluates an entry module and its imports, and returns its exports. */
+  load(entry: number = this.entry): Exported {
     this.isLoading = true;
-    const exported = this.exportsOf(this.entry);
+    const exported = this.exportsOf(entry);
     this.isLoading = false;
     return exported;
+  }
+
+  /** The exports of each module that has been loaded. */
+  get namespaces(): Exported[] {
+    return [...this.loaded.values()].map(({ exports }) => exports);
   }
 
   private exportsOf(index: number): Exported {
@@ -91,7 +116,7 @@ export class ModuleInstance {
       this.imported.add(shared);
       return shared;
     };
-    run(module.exports, module, require, this);
+    run(module.exports, module, require, this, index);
     return module.exports;
   }
 

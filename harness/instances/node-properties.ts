@@ -1,7 +1,8 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import type { AnyHandler } from '../../engine/protocol/runtime.js';
+import { definedFields } from '../../collections/maps.js';
 
-/** Returns the protocol with a wrapper around `onStart` and each handler of a message, a timer or a request. */
+/** Returns the protocol with a wrapper around each of its handlers. */
 export function wrapHandlers(
   protocol: AnyProtocol,
   wrap: (handler: AnyHandler, isRequest: boolean) => AnyHandler,
@@ -12,7 +13,11 @@ export function wrapHandlers(
     );
   return {
     ...protocol,
-    ...wrapped(protocol.onStart === undefined ? {} : { onStart: Reflect.get(protocol, 'onStart') }),
+    ...wrapped(definedFields(protocol, ['onStart'])),
+    ...wrapped(definedFields(protocol, ['onAnyRequest']), true),
+    ...(protocol.onResult && { onResult: wrapped(protocol.onResult) }),
+    ...(protocol.onDisk && { onDisk: wrapped(definedFields(protocol.onDisk)) }),
+    ...(protocol.onConnection && { onConnection: wrapped(definedFields(protocol.onConnection)) }),
     onMessage: wrapped(protocol.onMessage),
     onTimer: wrapped(protocol.onTimer),
     onRequest: wrapped(protocol.onRequest, true),

@@ -1,6 +1,6 @@
 import { StepNode } from '../../engine/nodes/step.js';
 import type { NodeView } from '../../engine/index.js';
-import { ModuleInstance } from '../../harness/instances/module-instance.js';
+import { ModuleInstance, valueIfSet } from '../../harness/instances/module-instance.js';
 
 /** The quotes and the separator of a value in JSON. */
 const PUNCTUATION = 2;
@@ -46,13 +46,4 @@ function partsOf(value: object): Iterable<unknown> {
   // Descriptors run none of the student's getters.
   const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
   return fields.flatMap(([key, field]): unknown[] => (field.enumerable === true ? [key, field.value] : []));
-}
-
-/** A function may have returned before it reached a declaration. */
-function valueIfSet(read: () => unknown): unknown {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

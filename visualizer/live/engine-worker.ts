@@ -1,7 +1,7 @@
 import { readYamlScenario } from '../../harness/index.js';
 import type { OwnModule } from '../../harness/instances/module-instance.js';
 import { LiveEngine } from './live-engine.js';
-import { protocolsIn, scenarioIn, type ProtocolFile } from './own-scenario.js';
+import { evaluateFiles, protocolsIn, scenarioIn, type ProtocolFile } from './own-scenario.js';
 import type { CodePosition } from '../playground/code-problem.js';
 import { StudentCode, type ExerciseSource } from './student-code.js';
 
@@ -54,9 +54,12 @@ const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, sc
 
 scope.ownCode = (modules, file) => {
   const scenario = scenarioIn(modules);
-  if (scenario !== undefined) engineOf().register({ ...scenario, file });
+  if (scenario !== undefined) engineOf().register({ ...scenario, file }, () => evaluateFiles([modules]));
 };
-scope.ownText = (yaml, file, protocols) => engineOf().register(readYamlScenario(yaml, file, protocolsIn(protocols)));
+scope.ownText = (yaml, file, protocols) => {
+  const files = protocols.map(([, modules]) => modules);
+  engineOf().register(readYamlScenario(yaml, file, protocolsIn(protocols)), () => evaluateFiles(files));
+};
 let student: StudentCode | undefined;
 scope.ownProtocol = (...code) => (student = new StudentCode(...code));
 let [iterations, began] = [0, Infinity];

@@ -52,6 +52,8 @@ import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
 import type { TextNode } from '../../teaching/reader/rich-text.js';
 import { startsTwins } from '../../engine/byzantine/twin-names.js';
+import { fieldSettings, hasModulesPerNode } from '../../harness/instances/modules-setting.js';
+import { ReloadedProtocols, type Evaluation } from '../../harness/instances/reloaded-protocols.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -104,6 +106,7 @@ export class LiveEngine {
   private readonly branches = new Map<string, Branch>();
   /** Scenarios loaded from user files. */
   private readonly own = new Map<string, Scenario>();
+  private readonly evaluators = new WeakMap<Scenario, () => Evaluation>();
   /** The most recently read history. */
   private history: DroppedHistory | null = null;
 
@@ -201,8 +204,11 @@ export class LiveEngine {
 
   /**
    * Registers a user's scenario under its name. Repros record the scenario's file path, so that the CLI can load it.
+   *
+   * @param evaluate evaluates the scenario's files again, for a run in which each node has its own modules
    */
-  register(scenario: Scenario): void {
+  register(scenario: Scenario, evaluate?: () => Evaluation): void {
+    if (evaluate !== undefined) this.evaluators.set(scenario, evaluate);
     this.own.set(scenario.name, scenario);
   }
 
@@ -280,7 +286,9 @@ export class LiveEngine {
     const own = this.own.get(repro.scenario) ?? this.own.get(presentGoalName(repro.scenario));
     const known = own ?? scenarioNamed(repro.scenario);
     if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
-    const scenario = scenarioOf(withSettings(known, repro.settings ?? {}), repro);
+    const shared = withSettings(known, fieldSettings(repro.settings));
+    const evaluate = hasModulesPerNode(repro.settings) ? this.evaluators.get(known) : undefined;
+    const scenario = scenarioOf(evaluate ? new ReloadedProtocols(shared, evaluate).perNode() : shared, repro);
     // A stored run without a version is an old one. A link or a lesson has no digest.
     return { scenario, repro: repro.digest === undefined ? { ...rulesOfLink(scenario, repro), ...repro } : repro };
   }

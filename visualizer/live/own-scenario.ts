@@ -10,6 +10,7 @@ import * as exercises from '../../teaching/exercises/index.js';
 import { ModuleInstance, type Exported, type OwnModule } from '../../harness/instances/module-instance.js';
 import { ANSWER_EXPORT, withOwnInstances } from '../../teaching/exercises/own-instances.js';
 import { isProtocol } from '../../harness/schema/is-protocol.js';
+import type { Evaluation } from '../../harness/instances/reloaded-protocols.js';
 
 /** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
@@ -29,6 +30,11 @@ export function ourModule(name: string): unknown {
 }
 
 const exportsOf = (modules: readonly OwnModule[]): Exported => new ModuleInstance(modules, ourModule).load();
+
+/** Evaluates some files again. Each file is a list of modules: itself, followed by its imports. */
+export function evaluateFiles(files: readonly (readonly OwnModule[])[]): Evaluation {
+  return { exported: files.flatMap((modules) => Object.values(exportsOf(modules))), nodeProperties: {} };
+}
 
 /** The path by which a YAML scenario names a user's protocol, and the modules of that file. */
 export type ProtocolFile = readonly [path: string, modules: readonly OwnModule[]];

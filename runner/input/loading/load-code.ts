@@ -38,13 +38,13 @@ export async function loadCode(file: string, load?: LoadExports): Promise<Scenar
   if (scenario.kind !== 'scenario') return scenario;
   // A caller with its own loader has changed the code, which a second evaluation would not reflect.
   if (typeof answer !== 'string' || load !== undefined) return { ...scenario, file: shown(file) };
-  const modules = await ownModules(resolve(file, '..', answer));
-  return { ...scenario, file: shown(file), protocol: withOwnInstances(scenario.protocol, ...modules) };
+  const { modules, external } = await prepareModules([resolve(file, '..', answer)], importer({ isCached: false }));
+  return { ...scenario, file: shown(file), protocol: withOwnInstances(scenario.protocol, modules, external) };
 }
 
-/** Prepares a file and its imports to be evaluated once for each node. */
-export function ownModules(file: string, power?: PowerOperator): Promise<OwnModules> {
-  return prepareModules(file, importer({ isCached: false }), power);
+/** Prepares files and their imports to be evaluated once for each node. */
+export function ownModules(files: readonly string[], power?: PowerOperator): Promise<OwnModules> {
+  return prepareModules(files, importer({ isCached: true, isCopy: true }), power);
 }
 
 /** Like `loadCode`, but returns the scenario unmodified, together with its export name and the file's exports. */
@@ -113,8 +113,14 @@ export async function loadExports(
   }
 }
 
+interface ImporterOptions {
+  readonly isCached: boolean;
+  /** True if the files are already loaded, and stack traces must keep the source maps of that code. */
+  readonly isCopy?: boolean;
+}
+
 /** Creates a loader that resolves `splitbrain` imports to this copy of the package, wherever the importing file is. */
-function importer({ isCached }: { readonly isCached: boolean }): ReturnType<typeof createJiti> {
+function importer({ isCached, isCopy = false }: ImporterOptions): ReturnType<typeof createJiti> {
   adaptToTestRunner();
   const modules = { ...packageModules, [DEFINING_ALIAS]: DEFINING_MODULE };
   const alias = Object.fromEntries(Object.entries(modules).map(([name, url]) => [name, fileURLToPath(url)]));
@@ -127,7 +133,7 @@ function importer({ isCached }: { readonly isCached: boolean }): ReturnType<type
       const key = JSON.stringify([COMPILER_VERSION, input]);
       const output = isCached ? compileCached(key, () => compile(input)) : compile(input);
       const code = withoutUnusedCatalogue(output.code);
-      if (input.filename !== undefined) {
+      if (input.filename !== undefined && !isCopy) {
         rememberSourceMap(input.filename, output.code);
         compileActivity.publish(asWrapped(input.filename, code, input.async === true));
       }

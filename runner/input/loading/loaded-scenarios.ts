@@ -1,7 +1,8 @@
 import { UsageError } from '../../../engine/errors.js';
-import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
+import type { Scenario, Settings } from '../../../harness/index.js';
 import type { LoadScenario } from './load.js';
 import { isScript } from '../files/files.js';
+import { applySettings } from './apply-settings.js';
 
 /** A cache for each worker's loader, because a campaign sends many batches for the same scenario. */
 const caches = new WeakMap<LoadScenario, Map<string, Scenario>>();
@@ -26,7 +27,7 @@ export async function loadOnce(target: string, settings: Settings, load: LoadSce
       'experiment-seeds',
       `${target} is an experiment, which already runs many seeds; use \`run\` without --seeds`,
     );
-  const changed = withSettings(found, settings);
+  const changed = await applySettings(found, settings);
   const scenario = found.prefix === undefined ? changed : { ...changed, prefix: found.prefix };
   loaded.set(key, scenario);
   return scenario;

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { dirname, extname, resolve } from 'node:path';
+import { dirname, extname, isAbsolute, join, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import type { Jiti } from 'jiti';
 import { UsageError } from '../../../engine/errors.js';
@@ -8,6 +9,7 @@ import { asFunction, withHooks } from '../../../harness/instances/instrument.js'
 import type { OwnModule } from '../../../harness/instances/module-instance.js';
 import { isFolder, readText, shown } from '../files/files.js';
 import { POWER, rewritePowers, type PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
+import { PACKAGE_ROOT } from '../package-root.js';
 
 const REQUIRED = /\brequire\(["']([^"']+)["']\)/g;
 /** An import of `./protocol.js` can refer to a TypeScript file. */
@@ -16,6 +18,9 @@ const SOURCES: Readonly<Record<string, readonly string[]>> = {
   '.mjs': ['.mjs', '.mts'],
   '': ['.ts', '.js', '.mts', '.mjs', '/index.ts', '/index.js'],
 };
+
+/** All nodes share one engine, even if a file imports it by its path. */
+const ENGINE_FOLDERS = ['dist', 'api', 'engine', 'harness'].map((folder) => join(PACKAGE_ROOT, folder, sep));
 
 /** A user's file, compiled to CommonJS. */
 export interface CompiledModule {
@@ -27,12 +32,16 @@ export interface CompiledModule {
   readonly externals: readonly string[];
 }
 
-/** The arguments of a `ModuleInstance`. */
-export type OwnModules = readonly [modules: readonly OwnModule[], external: (specifier: string) => unknown];
+/** A user's files, from which a `ModuleInstance` is made. */
+export interface OwnModules {
+  readonly modules: readonly OwnModule[];
+  readonly external: (specifier: string) => unknown;
+  readonly compiled: readonly CompiledModule[];
+}
 
-/** Compiles a file, followed by the files that it imports by relative paths. */
-export function compileModules(file: string, jiti: Jiti): CompiledModule[] {
-  const files = [resolve(file)];
+/** Compiles some files, followed by the user's files that they import. */
+export function compileModules(entries: readonly string[], jiti: Jiti): CompiledModule[] {
+  const files = entries.map((file) => resolve(file));
   const modules: CompiledModule[] = [];
   // The loop appends to `files` as it discovers imports.
   for (const path of files) {
@@ -40,7 +49,7 @@ export function compileModules(file: string, jiti: Jiti): CompiledModule[] {
     const indices: Record<string, number> = {};
     const externals: string[] = [];
     for (const [, specifier = ''] of code.matchAll(REQUIRED)) {
-      const found = specifier.startsWith('.') ? sourceOf(resolve(dirname(path), specifier)) : undefined;
+      const found = ownImport(specifier, path, jiti);
       if (found === undefined) externals.push(specifier);
       else indices[specifier] = files.includes(found) ? files.indexOf(found) : files.push(found) - 1;
     }
@@ -49,7 +58,7 @@ export function compileModules(file: string, jiti: Jiti): CompiledModule[] {
   return modules;
 }
 
-/** Returns the source of a module's function, with the hooks that grading needs. */
+/** Returns the source of a module's function, with the hooks that expose its variables. */
 export function hookedFunction({ code }: CompiledModule): string {
   return asFunction(withHooks(code, library('acorn').parse).script);
 }
@@ -60,8 +69,8 @@ export function hookedFunction({ code }: CompiledModule): string {
  * @param power if given, the files call it in place of the operator `**`
  * @throws UsageError if a file awaits at its top level
  */
-export async function prepareModules(file: string, jiti: Jiti, power?: PowerOperator): Promise<OwnModules> {
-  const compiled = compileModules(file, jiti);
+export async function prepareModules(files: readonly string[], jiti: Jiti, power?: PowerOperator): Promise<OwnModules> {
+  const compiled = compileModules(files, jiti);
   const shared = new Map<string, unknown>();
   for (const { path, externals } of compiled)
     for (const specifier of externals) {
@@ -69,7 +78,7 @@ export async function prepareModules(file: string, jiti: Jiti, power?: PowerOper
       shared.set(specifier, await jiti.import(specifier, { parentURL: path, try: true }));
     }
   const modules = compiled.map((module): OwnModule => [functionOf(module, power), module.indices]);
-  return [modules, (specifier) => shared.get(specifier)];
+  return { modules, external: (specifier) => shared.get(specifier), compiled };
 }
 
 function functionOf(module: CompiledModule, power: PowerOperator | undefined): OwnModule[0] {
@@ -83,6 +92,15 @@ function functionOf(module: CompiledModule, power: PowerOperator | undefined): O
     const reason = module.code.includes('await') ? 'await at the top level is not supported' : String(error);
     throw new UsageError('scenario-code', `${shown(path)} cannot be loaded once for each node: ${reason}`);
   }
+}
+
+/** Resolves an import by a path, a file URL or a subpath such as `#store`. Returns undefined for a package. */
+function ownImport(specifier: string, importer: string, jiti: Jiti): string | undefined {
+  const target = specifier.startsWith('#') ? jiti.esmResolve(specifier, { parentURL: importer, try: true }) : specifier;
+  if (target === undefined) return undefined;
+  const path = target.startsWith('file:') ? fileURLToPath(target) : target;
+  const file = path.startsWith('.') || isAbsolute(path) ? sourceOf(resolve(dirname(importer), path)) : undefined;
+  return ENGINE_FOLDERS.some((folder) => file?.startsWith(folder)) ? undefined : file;
 }
 
 function sourceOf(path: string): string | undefined {

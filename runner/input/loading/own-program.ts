@@ -39,7 +39,7 @@ export function ownProgram(file: string): string | undefined {
 
 /** Returns the source of a list of modules: the file, followed by its imports. */
 function bundled(file: string): string | undefined {
-  const modules = compileModules(file, createJiti(import.meta.url, { moduleCache: false, fsCache: false }));
+  const modules = compileModules([file], createJiti(import.meta.url, { moduleCache: false, fsCache: false }));
   if (modules.some(({ externals }) => !externals.every((specifier) => OURS.test(specifier)))) return undefined;
   const isGoal = modules[0]!.code.includes(`exports.${ANSWER_EXPORT}`);
   const entries = modules.map(

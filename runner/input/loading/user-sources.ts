@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { SourceMap, type SourceMapPayload } from 'node:module';
+import { SourceMap, type SourceMapping, type SourceMapPayload } from 'node:module';
 import { isAbsolute, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../../engine/errors.js';
@@ -20,6 +20,14 @@ const bundledTexts = new Map<string, string>();
 export function rememberSourceMap(file: string, compiled: string): void {
   const encoded = INLINE_MAP.exec(compiled)?.[1];
   if (encoded !== undefined) sourceMaps.set(file, encoded);
+}
+
+/** Returns the source line of a position in compiled code, by the code's inline source map. */
+export function sourceLineIn(compiled: string, { line, column }: Pick<StackFrame, 'line' | 'column'>): number {
+  const encoded = INLINE_MAP.exec(compiled)?.[1];
+  if (encoded === undefined) return line;
+  const { originalLine = line - 1 }: Partial<SourceMapping> = decoded(encoded).findEntry(line - 1, column - 1);
+  return originalLine + 1;
 }
 
 /** Maps a frame of compiled or bundled code to its source file, which it names as `sourceName` does. */
@@ -59,10 +67,14 @@ export function sourceLinesOf(file: string): readonly string[] {
   }
 }
 
+function decoded(encoded: string): SourceMap {
+  return new SourceMap(JSON.parse(Buffer.from(encoded, 'base64').toString()) as SourceMapPayload);
+}
+
 function sourceMapOf(file: string): SourceMap | undefined {
   const known = sourceMaps.get(file);
   if (typeof known !== 'string') return known;
-  const map = new SourceMap(JSON.parse(Buffer.from(known, 'base64').toString()) as SourceMapPayload);
+  const map = decoded(known);
   sourceMaps.set(file, map);
   return map;
 }

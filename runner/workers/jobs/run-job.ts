@@ -2,7 +2,7 @@ import { UsageError, type HostServices, type Micros } from '../../../engine/inde
 import type { RunReport } from '../../../report/json/reports.js';
 import { runLines } from '../../../report/reproduce.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
-import { runScenario, withSettings, type ScenarioRun, type Settings } from '../../../harness/index.js';
+import { runScenario, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import { checkOutputs } from '../../input/files/files.js';
 import { pageHtml } from '../../input/files/page-html.js';
@@ -15,6 +15,7 @@ import { skipSteady } from '../../../harness/timeline/skip-steady.js';
 import { definedFields } from '../../../collections/maps.js';
 import { reportOf } from './report-of.js';
 import { drawableOutputs, forLatencyPage, forPage, levelFor, type Outputs } from './run-outputs.js';
+import { applySettings } from '../../input/loading/apply-settings.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
 
@@ -31,7 +32,7 @@ export async function executeRun(
   if (loaded.kind === 'experiment')
     return (await import('./experiment-job.js')).executeExperiment(loaded, job, progress);
   if (job.htmlFile !== undefined) pageHtml();
-  const whole = withSettings(loaded, job.settings);
+  const whole = await applySettings(loaded, job.settings);
   if (job.evidenceFile !== undefined && whole.check === undefined)
     throw new UsageError('no-evidence', `--evidence needs a history check, but ${whole.name} has none`);
   const given = {

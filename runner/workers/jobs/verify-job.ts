@@ -19,9 +19,10 @@ import type { LoadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
 import type { Job } from '../pool/jobs.js';
 import { withPoisonedGlobals } from './poison.js';
-import { withInstances } from './with-instances.js';
 import { PowerWatch, type InexactPower } from './power-watch.js';
 import { shown } from '../../input/files/files.js';
+import { reloadModules } from '../../input/loading/reload-modules.js';
+import { fieldSettings } from '../../../harness/instances/modules-setting.js';
 
 /** The number of characters that are shown on each side of a difference. */
 const CONTEXT = 30;
@@ -34,7 +35,7 @@ export async function executeVerify(
   const loaded = await load(job.target, job.source);
   if (loaded.kind === 'experiment')
     throw new UsageError('verify', `${job.target} is an experiment, but verify needs a scenario`);
-  const scenario = withSettings(loaded, job.settings);
+  const scenario = withSettings(loaded, fieldSettings(job.settings));
   // Locating a frame reads the working directory, which is not possible while `process` is disabled.
   const { locate: _, ...services } = host;
   const options = { host: services, ...(job.bug === undefined ? {} : { bug: job.bug }) };
@@ -54,9 +55,10 @@ export async function executeVerify(
   };
   if (!report.same) return report;
   const powers = new PowerWatch();
-  const { protocol, notChecked } = await withInstances(scenario, job, powers);
+  const { reloaded, notChecked } = await reloadModules(scenario, powers);
   const passed = { ...report, ...(notChecked !== undefined && { notChecked }) };
-  if (protocol === undefined) return passed;
+  if (reloaded === undefined) return passed;
+  const { protocol } = reloaded.protocols.perNode();
   const outside = describeDifference(await inMacrotask(() => verifyInstances(scenario, protocol, job.seed, options)));
   if (powers.first !== undefined)
     return { ...report, same: false, rule: 'determinism', difference: describePower(powers.first) };

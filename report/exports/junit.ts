@@ -29,6 +29,7 @@ export function junitReport(report: FuzzReport, name: string): string {
     ...campaignWarnings(report).map(
       ({ kind, message, runs, first }) => `${kind} in ${counted(runs, 'run')}, first seed ${first}: ${message}`,
     ),
+    ...(report.outsideState ? [report.outsideState.message] : []),
     ...report.checked.map(({ check, runs }) => `checked: ${check}, in ${counted(runs, 'run')}`),
     ...notCheckedLines(report),
   ];

@@ -117,6 +117,16 @@ export const notChecked = objects({ check: z.string(), reason: z.string() }).des
   'Checks that were disabled or had no data to examine',
 );
 
+export const outsideState = z
+  .object({
+    message: z.string(),
+    variables: objects({ name: z.string(), file: z.string().optional(), line: count.optional() }).describe(
+      'The variables that handlers changed in a run that differs. Some of them may be harmless',
+    ),
+  })
+  .optional()
+  .describe("Present if runs differ when each node and restart has its own instance of the user's modules");
+
 export const doubtedInvariants = objects({
   invariant: z.string(),
   wasSeenToFail: z.boolean().describe('False if it objected to no altered state. It is then not listed as checked'),

@@ -60,6 +60,11 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
       '✗',
       `the requests of the saved run now pass, but other requests violate ${property}: there is a second bug`,
     ];
+  if (result === 'found' && search.outsideState !== undefined)
+    return [
+      '✗',
+      `the saved run passes, but ${failures[0]?.property} is violated if each node and restart has its own modules`,
+    ];
   if (result === 'found')
     return [
       '✗',
@@ -73,6 +78,7 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
     return [search.failsStrict ? '✗' : '!', `other runs violate ${others}, although there is ${notFound}`];
   }
   if (search.interrupted) return ['?', `undecided: so far, there is ${notFound}`];
+  if (result === 'gone' && search.outsideState) return ['!', `${notFound}, but state is kept outside the nodes`];
   if (result === 'gone' && search.notChecked.length > 0) return ['!', `${notFound}, but a gap could hide the failure`];
   if (result === 'gone') return ['✓', `the failure is gone: ${notFound}`];
   const passed = `${many(seedsPassed, 'seed')} passed, and ${grouped(seedsNeeded)} are needed`;
@@ -97,6 +103,7 @@ export function fixSearchLines(
   return [
     ...verdictLines(searchVerdict(search, legible(property)), terminal),
     ...failures.flatMap((failure) => failureLines(failure, terminal)),
+    ...(search.outsideState ? prose('modules', search.outsideState.message, terminal) : []),
     ...notChecked.flatMap(({ check, reason }, i) =>
       prose(i === 0 ? 'not checked' : '', `${check}: ${reason}`, terminal),
     ),

@@ -88,21 +88,27 @@ function headline(report: Summary, terminal: Terminal, shown: number): string {
 }
 
 function verdictMark(report: Summary, { paint }: Terminal): string {
-  const { stalled = [], warnings = [] } = report;
+  const { stalled = [] } = report;
   if (report.failures.length > 0) return paint('red', '✗');
   if (report.verdict === 'undecided' || report.interrupted) return paint('magenta', '?');
   const isIncomplete = isIdle(report) || report.setAside !== undefined || report.rarelyChecked !== undefined;
-  const needsAttention = stalled.length + warnings.length > 0 || isIncomplete || hasExtraViolation(report);
+  const needsAttention = stalled.length + warningCount(report) > 0 || isIncomplete || hasExtraViolation(report);
   return needsAttention ? paint('yellow', '!') : paint('green', '✓');
 }
 
+/** In a campaign that has failed, state outside the nodes is the cause, and not a further warning. */
+function warningCount({ warnings = [], outsideState, failed }: Summary): number {
+  return warnings.length + (outsideState !== undefined && failed === 0 ? 1 : 0);
+}
+
 function outcomes(report: Summary): string[] {
-  const { runs, failed, undecided, setAside, stalled = [], warnings = [] } = report;
+  const { runs, failed, undecided, setAside, stalled = [] } = report;
+  const warnings = warningCount(report);
   const parts = [many(failed, 'failure')];
   if (setAside !== undefined) parts.push(`${setAside} set aside`);
   if (undecided > 0) parts.push(`${undecided} undecided`);
   if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} ${stallText(report)}`);
-  if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
+  if (warnings > 0) parts.push(many(warnings, 'warning'));
   if (isUnchecked(report)) parts.push(`undecided: ${runs === 0 ? 'no run finished' : 'a check could not have failed'}`);
   if (hasExtraViolation(report)) parts.push('a violation in an extra run');
   else if (isIdle(report) && report.verdict === 'ok') parts.push('nothing was checked');
@@ -132,6 +138,7 @@ function problemLines(report: Summary, terminal: Terminal): string[] {
     );
   for (const { check, reason } of report.rarelyChecked ?? [])
     lines.push(...prose('skipped', `${check}: ${reason}`, terminal));
+  if (report.outsideState !== undefined) lines.push(...prose('modules', report.outsideState.message, terminal));
   for (const { kind, message, runs: some, first } of campaignWarnings(report).slice(0, CAUSES_SHOWN_MAX))
     lines.push(...prose(kind, `${many(some, 'run')} (first seed: ${first}): ${message}`, terminal));
   return lines;

@@ -19,6 +19,7 @@ import { SeedSequence } from './seed-sequence.js';
 import type { MetFailure, VariationOutcome } from './try-variation.js';
 import { variationOf } from './variation.js';
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
+import type { OutsideState } from '../../harness/instances/outside-state.js';
 
 /** Makes the runs of a search, on a worker or in the calling thread. */
 export interface FixHost {
@@ -65,6 +66,7 @@ export interface FixResult extends Tried {
   /** The first failure of each property, starting with the repro's own and then those of safety. */
   readonly failures: readonly MetFailure[];
   readonly notChecked: readonly NotChecked[];
+  readonly outsideState?: OutsideState;
 }
 
 /** Each run in which a handler hangs lasts until a watchdog ends it. */

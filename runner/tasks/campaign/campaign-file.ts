@@ -21,6 +21,7 @@ import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
 import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
 import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
+import type { ModulesTrial } from './try-modules.js';
 
 const EXTENSION = '.campaign';
 /** The interval between checkpoints. If the machine crashes, at most this much work is lost. */
@@ -35,6 +36,7 @@ export class CampaignFile {
   /** The examined failures, beginning with those of the campaign that is being resumed. */
   examined: Examinations = {};
   doubtedInvariants: readonly DoubtedInvariant[] = [];
+  modules: ModulesTrial | undefined;
   private savedAt = performance.now();
 
   constructor(
@@ -140,7 +142,16 @@ export class CampaignFile {
     const reads = this.key.code === undefined ? {} : { reads: this.readLog.reads };
     const examined = Object.keys(this.examined).length === 0 ? {} : { examined: this.examined };
     const doubts = this.doubtedInvariants.length === 0 ? {} : { doubtedInvariants: this.doubtedInvariants };
-    const kept: StoredCampaign = { ...about, ...reads, ...examined, ...doubts, isOver, seconds, tally };
+    const kept: StoredCampaign = {
+      ...about,
+      ...reads,
+      ...examined,
+      ...doubts,
+      modules: this.modules,
+      isOver,
+      seconds,
+      tally,
+    };
     if (!isFurther) this.folder.attempt(() => writeDurably(this.path, `${JSON.stringify(kept)}\n`));
     this.savedAt = performance.now();
   }

@@ -84,7 +84,7 @@ function failureReport(
     reproduce:
       unwritten === undefined || isHidden
         ? fileLines(file).reproduce
-        : commandLine('fuzz', scenario, seed, settings, bug),
+        : commandLine('fuzz', scenario, seed, { ...repro?.settings, ...settings }, bug),
     digest,
     ...(strategy !== undefined && { strategy }),
     ...definedFields(failure, ['signature', 'isHidden']),

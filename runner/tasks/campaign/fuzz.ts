@@ -27,8 +27,10 @@ import type { Repro } from '../../../diagnosis/repro/repro.js';
 import { withTimeLimit } from '../deadline.js';
 import { tryInvariants } from './try-invariants.js';
 import { WorkerCount } from './worker-count.js';
-import { withDoubts } from '../../../search/invariants/doubted-invariant.js';
+import { withDoubts, type DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
+import { withComparison } from '../../../harness/instances/outside-state.js';
+import { tryModules, withTrialFailure } from './try-modules.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
 export interface FuzzOptions extends TaskOptions {
@@ -147,10 +149,15 @@ export function fuzzKnownFirst(
         ? null
         : await stillFailing([...known, ...file.failedSeeds()], await file.storedPlans(), key, options, task);
     const report = failureReporter(repros, options, task);
-    const state = failing?.state ?? (await search(options, file, { repros, report }, onCluster(task)));
+    const searched = failing?.state ?? (await search(options, file, { repros, report }, onCluster(task)));
+    if (searched.failed === 0 && key.code !== undefined && !task.signal.aborted) {
+      file.save(searched, false);
+      file.modules = await tryModules(file.key, seriesOf(key, options), searched.runs, task).catch(ignoreInterrupted);
+    }
+    const state = withTrialFailure(searched, file.modules);
     report(state);
     const save = (): void => {
-      if (failing === null) file.save(state, !task.signal.aborted);
+      if (failing === null) file.save(searched, !task.signal.aborted);
     };
     save();
     if (options.keepGoing === true && state.failed > 0 && !task.signal.aborted) {
@@ -158,13 +165,7 @@ export function fuzzKnownFirst(
       save();
     }
     if (state.failed === 0 && !task.signal.aborted) {
-      const { settings, bug } = file.key;
-      const doubted = tryInvariants({ target: scenario, settings, bug, runs: state.runs }, task);
-      const doubts = (await doubted.catch(ignoreInterrupted)) ?? [];
-      // The trial's runs may meet a failure that the user has set aside.
-      file.doubtedInvariants = doubts.filter(
-        ({ violation }) => violation === undefined || file.key.setAside === undefined,
-      );
+      file.doubtedInvariants = await doubtsOf(file.key, state.runs, task);
       if (file.doubtedInvariants.length > 0) save();
     }
     const failures = withExaminations(state.failures, file.examined).map((failure) => repros.save(failure));
@@ -173,14 +174,22 @@ export function fuzzKnownFirst(
     const small = options.shrink === false ? undefined : await shrinkFailures(explained, repros, task, budget);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
     const { writeErrors } = folder;
+    const summary = withComparison(fuzzReport(failing?.key ?? file.key, state, failures, small), file.modules);
     return {
-      ...withDoubts(fuzzReport(failing?.key ?? file.key, state, failures, small), file.doubtedInvariants),
+      ...withDoubts(summary, file.doubtedInvariants),
       ...coverage,
       interrupted: task.signal.aborted,
       campaign: file.path,
       writeErrors,
     };
   });
+}
+
+async function doubtsOf(key: CampaignKey, runs: number, task: Task): Promise<DoubtedInvariant[]> {
+  const { scenario: target, settings, bug, setAside } = key;
+  const doubts = (await tryInvariants({ target, settings, bug, runs }, task).catch(ignoreInterrupted)) ?? [];
+  // The trial's runs may meet a failure that the user has set aside.
+  return doubts.filter(({ violation }) => violation === undefined || setAside === undefined);
 }
 
 /** A shard or a resumed campaign is part of a longer series, even if it has one run. */

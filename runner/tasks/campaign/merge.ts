@@ -17,6 +17,8 @@ import { ReproFiles } from './repro-files.js';
 import { seedSeries } from './seeds.js';
 import type { StoredCampaign } from './stored-campaign.js';
 import { withDoubts } from '../../../search/invariants/doubted-invariant.js';
+import { withComparison } from '../../../harness/instances/outside-state.js';
+import { withTrialFailure, type ModulesTrial } from './try-modules.js';
 
 /** Options for {@link mergeCampaigns}. */
 export interface MergeOptions {
@@ -51,21 +53,25 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   checkSameCampaign(shards);
   const [{ key, place }] = shards as [ShardFile];
   const series = seedSeries(key.seed);
+  const positionOf = (seed: string): number => Number(seed.slice(series.prefix.length));
   const tally = mergedTally(
     shards.map((shard) => shard.tally),
-    (seed) => Number(seed.slice(series.prefix.length)),
+    positionOf,
   );
-  const state = campaignState(tally, Math.max(...shards.map(({ seconds }) => seconds)));
+  const searched = campaignState(tally, Math.max(...shards.map(({ seconds }) => seconds)));
+  const modules = searched.failed > 0 ? {} : mergedTrial(shards, positionOf);
+  const state = withTrialFailure(searched, modules);
   const folder = new CampaignFolder(out, onLog);
   const repros = new ReproFiles(folder, campaignName(key), '.json', series);
   const examined = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.examined ?? {})));
   const present = new Set(shards.map((shard) => shard.place.shard));
-  const report = fuzzReport(
+  const summary = fuzzReport(
     // The report's commands must repeat the same faults, although the default planner may have changed.
     key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
     state,
-    withExaminations(tally.failures, examined).map((failure) => repros.save(failure)),
+    withExaminations(state.failures, examined).map((failure) => repros.save(failure)),
   );
+  const report = withComparison(summary, modules);
   // All shards try the invariants on the same seeds, and the longest on the most.
   const [longest] = shards.filter(({ isOver }) => isOver).toSorted((a, b) => b.tally.runs - a.tally.runs);
   return {
@@ -82,6 +88,14 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
       .filter((shard) => !present.has(shard))
       .map((shard) => shardText({ shard, of: place.of })),
   };
+}
+
+/** All shards compare the same runs, but each repeats only its own seeds with separate modules. */
+function mergedTrial(shards: readonly ShardFile[], positionOf: (seed: string) => number): ModulesTrial {
+  const trials = shards.flatMap(({ modules }) => modules ?? []);
+  const failures = trials.flatMap(({ failure }) => failure ?? []);
+  const [failure] = failures.toSorted((a, b) => positionOf(a.seed) - positionOf(b.seed));
+  return trials.find((trial) => trial.failure === failure) ?? {};
 }
 
 /** @throws UsageError if the files belong to different campaigns, or a shard appears twice */

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import {
   doubtedInvariants,
+  outsideState,
   reach,
   requestMatrix,
   signature,
@@ -93,6 +94,7 @@ const campaign = z.object({
   reads: z.record(z.string(), z.string()).optional(),
   examined: z.record(z.string(), z.array(signedFailure.extend({ repro: storedRepro }))).optional(),
   doubtedInvariants,
+  modules: z.object({ outsideState, notChecked: z.string().optional(), failure: failureShape.optional() }).optional(),
   isOver: z.boolean(),
   seconds: z.number().min(0),
   tally: z.object({

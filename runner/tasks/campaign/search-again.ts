@@ -5,7 +5,7 @@ import { UsageError } from '../../../engine/errors.js';
 import type { FixSearchReport } from '../../../report/json/fix-search-report.js';
 import { provisionalLine, triedText } from '../../../report/text/fix-search-lines.js';
 import { grouped } from '../../../report/text/layout.js';
-import { confirmFix, type FixHost } from '../../../search/fixes/confirm-fix.js';
+import type { FixHost } from '../../../search/fixes/confirm-fix.js';
 import type { VariationOutcome } from '../../../search/fixes/try-variation.js';
 import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
 import { CAMPAIGN_FOLDER } from '../defaults.js';
@@ -16,14 +16,24 @@ import { ReproFiles } from './repro-files.js';
 import { SeedRunner } from './seed-runner.js';
 import { tryInvariants } from './try-invariants.js';
 import { WorkerCount } from './worker-count.js';
+import { confirmFixPerNode } from '../../../search/fixes/confirm-fix-per-node.js';
+import { ignoreInterrupted } from '../../workers/pool/interruption.js';
+import { compareOnWorker } from './try-modules.js';
 
-/** Runs `confirmFix` on workers, and writes a new repro for each failure that it meets. */
+/** Runs `confirmFixPerNode` on workers, and writes a new repro for each failure that it meets. */
 export function searchAgain(repro: Repro, runsMax: number | undefined, options: TaskOptions): Promise<FixSearchReport> {
   return runTask(options, {}, async (task) => {
     const { file: target = repro.scenario, settings = {} } = repro;
     const key = campaignKey(target, { seed: '1', set: settings, ...definedFields(repro, ['bug']) });
-    const host = await hostOnWorkers(repro, key, task, new WorkerCount(task, options.workers));
-    const { failures, ...counts } = await confirmFix(repro, host, runsMax);
+    const comparison = (await compareOnWorker(key, task, repro).catch(ignoreInterrupted)) ?? {};
+    const hostFor = async (searched: Repro): Promise<FixHost> => {
+      const workerCount = new WorkerCount(task, options.workers);
+      const host = await hostOnWorkers(searched, { ...key, settings: searched.settings ?? {} }, task, workerCount);
+      // Runs that pass with shared modules deserve no early answer.
+      if (comparison.needsSearch === true) delete host.provisional;
+      return host;
+    };
+    const { failures, ...counts } = await confirmFixPerNode(repro, comparison, hostFor, runsMax);
     const files = new ReproFiles(new CampaignFolder(CAMPAIGN_FOLDER, () => {}), campaignName(key));
     return {
       ...counts,

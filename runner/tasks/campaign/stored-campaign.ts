@@ -3,6 +3,7 @@ import type { Examinations } from '../../../search/fuzz/causes.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import type { CampaignKey } from './campaign-key.js';
 import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
+import type { ModulesTrial } from './try-modules.js';
 
 export const CAMPAIGN_FORMAT = 'splitbrain-campaign';
 /**
@@ -22,6 +23,8 @@ export interface StoredCampaign extends Pick<CampaignState, 'tally' | 'seconds'>
   readonly examined?: Examinations;
   /** If no run failed, the invariants that may be unable to fail. */
   readonly doubtedInvariants?: readonly DoubtedInvariant[];
+  /** If no run of a user's scenario failed, the result of looking for state outside the nodes. */
+  readonly modules?: ModulesTrial | undefined;
   /** False if the campaign is still running or was interrupted. */
   readonly isOver: boolean;
 }

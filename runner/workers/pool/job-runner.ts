@@ -102,6 +102,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/seeds-job.js')).executeSeeds(job, load, host, progress, post);
     case 'invariants':
       return (await import('../jobs/invariants-job.js')).executeInvariants(job, load, host);
+    case 'outside-state':
+      return (await import('../jobs/outside-state-job.js')).executeOutsideState(job, load, host);
     case 'planner':
       return (await import('../jobs/planner-job.js')).executePlanner(job, load);
     case 'load-trial':
@@ -147,14 +149,17 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/follow-job.js')).executeFollow(job, load, host);
     case 'measure':
       return (await import('../jobs/measure-job.js')).executeMeasure(job, load, host, onProgress);
-    case 'submission': {
-      const { examineSubmission } = await import('../../tasks/grade/submission-job.js');
-      return underWatch(() => examineSubmission(job.file));
-    }
+    case 'submission':
+      return executeSubmission(job.file, underWatch);
     case 'mutants':
     case 'trials':
       return executeMutation(job, { host, underWatch, progress });
   }
+}
+
+async function executeSubmission(file: string, underWatch: JobContext['underWatch']): Promise<unknown> {
+  const { examineSubmission } = await import('../../tasks/grade/submission-job.js');
+  return underWatch(() => examineSubmission(file));
 }
 
 async function executeGenericZoo(

@@ -41,6 +41,8 @@ import type { SeedRules } from '../../../harness/swarm/earlier-rules.js';
 import type { PlannedRun } from '../../../search/strategies/strategy.js';
 import type { PassedRuns } from '../../../search/invariants/doubt-invariants.js';
 import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
+import type { ModuleComparison } from '../../../harness/instances/outside-state.js';
+import type { ComparedRuns } from '../jobs/compare-modules.js';
 
 /** Wraps a history value, so that an explicit `null` can be distinguished from an omitted option. */
 export interface GivenValue {
@@ -120,6 +122,8 @@ export type Job =
     }
   /** Tries a scenario's invariants on altered states. */
   | ({ readonly kind: 'invariants'; readonly target: string; readonly settings: Settings } & PassedRuns)
+  /** Looks for state outside the nodes. */
+  | ({ readonly kind: 'outside-state'; readonly target: string; readonly settings: Settings } & ComparedRuns)
   /** Finds out which versions of the swarm planner and of the runtime a scenario uses. */
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
   /** Lists the parts of a scenario. */
@@ -314,6 +318,7 @@ export interface JobResults {
   variation: VariationOutcome | null;
   seeds: readonly SeedOutcome[];
   planner: SeedRules;
+  'outside-state': ModuleComparison;
   invariants: readonly DoubtedInvariant[];
   'load-trial': LoadTrial;
   'protocol-traits': ProtocolTraits;

@@ -62,6 +62,7 @@ const JOBS: {
   'cap-scenario': null,
   // This job needs an invariant, so tests/search/doubt-invariants.slow.test.ts runs it instead.
   invariants: null,
+  'outside-state': null,
   planner: null,
   'script-repro': null,
   counterexample: null,

@@ -1,6 +1,7 @@
 import { addedTotals, totalsOfRun, whyCampaignUndecided, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { ScenarioFailure } from './scenario-failure.js';
+import { warnOfSharedModules } from './modules-test.js';
 
 /**
  * The number of runs after which a check that has received no input is an error. This is half of fast-check's default
@@ -18,6 +19,7 @@ const seen = new WeakMap<Scenario, { readonly runs: number; readonly totals: rea
  * @throws ScenarioFailure if a required check has had no input after `RUNS_WITHOUT_INPUT_MAX` runs
  */
 export function expectCoverage(scenario: Scenario, run: ScenarioRun): void {
+  warnOfSharedModules(scenario);
   const before = seen.get(scenario) ?? { runs: 0, totals: [] };
   // Leave out the `progress` check: generated runs are too short for progress to be required.
   const coverage = run.coverage.filter(({ check }) => check !== 'progress');

@@ -17,6 +17,7 @@ import { yieldAtTimes } from './yield-at-times.js';
 import type { ModelViolation } from '../../search/explore/model/monitors/violation.js';
 import type { PathStep } from '../../search/explore/model/step.js';
 import type { SearchResult } from '../../search/explore/search/search-types.js';
+import { warnOfSharedModules } from './modules-test.js';
 
 /** Options for exploring a scenario in a test. */
 export interface ExplorationOptions {
@@ -90,7 +91,10 @@ function* testInSlices(scenario: Scenario, options: ExplorationOptions, call: st
     }),
     interrupted: false,
   });
-  if (report.verdict === 'ok') return report.summary;
+  if (report.verdict === 'ok') {
+    warnOfSharedModules(scenario);
+    return report.summary;
+  }
   const screen = printed((terminal) => [exploreScreen(report, terminal)]);
   if (repro === undefined) throw new ScenarioFailure(screen);
   const advice = { reproduce: 'this test', look: page ?? `${call}, { page: 'run.html' })`, ...(page && { page }) };

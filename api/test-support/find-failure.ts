@@ -5,6 +5,7 @@ import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
 import { rethrowWithSeed } from '../../runner/workers/jobs/rethrow-with-seed.js';
 import type { Added, Scenario, Settings } from '../../harness/index.js';
 import { simulate, simulateFailure } from './simulate.js';
+import type { OutsideState } from '../../harness/instances/outside-state.js';
 
 export interface SeedRun {
   readonly seed: string;
@@ -22,6 +23,8 @@ export interface FoundFailure {
   readonly small: ShrinkState | null;
   /** The plan of an undecided run, if it does not follow from the seed. */
   readonly added?: Added | undefined;
+  /** Present if the seed fails only with separate modules. */
+  readonly outsideState?: OutsideState | undefined;
 }
 
 const SHRINK_RUNS = 5_000;

@@ -4,7 +4,7 @@ import type { NotChecked } from '../../engine/index.js';
 import { withSettings, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { searchVerdict } from '../../report/text/fix-search-lines.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
-import { confirmFix } from '../../search/fixes/confirm-fix.js';
+import type { FixHost } from '../../search/fixes/confirm-fix.js';
 import { withCurrentRules } from '../../harness/swarm/earlier-rules.js';
 import { localFixHost } from '../../search/fixes/local-fix-host.js';
 import { runEvidence } from '../../search/fixes/run-evidence.js';
@@ -12,6 +12,11 @@ import { failureText, type Advice } from './failure-text.js';
 import { shrunk } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { simulate, simulateFailure } from './simulate.js';
+import { fieldSettings } from '../../harness/instances/modules-setting.js';
+import { applySettings } from '../../runner/input/loading/apply-settings.js';
+import { compareModules } from '../../runner/workers/jobs/compare-modules.js';
+import { confirmFixPerNode } from '../../search/fixes/confirm-fix-per-node.js';
+import { warnOfSharedModules } from './modules-test.js';
 
 /** Options for `expectFixed`. */
 export interface FixOptions {
@@ -29,20 +34,26 @@ export interface FixOptions {
  */
 export async function testFix(written: Scenario, saved: Repro, runs: number, advice: Advice): Promise<void> {
   const repro = { ...saved, settings: withCurrentRules(saved.settings) };
-  const scenario = withSettings(written, repro.settings);
-  const host = await localFixHost(scenario, repro, (run) => simulate(scenario, run));
-  const search = await confirmFix(repro, host, runs);
+  const shared = withSettings(written, fieldSettings(repro.settings));
+  const comparison = await compareModules(shared, { bug: repro.bug, repro });
+  const hostFor = async (searched: Repro): Promise<FixHost> =>
+    localFixHost(await applySettings(written, searched.settings ?? {}), searched, (run) => simulate(shared, run));
+  const search = await confirmFixPerNode(repro, comparison, hostFor, runs);
   const [sign, sentence] = searchVerdict({ ...search, origin: originOf(repro) }, repro.property ?? '');
-  const verdict = `${sign} ${scenario.name}: ${sentence}`;
+  const verdict = `${sign} ${shared.name}: ${sentence}`;
+  const outside = search.outsideState ? [search.outsideState.message] : [];
   const [first] = search.failures;
   if (search.result === 'found' && first !== undefined) {
+    const scenario = await applySettings(written, first.repro.settings ?? {});
     const small = (await shrunk(scenario, first.repro)) ?? first;
-    throw new ScenarioFailure(
-      `${verdict}\n${await simulateFailure(scenario, () => failureText(scenario, small.repro, { ...advice, seen: first }))}`,
+    const report = await simulateFailure(scenario, () =>
+      failureText(scenario, small.repro, { ...advice, seen: first }),
     );
+    throw new ScenarioFailure([verdict, ...outside, report].join('\n'));
   }
   const text = [
     verdict,
+    ...outside,
     ...search.failures.map((failure) => `${originText(originOf(failure.repro))}: ${failure.message}`),
     ...search.notChecked.map(gapText),
     ...(search.result === 'too-short' ? [`to search longer, pass { runs: ${search.longerRuns} }`] : []),
@@ -63,6 +74,7 @@ export function testOneRun(scenario: Scenario, repro: Repro, run: ScenarioRun): 
     throw new ScenarioFailure(
       `? ${scenario.name}: undecided: the saved run could not have shown the failure\n  ${gaps}`,
     );
+  warnOfSharedModules(scenario);
   if (notChecked.length > 0) testConsole().warn(`! ${scenario.name}: a gap could hide the failure\n  ${gaps}`);
 }
 

@@ -28,6 +28,7 @@ import { needsStoredPlan, STORED_PLAN } from '../../search/strategies/stored-pla
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { concludedTotals } from '../../search/fuzz/check-tally.js';
 import { getOrInsert } from '../../collections/maps.js';
+import { findFailurePerNode } from './modules-test.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -63,7 +64,9 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const { bug, seedsFile, keepSeeds = !isCi(), page } = options;
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
   const runs = runsOf(scenario, options, file);
-  const found = await findFailure(runs, bug);
+  const shared = await findFailure(runs, bug);
+  const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : undefined;
+  const found = perNode ?? shared;
   if ('checks' in found) {
     const [first] = found.warned;
     if (first !== undefined)
@@ -147,7 +150,7 @@ function saveSeed(file: SeedsFile, path: string, scenario: Scenario, outcome: Se
 }
 
 function textOf(
-  { run: { scenario, settings }, outcome, small, added }: FoundFailure,
+  { run: { scenario, settings }, outcome, small, added, outsideState }: FoundFailure,
   advice: Parameters<typeof failureText>[2],
   bug: string | undefined,
   kept: string | null,
@@ -169,6 +172,7 @@ function textOf(
           terminal,
         )
       : []),
+    ...(outsideState === undefined ? [] : flowed('modules', outsideState.message, terminal)),
     ...(kept === null ? [] : wrapped('kept', kept.split(' '), terminal, ' ')),
   ];
   const reproOfPlan = (plan: Added): Repro => {

@@ -11,7 +11,7 @@ import { withoutOutdatedFaults } from '../diagnosis/repro/outdated-faults.js';
 import { testRuns } from '../diagnosis/repro/test-code.js';
 import { nodeKindOf } from '../engine/protocol/node-kind.js';
 import { checkArgument, checkOptions, rules } from '../runner/tasks/check-options.js';
-import { withSettings, type Experiment, type Scenario, type ScenarioRun } from '../harness/index.js';
+import type { Experiment, Scenario, ScenarioRun } from '../harness/index.js';
 import { assertScenario } from './test-support/assert-scenario.js';
 import { expectCoverage } from './test-support/expect-coverage.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
@@ -23,6 +23,7 @@ import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 import { simulate } from './test-support/simulate.js';
 import { testConsole } from '../runtime/realms/realm-bridge.js';
 import { warnOfLimits } from './test-support/warn-of-limits.js';
+import { applySettings } from '../runner/input/loading/apply-settings.js';
 
 export { ScenarioFailure } from './test-support/scenario-failure.js';
 export type { ExplorationOptions } from './test-support/exploration-test.js';
@@ -148,7 +149,7 @@ export async function expectFixed(
     const { runs = testRuns(nodeKindOf(scenario.protocol).needsMacrotask), page } = options;
     const advice = adviceFor('expectFixed', page);
     const saved = reproOfRun(scenario, run);
-    const asSaved = withSettings(scenario, saved.settings ?? {});
+    const asSaved = await applySettings(scenario, saved.settings ?? {});
     const { repro, notes } = withoutOutdatedFaults(asSaved, saved);
     for (const note of notes) testConsole().warn(`${scenario.name}: ${note}`);
     const passed = await simulate(asSaved, () => passingRun(asSaved, repro, advice));

@@ -47,6 +47,8 @@ import type { ExecutionMode } from '../../../engine/config.js';
 import { changedRunNote, differenceFrom, environmentNote } from './replay-difference.js';
 import { unusedChoiceNotes } from '../../../harness/run/notes.js';
 import { runEvidence } from '../../../search/fixes/run-evidence.js';
+import { applySettings } from '../../input/loading/apply-settings.js';
+import { fieldSettings } from '../../../harness/instances/modules-setting.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -250,7 +252,7 @@ export async function loadRepro(
   const scenario = withFileErrors(name, text, () => scenarioOf(known, repro));
   if (settings === undefined || repro.plan === undefined) return { repro, known, scenario, notes };
   // A plan replaces fields such as `options`, so the settings of those fields must change the plan.
-  const changed = withSettings(scenario, settings).input as Readonly<Record<string, unknown>>;
+  const changed = withSettings(scenario, fieldSettings(settings)).input as Readonly<Record<string, unknown>>;
   const fields = Object.keys(planSchema.shape).filter(
     (field) => field !== 'parts' && Object.keys(settings).some((key) => `${key}.`.startsWith(`${field}.`)),
   );
@@ -299,7 +301,7 @@ async function replayRepro(
     difference: shown
       ? null
       : `the repro expects a violation of ${repro.property!}, but this run ${describeOutcome(run)}`,
-    ...(failure === 'gone' && !needsSearch ? resultOfPass(loaded, run) : { failure }),
+    ...(failure === 'gone' && !needsSearch ? await resultOfPass(loaded, run, host) : { failure }),
     digest: run.result.digest,
     recorded: repro.digest ?? null,
     run: { ...report, origin: originOf(repro), notes: report.notes.filter((note) => !omitted.has(note)) },
@@ -320,8 +322,14 @@ function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport
   return property === undefined ? 'there' : 'another';
 }
 
-function resultOfPass({ known, repro }: LoadedRepro, run: ScenarioRun): Pick<ReplayReport, 'failure' | 'notChecked'> {
-  const { isChecked, notChecked } = runEvidence(known, repro, run);
+async function resultOfPass(
+  { known, repro }: LoadedRepro,
+  run: ScenarioRun,
+  host: HostServices,
+): Promise<Pick<ReplayReport, 'failure' | 'notChecked'>> {
+  const { isChecked, notChecked: ofRun } = runEvidence(known, repro, run);
+  const { gapsOfSharedModules } = await import('./outside-state-job.js');
+  const notChecked = [...ofRun, ...(await gapsOfSharedModules(known, repro, host))];
   return { failure: isChecked ? 'gone' : null, ...(notChecked.length > 0 && { notChecked }) };
 }
 
@@ -344,7 +352,7 @@ async function scenarioNamedIn(
   try {
     const loaded = isScript(target) ? await scenarioOfScript(storedPath(target), load) : await load(target);
     if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
-    return withSettings(loaded, settings);
+    return await applySettings(loaded, settings);
   } catch (error) {
     throw locatedInFile(error, name, null);
   }

@@ -76,6 +76,7 @@ describe('a kind of request', () => {
     onTestFinished(() => warn.mockRestore());
     await expectNoFailure(bare(['ping', 'put']), { seeds: 1 });
     expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('not checked: state outside the nodes')],
       [expect.stringContaining('1 of 1 runs had warnings; seed 1: put was not served')],
     ]);
   });

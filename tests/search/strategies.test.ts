@@ -13,6 +13,7 @@ import { strategyOf } from '../../search/strategies/portfolio.js';
 import { Workplace } from '../cli/workplace.js';
 import { scenarioOf } from '../runtime/programs.js';
 import { scenarioNamed } from '../../scenarios/index.js';
+import { PLANNER_VERSION } from '../../harness/swarm/planner-version.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -172,7 +173,8 @@ describe('a saved seed', () => {
     const seedsFile = place.path('sleeper.seeds');
     await expect(expectNoFailure(sleeper(100), { seeds: 1, seedsFile, keepSeeds: true })).rejects.toThrow('too late');
     const sample = fileURLToPath(new URL('../golden/with-plan.seeds', import.meta.url));
-    expect(readFileSync(seedsFile, 'utf8')).toBe(readFileSync(sample, 'utf8').replaceAll('"whom"', '"target"'));
+    const withPlanner = readFileSync(sample, 'utf8').replace('no-exceptions', `$&  [planner ${PLANNER_VERSION}]`);
+    expect(readFileSync(seedsFile, 'utf8')).toBe(withPlanner.replaceAll('"whom"', '"target"'));
     await expectNoFailure(sleeper(20), { seeds: 1 });
     for (const stored of [seedsFile, sample])
       await expect(expectNoFailure(sleeper(20), { seeds: 1, seedsFile: stored, keepSeeds: false })).rejects.toThrow(

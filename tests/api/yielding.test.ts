@@ -33,7 +33,7 @@ it.each(
     testExploration: () =>
       testBoundsAsync(
         scenarioNamed('two-phase-commit/happy-path') as Scenario,
-        { bounds: { nodes: 2, requests: 1, crashes: 0 } },
+        { bounds: { nodes: 2, requests: 1 } },
         '',
       ),
   }),

@@ -1,4 +1,6 @@
+import { originOf } from '../../diagnosis/repro/origin.js';
 import { quoted } from '../../diagnosis/repro/typescript-text.js';
+import { swarm as swarmSchema } from '../../harness/schema/swarm-schema.js';
 import { flowed, wrapped } from '../../report/text/layout.js';
 import { shrunkText } from '../../report/text/fuzz-screen.js';
 import { shown } from '../../runner/input/files/files.js';
@@ -6,7 +8,7 @@ import { seedsFrom } from '../../runner/tasks/campaign/seeds.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { UsageError } from '../../engine/index.js';
 import { reproOf, type Repro } from '../../diagnosis/repro/repro.js';
-import { withSettings, type Scenario } from '../../harness/index.js';
+import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../harness/swarm/earlier-rules.js';
 import { plannerOf } from '../../harness/swarm/planner-version.js';
 import type { Added } from '../../harness/run/added.js';
@@ -110,21 +112,29 @@ function runsOf(
   const variants = new Map<string, Scenario>();
   const earlierRuns = (seed: string): Omit<SeedRun, 'seed'>[] => {
     const recorded = typeof seeds === 'number' ? file?.rulesOf(seed) : undefined;
-    return earlierRules(seedRulesOf(scenario), recorded).map((settings) => ({
-      scenario: getOrInsert(variants, JSON.stringify(settings), () => withSettings(scenario, settings)),
-      settings,
-    }));
+    return earlierRules(seedRulesOf(scenario), recorded)
+      .filter((settings) => acceptsRules(scenario, settings))
+      .map((settings) => ({
+        scenario: getOrInsert(variants, JSON.stringify(settings), () => withSettings(scenario, settings)),
+        settings,
+      }));
   };
   const plans = (file?.plans() ?? []).filter(
     (plan) => plan.scenario === scenario.name && plan.bug === (bug ?? scenario.bug),
   );
   const currentRuns = (seed: string): Omit<SeedRun, 'seed'>[] => {
-    const own = plans.filter((plan) => plan.seed === seed && kept.has(seed));
+    const own = plans.filter((plan) => originOf(plan).seed === seed && kept.has(seed));
     return own.length === 0 ? [current] : own.map((stored) => ({ ...current, stored }));
   };
   return [...new Set([...kept, ...chosen])].flatMap((seed) =>
     [...currentRuns(seed), ...(kept.has(seed) ? earlierRuns(seed) : [])].map((variant) => ({ seed, ...variant })),
   );
+}
+
+/** False if the scenario has a setting that an earlier planner lacks, such as `swarm.endings`. */
+function acceptsRules({ swarm }: Scenario, settings: Settings): boolean {
+  const planner = settings[PLANNER_SETTING];
+  return planner === undefined || swarmSchema.safeParse({ ...swarm, planner: Number(planner) }).success;
 }
 
 /** Detects CI the same way as vitest and jest. */

@@ -2,7 +2,7 @@ import { isServed } from '../../engine/clients/is-served.js';
 import type { Aftermath, Steering } from '../../engine/control/aftermath.js';
 import type { History, HistoryEvent, Micros, Observer } from '../../engine/index.js';
 import { errorKey } from '../warnings/warning-text.js';
-import { keyTextOf } from './service-log.js';
+import { keyTextsOf } from './key-texts.js';
 import { FAILURES_MIN, lastingRefusals } from './service-record.js';
 import { concerns, MISSING_PROBES_MAX, outcomeIn } from './subjects.js';
 import type { StuckRequest } from './suspect.js';
@@ -43,8 +43,8 @@ export function alsoStuckIn(
  * three keys, the key that comes last is never served, and faults change that order.
  */
 function counterpartKey({ request, key }: StuckRequest, original: History, control: History): string | undefined {
-  const servedKeys = (history: History): Set<string | undefined> =>
-    new Set(history.filter((event) => event.f === request && isServed(event)).map(keyTextOf));
+  const servedKeys = (history: History): Set<string> =>
+    new Set(history.filter((event) => event.f === request && isServed(event)).flatMap(keyTextsOf));
   const inOriginal = servedKeys(original);
   const inControl = servedKeys(control);
   if (key === undefined || inOriginal.has(key) || !inControl.has(key)) return key;

@@ -7,6 +7,7 @@ import type { System } from '../../engine/system.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { Scenario } from '../schema/scenario.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';
+import { argumentKeyOf, keyTextsOf } from './key-texts.js';
 import { hasRelapsed, isBehind, requestSubjectsOf, type RequestSubject } from './subjects.js';
 import { ServiceLog } from './service-log.js';
 import { isRefusal, type ServiceRecord } from './service-record.js';
@@ -54,7 +55,9 @@ export class EarlyEnd {
     if (scenario.history === 'measured') return true;
     // A lasting fault may wait for a trigger, and then begins the period anew.
     const from = Math.max(this.from, faults.quietSince);
-    if (this.log?.from !== from) this.log = new ServiceLog(clients.history, from, clients.seen.ledger.servedRetries);
+    const keysIn = plannerRulesOf(scenario).describedSystems ? keyTextsOf : argumentKeyOf;
+    if (this.log?.from !== from)
+      this.log = new ServiceLog(clients.history, from, clients.seen.ledger.servedRetries, keysIn);
     const { log } = this;
     if (log.whole.recent.served < OPERATIONS) return false;
     if (requestSubjectsOf(scenario, log).some((subject) => this.isAwaited(subject, log))) return false;

@@ -3,7 +3,8 @@ import type { HistoryEvent, ObservedEvent } from '../../engine/index.js';
 import type { LaggingReplica } from '../../engine/nodes/replica-positions.js';
 import type { Scenario } from '../schema/scenario.js';
 import { endsExempt } from './exemptions.js';
-import { keyTextOf, type ServiceLog } from './service-log.js';
+import { keyTextsOf } from './key-texts.js';
+import type { ServiceLog } from './service-log.js';
 import type { ServiceRecord } from './service-record.js';
 import type { Suspect } from './suspect.js';
 
@@ -48,7 +49,7 @@ export function isBehind({ currentAsOf }: LaggingReplica, log: ServiceLog): bool
 
 /** True if an event belongs to a subject. A subject without a request is the whole service. */
 export function concerns(event: HistoryEvent, { request = event.f, key }: Pick<Suspect, 'request' | 'key'>): boolean {
-  return event.f === request && (key === undefined || keyTextOf(event) === key);
+  return event.f === request && (key === undefined || keyTextsOf(event).includes(key));
 }
 
 /** Returns the end of an operation, if the event is one. */

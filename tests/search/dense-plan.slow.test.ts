@@ -124,12 +124,15 @@ describe('the plans of the dense planner', () => {
     expect(plansOf(generic(more), 30).some(({ added }) => added.nodes === 3)).toBe(expected);
   });
 
-  it('keep the length, clients and nodes of a scenario that has its own faults', () => {
-    const plans = plansOf(generic({ faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }] }));
-    for (const { added, endOnRecoveryFrom } of plans)
-      expect([endOnRecoveryFrom, added.clients, added.nodes]).toEqual([undefined, undefined, undefined]);
-    expect(plans.flatMap(({ added }) => added.faults ?? []).some(isPermanent)).toBe(false);
-  });
+  it.each([{ planner: 8 }, { permanent: false }])(
+    'keep the length, clients and nodes of a scenario with its own faults and %j',
+    (swarm) => {
+      const plans = plansOf(generic({ faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }], swarm }));
+      for (const { added, endOnRecoveryFrom } of plans)
+        expect([endOnRecoveryFrom, added.clients, added.nodes]).toEqual([undefined, undefined, undefined]);
+      expect(plans.flatMap(({ added }) => added.faults ?? []).some(isPermanent)).toBe(false);
+    },
+  );
 });
 
 describe('a run that ends on recovery', () => {

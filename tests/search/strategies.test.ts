@@ -174,7 +174,9 @@ describe('a saved seed', () => {
     await expect(expectNoFailure(sleeper(100), { seeds: 1, seedsFile, keepSeeds: true })).rejects.toThrow('too late');
     const sample = fileURLToPath(new URL('../golden/with-plan.seeds', import.meta.url));
     const withPlanner = readFileSync(sample, 'utf8').replace('no-exceptions', `$&  [planner ${PLANNER_VERSION}]`);
-    expect(readFileSync(seedsFile, 'utf8')).toBe(withPlanner.replaceAll('"whom"', '"target"'));
+    expect(readFileSync(seedsFile, 'utf8')).toBe(
+      withPlanner.replaceAll('"whom"', '"target"').replace('"digest"', '"fuzzed":true,$&'),
+    );
     await expectNoFailure(sleeper(20), { seeds: 1 });
     for (const stored of [seedsFile, sample])
       await expect(expectNoFailure(sleeper(20), { seeds: 1, seedsFile: stored, keepSeeds: false })).rejects.toThrow(

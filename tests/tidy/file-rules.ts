@@ -115,6 +115,11 @@ const identityTests = [
     allowed: /^harness\/schema\/self-check\.ts$/,
     advice: 'ask historyCheckOf(scenario) for a capability',
   },
+  {
+    pattern: /\b(warnings|corruptions|liveness|failsIfStuck|expectsStuck): (true|false)\b/,
+    allowed: /^harness\/run\/(purpose|scenario-run)\.ts$/,
+    advice: 'give the run a PURPOSE from harness/run/purpose.ts',
+  },
 ];
 
 export function specialCases(tree: Tree): string[] {

@@ -75,6 +75,7 @@ describe('detects', () => {
     ['a test for the default kind', specialCases(planted('search/x.ts', 'scenario.protocol.nodeKind === undefined'))],
     ['a test for parts', specialCases(planted('search/x.ts', 'const { name, system } = scenario.protocol;'))],
     ['a test for a kind of check', specialCases(planted('search/x.ts', `if ('model' in scenario.check) return;`))],
+    ['a flag of a run', specialCases(planted('search/x.ts', 'runScenario(scenario, { warnings: false });'))],
     ['unfinished work', unfinishedWork(planted('engine/x.ts', `// ${'TO' + 'DO'}: later`))],
     ['a focused test', unfinishedWork(planted('tests/x.test.ts', `it.only('x', () => {});`))],
     ['a skipped test', unfinishedWork(planted('tests/x.test.ts', `describe.skip('x', () => {});`))],

@@ -1,6 +1,6 @@
 import { groupBy } from '../../../collections/maps.js';
 import type { HistoryEvent, Micros, TraceEvent } from '../../../engine/index.js';
-import { keyTextOf } from '../../../harness/liveness/service-log.js';
+import { keyTextsOf } from '../../../harness/liveness/key-texts.js';
 import type { Stall } from '../../../harness/liveness/stalls.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { outcomeOf } from '../../shrink/outcome.js';
@@ -62,8 +62,8 @@ export class SteadyPeriod {
 
   /** True if an operation asks for the subject. No operation asks for a replica. */
   isOfSubject(operation: HistoryEvent): boolean {
-    const { node, request = operation.f, key = keyTextOf(operation) } = this.subject;
-    return node === undefined && request === operation.f && key === keyTextOf(operation);
+    const { node, request = operation.f, key } = this.subject;
+    return node === undefined && request === operation.f && (key === undefined || keyTextsOf(operation).includes(key));
   }
 
   /** True if a message is from or to the stuck replica, or carries the stuck key. */
@@ -85,7 +85,7 @@ export class SteadyPeriod {
     const served = this.record.failed.result.history.filter(
       ({ type, f, time }) => type === 'ok' && f === this.subject.request && time >= this.onset,
     );
-    return [...new Set(served.flatMap((event) => keyTextOf(event) ?? []))];
+    return [...new Set(served.flatMap(keyTextsOf))];
   }
 
   /** Returns a node's steps from the start of the run to the end of the period. */

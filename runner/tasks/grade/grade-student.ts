@@ -115,7 +115,7 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
   if (seeds.length === 0) return { outcomes: [], lost: null };
   try {
     return {
-      outcomes: await executor.submit({ kind: 'seeds', target, settings: {}, seeds, swarm: false }),
+      outcomes: await executor.submit({ kind: 'seeds', target, settings: {}, seeds, swarm: false, isGraded: true }),
       lost: null,
     };
   } catch (error) {

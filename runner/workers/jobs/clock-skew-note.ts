@@ -2,6 +2,7 @@ import { OFFSET_MAX } from '../../../engine/nodes/clock.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { formatDuration } from '../../../engine/time.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../../harness/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { silently } from './execution-mode-note.js';
 
 /**
@@ -17,7 +18,7 @@ export function clockSkewNote({ scenario, verdict, expected }: ScenarioRun, opti
   if (!isFailure || clocks?.offsetMax !== undefined || !nodeKindOf(protocol).canCopyState) return [];
   const withoutOffsets = { ...scenario, clocks: { ...clocks, offsetMax: 0 } };
   const passes = (variant: Scenario): boolean =>
-    silently(() => runScenario(variant, { ...options, evidence: false })).verdict === 'ok';
+    silently(() => runScenario(variant, { ...options, ...PURPOSE.verdict })).verdict === 'ok';
   // A protocol that keeps state outside its nodes may pass in any repetition.
   if (!passes(withoutOffsets) || passes(scenario)) return [];
   return [

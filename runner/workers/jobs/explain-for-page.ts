@@ -1,5 +1,6 @@
 import type { HostServices } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../harness/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import { comparisonOf, type PageExplanation } from '../../../report/embed/page-explanation.js';
 import { keyFindingsOf } from '../../../diagnosis/explain/chain.js';
 import { EXPLAINED_EVENTS_MAX } from '../../../diagnosis/explain/data-flow/recorded-steps.js';
@@ -26,7 +27,10 @@ export function explainForPage(
   const { plan: _, ...repro } = { ...makeRepro(run, {}), ...(overrides && { overrides }), ...(others && { others }) };
   return silently(() => {
     // Code that keeps state outside its nodes does not repeat its run, and the steps of another run would mislead.
-    if (runRepro(scenario, repro, { host, executionMode: 'recorded', evidence: false }).result.digest !== result.digest)
+    if (
+      runRepro(scenario, repro, { host, executionMode: 'recorded', ...PURPOSE.observation }).result.digest !==
+      result.digest
+    )
       return {};
     const found = locatedFindings(keyFindingsOf(scenario, repro, { host }));
     const keySteps = found.keySteps.map(({ event, says, source }) => ({ event, says, ...(source && { source }) }));

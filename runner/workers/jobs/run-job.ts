@@ -1,4 +1,5 @@
 import { UsageError, type HostServices, type Micros } from '../../../engine/index.js';
+import { PURPOSE } from '../../../harness/run/purpose.js';
 import type { RunReport } from '../../../report/json/reports.js';
 import { runLines } from '../../../report/reproduce.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
@@ -65,7 +66,7 @@ export async function executeRun(
     }),
   );
   const lines = runLines(job.target, job.seed, job.settings, job.bug, job.online);
-  const runDirect = level === 'states' ? () => runScenario(scenario, { ...given, evidence: false }) : undefined;
+  const runDirect = level === 'states' ? () => runScenario(scenario, { ...given, ...PURPOSE.verdict }) : undefined;
   const { run, notes: modeNotes } = reconciled(shown, [shortened?.violation, outputs.previewViolation], runDirect);
   // The repetition is in direct mode, so it says nothing about a run that depends on its mode.
   const notes = modeNotes.length > 0 ? modeNotes : clockSkewNote(shown, given);

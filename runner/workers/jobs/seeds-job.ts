@@ -1,5 +1,7 @@
 import { definedFields } from '../../../collections/maps.js';
+import { originOf } from '../../../diagnosis/repro/origin.js';
 import type { HostServices } from '../../../engine/index.js';
+import { PURPOSE, stuckRuleOf } from '../../../harness/run/purpose.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../../search/index.js';
 import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
@@ -44,7 +46,7 @@ export async function executeSeeds(
   for (const [i, seed] of job.seeds.entries()) {
     if (Atomics.load(progress, SHARED.stop) === 1) break;
     Atomics.store(progress, SHARED.seed, i);
-    const stored = job.stored?.find((repro) => repro.seed === seed);
+    const stored = job.stored?.find((repro) => originOf(repro).seed === seed);
     const onRun = (run: PlannedRun): void => post({ type: 'planned', seedIndex: i, run });
     const run = (): SeedOutcome =>
       job.swarm
@@ -66,9 +68,11 @@ export async function executeSeeds(
 }
 
 /** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
-function plainSeed(one: Scenario, seed: string, { bug, online, settings }: SeedsJob, host: HostServices): SeedOutcome {
-  const options = { ...(bug === undefined ? {} : { bug }), ...(online === undefined ? {} : { online }) };
-  const run = runScenario(one, { seed, host, evidence: false, ...options });
+function plainSeed(one: Scenario, seed: string, job: SeedsJob, host: HostServices): SeedOutcome {
+  const { settings, isGraded = false } = job;
+  // No excuse applies to a plan that adds nothing, so this rule alone gives it a campaign's verdict.
+  const options = { ...definedFields(job, ['bug', 'online']), ...(isGraded && stuckRuleOf(one)) };
+  const run = runScenario(one, { seed, host, ...PURPOSE.verdict, ...options });
   return {
     seed,
     verdict: run.expected ? 'ok' : run.verdict === 'ok' ? 'violation' : run.verdict,

@@ -107,6 +107,8 @@ export type Job =
       readonly seeds: readonly string[];
       /** Whether each seed injects extra random faults, as allowed by the scenario's `swarm` setting. */
       readonly swarm: boolean;
+      /** Without `swarm`, lets a stuck subject fail a seed, as it does in a campaign. */
+      readonly isGraded?: boolean;
       /** Stop each run at the first violation. Runs always stop there if `swarm` is true. */
       readonly online?: boolean;
       /** If `swarm` is true, the time after which the job returns the outcomes so far. Default: 250. */

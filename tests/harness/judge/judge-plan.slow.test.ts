@@ -150,7 +150,7 @@ describe('all commands agree', () => {
       };
       expect(dissenters(answers, verdict === 'violation')).toEqual([]);
     };
-    fc.assert(fc.property(cases, seeds, bugs, fc.constantFrom('1', '5', '8'), agree), { seed: 1, numRuns: 40 });
+    fc.assert(fc.property(cases, seeds, bugs, fc.constantFrom('1', '5', '9'), agree), { seed: 1, numRuns: 40 });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 
@@ -169,6 +169,10 @@ describe('all commands agree', () => {
 
   it('that a sole server passes listed seeds, which also run with every earlier planner', async () => {
     await expect(expectNoFailure(soleServer(), { seeds: SEEDS })).resolves.toBeUndefined();
+  });
+
+  it('that a listed seed passes if only later planners know its endings', async () => {
+    await expect(expectNoFailure(needsPeer(), { seeds: ['1'] })).resolves.toBeUndefined();
   });
 
   it('that a shrunk failure passes after its fix, although a smaller plan would only lose the sole server', async () => {

@@ -1,0 +1,23 @@
+import { formatPlain } from '../../engine/content/format-plain.js';
+import type { HistoryEvent, Plain } from '../../engine/index.js';
+
+/** Returns the keys of an operation: its argument `key`, or those in the steps of a transaction. */
+export function keyTextsOf(event: HistoryEvent): string[] {
+  const { key, value } = event;
+  if (key !== undefined || !Array.isArray(value) || !value.every(isStep)) return argumentKeyOf(event);
+  return [...new Set(value.map(([, stepKey]) => textOf(stepKey)))];
+}
+
+/** Returns the argument `key` as a list, which is empty if the operation has none. */
+export function argumentKeyOf({ key }: HistoryEvent): string[] {
+  return key === undefined ? [] : [textOf(key)];
+}
+
+/** A step is a function, a key and usually a value, as in `[append, x, 1]`. */
+function isStep(item: unknown): item is readonly [string, unknown] {
+  return Array.isArray(item) && (item.length === 2 || item.length === 3) && typeof item[0] === 'string';
+}
+
+function textOf(key: unknown): string {
+  return typeof key === 'string' ? key : formatPlain(key as Plain);
+}

@@ -1,0 +1,212 @@
+import { describe, expect, it } from 'vitest';
+import { runRepro } from '../../../diagnosis/index.js';
+import { isPermanentCrash } from '../../../engine/faults/fault.js';
+import { defineProtocol, invariant, ms } from '../../../engine/index.js';
+import { defineScenario, runScenario, withSettings } from '../../../harness/index.js';
+import { mainGaps } from '../../../report/main-gaps.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
+import { fuzzSeed } from '../../../search/index.js';
+import { strategyOf } from '../../../search/strategies/portfolio.js';
+
+const hears = (node, peer) => peer === node.id || node.monotonic() - node.volatile.heardAt[peer] < ms(120);
+
+/** A node answers while it hears all nodes in the option `needs`. */
+const HANDLERS = {
+  name: 'dependent',
+  options: { needs: [] },
+  volatile: () => ({ heardAt: {} }),
+  onStart: (node) => node.setTimer('tick', ms(50)),
+  onTimer: {
+    tick(node) {
+      node.broadcast({ type: 'Beat' });
+      node.setTimer('tick', ms(50));
+    },
+  },
+  onMessage: { Beat: (node, _, from) => void (node.volatile.heardAt[from] = node.monotonic()) },
+  onRequest: {
+    read: (node, { ref }) => void (node.options.needs.every((peer) => hears(node, peer)) && node.reply(ref, null)),
+  },
+};
+
+const CLIENTS = { count: 2, timeout: '200ms', operations: [{ request: 'read' }] };
+const NAMED = { nodes: ['n1', 'n2', 'n3'] };
+const PAUSE = { do: 'pause', target: 'n1', at: '1ms', for: '1ms' };
+
+function scenarioWith(fields, handlers = {}) {
+  const protocol = defineProtocol({ ...HANDLERS, ...handlers });
+  const world = { name: 'a', summary: 'A.', nodes: 3, until: '3s', progress: '1s', clients: CLIENTS, swarm: {} };
+  return defineScenario({ protocol, ...world, ...fields });
+}
+
+const walking = (scenario) => withSettings(scenario, { 'swarm.strategies': 'walk' });
+const seedsUpTo = (length) => Array.from({ length }, (_, i) => String(i + 1));
+const fuzz = (scenario, seeds, options = {}) =>
+  seedsUpTo(seeds).map((seed) => fuzzSeed(scenario, seed, { settings: {}, ...options }));
+const failuresIn = (outcomes) => outcomes.filter(({ verdict }) => verdict !== 'ok');
+const warningsIn = (outcomes) => outcomes.flatMap(({ warnings = [] }) => warnings);
+
+function firstWarning(scenario) {
+  for (const seed of seedsUpTo(40)) {
+    const { verdict, warnings } = fuzzSeed(scenario, seed, { settings: {} });
+    expect(verdict).toBe('ok');
+    if (warnings) return warnings[0];
+  }
+  return undefined;
+}
+
+function walksOf(scenario, seeds) {
+  const plans = [];
+  const outcomes = fuzz(walking(scenario), seeds, { onRun: (plan) => plans.push(plan) });
+  expect(failuresIn(outcomes)).toEqual([]);
+  return plans.filter(({ seed }) => seed !== 'probe');
+}
+
+function shortReport(scenario) {
+  const notChecked = fuzz(scenario, 1)[0].checks.filter(({ runs }) => runs === 0);
+  return Object.fromEntries(mainGaps({ notChecked }, 'campaign').shown.map(({ check, reason }) => [check, reason]));
+}
+
+describe.each([
+  ['named nodes', NAMED],
+  ['a script', { script: [{ at: '1ms', client: 'c1', request: 'read', args: { key: 'x' } }] }],
+  ['a fault', { faults: [PAUSE] }],
+  ['a warm-up', { clients: { ...CLIENTS, warmUp: {}, start: '500ms' } }],
+  ['a list of targets', { clients: { ...CLIENTS, target: NAMED } }],
+  ['swarm.requests', { swarm: { requests: [{ request: 'read', args: { key: 'x' } }] } }],
+])('a scenario with %s', (_, spelling) => {
+  it('gives each seed the strategy that it has without', () => {
+    const strategies = (scenario) => seedsUpTo(80).map((seed) => strategyOf(scenario, seed).strategy.name);
+    expect(strategies(scenarioWith(spelling))).toEqual(strategies(scenarioWith({})));
+  });
+
+  it('gets a warning with a repro for a missing failover, and none after the fix', () => {
+    const broken = walking(scenarioWith({ ...spelling, options: { needs: ['n2'] } }));
+    const fixed = walking(scenarioWith(spelling));
+    const { message, repro } = firstWarning(broken);
+    expect(message).toMatch(/while n2 stays down.*permanent: true.*permanent: false/);
+    const replayed = runRepro(withSettings(broken, repro.settings), repro);
+    expect(replayed).toMatchObject({ verdict: 'violation', result: { digest: repro.digest } });
+    expect(runRepro(withSettings(fixed, repro.settings), repro).verdict).toBe('ok');
+    expect(warningsIn(fuzz(fixed, Number(repro.seed)))).toEqual([]);
+  });
+});
+
+describe('permanent outages of named nodes', () => {
+  const underMaster = (needs, swarm = {}) =>
+    walking(scenarioWith({ nodes: ['master', 'r1', 'r2'], options: { needs }, swarm }));
+
+  it.each([{ permanent: false }, { planner: 8 }, { planner: 8, permanent: ['n1'] }])(
+    'are not tried with %j',
+    (swarm) => {
+      expect(
+        walksOf(scenarioWith({ ...NAMED, swarm }), 10).flatMap(({ faults }) => faults.filter(isPermanentCrash)),
+      ).toEqual([]);
+    },
+  );
+
+  it('spare a master that is always needed, and the short report says so', () => {
+    expect(warningsIn(fuzz(underMaster(['master']), 15))).toEqual([]);
+    expect(shortReport(underMaster(['master']))['permanent outages']).toContain('master never stayed down');
+  });
+
+  it.each([[['r1', 'r2']], [{ not: 'master' }]])('take only the nodes that %j selects, and then fail', (permanent) => {
+    expect(failuresIn(fuzz(underMaster(['master'], { permanent }), 15))).toEqual([]);
+    expect(failuresIn(fuzz(underMaster(['master', 'r1'], { permanent }), 6))[0].message).toContain('while r1 is down');
+  });
+
+  it('reject an unknown name', () => {
+    expect(() => underMaster([], { permanent: ['r3'] })).toThrow('swarm.permanent: unknown node, zone or part "r3"');
+  });
+});
+
+describe('the short report', () => {
+  it.each([
+    ['overlapping faults (the walk)', { swarm: { faultsMax: 3 } }, 'swarm.faultsMax'],
+    ['permanent outages', { faults: [{ do: 'crash', target: 'n1', at: '1s' }] }, 'own lasting faults'],
+    ['permanent outages', { nodes: 2 }, 'fewer than three nodes'],
+  ])('says why it lacks %s with %j', (check, fields, reason) => {
+    expect(shortReport(scenarioWith(fields))[check]).toContain(reason);
+  });
+
+  it('does not mention outages that the user has switched off', () => {
+    expect(shortReport(scenarioWith({ nodes: 2, swarm: { permanent: false } }))).not.toHaveProperty(
+      'permanent outages',
+    );
+  });
+});
+
+describe('a walk', () => {
+  it("lasts as long as the scenario's own faults", () => {
+    const scenario = walking(
+      scenarioWith({ until: '10s', faults: [{ ...PAUSE, at: '7s' }], swarm: { permanent: false } }),
+    );
+    for (const { faults } of fuzz(scenario, 6)) expect(faults.own).toMatchObject([{ struck: 1 }]);
+  });
+
+  it('sends the requests of administrators', () => {
+    const scenario = scenarioWith({ swarm: { requests: [{ request: 'read', args: { key: 'y' } }] } });
+    expect(walksOf(scenario, 4).flatMap(({ script = [] }) => script)).toContainEqual(
+      expect.objectContaining({ args: { key: 'y' } }),
+    );
+  });
+
+  it('uses fewer named nodes only if the code does not need the others', () => {
+    const five = { nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] };
+    const onStart = (node) => node.send('n5', { type: 'Beat' });
+    expect(walksOf(scenarioWith(five), 3).map(({ nodes }) => nodes)).toContain(3);
+    expect(walksOf(scenarioWith(five, { onStart }), 3).map(({ nodes }) => nodes)).not.toContain(3);
+  });
+
+  it('has an ending without clients, which the final checks judge', () => {
+    const atEnd = (_, { nodes }) => (nodes.every(({ status }) => status === 'up') ? null : 'a node is down');
+    const invariants = [
+      invariant({ name: 'All Up', says: 'All run.', memory: () => null, afterStep: () => null, atEnd }),
+    ];
+    const silent = (swarm) => walking(scenarioWith({ clients: undefined, progress: undefined, swarm }, { invariants }));
+    expect(failuresIn(fuzz(silent({}), 10))[0]).toMatchObject({ property: 'All Up' });
+    expect(failuresIn(fuzz(silent({ planner: 8 }), 10))).toEqual([]);
+  });
+
+  it('sometimes repeats all messages late, unless duplicates are ruled out', () => {
+    const repeats = (swarm) =>
+      walksOf(scenarioWith({ swarm }), 40).some(({ faults }) => faults.some(({ rule }) => rule?.duplicate === 1));
+    expect(repeats({})).toBe(true);
+    expect(repeats({ duplicates: false })).toBe(false);
+  });
+});
+
+describe('a key of a transaction', () => {
+  function runAfterRestart(txn) {
+    const clients = { ...CLIENTS, keys: 2, operations: [{ request: 'txn', args: [['r', '$key', null]] }] };
+    const onStart = (node, { reason }) => void (node.volatile.hasRestarted = reason !== 'first');
+    const handlers = { volatile: () => ({ hasRestarted: false }), onStart, onRequest: { txn } };
+    const scenario = scenarioWith({ nodes: 1, clients, faults: [{ ...PAUSE, do: 'crash', at: '500ms' }] }, handlers);
+    return runScenario(scenario, { seed: '1', failsIfStuck: true });
+  }
+  const isLocked = (node, [[, key]]) => node.volatile.hasRestarted && key === 'y';
+
+  it.each([
+    ['waits', () => {}],
+    ['is refused', (node, ref) => node.fail(ref, 'locked')],
+  ])('is stuck if every transaction on it %s', (_, turnAway) => {
+    const run = runAfterRestart((node, { ref, args }) =>
+      isLocked(node, args) ? turnAway(node, ref) : node.reply(ref, args),
+    );
+    expect(run.violations).toMatchObject([{ property: 'progress/stuck', message: expect.stringContaining('key y') }]);
+  });
+
+  it('is not stuck if it is served later, in replies that do not repeat the steps', () => {
+    const isBusy = (node) => node.monotonic() < ms(4_000) || node.random.chance('conflict', 0.5);
+    const run = runAfterRestart((node, { ref, args }) =>
+      isLocked(node, args) && isBusy(node) ? node.fail(ref, 'locked') : node.reply(ref, true),
+    );
+    expect(run.verdict).toBe('ok');
+  });
+});
+
+it("ABD's single writer may issue a tag again if a crash has undone its whole incarnation", () => {
+  const faults = [{ do: 'crash', whom: 'n1', at: ms(100), for: ms(1), times: 40, every: ms(30) }];
+  const disk = { syncLatency: { constant: ms(100) } };
+  const clients = { opening: { until: ms(1_300), keys: 1, timeout: ms(20), think: { constant: ms(1) } } };
+  expect(runScenario(scenarioNamed('abd/single-writer'), { seed: '1', faults, disk, clients }).violations).toEqual([]);
+});

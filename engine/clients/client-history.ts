@@ -2,6 +2,7 @@ import { asUsageError } from '../argument-errors.js';
 import { bytesText, mapBytes } from '../content/bytes.js';
 import { locateProblem } from '../content/plain.js';
 import { isHistoryKept } from '../config.js';
+import { askedLists } from './asked-lists.js';
 import type { ScriptedOperation } from './clients-config.js';
 import type { HistoryEvent, Value } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -81,6 +82,7 @@ export class ClientHistory {
     // means "no value", so store null.
     event.value = this.withBytesAsText(value ?? null);
     if (error !== undefined) event.error = error;
+    if (key === undefined && type !== 'invoke' && Array.isArray(open.value)) askedLists.set(event, open.value);
     if (from !== NONE) event.node = kernel.endpointName(from);
     if (this.measured === null) this.noted.push(event);
     else this.measured.note(event);

@@ -1,11 +1,12 @@
+import { askedLists } from '../../engine/clients/asked-lists.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import type { HistoryEvent, Plain } from '../../engine/index.js';
 
 /** Returns the keys of an operation: its argument `key`, or those in the steps of a transaction. */
 export function keyTextsOf(event: HistoryEvent): string[] {
-  const { key, value } = event;
-  if (key !== undefined || !Array.isArray(value) || !value.every(isStep)) return argumentKeyOf(event);
-  return [...new Set(value.map(([, stepKey]) => textOf(stepKey)))];
+  if (event.key !== undefined) return argumentKeyOf(event);
+  const steps: unknown = event.type === 'invoke' ? event.value : askedLists.get(event);
+  return Array.isArray(steps) && steps.every(isStep) ? [...new Set(steps.map(([, key]) => textOf(key)))] : [];
 }
 
 /** Returns the argument `key` as a list, which is empty if the operation has none. */

@@ -6,7 +6,6 @@ import { ServiceRecord, type RecordedOperation } from './service-record.js';
 interface OpenEntry {
   readonly operation: RecordedOperation;
   readonly records: readonly ServiceRecord[];
-  readonly hasKeys: boolean;
 }
 
 /** Sorts the operations of a history by subject: the whole service, each kind of request, and each kind with a key. */
@@ -15,8 +14,6 @@ export class ServiceLog {
   readonly kinds = new Map<string, ServiceRecord>();
   /** The records by kind, and then by key. */
   private readonly keys = new Map<string, Map<string, ServiceRecord>>();
-  /** The kinds whose replies do not repeat their steps, so that a continuation could not tell whose key was served. */
-  private readonly untraceable = new Set<string>();
   private readonly open = new Map<HistoryEvent['process'], OpenEntry>();
 
   /**
@@ -38,16 +35,13 @@ export class ServiceLog {
     const entry = this.open.get(event.process);
     if (entry === undefined) return;
     const { operation, records } = entry;
-    if (event.type === 'ok' && event.key === undefined && entry.hasKeys && this.keysIn(event).length === 0)
-      this.untraceable.add(event.f);
     operation.end = event;
     operation.askedAt = this.servedRetries?.get(event.index) ?? operation.startedAt;
     for (const record of records) record.ended(operation, event);
   }
 
   keysOf(request: string): ReadonlyMap<string, ServiceRecord> {
-    const keys = this.untraceable.has(request) ? undefined : this.keys.get(request);
-    return keys ?? new Map();
+    return this.keys.get(request) ?? new Map();
   }
 
   /** Returns the record of a kind of request, and those of its keys. */
@@ -59,14 +53,13 @@ export class ServiceLog {
   private begin(event: HistoryEvent): void {
     const { f: request, time, process } = event;
     const records = [this.whole, getOrInsert(this.kinds, request, this.newRecord)];
-    const keys = this.keysIn(event);
-    for (const key of keys) {
+    for (const key of this.keysIn(event)) {
       const ofKind = getOrInsert(this.keys, request, () => new Map<string, ServiceRecord>());
       records.push(getOrInsert(ofKind, key, this.newRecord));
     }
     const operation = { startedAt: time, askedAt: time, end: undefined };
     for (const record of records) record.began(operation);
-    this.open.set(process, { operation, records, hasKeys: keys.length > 0 });
+    this.open.set(process, { operation, records });
   }
 
   private readonly newRecord = (): ServiceRecord => new ServiceRecord(this.from);

@@ -55,7 +55,7 @@ function wasUndone(earlier: Held | undefined, now: Held): boolean {
 }
 
 interface Incarnation {
-  readonly life: number;
+  readonly incarnation: number;
   readonly stored: number;
   readonly tags: Map<string, Tag>;
 }
@@ -70,11 +70,11 @@ export const tagsRise: Invariant<Abd> = invariant({
   source: 'Attiya, Bar-Noy, Dolev 1995: a replica keeps the value with the largest label',
   memory: () => new Map<string, Incarnation>(),
   vacuous: (_, { nodes }) => (nodes.some(({ durable }) => durable.registers.size > 0) ? null : 'no value was stored'),
-  afterStep(incarnations, { id, durable, volatile: { lastStored, stored } }) {
+  afterStep(incarnations, { id, incarnation, durable, volatile: { lastStored, stored } }) {
     const before = incarnations.get(id);
-    if (before !== undefined && before.life === durable.life && before.stored === stored) return null;
-    const tags = before?.life === durable.life ? before.tags : new Map<string, Tag>();
-    incarnations.set(id, { life: durable.life, stored, tags });
+    if (before !== undefined && before.incarnation === incarnation && before.stored === stored) return null;
+    const tags = before !== undefined && before.incarnation === incarnation ? before.tags : new Map<string, Tag>();
+    incarnations.set(id, { incarnation, stored, tags });
     const register = lastStored === null ? undefined : durable.registers.get(lastStored);
     if (lastStored === null || register === undefined) return null;
     const old = tags.get(lastStored) ?? null;

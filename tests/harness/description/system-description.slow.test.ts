@@ -158,7 +158,7 @@ describe('a walk', () => {
   });
 
   it('has an ending without clients, which the final checks judge', () => {
-    const atEnd = (_, { nodes }) => (nodes.every(({ status }) => status === 'up') ? null : 'a node is down');
+    const atEnd = (_, { nodes }) => (nodes.every(({ up }) => up) ? null : 'a node is down');
     const invariants = [
       invariant({ name: 'All Up', says: 'All run.', memory: () => null, afterStep: () => null, atEnd }),
     ];

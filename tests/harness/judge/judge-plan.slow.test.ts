@@ -115,7 +115,7 @@ describe('no excuse', () => {
       says: 'All run.',
       memory: () => null,
       afterStep: () => null,
-      atEnd: (_, { nodes }) => (nodes.every(({ status }) => status === 'up') ? null : 'one is down'),
+      atEnd: (_, { nodes }) => (nodes.every(({ up }) => up) ? null : 'one is down'),
     });
     const read = (node, { ref }) => node.reply(ref, 'never written');
     const scenario = soleServer({

@@ -55,6 +55,7 @@ function wasUndone(earlier: Held | undefined, now: Held): boolean {
 }
 
 interface Incarnation {
+  readonly life: number;
   readonly incarnation: number;
   readonly stored: number;
   readonly tags: Map<string, Tag>;
@@ -72,9 +73,11 @@ export const tagsRise: Invariant<Abd> = invariant({
   vacuous: (_, { nodes }) => (nodes.some(({ durable }) => durable.registers.size > 0) ? null : 'no value was stored'),
   afterStep(incarnations, { id, incarnation, durable, volatile: { lastStored, stored } }) {
     const before = incarnations.get(id);
-    if (before !== undefined && before.incarnation === incarnation && before.stored === stored) return null;
-    const tags = before !== undefined && before.incarnation === incarnation ? before.tags : new Map<string, Tag>();
-    incarnations.set(id, { incarnation, stored, tags });
+    // A crash can undo the increment of `life`.
+    const isSame = before?.life === durable.life && before.incarnation === incarnation;
+    if (isSame && before.stored === stored) return null;
+    const tags = isSame ? before.tags : new Map<string, Tag>();
+    incarnations.set(id, { life: durable.life, incarnation, stored, tags });
     const register = lastStored === null ? undefined : durable.registers.get(lastStored);
     if (lastStored === null || register === undefined) return null;
     const old = tags.get(lastStored) ?? null;

@@ -16,7 +16,7 @@ function answerTo(ending, { protocol, seed, options = {}, nodes = 3, survivable 
     clients: { count: 3, retry: true, operations: [{ request: 'read' }, { request: 'write' }] },
     check: { consistency: 'linearizable', model: 'kv' },
     progress: '2s',
-    swarm: { strategies: 'walk', endings: [ending], nodesMin: nodes },
+    swarm: { planner: 8, strategies: 'walk', endings: [ending], nodesMin: nodes },
   });
   const { verdict, cause } = fuzzSeed(scenario, seed, { settings: {} });
   return verdict === 'ok' ? 'served' : cause;
@@ -28,7 +28,7 @@ it.each([
   { protocol: 'raft', options: { checkQuorum: true }, seed: '3', deaf: 'served' },
   { protocol: 'raft', options: { preVote: true, checkQuorum: true }, seed: '3', deaf: 'served' },
   { protocol: 'multi-paxos', options: {}, seed: '5', deaf: 'served' },
-  { protocol: 'multi-paxos', options: {}, seed: '12', deaf: 'late' },
+  { protocol: 'multi-paxos', options: {}, seed: '25', deaf: 'late' },
   { protocol: 'multi-paxos', options: {}, nodes: 5, seed: '11', deaf: 'read stalled' },
   { protocol: 'multi-paxos', options: { checkQuorum: false }, seed: '5', deaf: 'stuck' },
   { protocol: 'zab', options: {}, seed: '1', deaf: 'served' },

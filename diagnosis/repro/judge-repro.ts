@@ -38,7 +38,7 @@ export function judgeRepro(
 }
 
 /** Returns the parts of a repro that an excuse may change, or undefined if the user has written its plan. */
-function additionsIn(scenario: Scenario, repro: Repro): Added | undefined {
+export function additionsIn(scenario: Scenario, repro: Partial<Repro>): Added | undefined {
   const { fuzzed, plan } = repro;
   // An explicit plan does not say which of its lasting faults are the scenario's own.
   const mayHaveOwnFaults = plan !== undefined && scenario.faults?.some(isEndless) === true;

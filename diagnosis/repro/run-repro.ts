@@ -1,17 +1,24 @@
 import type { ChoicesOptions } from '../../engine/index.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { withTrialClaim } from '../../harness/judge/outage-warning.js';
 import { addedBy } from '../../harness/run/added.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { stuckRuleOf } from '../../harness/run/purpose.js';
 import { comparedModes, DETERMINISM } from './determinism.js';
-import { judgeRepro } from './judge-repro.js';
+import { additionsIn, judgeRepro } from './judge-repro.js';
 import type { Repro } from './repro.js';
 import { withLivenessWaived } from './waived-liveness.js';
 import { optionsToShow } from '../../harness/run/scenario-run.js';
 
 /** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
-export function scenarioOf(scenario: Scenario, { plan }: Pick<Repro, 'plan'>): Scenario {
-  return plan === undefined ? scenario : withPlan(scenario, plan);
+export function scenarioOf(written: Scenario, repro: Partial<Repro>): Scenario {
+  const scenario = withClaimOf(written, repro);
+  return repro.plan === undefined ? scenario : withPlan(scenario, repro.plan);
+}
+
+/** Lets a repro ask as much of the system during an outage as its campaign did. */
+export function withClaimOf(scenario: Scenario, repro: Partial<Repro>): Scenario {
+  return withTrialClaim(scenario, additionsIn(scenario, repro) ?? {});
 }
 
 /** Returns the run options that a repro specifies. */

@@ -3,20 +3,19 @@ import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { descriptionOf } from '../description/system-description.js';
 import { nameList } from '../reach/gaps.js';
 import { lastingFaultsOf } from '../liveness/lasting-faults.js';
+import type { Added } from '../run/added.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import type { SwarmPlan } from '../swarm/swarm-plan.js';
-import { forbids, type Warning } from '../warnings/warning.js';
+import type { Warning } from '../warnings/warning.js';
 
 const claiming = new WeakMap<Scenario, Scenario>();
 
 /**
  * Returns the scenario in which a plan runs. A trial of an outage asks for full service, as the line that its warning
- * suggests would, so that a single stuck key gets that warning too. In a strict scenario it would fail instead.
+ * suggests would, so that a single stuck key gets that warning too.
  */
-export function withTrialClaim(scenario: Scenario, { added }: SwarmPlan): Scenario {
-  const isTrial = descriptionOf(scenario).outages.mode === 'trial' && added.faults?.some(isPermanentCrash) === true;
-  if (!isTrial || forbids(scenario, 'stall')) return scenario;
+export function withTrialClaim(scenario: Scenario, { faults = [] }: Pick<Added, 'faults'>): Scenario {
+  if (!faults.some(isPermanentCrash) || descriptionOf(scenario).outages.mode !== 'trial') return scenario;
   return getOrInsert(claiming, scenario, () => ({ ...scenario, swarm: { ...scenario.swarm, permanent: true } }));
 }
 

@@ -29,7 +29,7 @@ export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, 
 export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOptions): ScenarioRun {
   // Only the failure of a plan with an early end is sure to be repeated, and then followed to the end.
   const expectsStuck = options.expectsStuck === true && plan.endOnRecoveryFrom !== undefined;
-  const claiming = withTrialClaim(scenario, plan);
+  const claiming = withTrialClaim(scenario, plan.added);
   const first = runScenario(claiming, runOptionsOf(scenario, plan, options, expectsStuck));
   const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
   const run = isTooShort

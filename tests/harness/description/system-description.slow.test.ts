@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runRepro } from '../../../diagnosis/index.js';
+import { runRepro, tryRepro, writtenOut } from '../../../diagnosis/index.js';
 import { isPermanentCrash } from '../../../engine/faults/fault.js';
 import { defineProtocol, invariant, ms } from '../../../engine/index.js';
 import { defineScenario, runScenario, withSettings } from '../../../harness/index.js';
@@ -112,6 +112,20 @@ describe('permanent outages of named nodes', () => {
   it.each([[['r1', 'r2']], [{ not: 'master' }]])('take only the nodes that %j selects, and then fail', (permanent) => {
     expect(failuresIn(fuzz(underMaster(['master'], { permanent }), 15))).toEqual([]);
     expect(failuresIn(fuzz(underMaster(['master', 'r1'], { permanent }), 6))[0].message).toContain('while r1 is down');
+  });
+
+  it('warn of a single stuck key, and fail on it in a strict scenario', () => {
+    const read = (node, { ref, args }) => void ((args.key === 'x' || hears(node, 'n2')) && node.reply(ref, null));
+    const sharded = (strict) =>
+      walking(scenarioWith({ ...NAMED, clients: { ...CLIENTS, count: 4, keys: 2 }, strict }, { onRequest: { read } }));
+    const { first, message } = firstWarning(sharded(false));
+    expect(message).toContain('while n2 stays down, progress/stuck is violated');
+    const strict = sharded(['stall']);
+    const { property, repro } = fuzzSeed(strict, first, { settings: {} });
+    expect(property).toBe('strict/stall');
+    expect(runRepro(strict, repro).violations[0]).toMatchObject({ property });
+    const { faults: _, clients: __, ...rest } = repro;
+    expect(tryRepro(strict, { ...rest, plan: writtenOut(strict, repro).drawn }).cause).toContain(property);
   });
 
   it('reject an unknown name', () => {

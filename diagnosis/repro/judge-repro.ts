@@ -9,6 +9,9 @@ import { violates } from '../../harness/run/scenario-run.js';
 import { NO_ADDITIONS, type SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import type { Repro } from './repro.js';
 
+/** The fields of a repro that say what runs, and who chose that. */
+export type ReproPlan = Pick<Repro, 'plan' | 'faults' | 'clients' | 'fuzzed'>;
+
 const soleServers = new WeakMap<Scenario, Map<string | undefined, NodeId | null>>();
 
 /**
@@ -38,7 +41,7 @@ export function judgeRepro(
 }
 
 /** Returns the parts of a repro that an excuse may change, or undefined if the user has written its plan. */
-export function additionsIn(scenario: Scenario, repro: Partial<Repro>): Added | undefined {
+export function additionsIn(scenario: Scenario, repro: ReproPlan): Added | undefined {
   const { fuzzed, plan } = repro;
   // An explicit plan does not say which of its lasting faults are the scenario's own.
   const mayHaveOwnFaults = plan !== undefined && scenario.faults?.some(isEndless) === true;

@@ -5,19 +5,19 @@ import { addedBy } from '../../harness/run/added.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { stuckRuleOf } from '../../harness/run/purpose.js';
 import { comparedModes, DETERMINISM } from './determinism.js';
-import { additionsIn, judgeRepro } from './judge-repro.js';
+import { additionsIn, judgeRepro, type ReproPlan } from './judge-repro.js';
 import type { Repro } from './repro.js';
 import { withLivenessWaived } from './waived-liveness.js';
 import { optionsToShow } from '../../harness/run/scenario-run.js';
 
 /** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
-export function scenarioOf(written: Scenario, repro: Partial<Repro>): Scenario {
+export function scenarioOf(written: Scenario, repro: ReproPlan): Scenario {
   const scenario = withClaimOf(written, repro);
   return repro.plan === undefined ? scenario : withPlan(scenario, repro.plan);
 }
 
 /** Lets a repro ask as much of the system during an outage as its campaign did. */
-export function withClaimOf(scenario: Scenario, repro: Partial<Repro>): Scenario {
+export function withClaimOf(scenario: Scenario, repro: ReproPlan): Scenario {
   return withTrialClaim(scenario, additionsIn(scenario, repro) ?? {});
 }
 

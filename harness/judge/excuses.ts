@@ -1,7 +1,6 @@
 import { definedFields } from '../../collections/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import { isEndless, isPermanentCrash } from '../../engine/faults/fault.js';
-import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros, NodeId, NodeSelector, NotChecked, OpeningPhase } from '../../engine/index.js';
 import { isLivenessViolation } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
@@ -115,12 +114,10 @@ function hasFailedTrial({ scenario, plan, run }: ExcuseFacts): boolean {
   return run.verdict === 'ok' || (plan.endOnRecoveryFrom === undefined && !forbids(scenario, 'stall'));
 }
 
-function hasLostSoleServer({ run: { result }, soleServer }: ExcuseFacts): boolean {
+function hasLostSoleServer({ run, soleServer }: ExcuseFacts): boolean {
   const server = soleServer();
-  if (server === null || result.history.some((event) => isServed(event) && event.node !== server)) return false;
-  return result.struckFaults.some(
-    (fault) => isPermanentCrash(fault) && hasTarget(fault) && [targetOf(fault)].flat().includes(server),
-  );
+  if (server === null || run.result.history.some((event) => isServed(event) && event.node !== server)) return false;
+  return lostNodesOf(run).includes(server);
 }
 
 function withoutOutage({ plan }: ExcuseFacts): SwarmPlan {

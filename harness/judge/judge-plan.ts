@@ -43,10 +43,14 @@ export function judgePlan(plan: SwarmPlan, runner: PlanRunner, run = runner.run(
     const eased = milder(facts);
     const decisive = isLastChance ? { plan: eased, run: runner.run(eased) } : judgePlan(eased, runner);
     if (isLastChance && decisive.run.verdict === 'violation' && mayBeExcused(decisive.run)) continue;
-    if (notChecked !== undefined) return withLimits(decisive, [notChecked(facts)]);
+    if (notChecked !== undefined) return excused(decisive, notChecked(facts));
     return { ...decisive, run: withOutageWarning(runner.scenario, run, decisive.run) };
   }
   return attempt;
+}
+
+function excused({ plan, run }: Attempt, limit: NotChecked): Attempt {
+  return withLimits({ plan, run: { ...run, excuses: [limit, ...(run.excuses ?? [])] } }, [limit]);
 }
 
 function mayBeExcused(run: ScenarioRun): boolean {

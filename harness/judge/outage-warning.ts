@@ -1,8 +1,8 @@
 import { getOrInsert } from '../../collections/maps.js';
 import { isPermanentCrash } from '../../engine/faults/fault.js';
+import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import { descriptionOf } from '../description/system-description.js';
 import { nameList } from '../reach/gaps.js';
-import { lastingFaultsOf } from '../liveness/lasting-faults.js';
 import type { Added } from '../run/added.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
@@ -49,7 +49,10 @@ export function withOutageWarning(scenario: Scenario, failed: ScenarioRun, passe
   return { ...passed, warnings: [warning, ...passed.warnings], triedOutage: { warning, claim, run: failed } };
 }
 
-/** Returns the nodes that were still crashed when the workload ended. */
+/** Returns the nodes that crashed without a time for their restart. */
 export function lostNodesOf({ result }: ScenarioRun): string[] {
-  return [...new Set(lastingFaultsOf(result).flatMap(({ fault, nodes }) => (fault.do === 'crash' ? nodes : [])))];
+  const targets = result.struckFaults
+    .filter(isPermanentCrash)
+    .flatMap((fault) => (hasTarget(fault) ? targetOf(fault) : []));
+  return [...new Set(targets.filter((target) => typeof target === 'string'))];
 }

@@ -1,4 +1,3 @@
-import { isServed } from '../../engine/clients/is-served.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
 import { optional } from '../check/coverage.js';
 import { applyChecks } from '../run/apply-checks.js';
@@ -38,7 +37,7 @@ function wereClientsBlocked({ run, aftermath }: EndedRun, { service, subjects }:
   const isExcused = (event: HistoryEvent): boolean =>
     isExempt(scenario, event.f, event.error) || excused.some(({ stall }) => concerns(event, stall));
   const workload = beforeFinalReads(aftermath.result);
-  const history = withoutOperations(workload.history, (last) => !isServed(last) && isExcused(last));
+  const history = withoutOperations(workload.history, isExcused);
   if (history.length === workload.history.length) return false;
   const from = recoveryStart(workload.quietSince, scenario, added);
   const progress = checkProgress(scenario, added.faults ?? [], { ...workload, history }, from, true);

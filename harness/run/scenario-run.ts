@@ -3,6 +3,7 @@ import type {
   ChoicesOptions,
   HostServices,
   Micros,
+  NotChecked,
   Observer,
   RunResult,
   Simulation,
@@ -171,6 +172,8 @@ export interface ScenarioRun {
    * @internal
    */
   readonly triedOutage?: { readonly warning: Warning; readonly claim: string; readonly run: ScenarioRun };
+  /** @internal For the run of a milder plan, the limits that its excuses have added to `coverage`. */
+  readonly excuses?: readonly NotChecked[];
   /** @internal See `Liveness.traffic`. */
   readonly stallTraffic?: readonly string[];
   /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */

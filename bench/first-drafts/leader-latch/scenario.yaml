@@ -3,4 +3,4 @@ summary: A store and three candidates, without clients.
 protocol: ./protocol.ts
 nodes: [store, app1, app2, app3]
 until: 6s
-swarm: {}
+swarm: { permanent: { not: store } }

@@ -6,4 +6,4 @@ until: 6s
 clients: { count: 3, keys: 2, operations: [{ request: read }, { request: write }] }
 check: { consistency: linearizable, model: kv }
 progress: 2s
-swarm: {}
+swarm: { permanent: [d1, d2, d3] }

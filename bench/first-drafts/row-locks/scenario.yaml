@@ -17,4 +17,4 @@ clients:
     - { request: txn, args: [[append, z, $unique], [r, x, null], [r, z, null]] }
 check: { isolation: strict-serializable }
 progress: 2s
-swarm: {}
+swarm: { permanent: { not: storage } }

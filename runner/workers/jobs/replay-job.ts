@@ -289,7 +289,12 @@ async function replayRepro(
   const changes = run.result.digest === repro.digest ? [] : environmentNote(repro.recordedWith, run);
   // Another verdict, or a --set, already shows that the run has changed.
   if (shown && job.settings === undefined) changes.unshift(...changedRunNote(repro.digest, run));
-  const written = { ...outputs, ...page, choices: repro, notes: [...loaded.notes, ...changes, ...notes] };
+  const written = {
+    ...outputs,
+    ...page,
+    choices: repro,
+    notes: [...loaded.notes, ...excuseNotes(run), ...changes, ...notes],
+  };
   const report = await inMacrotask(() =>
     reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file, job.settings)),
   );
@@ -321,6 +326,12 @@ function failureIn(run: ScenarioRun, property: string | undefined): ReplayReport
   if (run.violations.some((violation) => violation.property === property)) return 'there';
   if (run.verdict === 'ok' || run.expected) return 'gone';
   return property === undefined ? 'there' : 'another';
+}
+
+function excuseNotes({ excuses = [] }: ScenarioRun): string[] {
+  return excuses.map(
+    ({ check, reason }) => `a milder plan ran in place of the saved one; not checked: ${check}: ${reason}`,
+  );
 }
 
 async function resultOfPass(

@@ -3,9 +3,10 @@ import { isServed } from '../../../engine/clients/is-served.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import { descriptionOf } from '../../../harness/description/system-description.js';
 import { beforeFinalReads } from '../../../harness/run/final-reads.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
+import { nodesOf, type Scenario } from '../../../harness/schema/scenario.js';
 import { askingRunningNodes } from '../../../harness/swarm/permanent-outage.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
+import { leaderOf } from '../overtake/takeover-time.js';
 import { planOf } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';
 import { observe } from './observe.js';
@@ -19,8 +20,16 @@ export function neededNodes(context: SearchContext): readonly string[] {
 }
 
 function measure(context: SearchContext): string[] {
-  const alone = descriptionOf(context.scenario).peerGroups.filter(({ length }) => length === 1);
+  const { peerGroups } = descriptionOf(context.scenario);
+  const alone = peerGroups.filter(({ length }) => length === 1);
+  // Among oslo, paris and rome, a leader that is always needed is more likely a broken failover than a master.
+  if (alone.length === peerGroups.length && mayElectLeader(context.scenario)) return [];
   return alone.flat().filter((node) => isNeeded(context, node));
+}
+
+function mayElectLeader(scenario: Scenario): boolean {
+  const checksLeader = scenario.protocol.invariants?.some(({ settlingTime }) => settlingTime !== undefined) === true;
+  return checksLeader || leaderOf(scenario) !== null || !descriptionOf(scenario).hasWorkload;
 }
 
 /** Replicas may ask their master only when they start, so they all restart once it is gone. */

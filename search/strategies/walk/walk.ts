@@ -85,7 +85,7 @@ function sparedNodes(context: SearchContext): NotChecked[] {
   const needed = descriptionOf(context.scenario).hasEndings ? neededNodes(context) : [];
   return needed.length === 0
     ? []
-    : [{ check: NO_OUTAGES, reason: untriedOutages(needed, 'because service then always ends') }];
+    : [{ check: NO_OUTAGES, reason: untriedOutages(needed, 'because no other node took over in a profiling run') }];
 }
 
 function conclusionOf(context: SearchContext, made: readonly WalkResult[]): Conclusion {

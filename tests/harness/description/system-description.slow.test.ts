@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runRepro, tryRepro, writtenOut } from '../../../diagnosis/index.js';
 import { isPermanentCrash } from '../../../engine/faults/fault.js';
-import { defineProtocol, invariant, ms } from '../../../engine/index.js';
+import { agreedLeader, defineProtocol, invariant, ms } from '../../../engine/index.js';
 import { defineScenario, runScenario, withSettings } from '../../../harness/index.js';
 import { mainGaps } from '../../../report/main-gaps.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
@@ -126,6 +126,14 @@ describe('permanent outages of named nodes', () => {
     expect(runRepro(strict, repro).violations[0]).toMatchObject({ property });
     const { faults: _, clients: __, ...rest } = repro;
     expect(tryRepro(strict, { ...rest, plan: writtenOut(strict, repro).drawn }).cause).toContain(property);
+  });
+
+  it.each([[['n1', 'n2', 'n3']], [['oslo', 'paris', 'rome']]])('only warn if a final check fails among %j', (nodes) => {
+    const invariants = [agreedLeader(({ members }) => members[0], { withinMs: 500 })];
+    const election = scenarioWith({ nodes, clients: undefined, progress: undefined }, { invariants });
+    expect(firstWarning(walking(election)).message).toContain(
+      `while ${nodes[0]} stays down, Agreed Leader is violated`,
+    );
   });
 
   it('reject an unknown name', () => {

@@ -1,0 +1,47 @@
+import { afterAll, expect, it } from 'vitest';
+import { Workplace } from './workplace.js';
+
+const place = new Workplace();
+afterAll(() => place.remove());
+
+function replay(handlers: string, fields: object, plan: object) {
+  const scenario = { name: 'a', summary: 'A.', nodes: 3, until: '4s', progress: '1s', ...fields };
+  const file = place.write(
+    `${Object.keys(fields).join('-')}.mjs`,
+    `import { defineProtocol } from 'splitbrain';
+     import { defineScenario } from 'splitbrain/scenarios';
+     const protocol = defineProtocol({ name: 'a', ${handlers} });
+     export const scenario = defineScenario({ protocol, ...${JSON.stringify(scenario)} });`,
+  );
+  const repro = { format: 'splitbrain-repro', version: 1, scenario: 'a', file, seed: '1', property: 'progress' };
+  return place.run([
+    'replay',
+    place.write('repro.json', JSON.stringify({ ...repro, fuzzed: true, ...plan })),
+    '--runs',
+    '60',
+  ]);
+}
+
+it('replay says that a milder plan has decided', async () => {
+  const { status, stdout } = await replay(
+    `onRequest: { ask: (node, { ref }) => (node.id === 'n1' ? node.reply(ref, 1) : node.redirect(ref, 'n1')) }`,
+    { clients: { count: 2, timeout: '200ms', operations: [{ request: 'ask' }] }, swarm: { permanent: false } },
+    { faults: [{ do: 'crash', target: 'n1', at: '1s' }] },
+  );
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain("not checked: the plan's permanent outage");
+  expect(status).toBe(0);
+});
+
+it('replay excuses clients that spent the limit on an exempt request which was served in the end', async () => {
+  const { stdout } = await replay(
+    `onRequest: { next: (node, { ref }) => node.setTimer('wake', 1_200_000, ref), ask: (node, { ref }) => node.reply(ref, 1) },
+     onTimer: { wake: (node, ref) => node.reply(ref, 1) }`,
+    {
+      allowStuck: [{ request: 'next' }],
+      script: [{ at: 0, client: 'c1', request: 'next' }],
+      clients: { count: 1, timeout: '2s', start: '1300ms', operations: [{ request: 'ask' }] },
+    },
+    {},
+  );
+  expect(stdout).toContain('the clients spent its time limit on requests that need not be served');
+});

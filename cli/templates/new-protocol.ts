@@ -101,8 +101,9 @@ export const scenario = defineScenario({
   check: { consistency: 'linearizable', model: 'kv' },
   progress: '2s',
   // The faults that \`splitbrain fuzz\` may inject. With \`disk\`, a crash can lose writes that have not been synced.
-  // Duplicates are off, because this protocol would apply a duplicated write twice.
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], disk: true, duplicates: false },
+  // Duplicates are off, because this protocol would apply a duplicated write twice. No node stays down, because
+  // nothing replaces the keeper.
+  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], disk: true, duplicates: false, permanent: false },
 });
 `;
 }

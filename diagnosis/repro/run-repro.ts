@@ -12,13 +12,8 @@ import { optionsToShow } from '../../harness/run/scenario-run.js';
 
 /** Returns the scenario that a repro runs, with the repro's explicit plan applied if it has one. */
 export function scenarioOf(written: Scenario, repro: ReproPlan): Scenario {
-  const scenario = withClaimOf(written, repro);
+  const scenario = withTrialClaim(written, additionsIn(written, repro) ?? {});
   return repro.plan === undefined ? scenario : withPlan(scenario, repro.plan);
-}
-
-/** Lets a repro ask as much of the system during an outage as its campaign did. */
-export function withClaimOf(scenario: Scenario, repro: ReproPlan): Scenario {
-  return withTrialClaim(scenario, additionsIn(scenario, repro) ?? {});
 }
 
 /** Returns the run options that a repro specifies. */

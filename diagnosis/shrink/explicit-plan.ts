@@ -1,8 +1,10 @@
 import { append } from '../../collections/maps.js';
 import type { FinalReads } from '../../engine/clients/final-reads-config.js';
+import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { toJson, type Fault, type ScriptedOperation } from '../../engine/index.js';
 import { partsOf, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { descriptionOf } from '../../harness/description/system-description.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
@@ -93,7 +95,10 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   const plan = planOf(run.scenario, repro, run, needsWorkload);
   const { clients } = run.scenario;
   // With fewer nodes, a system would be overloaded whatever the faults, or would tolerate fewer Byzantine nodes.
+  // A claim about the loss of selected nodes need not hold with fewer of them either.
+  const losesSelectedNode = descriptionOf(scenario).outages.selected !== undefined && asked.some(isPermanentCrash);
   const needsAllNodes =
+    (outcome.isLiveness && losesSelectedNode) ||
     run.violations[0]?.property === 'recovery' ||
     partsOf(scenario).some(({ protocol }) => protocol.faultModel?.byzantine !== undefined);
   return {

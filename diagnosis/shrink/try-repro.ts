@@ -6,7 +6,7 @@ import { optionsForCause } from '../../harness/run/purpose.js';
 import { optionProblems } from '../../harness/schema/option-problems.js';
 import { planSchema } from '../../harness/schema/schema.js';
 import { countedRun } from '../repro/counted-run.js';
-import { scenarioOf, withClaimOf } from '../repro/run-repro.js';
+import { scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { judgedOutcomeOf, type ShrinkOutcome } from './outcome.js';
 import { copyingByTime, nonDefaultStreams, overridesOf, recordingInto, type Candidate } from './timed-choices.js';
@@ -34,7 +34,7 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   const isSeeded = like === undefined && repro.others !== DEFAULT;
   const choices = isSeeded ? {} : { revise: recordingInto(made, like && copyingByTime(like)) };
   const forCause = { ...options, ...optionsForCause(scenario, repro.property, repro.continuesInFull) };
-  const planned = plan === undefined ? scenario : withUnvalidatedPlan(withClaimOf(scenario, repro), plan);
+  const planned = plan === undefined ? scenario : withUnvalidatedPlan(scenario, plan);
   const { run, laterEvents } = countedRun(planned, rest, { ...forCause, choices });
   // A milder plan must get the choices that it will get in a replay of the saved repro.
   const mayNeedChoices = like !== undefined && repro.fuzzed === true && run.verdict === 'violation';

@@ -12,7 +12,7 @@ import type { ScenarioRun } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, lengthFor, recoveryTimeOf } from '../swarm/plan-frame.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
-import { forbids, STUCK } from '../warnings/warning.js';
+import { STUCK } from '../warnings/warning.js';
 import { lostNodesOf } from './outage-warning.js';
 
 /** A run that lacked service. Its plan has only the fuzzer's additions, so no excuse can remove a written fault. */
@@ -91,6 +91,7 @@ export const EXCUSES: readonly Excuse[] = [
     }),
     isLastChance: true,
   },
+  // It applies to strict scenarios too, because they were written when they got no such outage.
   { applies: hasFailedTrial, milder: withoutOutage },
 ];
 
@@ -111,7 +112,7 @@ function hasUnclaimedOutage({ scenario, plan }: ExcuseFacts): boolean {
 function hasFailedTrial({ scenario, plan, run }: ExcuseFacts): boolean {
   if (!hasOutage(plan) || descriptionOf(scenario).outages.mode !== 'trial' || lostNodesOf(run).length === 0)
     return false;
-  return run.verdict === 'ok' || (plan.endOnRecoveryFrom === undefined && !forbids(scenario, 'stall'));
+  return run.verdict === 'ok' || plan.endOnRecoveryFrom === undefined;
 }
 
 function hasLostSoleServer({ run, soleServer }: ExcuseFacts): boolean {

@@ -24,8 +24,11 @@ export interface PlanRunner {
   readonly soleServer: () => NodeId | null;
 }
 
-/** A request that waits for a node which stays down gets these warnings, and `strict` turns them into violations. */
-const WAITING_PROPERTIES: readonly string[] = [strictProperty('hang'), strictProperty('timeout')];
+/** A node that stays down can cause these violations too, most of them only in a strict scenario. */
+const OUTAGE_SYMPTOMS: readonly string[] = [
+  'availability',
+  ...(['hang', 'timeout', 'error', 'leak', 'chatter'] as const).map(strictProperty),
+];
 
 /**
  * Decides whether a system fails a plan that the fuzzer has drawn, and returns the attempt that shows the verdict. If
@@ -56,7 +59,7 @@ function excused({ plan, run }: Attempt, limit: NotChecked): Attempt {
 function mayBeExcused(run: ScenarioRun): boolean {
   const [first] = run.violations;
   if (first === undefined) return run.warnings.length > 0;
-  const lacksService = isLivenessViolation(run, first) || WAITING_PROPERTIES.includes(first.property);
+  const lacksService = isLivenessViolation(run, first) || OUTAGE_SYMPTOMS.includes(first.property);
   return lacksService && safetyViolationOf(run) === undefined;
 }
 

@@ -64,17 +64,17 @@ describe('terminal output', () => {
       'commits-old-term-entries caused no violation in this run; raft/bug-figure-8 is designed to expose it',
     );
   });
-  it.each([['run raft'], ['fuzz paxos --runs 8 --workers 1']])(
-    'for a passing %s has at most twelve lines',
-    async (line) => {
-      const brief = (await place.run(line.split(' '))).stdout.trimEnd().split('\n');
-      expect(brief[0]).toMatch(/^✓/);
-      expect(brief.length).toBeLessThanOrEqual(12);
-      expect(brief.join('\n')).toMatch(/and \d+ more; --full lists all/);
-      expect(brief.join('\n')).not.toContain('permanent');
-      expect((await place.run([...line.split(' '), '--full'])).stdout).toContain('permanent');
-    },
-  );
+  it.each([
+    ['run raft', 'permanent'],
+    ['fuzz paxos --runs 8 --workers 1', 'lasting partitions'],
+  ])('for a passing %s has at most twelve lines', async (line, minorGap) => {
+    const brief = (await place.run(line.split(' '))).stdout.trimEnd().split('\n');
+    expect(brief[0]).toMatch(/^✓/);
+    expect(brief.length).toBeLessThanOrEqual(12);
+    expect(brief.join('\n')).toMatch(/and \d+ more; --full lists all/);
+    expect(brief.join('\n')).not.toContain(minorGap);
+    expect((await place.run([...line.split(' '), '--full'])).stdout).toContain(minorGap);
+  });
   it('for the full list has one line for each protocol, with the core ones first', async () => {
     const lines = (await place.run(['list'], { env: { COLUMNS: '80' } })).stdout.split('\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);

@@ -16,5 +16,6 @@ export const scenario = defineScenario({
   },
   check: { consistency: 'linearizable', model: 'kv' },
   progress: '1s',
-  swarm: { permanent: { not: MASTER } },
+  // All members but one may be shadows, and the loss of that one then ends the service by design.
+  swarm: { permanent: false },
 });

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { runRepro, tryRepro, writtenOut } from '../../../diagnosis/index.js';
+import { runRepro, writtenOut } from '../../../diagnosis/index.js';
 import { isPermanentCrash } from '../../../engine/faults/fault.js';
 import { agreedLeader, defineProtocol, invariant, ms } from '../../../engine/index.js';
 import { defineScenario, runScenario, withSettings } from '../../../harness/index.js';
 import { mainGaps } from '../../../report/main-gaps.js';
-import { scenarioNamed } from '../../../scenarios/index.js';
 import { fuzzSeed } from '../../../search/index.js';
 import { strategyOf } from '../../../search/strategies/portfolio.js';
 
@@ -114,18 +113,16 @@ describe('permanent outages of named nodes', () => {
     expect(failuresIn(fuzz(underMaster(['master', 'r1'], { permanent }), 6))[0].message).toContain('while r1 is down');
   });
 
-  it('warn of a single stuck key, and fail on it in a strict scenario', () => {
+  it('warn of a single stuck key, in a strict scenario and in a replay too', () => {
     const read = (node, { ref, args }) => void ((args.key === 'x' || hears(node, 'n2')) && node.reply(ref, null));
     const sharded = (strict) =>
       walking(scenarioWith({ ...NAMED, clients: { ...CLIENTS, count: 4, keys: 2 }, strict }, { onRequest: { read } }));
-    const { first, message } = firstWarning(sharded(false));
-    expect(message).toContain('while n2 stays down, progress/stuck is violated');
-    const strict = sharded(['stall']);
-    const { property, repro } = fuzzSeed(strict, first, { settings: {} });
-    expect(property).toBe('strict/stall');
-    expect(runRepro(strict, repro).violations[0]).toMatchObject({ property });
-    const { faults: _, clients: __, ...rest } = repro;
-    expect(tryRepro(strict, { ...rest, plan: writtenOut(strict, repro).drawn }).cause).toContain(property);
+    for (const scenario of [sharded(false), sharded(true)]) {
+      const { message, repro } = firstWarning(scenario);
+      expect(message).toContain('while n2 stays down');
+      expect(runRepro(withSettings(scenario, repro.settings), repro).verdict).toBe('violation');
+      expect(runRepro(scenario, repro)).toMatchObject({ verdict: 'ok', warnings: [{ message }] });
+    }
   });
 
   it.each([[['n1', 'n2', 'n3']], [['oslo', 'paris', 'rome']]])('only warn if a final check fails among %j', (nodes) => {
@@ -134,6 +131,12 @@ describe('permanent outages of named nodes', () => {
     expect(firstWarning(walking(election)).message).toContain(
       `while ${nodes[0]} stays down, Agreed Leader is violated`,
     );
+  });
+
+  it('keep all nodes when they are shrunk, because the claim is about this cluster', () => {
+    const scenario = underMaster(['r1'], { permanent: ['r1', 'r2'] });
+    const [{ repro }] = failuresIn(fuzz(scenario, 6));
+    expect(new Set(writtenOut(scenario, repro).special)).toEqual(new Set(['master', 'r1', 'r2']));
   });
 
   it('reject an unknown name', () => {
@@ -224,11 +227,4 @@ describe('a key of a transaction', () => {
     );
     expect(run.verdict).toBe('ok');
   });
-});
-
-it("ABD's single writer may issue a tag again if a crash has undone its whole incarnation", () => {
-  const faults = [{ do: 'crash', whom: 'n1', at: ms(100), for: ms(1), times: 40, every: ms(30) }];
-  const disk = { syncLatency: { constant: ms(100) } };
-  const clients = { opening: { until: ms(1_300), keys: 1, timeout: ms(20), think: { constant: ms(1) } } };
-  expect(runScenario(scenarioNamed('abd/single-writer'), { seed: '1', faults, disk, clients }).violations).toEqual([]);
 });

@@ -8,6 +8,7 @@ import { reproOf } from '../../../diagnosis/repro/repro.js';
 import { defineProtocol, invariant, ms, seconds } from '../../../engine/index.js';
 import { RUNTIME_VERSION } from '../../../engine/programs/runtime-version.js';
 import { withSettings } from '../../../harness/index.js';
+import { executeSeeds } from '../../../runner/workers/jobs/seeds-job.js';
 import { tryVariation } from '../../../search/fixes/try-variation.js';
 import { fuzzSeed, runSwarm } from '../../../search/index.js';
 import { attempt } from '../../../search/mutate/trial.js';
@@ -165,6 +166,31 @@ describe('all commands agree', () => {
     };
     fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 60 });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
+  });
+
+  it('that a stuck kind of request fails a grade, as it fails a campaign', async () => {
+    const faults = [{ do: 'crash', target: 'n3', at: '1s' }];
+    const settings = {
+      faults: JSON.stringify(faults),
+      'clients.timeout': '100ms',
+      'swarm.permanent': 'true',
+      'swarm.strategies': 'as-written',
+    };
+    const scenario = withSettings(unreplicatedShard(), settings);
+    const propertyWith = async (mode) => {
+      const job = { kind: 'seeds', target: 'stuck-shard', settings: {}, seeds: ['1'], ...mode };
+      const [outcome] = await executeSeeds(
+        job,
+        async () => scenario,
+        {},
+        new Int32Array(16),
+        () => {},
+      );
+      return outcome.property;
+    };
+    expect(await propertyWith({ swarm: true })).toBe('progress/stuck');
+    expect(await propertyWith({ swarm: false, isGraded: true })).toBe('progress/stuck');
+    expect(await propertyWith({ swarm: false })).toBeNull();
   });
 
   it('that a sole server passes listed seeds, which also run with every earlier planner', async () => {

@@ -61,6 +61,8 @@ function describe(scenario: Scenario): SystemDescription {
   // A final check may need a scripted request to succeed, whose timeout was chosen to outlast the scenario's faults.
   const needsScript = script.length > 0 && (checksFinalState || !hasWorkload);
   const keepsWorkload = timeline.exists && (!rules.describedSystems || !hasWalks || needsScript);
+  const hasEndings = rules.endings && (hasWorkload || (rules.describedSystems && checksFinalState));
+  const isPlain = clients !== undefined && !timeline.exists;
   return {
     peerGroups: peerGroupsOf(scenario),
     faults,
@@ -70,8 +72,8 @@ function describe(scenario: Scenario): SystemDescription {
     hasWorkload,
     checksFinalState,
     whyNoWalk,
-    suitsWalks: hasWalks && (rules.describedSystems || (clients !== undefined && !timeline.exists)),
-    hasEndings: rules.endings && (hasWorkload || (rules.describedSystems && checksFinalState)),
+    suitsWalks: hasWalks && (isPlain || (rules.describedSystems && hasEndings)),
+    hasEndings,
     keepsWorkload,
     keepsLength: keepsWorkload || timeline.end > faultPeriodOf(scenario).last,
     smallerCluster: smallerClusterOf(scenario, faults, timeline),

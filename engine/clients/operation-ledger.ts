@@ -62,7 +62,7 @@ interface PartyRecord {
 
 /** Records the facts about unanswered operations that a history lacks. It only observes, and is not in the digest. */
 export class OperationLedger {
-  static readonly immutable: Immutable = { unknown: 'items', retries: 'items' };
+  static readonly immutable: Immutable = { unknown: 'items', retries: 'items', lateReplies: 'items' };
   readonly unknown: UnknownOutcome[] = [];
   /** For a client program's call that outlived its timeout, the time at which it settled, by the timeout's event. */
   readonly settledAt = new Map<EventId, Micros>();
@@ -72,6 +72,8 @@ export class OperationLedger {
   readonly retries: Retry[] = [];
   /** The time of each retry that was served, by the index of its operation's completion in the history. */
   readonly servedRetries = new Map<number, Micros>();
+  /** The times at which a result arrived for an operation that had already ended. Empty if the run keeps no history. */
+  readonly lateReplies: Micros[] = [];
   /** The requests for which a client's program has a function, whether or not the workload sends them. */
   readonly offered = new Set<string>();
   /** The time of the latest operation with the outcome `ok`. */
@@ -83,6 +85,10 @@ export class OperationLedger {
 
   served({ group }: OpenOperation): void {
     this.firstServedAt[group] ??= this.kernel.now;
+  }
+
+  repliedLate(): void {
+    if (isHistoryKept(this.kernel.config)) this.lateReplies.push(this.kernel.now);
   }
 
   /** Notes a success, a refusal or a redirect from a node. */

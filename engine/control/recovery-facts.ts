@@ -12,6 +12,8 @@ export interface RecoveryFacts {
   readonly lacksVoters: boolean;
   /** See `OperationLedger.servedRetries`. */
   readonly servedRetries: ReadonlyMap<number, Micros>;
+  /** The times at which a reply arrived, or a program's call settled, after its client had given up. */
+  readonly lateReplies: readonly Micros[];
 }
 
 /** @throws ProtocolFault if the protocol's `position` fails */
@@ -21,5 +23,6 @@ export function recoveryFactsOf(kernel: Kernel, clients: Clients, periods: Fault
     lagging: kernel.positions.lagging(),
     lacksVoters: kernel.positions.lacksVoters,
     servedRetries: new Map(clients.seen.ledger.servedRetries),
+    lateReplies: [...clients.seen.ledger.lateReplies, ...clients.seen.ledger.settledAt.values()],
   };
 }

@@ -6,6 +6,7 @@ import { isLivenessViolation } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import { descriptionOf } from '../description/system-description.js';
 import { PARTIAL_OUTAGES, SERVICE_CAUSES } from '../liveness/liveness-report.js';
+import { patienceOf } from '../liveness/recovery-period.js';
 import type { Added } from '../run/added.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
@@ -32,6 +33,9 @@ interface Excuse {
   /** Set if the excuse would apply to its own milder plan, which therefore gets none. If that fails too, the next excuse is tried. */
   readonly isLastChance?: true;
 }
+
+/** The number of served operations that show that service is normal again. */
+const NORMAL_SERVICE_MIN = 20;
 
 /** The first excuse that applies is taken. The page "Liveness" has the same table for users. */
 export const EXCUSES: readonly Excuse[] = [
@@ -65,7 +69,7 @@ export const EXCUSES: readonly Excuse[] = [
   },
   {
     // The limit does not allow for the backlog that another load leaves.
-    applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && hasChangedLoad(facts),
+    applies: (facts) => hasCause(facts, SERVICE_CAUSES.late) && hasChangedLoad(facts) && mayHaveBacklog(facts),
     milder: withOwnWorkload,
     notChecked: () => ({
       check: 'the time limit of progress under other loads',
@@ -133,6 +137,24 @@ function hasChangedLoad({ scenario, plan }: ExcuseFacts): boolean {
   const opening = plan.added.clients?.opening;
   if (opening === undefined || scenario.clients?.opening !== undefined) return false;
   return Object.keys(opening).length > Object.keys(openingWithoutLoad(plan) ?? {}).length;
+}
+
+/**
+ * Another workload moves the schedule, so its run would also pass for a rare bug, such as elections that collide for
+ * longer than the limit. A system has no backlog if it answers not even an old request, and then serves normally. This is
+ * not concluded for a scenario with final checks or its own timeline, whose limit was never enforced under other loads.
+ */
+function mayHaveBacklog({ scenario, run: { result, violations } }: ExcuseFacts): boolean {
+  const { checksFinalState, timeline } = descriptionOf(scenario);
+  if (checksFinalState || timeline.exists) return true;
+  const deadline = violations[0]?.time ?? Infinity;
+  const served = beforeFinalReads(result)
+    .history.filter(isServed)
+    .map(({ time }) => time);
+  // Replies that were merely delayed by the last fault arrive at the beginning of the limit.
+  const isNearDeadline = (time: Micros): boolean => time <= deadline && time > deadline - patienceOf(scenario) / 2;
+  const hasAnswered = [...served, ...(result.recovery?.lateReplies ?? [])].some(isNearDeadline);
+  return hasAnswered || served.filter((time) => time > deadline).length < NORMAL_SERVICE_MIN;
 }
 
 /** Under a lasting fault, the opening phase also says from when the clients avoid the nodes that cannot serve them. */

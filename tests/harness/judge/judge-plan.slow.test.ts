@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { shrunk } from '../../../api/test-support/find-failure.js';
 import { expectHolds, expectNoFailure } from '../../../api/testing.js';
+import { scenario as snapshotPaxos } from '../../../bench/first-drafts/snapshot-paxos/scenario.js';
 import { readRepro, runRepro, tryRepro, writtenOut } from '../../../diagnosis/index.js';
 import { reproText } from '../../../diagnosis/repro/repro-text.js';
 import { reproOf } from '../../../diagnosis/repro/repro.js';
@@ -108,6 +109,15 @@ describe('no excuse', () => {
     const repro = fuzzed(reproFor({ scenario, added: { faults: [RESTART] } }, '1'));
     for (const form of [repro, withExplicitPlan(scenario, repro)])
       expect(runRepro(scenario, form).violations).toMatchObject([{ property: 'progress' }]);
+  });
+
+  it('blames the load for elections that collide, although a backlog that drains in time is excused', () => {
+    const outcome = fuzzSeed(snapshotPaxos, '100', { settings: {}, bug: 'election-waits-for-timeout' });
+    expect(outcome).toMatchObject({ property: 'progress', cause: 'late' });
+    const scenario = withSettings(slowQueue(), { until: '20s' });
+    const repro = reproFor({ scenario, added: { clients: { opening: { until: seconds(1), extraClients: 15 } } } }, '1');
+    expect(runRepro(scenario, repro).violations).toMatchObject([{ cause: 'late' }]);
+    expect(runRepro(scenario, fuzzed(repro)).verdict).toBe('ok');
   });
 
   it('clears a violation of safety that follows one of liveness', () => {

@@ -108,8 +108,8 @@ export class ClientRequests {
     const { ref } = body as { readonly ref: string };
     const [sequence, attempt] = parseRef(ref);
     const open = client.open.get(sequence);
-    if (open === undefined && type === 'reply:ok') this.seen.ledger.repliedLate();
-    if (open === undefined || open.votes?.add(from, type, body) === false) return;
+    if (open === undefined) return this.seen.ledger.repliedLate(type);
+    if (open.votes?.add(from, type, body) === false) return;
     // A refused connection has a definite outcome, but it is not an answer from the server.
     const { reason: refusal } = type === 'reply:fail' && from === NONE ? (body as { readonly reason?: string }) : {};
     if (refusal?.includes('ECONNREFUSED') === true) this.seen.ledger.unanswered(open);

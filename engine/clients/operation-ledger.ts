@@ -87,8 +87,8 @@ export class OperationLedger {
     this.firstServedAt[group] ??= this.kernel.now;
   }
 
-  repliedLate(): void {
-    if (isHistoryKept(this.kernel.config)) this.lateReplies.push(this.kernel.now);
+  repliedLate(type: string): void {
+    if (type === 'reply:ok' && isHistoryKept(this.kernel.config)) this.lateReplies.push(this.kernel.now);
   }
 
   /** Notes a success, a refusal or a redirect from a node. */

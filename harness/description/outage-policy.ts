@@ -83,7 +83,6 @@ function whyNoTrial({ protocol, standby = [] }: Scenario): string | undefined {
 function mayAllBeStranded(scenario: Scenario, clients: ClientsConfig): boolean {
   if (choosesFreely(clients)) return false;
   const { target } = clients;
-  // A role is looked up for each request.
   const named = typeof target === 'object' ? namedBy(scenario, target.nodes) : undefined;
   if (named === undefined) return clients.count <= minorityOf(nodesOf(scenario));
   return scenario.swarm?.permanent === true && named !== null && named.size <= minorityOf(nodesOf(scenario));

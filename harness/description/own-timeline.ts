@@ -23,12 +23,13 @@ export function ownTimelineOf(scenario: Scenario): OwnTimeline {
   const { late, requests = [], powerCutsAfter = [] } = swarm;
   const changesLoad = clients?.load !== undefined || loadChangesOf(scenario).length > 0;
   const hasAdditions = late === true || requests.length + powerCutsAfter.length > 0;
-  const ends = [...faults.map((fault) => latestEndOf(fault, nodesOf(scenario).length)), ...script.map(({ at }) => at)];
+  const nodeCount = nodesOf(scenario).length;
+  const ends = [...faults.map((fault) => latestEndOf(fault, nodeCount)), ...script.map(({ at }) => at)];
   return {
     exists: changesLoad || hasAdditions || clients?.warmUp !== undefined || ends.length > 0,
     end: changesLoad ? Infinity : ends.reduce((latest, end) => Math.max(latest, end), 0),
     changesLoad,
-    lostNodes: lostNodesOf(scenario),
+    lostNodes: countLostNodes(scenario),
   };
 }
 
@@ -39,7 +40,7 @@ function latestEndOf(fault: Fault, nodes: number): Micros {
 }
 
 /** A lasting partition counts as one node. An estimate is enough, because no service is required without a majority. */
-function lostNodesOf(scenario: Scenario): number {
+function countLostNodes(scenario: Scenario): number {
   const { faults = [] } = scenario;
   const repairs = faults.filter((fault) => fault.do === 'restart' || kindOf(fault).repairs === true);
   const lastRepairs = new Map(

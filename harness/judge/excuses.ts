@@ -30,7 +30,10 @@ interface Excuse {
   readonly milder: (facts: ExcuseFacts) => SwarmPlan;
   /** The line for `not checked`. An excuse without one gives a warning instead. */
   readonly notChecked?: (facts: ExcuseFacts) => NotChecked;
-  /** Set if the excuse would apply to its own milder plan, which therefore gets none. If that fails too, the next excuse is tried. */
+  /**
+   * Set if the excuse would apply to its own milder plan, which therefore gets none. If that plan fails too, the next
+   * excuse is tried.
+   */
   readonly isLastChance?: true;
 }
 

@@ -30,6 +30,7 @@ const BENCHMARKS = {
   matrix: { measures: 'the false ✓ for broken systems, in each way of testing them' },
   campaigns: { measures: 'the cost of an event in a fuzzing campaign' },
   floor: { measures: "a call of Raft's handlers, beside a minimal engine and simjs" },
+  reports: { measures: 'the time from a failing seed to its report, for every benchmark bug' },
   turnaround: { measures: 'the time from fuzzing to an explanation, beside another checkout' },
   pool: { measures: 'a pool on Redis, beside local threads' },
   programs: { measures: 'simulated Node programs', nodeFlags: ['--expose-gc'] },

@@ -32,7 +32,7 @@ const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
 const MESSAGE_MAX = 160;
 const DETAILS_SHOWN_MAX = 4;
-/** Fewer runs give no bound on the failure rate. */
+/** Fewer runs give neither a bound on the failure rate nor a speed. */
 const ENOUGH_RUNS = 30;
 
 /** Formats the size of a minimized failure. */
@@ -85,7 +85,9 @@ function isIdle({ checked }: Summary): boolean {
 function headline(report: Summary, terminal: Terminal, shown: number): string {
   const { paint } = terminal;
   const { scenario, runs, seconds, failed, failures } = report;
-  const effort = `${many(runs, 'run')} in ${seconds.toFixed(1)} s (${rateText(runs / Math.max(0.001, seconds))})`;
+  // A short search spends most of its time in loading the code and in profiling runs, so its rate would mislead.
+  const rate = runs < ENOUGH_RUNS ? '' : ` (${rateText(runs / Math.max(0.001, seconds))})`;
+  const effort = `${many(runs, 'run')} in ${seconds.toFixed(1)} s${rate}`;
   const small = failed === shown ? failures[0]?.small : undefined;
   const shrunk = small === undefined ? '' : paint('dim', `, ${shrunkText(small)}`);
   return `${verdictMark(report, terminal)} ${paint('bold', scenario)}   ${effort}   ${outcomes(report).join(', ')}${shrunk}`;
@@ -186,7 +188,7 @@ function strategyLines({ failures }: Pick<FuzzReport, 'failures'>, terminal: Ter
 }
 
 function rateText(rate: number): string {
-  return `${rate < 1 ? Number(rate.toPrecision(2)) : Math.round(rate)} runs/s`;
+  return `${rate < 10 ? rate.toPrecision(2) : Math.round(rate)} runs/s`;
 }
 
 function checkLines(report: Summary, terminal: Terminal, isFull: boolean): string[] {

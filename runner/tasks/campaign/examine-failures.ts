@@ -3,7 +3,9 @@ import { DETERMINISM } from '../../../diagnosis/repro/determinism.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { CampaignTally } from '../../../search/fuzz/campaign-tally.js';
 import { failuresToExamine, isExaminable, replacedBy, type Examinations } from '../../../search/fuzz/causes.js';
-import type { SeedOutcome } from '../../../search/index.js';
+import type { CampaignState, SeedOutcome } from '../../../search/index.js';
+import { counted } from '../../../report/text/layout.js';
+import { withTimeLimit } from '../deadline.js';
 import { mapInParallel, type Task } from '../task.js';
 import { readReproFile } from './repro-files.js';
 import { ignoreRunaway, noFailure } from './shrink.js';
@@ -13,29 +15,45 @@ import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 const FAILURES_MAX = 2;
 const SET_ASIDE_MAX = 8;
 
-/**
- * @param earlier the results of the campaign that is being resumed
- * @param skipsLongRuns true if the user does not want to wait for shrinking
- */
-export async function examineFailures(
-  failures: readonly SeedOutcome[],
+/** A campaign with a time limit may take this fraction longer to group its failures, but gets at least `GROUPING_MS_MIN`. */
+const GROUPING_FRACTION = 0.1;
+const GROUPING_MS_MIN = 10_000;
+
+interface GroupingLimits {
+  /** False if the user does not want to wait for shrinking, so that long runs are skipped. */
+  readonly shrink?: boolean;
+  /** The time limit of the search. */
+  readonly timeMs?: number;
+}
+
+/** @param earlier the results of the campaign that is being resumed */
+export function examineFailures(
+  { failures, runs }: CampaignState,
   earlier: Examinations,
-  skipsLongRuns: boolean,
+  { shrink = true, timeMs = Infinity }: GroupingLimits,
   task: Task,
 ): Promise<Examinations> {
-  const chosen = failuresToExamine(failures);
-  let done = 0;
-  const entries = await mapInParallel(chosen, task, async ({ seed, repro }) => {
-    const text = `finding the causes   ${done} of ${chosen.length} failures`;
-    task.progress({ stage: 'explain', done, total: chosen.length, text });
-    const job = { kind: 'causes', repro: repro!, failuresMax: FAILURES_MAX, skipsLongRuns } as const;
-    const saved = Object.hasOwn(earlier, seed) ? earlier[seed] : undefined;
-    const found = saved?.length ? saved : await task.executor.submit(job).catch(ignoreRunaway).catch(ignoreInterrupted);
-    if (found === undefined) return undefined;
-    done++;
-    return [seed, found ?? []] as const;
+  const isExamined = ({ seed }: SeedOutcome): boolean => Object.hasOwn(earlier, seed) && earlier[seed]!.length > 0;
+  const chosen = failuresToExamine(failures).filter((failure) => !isExamined(failure));
+  const limitMs = Math.max(GROUPING_MS_MIN, GROUPING_FRACTION * timeMs);
+  return withTimeLimit(task.signal, limitMs, async (signal) => {
+    const ignoreCancelled = (error: unknown): undefined => (signal.aborted ? undefined : ignoreInterrupted(error));
+    let done = 0;
+    const entries = await mapInParallel(chosen, { workers: task.workers, signal }, async ({ seed, repro }) => {
+      const text = `finding the causes   ${done} of ${chosen.length} failures`;
+      task.progress({ stage: 'explain', done, total: chosen.length, text });
+      const job = { kind: 'causes', repro: repro!, failuresMax: FAILURES_MAX, skipsLongRuns: !shrink } as const;
+      const found = await task.executor.submit(job, { signal }).catch(ignoreRunaway).catch(ignoreCancelled);
+      if (found === undefined) return undefined;
+      done++;
+      return [seed, found ?? []] as const;
+    });
+    if (done < chosen.length && !task.signal.aborted)
+      task.log(
+        `--time ended the grouping after ${done} of ${counted(chosen.length, 'failure')}. To finish it, replace --time with --resume --runs ${runs}.`,
+      );
+    return { ...earlier, ...Object.fromEntries(entries) };
   });
-  return Object.fromEntries(entries);
 }
 
 /** @throws UsageError if a file is not a repro of the scenario that fails */

@@ -37,7 +37,7 @@ import { tryModules, withTrialFailure } from './try-modules.js';
 export interface FuzzOptions extends TaskOptions {
   /** The number of seeds. Default: 1,000, or unlimited with `timeMs`. */
   readonly runs?: number;
-  /** A wall-clock limit on the search, in milliseconds. It does not include shrinking. */
+  /** A wall-clock limit on the search, in milliseconds. Grouping may add a tenth or 10 s, and shrinking follows. */
   readonly timeMs?: number;
   /** The first seed. A number counts up (`7`, `8`, …); `storm` gives `storm-1`, `storm-2`, …. Default: `1`. */
   readonly seed?: string;
@@ -162,7 +162,7 @@ export function fuzzKnownFirst(
     };
     save();
     if (options.keepGoing === true && state.failed > 0 && !task.signal.aborted) {
-      file.examined = await examineFailures(state.failures, file.examined, options.shrink === false, task);
+      file.examined = await examineFailures(state, file.examined, options, task);
       save();
     }
     if (state.failed === 0 && !task.signal.aborted) {
@@ -315,7 +315,6 @@ async function search(
 ): Promise<CampaignState> {
   const { timeMs = Infinity, runs = timeMs === Infinity ? FUZZ_RUNS : Infinity } = options;
   const failuresMax = options.keepGoing === true ? Infinity : 1;
-  const isRemote = task.executor.cluster !== undefined;
   const from = options.resume === true ? await resumeFrom(file, task) : undefined;
   const { key } = file;
   const found: SavedFailure[] = [];
@@ -349,8 +348,8 @@ async function search(
         ...(from !== undefined && { from }),
         found: (failure) => void found.push(repros.save(failure)),
         progress: (state) => {
-          // The result is final, so do not wait for later batches, one of which may be with a dead worker.
-          if (isRemote && countedFailures(state.tally) >= failuresMax) stop();
+          // The result is final, so do not wait for later batches, one of which may be with a dead remote worker.
+          if (countedFailures(state.tally) >= failuresMax) stop();
           report(state);
           file.saveAtTimes(state);
           const text = fuzzProgress(key.scenario, state, { runs, timeMs });

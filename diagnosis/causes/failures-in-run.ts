@@ -117,7 +117,7 @@ async function neededFaults(repro: Repro, run: ScenarioRun, examiner: Examiner):
       if (events > REMOVAL_EVENTS_MAX) break;
       const candidate = keeping(repro, (one) => kept.some((unit) => unit.includes(one)));
       const outcome = await simulate(() => tryRepro(scenario, candidate, { host }));
-      events += outcome.events;
+      events += outcome.events + (outcome.laterEvents ?? 0);
       if (outcome.cause === cause) return i;
     }
     return -1;
@@ -132,7 +132,7 @@ async function shrunk(repro: Repro, { scenario, host }: Examiner): Promise<Repro
     writeOut: (one) => Promise.resolve(writtenOut(scenario, one, { host })),
     stopped: () => false,
   };
-  return (await shrink(repro, inThisThread, { runsMax: SHRINK_RUNS_MAX }))?.repro ?? repro;
+  return (await shrink(repro, inThisThread, { runsMax: SHRINK_RUNS_MAX, isQuick: true }))?.repro ?? repro;
 }
 
 function keeping(repro: Repro, isKept: (fault: Removable) => boolean): Repro {

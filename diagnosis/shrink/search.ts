@@ -9,6 +9,7 @@ import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.
 import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 import { DriftGuard, withoutBug } from './drift-guard.js';
+import { SETUP_EVENTS, WorkBudget } from './work-budget.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** Options for `shrink`. */
@@ -18,9 +19,16 @@ export interface ShrinkOptions {
    * delay, the search starts again with the same budget.
    */
   readonly runsMax: number;
+  /**
+   * True to end each pass when it no longer gains, and the search after a few seconds of work. Work is counted in
+   * events, so the result is the same on every machine. Default: false.
+   */
+  readonly isQuick?: boolean;
   /** Called with the current state after each candidate. */
   progress?(state: ShrinkState): void;
 }
+
+export type ShrinkLimits = Pick<ShrinkOptions, 'runsMax' | 'isQuick'>;
 
 /** The smallest failure found so far. */
 export interface ShrinkState {
@@ -38,8 +46,6 @@ export interface ShrinkState {
  * takes without having to read a clock.
  */
 const EVENTS_MAX = 1_100;
-/** The cost of setting up a run, expressed as an equivalent number of events. */
-const SETUP_EVENTS = 500;
 /**
  * The maximum number of overridden choices in a readable repro. A repro with more overrides is no easier to understand
  * than a repro that has only a seed.
@@ -61,6 +67,9 @@ const SMALL_FOR_LIBRARY = 7;
 export const SLOW = { events: 5_000, runsMax: 300 };
 /** A race may resist shrinking. While its run stays long, the search gets only as many runs as have this many events. */
 const FRUGAL_EVENTS_MAX = 750_000;
+
+/** A quick search of programs gets this many times fewer events than one of handlers. */
+const PROGRAM_EVENT_COST = 4;
 
 const IN_PLAN: ReadonlySet<string> = new Set([
   'nodes',
@@ -116,6 +125,8 @@ export class ShrinkSearch {
    */
   private checks: 'each' | 'last' | undefined;
   private readonly guard: DriftGuard;
+  /** Only a quick search has this limit. */
+  readonly workBudget: WorkBudget | undefined;
   private runs = 1;
   /** The budget used so far. Unlike `runs`, this counts a long run as several runs. */
   private spent = 1;
@@ -140,6 +151,8 @@ export class ShrinkSearch {
     this.outcome = start.outcome;
     this.written.set(start.best, original);
     this.guard = new DriftGuard(start.outcome, original, isPlanted, (repro) => this.runCounted(repro));
+    const eventCost = original.isCostly === true ? PROGRAM_EVENT_COST : 1;
+    this.workBudget = options.isQuick === true ? new WorkBudget(start.outcome, eventCost) : undefined;
   }
 
   /** Starts a search from a failing repro. Returns null if the repro does not fail. */
@@ -184,6 +197,11 @@ export class ShrinkSearch {
 
   get isOver(): boolean {
     return this.runsLeft <= 0 || this.workers.isStopped;
+  }
+
+  /** True if the current pass of a quick search must end. */
+  get isPassOver(): boolean {
+    return this.workBudget?.isSpent(this.best.plan === undefined ? Infinity : this.size) === true;
   }
 
   state(): ShrinkState {
@@ -272,13 +290,13 @@ export class ShrinkSearch {
    */
   async take(candidates: Iterable<Candidate>, runsMax = Infinity): Promise<number> {
     const end = this.spent + Math.min(this.runsLeft, runsMax);
-    if (this.spent >= end) return -1;
+    if (this.spent >= end || this.isPassOver) return -1;
     const fails = ({ cause }: ShrinkOutcome): boolean => cause === this.start.outcome.cause;
     const begunMax = this.isFrugal && this.runs < SERIAL_RUNS ? 1 : undefined;
     const outcomes = this.workers.inOrder(this.untried(candidates), fails, begunMax);
     for await (const [{ candidate, place }, outcome] of outcomes) {
       if (!this.isTried(candidate) && (await this.accepts(candidate, outcome))) return place;
-      if (this.spent >= end || this.isOver) break;
+      if (this.spent >= end || this.isOver || this.isPassOver) break;
     }
     return -1;
   }
@@ -306,6 +324,7 @@ export class ShrinkSearch {
       (this.checks === 'last' || (await this.guard.passesControl(repro)));
     if (isTaken) {
       this.restore({ best: repro, outcome });
+      this.workBudget?.noteAccepted({ entries: this.size, overrides: overrideCount(repro), events: outcome.events });
       if (this.shortest === null || linesOf(repro) <= linesOf(this.shortest.best)) this.shortest = this.checkpoint();
     } else {
       this.rejected.set(this.keyOf(candidate), endOf(candidate));
@@ -344,9 +363,10 @@ export class ShrinkSearch {
     return outcome;
   }
 
-  private count({ events }: ShrinkOutcome): void {
+  private count(outcome: ShrinkOutcome): void {
     this.runs++;
-    this.spent += Math.max(1, (SETUP_EVENTS + events) / (SETUP_EVENTS + EVENTS_MAX));
+    this.spent += Math.max(1, (SETUP_EVENTS + outcome.events) / (SETUP_EVENTS + EVENTS_MAX));
+    this.workBudget?.count(outcome);
   }
 
   private isTried(candidate: Candidate): boolean {

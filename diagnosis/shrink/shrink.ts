@@ -27,6 +27,8 @@ interface Pass {
   readonly when?: (search: ShrinkSearch) => boolean;
   /** True if no further pass can help. */
   readonly isFinal?: (search: ShrinkSearch) => boolean;
+  /** True if a quick search runs the pass even after its budget has ended. */
+  readonly isClosing?: true;
 }
 
 const PASSES: readonly Pass[] = [
@@ -51,13 +53,13 @@ const PASSES: readonly Pass[] = [
   { run: simplifyStructure, when: ({ isThorough }) => isThorough },
   { run: lowerCountsAndRemove, when: ({ plan: { script = [] } }) => script.length >= SEVERAL },
   { run: makeSequential, when: ({ isThorough, outcome }) => isThorough && !outcome.isLiveness },
-  { run: simplifyOnce, when: ({ isThorough }) => !isThorough },
-  { run: simplifyToMinimum, when: ({ isThorough }) => isThorough },
+  { run: simplifyOnce, when: ({ isThorough }) => !isThorough, isClosing: true },
+  { run: simplifyToMinimum, when: ({ isThorough }) => isThorough, isClosing: true },
   { run: walkAndSimplify, when: ({ isThorough, size }) => isThorough && size >= SEVERAL },
   // The other passes would undo the work of these.
   { run: roundEachValue, when: ({ isThorough }) => isThorough },
-  { run: makeReadable },
-  { run: restoreEndTime },
+  { run: makeReadable, isClosing: true },
+  { run: restoreEndTime, isClosing: true },
 ];
 
 /**
@@ -92,8 +94,9 @@ async function hasDriftedToLate({ best, outcome }: ShrinkSearch, patient: Worker
 async function runPasses(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<ShrinkSearch | null> {
   const search = await ShrinkSearch.from(repro, workers, options);
   if (search === null) return null;
-  for (const { run, when, isFinal } of PASSES) {
-    if (when?.(search) === false) continue;
+  for (const { run, when, isFinal, isClosing = false } of PASSES) {
+    search.workBudget?.beginPass(isClosing);
+    if (when?.(search) === false || search.isPassOver) continue;
     await run(search);
     if (search.isOver || isFinal?.(search) === true) break;
   }

@@ -46,7 +46,8 @@ export async function startAgain(search: ShrinkSearch): Promise<void> {
   const isLong =
     search.best.seed === start.best.seed && start.outcome.events > LONG_RUN_EVENTS && !start.outcome.isLiveness;
   if ((isLong && entryCount(fragile.best) <= 2 * FEW) || !(await removeWithSeeds(search))) search.restore(fragile);
-  if (search.best.others === DEFAULT && search.size > entryCount(fragile.best)) search.restore(fragile);
+  const isCutShort = search.isPassOver && overrideCount(fragile.best) <= OVERRIDES_MAX;
+  if ((search.best.others === DEFAULT || isCutShort) && search.size > entryCount(fragile.best)) search.restore(fragile);
   if (overrideCount(search.best) > OVERRIDES_MAX && search.isThorough) await fewerChoices(search);
 }
 

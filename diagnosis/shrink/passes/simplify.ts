@@ -140,6 +140,7 @@ export async function walkAndSimplify(search: ShrinkSearch): Promise<void> {
   const [{ size }, before] = [search, search.checkpoint()];
   await walkDownTo(search, SEVERAL - 1);
   if (search.size < size) {
+    search.workBudget?.renewPatience();
     await removeEntries(search, { choices: SEVERAL_SEEDS });
     await simplifyToMinimum(search);
   }

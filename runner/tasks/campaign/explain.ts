@@ -8,7 +8,6 @@ import type { ShrinkOutcome } from '../../../diagnosis/shrink/outcome.js';
 import { isStallProperty } from '../../../harness/warnings/warning.js';
 import type { FurtherSearch, KeyStory } from '../../../report/text/explain-screen.js';
 import { checkArgument, rules } from '../check-options.js';
-import { SHRINK_RUNS } from '../defaults.js';
 import { isScript } from '../../input/files/files.js';
 import { programFiles } from '../../input/loading/program-files.js';
 import { Interrupted } from '../../workers/pool/interruption.js';
@@ -16,7 +15,7 @@ import { runTask, type Task, type TaskOptions } from '../task.js';
 import { FurtherSearches, reportStep } from './further-searches.js';
 import { ReportBudget } from './report-budget.js';
 import { readReproFile, readReproOrScript, shrunkName, writeUnderFreeName } from './repro-files.js';
-import { ignoreRunaway, reproHost, shrinkOnWorkers, unusableRepro } from './shrink.js';
+import { ignoreRunaway, QUICK_SHRINK, reproHost, shrinkOnWorkers, unusableRepro } from './shrink.js';
 
 /** A grading report has a turning point only if the run has at most this many events, so that it takes seconds. */
 export const QUICK_EVENTS = 300;
@@ -75,7 +74,7 @@ export function explainWithRepro(file: string, options: TaskOptions, request: Ex
     const given = await readReproOrScript(file, task.executor);
     const isShrunk = given.plan !== undefined;
     const limits = { time: new ReportBudget(), hasPrograms: await hasPrograms(given, task) };
-    const repro = isShrunk ? given : (await shrinkOnWorkers(given, SHRINK_RUNS, task, limits.time))?.repro;
+    const repro = isShrunk ? given : (await shrinkOnWorkers(given, QUICK_SHRINK, task, limits.time))?.repro;
     if (repro === undefined) throw await unusableRepro(file, given, 'explain', task);
 
     const searches = new FurtherSearches(task, request.isFull === true ? undefined : limits);

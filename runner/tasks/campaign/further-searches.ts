@@ -1,4 +1,5 @@
 import { SLOW } from '../../../diagnosis/shrink/search.js';
+import { workOf } from '../../../diagnosis/shrink/work-budget.js';
 import type { ShrinkHost } from '../../../diagnosis/shrink/workers.js';
 import type { FurtherSearch } from '../../../report/text/explain-screen.js';
 import { counted } from '../../../report/text/layout.js';
@@ -17,8 +18,6 @@ const STEPS = {
 
 /** The budget of each search. A turning point has no partial result, so it gets enough for 1,000 short runs. */
 const EVENTS_MAX = { needed: 1_000_000, turning: 3_000_000, sufficient: 1_000_000 };
-/** The cost of setting up a run, as an equivalent number of events. */
-const SETUP_EVENTS = 500;
 /** An event of programs takes about as long as this many events of handlers. */
 const PROGRAM_EVENT_WEIGHT = 10;
 /** The budget is checked between batches, so their size must not depend on the number of workers. */
@@ -72,8 +71,7 @@ export class FurtherSearches {
       },
       async run(repros) {
         const outcomes = await host.run(repros);
-        for (const outcome of outcomes)
-          spent.events += weight * (SETUP_EVENTS + outcome.events + (outcome.laterEvents ?? 0));
+        for (const outcome of outcomes) spent.events += weight * workOf(outcome);
         spent.runs += repros.length;
         reportStep(task, name, spent.runs);
         return outcomes;

@@ -1,10 +1,9 @@
 import { byRankedCause } from '../../../search/fuzz/causes.js';
 import type { ShrinkState } from '../../../diagnosis/index.js';
-import { SHRINK_RUNS } from '../defaults.js';
 import type { Task } from '../task.js';
 import type { ReportBudget } from './report-budget.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
-import { ignoreRunaway, shrinkOnWorkers } from './shrink.js';
+import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from './shrink.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
@@ -31,7 +30,7 @@ export async function shrinkFailures(
   for (const [failure] of byRankedCause(ended).slice(0, CAUSES_MAX)) {
     if (failure.repro === null || task.signal.aborted) continue;
     budget.renew();
-    const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task, budget)
+    const shrunk = await shrinkOnWorkers(failure.repro, QUICK_SHRINK, task, budget)
       .catch(ignoreRunaway)
       .catch(ignoreInterrupted);
     if (!shrunk) continue;

@@ -5,7 +5,7 @@ import { partsText } from '../../../diagnosis/explain/explanation.js';
 import { DETERMINISM } from '../../../diagnosis/repro/determinism.js';
 import type { ShrinkOutcome, Repro, ShrinkState } from '../../../diagnosis/index.js';
 import { NO_FAILURE } from '../../../diagnosis/shrink/no-failure.js';
-import { overrideCount } from '../../../diagnosis/shrink/search.js';
+import { overrideCount, type ShrinkLimits } from '../../../diagnosis/shrink/search.js';
 import { shrink as minimize } from '../../../diagnosis/shrink/shrink.js';
 import type { ShrinkHost } from '../../../diagnosis/shrink/workers.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -38,6 +38,9 @@ export interface ShrinkResult extends ShrinkReport {
   readonly interrupted: boolean;
 }
 
+/** The limits of the shrinking that precedes a report. `shrink` continues from its result. */
+export const QUICK_SHRINK: ShrinkLimits = { runsMax: SHRINK_RUNS, isQuick: true };
+
 const RULES = { out: rules.string, test: rules.string, runs: rules.count, yaml: rules.boolean };
 
 /**
@@ -56,7 +59,7 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     checkOutputs([isMinimized ? undefined : wanted, test], [file]);
     if (test !== undefined) checkTestName(test);
     const before = await readReproFile(file);
-    const small = await shrinkOnWorkers(before, isMinimized ? 1 : runsMax, task);
+    const small = await shrinkOnWorkers(before, { runsMax: isMinimized ? 1 : runsMax }, task);
     if (small === null) throw await unusableRepro(file, before, 'shrink', task);
 
     const { repro, faults, operations, runs } = small;
@@ -77,19 +80,19 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
  */
 export async function shrinkOnWorkers(
   repro: Repro,
-  runsMax: number,
+  limits: ShrinkLimits,
   task: Task,
   budget = new ReportBudget(),
 ): Promise<ShrinkState | null> {
-  const small = await confirmedShrink(repro, runsMax, task, budget);
+  const small = await confirmedShrink(repro, limits, task, budget);
   if (small !== null || repro.property === DETERMINISM) return small;
-  return confirmedShrink({ ...repro, property: DETERMINISM }, runsMax, task, budget);
+  return confirmedShrink({ ...repro, property: DETERMINISM }, limits, task, budget);
 }
 
 /** Returns null if the repro does not fail, or if the minimized run does not replay identically. */
 async function confirmedShrink(
   repro: Repro,
-  runsMax: number,
+  limits: ShrinkLimits,
   task: Task,
   budget: ReportBudget,
 ): Promise<ShrinkState | null> {
@@ -101,7 +104,7 @@ async function confirmedShrink(
     task.progress({ stage: 'shrink', done: state.runs, total: null, text, repro: smallest.repro });
   };
   task.progress({ stage: 'shrink', done: 0, total: null, text: 'shrinking' });
-  const last = await minimize(repro, host, { runsMax, progress }).catch((error: unknown) => {
+  const last = await minimize(repro, host, { ...limits, progress }).catch((error: unknown) => {
     if (error instanceof Interrupted && smallest !== undefined) return smallest;
     throw error;
   });

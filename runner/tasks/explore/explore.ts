@@ -5,9 +5,9 @@ import { counterexampleReport, exploreReport, searchReport } from '../../../repo
 import type { ExploreReport, SearchReport } from '../../../report/json/explore-report.js';
 import { exploreProgress } from '../../../report/text/explore-screen.js';
 import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../campaign/repro-files.js';
-import { ignoreRunaway, shrinkOnWorkers } from '../campaign/shrink.js';
+import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from '../campaign/shrink.js';
 import { checkArgument, rules } from '../check-options.js';
-import { CAMPAIGN_FOLDER, EXPLORE_MS, SHRINK_RUNS } from '../defaults.js';
+import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../defaults.js';
 import { isScript, checkFolder } from '../../input/files/files.js';
 import { withPlantedBug } from '../../input/loading/planted-bug.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
@@ -260,7 +260,7 @@ async function confirmed(
 async function withSmall(file: string, task: Task): Promise<{ readonly repro: string; readonly small?: string }> {
   if (task.signal.aborted) return { repro: file };
   const repro = await readReproFile(file);
-  const small = await shrinkOnWorkers(repro, SHRINK_RUNS, task).catch(ignoreRunaway).catch(ignoreInterrupted);
+  const small = await shrinkOnWorkers(repro, QUICK_SHRINK, task).catch(ignoreRunaway).catch(ignoreInterrupted);
   if (!small || small.repro.digest === repro.digest) return { repro: file };
   return { repro: file, small: writeUnderFreeName(shrunkName(file), small.repro) };
 }

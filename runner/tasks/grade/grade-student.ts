@@ -154,7 +154,7 @@ async function diagnose(results: readonly GoalResult[], task: Task, send: (findi
   const { shrinkOnWorkers } = await import('../campaign/shrink.js');
   const { explainRepro, QUICK_EVENTS } = await import('../campaign/explain.js');
   const shrink = async ({ goal, first }: GoalResult, runsMax: number): Promise<Repro | undefined> => {
-    const small = first?.repro && (await shrinkOnWorkers(first.repro, runsMax, task).catch(ignoreLostWorker));
+    const small = first?.repro && (await shrinkOnWorkers(first.repro, { runsMax }, task).catch(ignoreLostWorker));
     if (small) send({ kind: 'shrunk', goal, repro: small.repro });
     return small?.repro;
   };

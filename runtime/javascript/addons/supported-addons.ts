@@ -7,8 +7,3 @@ import { sqlite3 } from '../sqlite/sqlite3/addon.js';
 import type { Addon } from './addon.js';
 
 export const ADDONS: readonly Addon[] = [betterSqlite, sqlite3, libsql, bcrypt, argon2, nodeRsArgon2, nodeRsBcrypt];
-
-/** True if the native addon of the package with this name works in a simulation. */
-export function isAddonSupported(packageName: string): boolean {
-  return ADDONS.some(({ packages }) => packages.test(packageName));
-}

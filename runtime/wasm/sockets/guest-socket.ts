@@ -1,8 +1,8 @@
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import { UNIX_PORT, type Binding, type SocketAddress } from '../../system/net/addresses.js';
 
-/** The address families and socket types, with the numbers that Go has on WASI. */
-export const [AF_UNIX, AF_INET, AF_INET6] = [1, 2, 3];
+/** The address families and socket types, with the numbers that Go has on WASI. Any other family is IPv6. */
+export const [AF_UNIX, AF_INET] = [1, 2];
 export const [SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET] = [1, 2, 4];
 
 /** Socket options. Their numbers are unique across levels. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isAddonSupported } from '../../../../runtime/javascript/addons/supported-addons.js';
+import { ADDONS } from '../../../../runtime/javascript/addons/supported-addons.js';
 import { printed, runPrograms } from '../../programs.js';
 
 const SEARCH = `let addon; try { addon = require('./a.node'); } catch {}\nif (!addon) throw new Error('no binding');`;
@@ -72,5 +72,6 @@ test('the settings of sharp are ignored, but its work is refused', async () => {
 
 test('the table of addons knows packages by name', () => {
   const names = ['bcrypt', '@vscode/sqlite3', 'sharp', 'connect-sqlite3'];
-  expect(names.filter(isAddonSupported)).toEqual(['bcrypt', '@vscode/sqlite3']);
+  const supported = names.filter((name) => ADDONS.some(({ packages }) => packages.test(name)));
+  expect(supported).toEqual(['bcrypt', '@vscode/sqlite3']);
 });

@@ -18,9 +18,6 @@ export const GOALS: Readonly<Partial<Record<Peer, Readonly<Record<Mode, GoalRow>
   least: { bare: row(0.3, 0.3, 0.5), 'all-in': row(0.15, 0.2, 0.25) },
 };
 
-/** Upper limits on memory use, in bytes. */
-export const MEMORY_GOALS = { bytesPerNode: 300, bytesPerMessage: 100, totalBytesMax: 500e6 } as const;
-
 export const PROGRAM_GOALS = {
   /** The goal is a third of the built-in Raft's event rate if that is lower. */
   stepsPerSecond: 100_000,
@@ -36,15 +33,6 @@ export const POSTGRES_GOALS = {
   replicaBugCpuMsMax: 30_000,
   /** The CPU time of a run with one standby, relative to a run without. */
   standbyRatioMax: 2.5,
-} as const;
-
-export const SYSTEM_GOALS = {
-  /** The cost of an event in a composed system, relative to an event of the same protocol alone. */
-  costRatioMax: 1.2,
-  /** Keeping anything for each request would take at least eight bytes. */
-  bytesPerRequestMax: 1,
-  /** The cost of an event of gossip among 10,000 nodes, relative to the same run with 100 nodes. */
-  gossipRatioMax: 2,
 } as const;
 
 export const EXPLORE_GOALS = {

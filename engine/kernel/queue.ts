@@ -23,7 +23,7 @@ import type { Micros } from '../time.js';
  * when time advances into the slot being loaded (`popFar`).
  *
  * This design was chosen over the ladder queue (Tang, Goh and Thng 2005) because its worst case does not depend on the
- * distribution of times. bench/queue.ts measures its performance.
+ * distribution of times.
  */
 
 const DIGIT_BITS = 5;

@@ -57,7 +57,7 @@ describe('a plot', () => {
   it('draws lines, confidence bands, and bars in front of their totals', () => {
     expect(markup.match(/class="plot-line"/g)).toHaveLength(2);
     expect(markup.match(/class="plot-band"/g)).toHaveLength(1);
-    expect(markup.indexOf('plot-whole')).toBeLessThan(markup.indexOf('plot-bar'));
+    expect(markup.match(/plot-(whole|bar)\b/g)).toEqual(['plot-whole', 'plot-bar']);
     const band = /class="plot-band" points="([^"]*)"/.exec(markup)![1]!.split(' ');
     expect(band).toHaveLength(6);
     // The band's outline goes right and then back, so it ends at the x coordinate where it started.

@@ -29,6 +29,18 @@ function explore(definition, { bounds = {}, ...input } = {}) {
 const see = (word) => (node) => void node.volatile.seen.push(word);
 const order = (wrong: string) => [never(({ volatile }) => volatile.seen.join() === wrong)];
 const wakes = (wake) => ({ onStart: (node) => node.setTimer('wake', ms(10)), onTimer: { wake } });
+const wakesRepeatedly = (wake) =>
+  wakes((node) => {
+    wake(node);
+    node.setTimer('wake', 1);
+  });
+/** Returns a request handler that records a word, and then answers. */
+const serves =
+  (word, answer = (node, { ref }) => node.reply(ref, null)) =>
+  (node, request) => {
+    node.volatile.seen.push(word);
+    answer(node, request);
+  };
 const ONE_CRASH = { nodes: 1, bounds: { faults: 1, faultKinds: ['crash'] } };
 const greetsFirst = (node) => void (node.id !== 'n1' && node.send('n1', { type: 'Hello' }));
 const puts = (more = {}) => ({
@@ -59,8 +71,16 @@ describe('a node that goes down', () => {
   it('is checked after the step in which it halts', () => {
     const protocol = {
       durable: () => ({ isWrong: false }),
-      onStart: (node) => ((node.durable.isWrong = false), node.setTimer('wake', ms(10))),
-      onTimer: { wake: (node) => ((node.durable.isWrong = true), node.halt('done')) },
+      onStart(node) {
+        node.durable.isWrong = false;
+        node.setTimer('wake', ms(10));
+      },
+      onTimer: {
+        wake(node) {
+          node.durable.isWrong = true;
+          node.halt('done');
+        },
+      },
       invariants: [never(({ durable }) => durable.isWrong)],
     };
     expect(explore(protocol, { nodes: 1 }).verdict).toBe('violation');
@@ -107,7 +127,8 @@ describe('a message to oneself', () => {
   });
 
   it('may come after a message that was already on its way, but not after one that its step causes', () => {
-    expect([explore(jobs('hello,hello')).verdict, explore(jobs('hello,pong')).verdict]).toEqual(['violation', 'ok']);
+    expect(explore(jobs('hello,hello')).verdict).toBe('violation');
+    expect(explore(jobs('hello,pong')).verdict).toBe('ok');
   });
 
   it('may come after a request that was already on its way', () => {
@@ -143,7 +164,7 @@ describe('a message to oneself', () => {
 
 describe('clients', () => {
   const server = (wrong: string) => ({
-    onRequest: { put: (node, { ref, args }) => (node.volatile.seen.push(args.id), node.reply(ref, null)) },
+    onRequest: { put: (node, request) => serves(request.args.id)(node, request) },
     invariants: order(wrong),
   });
 
@@ -152,8 +173,8 @@ describe('clients', () => {
   });
 
   it('retry if the scenario says so, and an old attempt can arrive after the next request', () => {
-    const verdicts = [{}, { retry: true }].map((more) => explore(server('1,2,1'), puts(more)).verdict);
-    expect(verdicts).toEqual(['ok', 'violation']);
+    expect(explore(server('1,2,1'), puts()).verdict).toBe('ok');
+    expect(explore(server('1,2,1'), puts({ retry: true })).verdict).toBe('violation');
   });
 
   it('may get the second of two replies first', () => {
@@ -168,21 +189,25 @@ describe.each([
   ['ifFailed', (node, { ref }) => node.fail(ref, 'no')],
   ['ifUnknown', () => {}],
 ])('an operation with %s', (key, answer) => {
-  const verdicts = (wrong: string) =>
-    ['restart', 'repeat', 'continue'].map((next) => {
-      const onRequest = {
-        open: (node, { ref }) => (see('open')(node), node.reply(ref, null)),
-        lock: (node, request) => (see('lock')(node), answer(node, request)),
-        unlock: (node, { ref }) => (see('unlock')(node), node.reply(ref, null)),
-      };
-      const operations = [{ request: 'open', then: [{ request: 'lock', [key]: next }, { request: 'unlock' }] }];
-      const definition = { onRequest, invariants: order(wrong), exploration: { unchecked: { deadlock: 'no reply' } } };
-      return explore(definition, { nodes: 1, clients: { count: 1, operations }, bounds: { clients: 1, requests: 3 } })
-        .verdict;
-    });
+  const onRequest = { open: serves('open'), lock: serves('lock', answer), unlock: serves('unlock') };
+  const exploration = { unchecked: { deadlock: 'no reply' } };
 
-  it('repeats its request', () => expect(verdicts('open,lock,lock')).toEqual(['ok', 'violation', 'ok']));
-  it('continues with its next request', () => expect(verdicts('open,lock,unlock')).toEqual(['ok', 'ok', 'violation']));
+  function verdict(next: string, wrong: string) {
+    const operations = [{ request: 'open', then: [{ request: 'lock', [key]: next }, { request: 'unlock' }] }];
+    const input = { nodes: 1, clients: { count: 1, operations }, bounds: { clients: 1, requests: 3 } };
+    return explore({ onRequest, invariants: order(wrong), exploration }, input).verdict;
+  }
+
+  const verdicts = (wrong: string) =>
+    Object.fromEntries(['restart', 'repeat', 'continue'].map((next) => [next, verdict(next, wrong)]));
+
+  it('repeats its request', () => {
+    expect(verdicts('open,lock,lock')).toEqual({ restart: 'ok', repeat: 'violation', continue: 'ok' });
+  });
+
+  it('continues with its next request', () => {
+    expect(verdicts('open,lock,unlock')).toEqual({ restart: 'ok', repeat: 'ok', continue: 'violation' });
+  });
 });
 
 describe('a request that a node ignores while it starts', () => {
@@ -197,7 +222,7 @@ describe('a request that a node ignores while it starts', () => {
 });
 
 it('a crash loses the writes that a protocol has not synced', () => {
-  const saver = (waits: boolean) => ({
+  const saver = ({ waits }) => ({
     durable: () => ({ isSaved: false }),
     ...wakes((node) => {
       node.durable.isSaved = true;
@@ -212,16 +237,15 @@ it('a crash loses the writes that a protocol has not synced', () => {
       ),
     ],
   });
-  expect([true, false].map((waits) => explore(saver(waits), ONE_CRASH).verdict)).toEqual(['ok', 'violation']);
+  expect(explore(saver({ waits: true }), ONE_CRASH).verdict).toBe('ok');
+  expect(explore(saver({ waits: false }), ONE_CRASH).verdict).toBe('violation');
 });
 
 it('the bound on messages stops neither the starts nor a single large broadcast', () => {
   const flood = (node) => [1, 2, 3, 4, 5].forEach(() => node.broadcast({ type: 'Hello' }));
   const common = { onMessage: { Hello: see('hello') }, invariants: order('hello,hello') };
-  expect([{ onStart: flood }, wakes(flood)].map((one) => explore({ ...common, ...one }).verdict)).toEqual([
-    'violation',
-    'violation',
-  ]);
+  expect(explore({ ...common, onStart: flood }).verdict).toBe('violation');
+  expect(explore({ ...common, ...wakes(flood) }).verdict).toBe('violation');
 });
 
 describe('a reduction that does not hold is switched off', () => {
@@ -229,11 +253,12 @@ describe('a reduction that does not hold is switched off', () => {
 
   it.each([{ sets: ['volatile.seen'] }, { ignored: ['volatile.seen.*'] }])('%j', (exploration) => {
     const { verdict, caveats } = explore({ ...greeted, exploration, invariants: order('n3,n2') });
-    expect([verdict, caveats]).toEqual(['violation', expect.stringMatching(/volatile.seen.* does not hold/)]);
+    expect(verdict).toBe('violation');
+    expect(caveats).toMatch(/volatile.seen.* does not hold/);
   });
 
   it('a counter that saturates too early', () => {
-    const counter = wakes((node) => (node.volatile.count++, node.setTimer('wake', 1)));
+    const counter = wakesRepeatedly((node) => node.volatile.count++);
     const exploration = { saturating: { 'volatile.count': 1 } };
     const definition = {
       ...counter,
@@ -250,34 +275,23 @@ describe('a reduction that does not hold is switched off', () => {
   });
   const allTurns = { bounds: { timeouts: 3 } };
 
-  it("the order of a set in an invariant's memory", () => {
-    const isWrong = (id, done) => [...done.add(id)].join() === 'n2,n1,n3';
-    const other = (id, done) => [...done.add(id)].join() === 'n1,n2,n3';
-    expect(
-      [isWrong, other].map(
-        (one) =>
-          explore(
-            turns(one, () => new Set()),
-            allTurns,
-          ).verdict,
-      ),
-    ).toEqual(['violation', 'violation']);
+  it.each(['n2,n1,n3', 'n1,n2,n3'])("the order %s of a set in an invariant's memory", (wrong) => {
+    const isWrong = (id, done) => [...done.add(id)].join() === wrong;
+    const definition = turns(isWrong, () => new Set());
+    expect(explore(definition, allTurns).verdict).toBe('violation');
   });
 
   it("symmetry, if an invariant's memory has a name inside a string", () => {
     const isWrong = (id, own) => (own.text += own.text.includes(id) ? '' : id) === 'n3n1n2';
-    const { verdict, symmetry } = explore(
-      { ...turns(isWrong, () => ({ text: '' })), exploration: { symmetric: true } },
-      allTurns,
-    );
-    expect([verdict, symmetry.used]).toEqual(['violation', false]);
+    const definition = { ...turns(isWrong, () => ({ text: '' })), exploration: { symmetric: true } };
+    expect(explore(definition, allTurns)).toMatchObject({ verdict: 'violation', symmetry: { used: false } });
   });
 
   it.each(['n1', 'n2', 'n3'])('symmetry, if a final check singles out %s', (name) => {
     const atEnd = (_, world) =>
       world.nodes.some(({ id, volatile }) => id === `${name}` && volatile.seen.length > 0) ? 'wrong' : null;
     const definition = {
-      onRequest: { put: (node, { ref }) => (see('put')(node), node.reply(ref, null)) },
+      onRequest: { put: serves('put') },
       exploration: { symmetric: true },
     };
     const invariants = [{ ...never(() => false), atEnd }];
@@ -291,10 +305,8 @@ describe('a reduction that does not hold is switched off', () => {
     const replies = { onRequest: { put: (node, { ref }) => node.reply(ref, rank(node)) } };
     const own = { ...wakes((node) => node.send(node.id, { type: 'Own', rank: rank(node) })), onMessage: { Own() {} } };
     const exploration = { symmetric: true };
-    const results = [explore({ ...replies, exploration }, { ...puts(), nodes: 3 }), explore({ ...own, exploration })];
-    expect(results.map(({ symmetry }) => symmetry.reason)).toEqual(
-      results.map(() => expect.stringContaining('renamed')),
-    );
+    expect(explore({ ...replies, exploration }, { ...puts(), nodes: 3 }).symmetry.reason).toContain('renamed');
+    expect(explore({ ...own, exploration }).symmetry.reason).toContain('renamed');
   });
 
   it('partial order, if an invariant counts the steps that change nothing', () => {
@@ -304,17 +316,20 @@ describe('a reduction that does not hold is switched off', () => {
         () => ({ steps: 0 }),
       ),
     ];
-    const { verdict, partialOrder } = explore({ onStart: greetsFirst, onMessage: { Hello() {} }, invariants });
-    expect([verdict, partialOrder.used]).toEqual(['violation', false]);
+    const result = explore({ onStart: greetsFirst, onMessage: { Hello() {} }, invariants });
+    expect(result).toMatchObject({ verdict: 'violation', partialOrder: { used: false } });
   });
 });
 
 describe('there is no proof', () => {
   const twoSteps = (first, second) => ({
     volatile: () => ({ seen: [], kept: [] }),
-    ...wakes((node) =>
-      node.volatile.isLater ? second(node) : (first(node), (node.volatile.isLater = true), node.setTimer('wake', 1)),
-    ),
+    ...wakes((node) => {
+      if (node.volatile.isLater) return second(node);
+      first(node);
+      node.volatile.isLater = true;
+      node.setTimer('wake', 1);
+    }),
   });
   const keeps = (value) => (node) => void (node.volatile.kept = value(node));
   const appends = (node) => void node.volatile.kept.push(1);
@@ -326,14 +341,8 @@ describe('there is no proof', () => {
   ])('if a handler modifies an object that it shares with %s', (_, value, obstacle) => {
     expect(explore(twoSteps(keeps(value), appends)).obstacles).toContain(obstacle);
     expect(explore(twoSteps(keeps(value), () => {})).obstacles).toBe('');
-    expect(
-      explore(
-        twoSteps(
-          keeps((node) => clone(value(node))),
-          appends,
-        ),
-      ).obstacles,
-    ).toBe('');
+    const keepsCopy = keeps((node) => clone(value(node)));
+    expect(explore(twoSteps(keepsCopy, appends)).obstacles).toBe('');
   });
 
   it.each([
@@ -356,7 +365,10 @@ describe('there is no proof', () => {
   ])("if an invariant's memory replaces its own %s with the node's equal one", (_, fresh, modify) => {
     const keep = ({ volatile }, memory) => void (volatile.isLater || (memory.kept = volatile.kept));
     const definition = {
-      ...wakes((node) => (modify(node), void (node.volatile.isLater = true))),
+      ...wakes((node) => {
+        modify(node);
+        node.volatile.isLater = true;
+      }),
       volatile: () => ({ kept: fresh() }),
       invariants: [never(keep, () => ({ kept: fresh() }))],
     };
@@ -379,7 +391,7 @@ describe('there is no proof', () => {
       ];
       const keep = ({ volatile }, memory) => void (volatile.isShown && (memory.kept = volatile.kept));
       const definition = {
-        ...wakes((node) => (steps[node.volatile.step++]?.(node), node.setTimer('wake', 1))),
+        ...wakesRepeatedly((node) => steps[node.volatile.step++]?.(node)),
         volatile: () => ({ step: 0, kept: [], isShown: false }),
         invariants: [never(keep, () => ({}))],
       };
@@ -405,10 +417,8 @@ describe('there is no proof', () => {
 });
 
 it('a result says that clocks stand still, if anything reads one', () => {
-  const caveats = [(node) => node.monotonic(), () => 0].map(
-    (read) => explore(wakes((node) => see(read(node))(node))).caveats,
-  );
-  expect(caveats).toEqual([expect.stringContaining('clocks stand still'), '']);
+  expect(explore(wakes((node) => see(node.monotonic())(node))).caveats).toContain('clocks stand still');
+  expect(explore(wakes(see(0))).caveats).toBe('');
 });
 
 it.each([
@@ -417,5 +427,6 @@ it.each([
   ['swarm.options is not used', { swarm: { options: { size: [1, 2] } } }],
 ])('a result says that %s, if the scenario asks for that', (caveat, fields) => {
   const definition = { ...wakes((node) => see(node.monotonic())(node)), options: { size: 1 }, onRequest: { put() {} } };
-  expect([fields, {}].map((one) => explore(definition, one).caveats.includes(caveat))).toEqual([true, false]);
+  expect(explore(definition, fields).caveats).toContain(caveat);
+  expect(explore(definition).caveats).not.toContain(caveat);
 });

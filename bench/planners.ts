@@ -8,7 +8,7 @@ import { inMacrotask } from '../runtime/index.js';
 import { genericScenario } from '../scenarios/shared/generic-scenarios.js';
 import { fuzzSeed } from '../search/fuzz/fuzz-seed.js';
 import { NONE, SEEN } from '../search/mutate/switches.js';
-import { strategyOf, type Assignment } from '../search/strategies/portfolio.js';
+import { strategyOf, type SeedAssignment } from '../search/strategies/portfolio.js';
 import type { PlannedRun, Strategy } from '../search/strategies/strategy.js';
 import { PROTOCOLS_WITH_BUGS, subjectsOf, type Subject } from './bug-subjects.js';
 import { exitWithUsage, print, settingsOrUsage } from './terminal/command-line.js';
@@ -78,7 +78,7 @@ class KnownResult extends Error {
  * Runs a seed, or returns the result of an earlier run of its plan. The clock starts when the plan is known, so the
  * profiling runs, which all planners make once, are not charged.
  */
-function timeSeed(subject: Contender, scenario: Scenario, seed: string, assignment: Assignment, known: KnownSeeds) {
+function timeSeed(subject: Contender, scenario: Scenario, seed: string, assignment: SeedAssignment, known: KnownSeeds) {
   const { bug, beforeSeed } = subject;
   let started: { readonly key: string; readonly at: number } | undefined;
   const begin = (plan: unknown): void => {

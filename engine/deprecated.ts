@@ -80,3 +80,7 @@ export {
   /** @deprecated Use `RunPosition`. */
   type RunPosition as Place,
 } from './simulation.js';
+export {
+  /** @deprecated Use `RunBranch`. */
+  type RunBranch as Future,
+} from './control/time-travel.js';

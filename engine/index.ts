@@ -114,7 +114,7 @@ export { InternalError, ProtocolFault, ReplayMismatch, UsageError } from './erro
 // Interactive runs.
 export type { HandAction, Intervention } from './control/intervention.js';
 export type { UnusedIntervention } from './control/driver.js';
-export type { Future } from './control/time-travel.js';
+export type { RunBranch } from './control/time-travel.js';
 export type { ClockLook, DiskLook, LinkLook, PendingLook } from './control/inspection.js';
 
 // Histories and traces.

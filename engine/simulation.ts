@@ -18,7 +18,7 @@ import {
 } from './control/inspection.js';
 import { recoveryFactsOf, type RecoveryFacts } from './control/recovery-facts.js';
 import { afterEvents, afterTime, type Target } from './control/snapshots.js';
-import { TimeTravel, type Future } from './control/time-travel.js';
+import { TimeTravel, type RunBranch } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from './errors.js';
 import { isFaultKind } from './faults/fault.js';
 import { hasReachableMajority } from './faults/reachable-majority.js';
@@ -135,15 +135,15 @@ export class Simulation {
   /**
    * Moves to a position in the run. Steps are atomic, so if the position is inside a step, the run moves to the end of
    * that step.
-   * @param future the number of the branch to switch to; by default the current branch
+   * @param branch the number of the branch to switch to; by default the current branch
    * @returns false if the run ends before the position
    * @throws UsageError if the position is invalid or the branch is unknown, or if the run is not live and the move would
    *   require rewinding or switching branches
    */
-  goTo(place: RunPosition, future?: number): boolean {
+  goTo(place: RunPosition, branch?: number): boolean {
     const aim = targetAt(place);
-    if (this.travel !== null) return this.travel.goTo(aim, future);
-    if (aim.events < this.events || aim.time < this.now || future !== undefined) throw notLive('it cannot be rewound');
+    if (this.travel !== null) return this.travel.goTo(aim, branch);
+    if (aim.events < this.events || aim.time < this.now || branch !== undefined) throw notLive('it cannot be rewound');
     return this.to(aim);
   }
 
@@ -211,13 +211,23 @@ export class Simulation {
   }
 
   /** The current branch, or null if the run is not live. */
-  get future(): Future | null {
+  get branch(): RunBranch | null {
     return this.travel?.present ?? null;
   }
 
   /** All branches explored so far. Empty if the run is not live. */
-  get futures(): readonly Future[] {
-    return this.travel?.futures ?? [];
+  get branches(): readonly RunBranch[] {
+    return this.travel?.branches ?? [];
+  }
+
+  /** @deprecated Use `branch`. */
+  get future(): RunBranch | null {
+    return this.branch;
+  }
+
+  /** @deprecated Use `branches`. */
+  get futures(): readonly RunBranch[] {
+    return this.branches;
   }
 
   // Inspection. These members do not change the run.

@@ -4,7 +4,7 @@ import {
   meanOfDistribution,
   quantile,
   remainderAbove,
-  type Family,
+  type DistributionFamily,
   type FittedDistribution,
 } from './distributions.js';
 import { fitDistribution, positiveValues, pValue, SAMPLE_MIN, sampleOf, TESTED_MAX, type BestFit } from './fit.js';
@@ -125,7 +125,7 @@ const DIRECTIONS = [
 
 /** Finds the best member of a family by a compass search over the logarithms of its parameters. */
 function maximize(
-  { create }: Family,
+  { create }: DistributionFamily,
   firstScale: number,
   score: (law: FittedDistribution) => number,
 ): FittedDistribution {

@@ -148,13 +148,13 @@ function gammaWith(shape: number, scale: number): FittedDistribution {
 }
 
 /** A family of distributions, with its fit to complete observations. */
-export interface Family {
+export interface DistributionFamily {
   readonly fit: Fit;
   /** Returns the member with these parameters. The exponential distribution has no shape. */
   readonly create: (scale: number, shape: number) => FittedDistribution;
 }
 
-export const FAMILIES: readonly Family[] = [
+export const FAMILIES: readonly DistributionFamily[] = [
   { fit: exponential, create: exponentialWithMean },
   { fit: weibull, create: (scale, shape) => weibullWith(shape, scale) },
   { fit: logNormal, create: (median, sigma) => logNormalWith(Math.log(median), sigma) },

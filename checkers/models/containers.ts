@@ -1,6 +1,6 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
-import type { Role, RoleOf } from '../monitors/items.js';
+import type { ItemEffect, RoleOf } from '../monitors/items.js';
 import { defineModel, type Monitor, type Model, type OperationRule } from './model.js';
 import { priorityQueueMonitor } from '../monitors/priority-queue.js';
 import { queueMonitor } from '../monitors/queue.js';
@@ -60,7 +60,7 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
     moves: ({ output }) => [output ?? null, -1],
     about: ({ output }) => output ?? undefined,
   };
-  const role = (operation: Operation): Role | undefined => {
+  const role = (operation: Operation): ItemEffect | undefined => {
     if (puts.has(operation.f)) return { put: operation.input };
     if (foundNothing(operation)) return 'found-nothing';
     return operation.output === undefined ? undefined : { took: operation.output };

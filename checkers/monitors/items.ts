@@ -9,12 +9,12 @@ import { MAX_PLACE, sortedBy } from './sorted-by.js';
  * The effect of a queue or stack operation: it inserted a value (a *put*), removed a value (a *take*), or found the
  * container empty.
  */
-export type Role = { readonly put: Value } | { readonly took: Value } | 'found-nothing';
+export type ItemEffect = { readonly put: Value } | { readonly took: Value } | 'found-nothing';
 
 /**
  * Classifies a container operation. Returns undefined if the result is unknown, as it is for a dequeue that timed out.
  */
-export type RoleOf = (operation: Operation) => Role | undefined;
+export type RoleOf = (operation: Operation) => ItemEffect | undefined;
 
 /** A value, with the operations that inserted it (`put`) and removed it (`take`). */
 export interface Item {

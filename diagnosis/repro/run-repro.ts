@@ -52,7 +52,7 @@ export function executeRepro(scenario: Scenario, repro: Repro, options: Partial<
     ...(repro.fuzzed && own.sought === undefined && stuckRuleOf(scenario)),
     ...own,
     warnings,
-    expectsStuck: !warnings,
+    continuesBriefly: !warnings,
     ...options,
     choices: { ...own.choices, ...options.choices },
   };

@@ -39,7 +39,7 @@ export interface Reply {
 }
 
 /** The stored data at one moment of a run. */
-export interface Checkpoint {
+export interface DataCheckpoint {
   readonly at: Micros;
   /** The number of replies until then. */
   readonly replies: number;
@@ -58,7 +58,7 @@ export class Clients {
   /** Filled only with `keepsReplies`. */
   readonly replies: Reply[] = [];
   /** Filled only with `keepsCheckpoints` and faults, whose damage a later request could overwrite. */
-  readonly checkpoints: Checkpoint[] = [];
+  readonly checkpoints: DataCheckpoint[] = [];
   readonly setup: SetupPhase | undefined;
   readonly warmUp: WarmUp | undefined;
   private onCompletion: ((completion: Completion) => void) | null = null;

@@ -32,7 +32,7 @@ export interface UnknownOutcome {
 }
 
 /** A node that has not answered the latest attempts of one request, or a client whose latest attempts got no answer. */
-export interface Silence {
+export interface PartySilence {
   readonly request: string;
   readonly party: string;
   readonly isClient: boolean;
@@ -136,9 +136,9 @@ export class OperationLedger {
   }
 
   /** @param counts decides whether a node is expected to answer */
-  silences(counts: (node: Endpoint) => boolean): Silence[] {
+  silences(counts: (node: Endpoint) => boolean): PartySilence[] {
     const { kernel } = this;
-    const silences: Silence[] = [];
+    const silences: PartySilence[] = [];
     for (const [request, parties] of this.parties) {
       for (const [endpoint, { workedAt, attempts, since, lastAskedAt }] of parties) {
         const isClient = endpoint >= kernel.nodes.count;

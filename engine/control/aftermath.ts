@@ -1,5 +1,5 @@
-import type { Checkpoint, Clients, Reply } from '../clients/clients.js';
-import type { Silence, UnknownOutcome } from '../clients/operation-ledger.js';
+import type { DataCheckpoint, Clients, Reply } from '../clients/clients.js';
+import type { PartySilence, UnknownOutcome } from '../clients/operation-ledger.js';
 import type { RecoveryClients } from '../clients/recovery-clients.js';
 import type { Observer } from '../config.js';
 import { UsageError } from '../errors.js';
@@ -38,14 +38,14 @@ export interface Trouble extends ProgramTrouble {
   readonly faults: readonly FaultPeriod[];
   readonly unknown: readonly UnknownOutcome[];
   readonly settledAt: ReadonlyMap<EventId, Micros>;
-  readonly silences: readonly Silence[];
+  readonly silences: readonly PartySilence[];
   readonly open: ReturnType<Clients['openOperations']>;
 }
 
 export interface Observation {
   readonly replies: readonly Reply[];
   readonly state: StoredState;
-  readonly checkpoints?: readonly Checkpoint[];
+  readonly checkpoints?: readonly DataCheckpoint[];
 }
 
 export type RecoveryResults = Readonly<Pick<RecoveryClients, 'completed' | 'servedAt'>>;

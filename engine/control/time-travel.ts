@@ -9,7 +9,7 @@ import { afterEvents, Snapshots, type Target, type Snapshot } from './snapshots.
 import { protocolsOf } from '../parts/parts-of.js';
 
 /** One branch of a live run: its interventions and how far it has been run. */
-export interface Future {
+export interface RunBranch {
   /** Branches are numbered from 0 in order of creation. */
   readonly number: number;
   readonly interventions: readonly Intervention[];
@@ -17,7 +17,7 @@ export interface Future {
   readonly time: Micros;
 }
 
-type Branch = { -readonly [K in keyof Future]: Future[K] } & {
+type BranchState = { -readonly [K in keyof RunBranch]: RunBranch[K] } & {
   /** The invariants are known to hold from the start of this branch up to this point. */
   sound: { readonly events: number; readonly time: Micros };
 };
@@ -36,8 +36,8 @@ const WHOLE = { spacing: 800, most: 16 } as const;
  * invariants' state from a `whole` snapshot.
  */
 export class TimeTravel {
-  readonly futures: Branch[] = [];
-  private future: Branch;
+  readonly branches: BranchState[] = [];
+  private branch: BranchState;
   private readonly light = new Snapshots(LIGHT.spacing, LIGHT.most);
   private readonly whole = new Snapshots(WHOLE.spacing, WHOLE.most);
   /** Objects reachable from the configuration. They never change, so snapshots skip them. */
@@ -51,12 +51,12 @@ export class TimeTravel {
     planned: readonly Intervention[],
   ) {
     this.fixed = reachableFrom([system.config, ...system.runtimes]);
-    this.future = this.begin(planned);
+    this.branch = this.begin(planned);
     this.keep('whole', 0);
   }
 
-  get present(): Future {
-    return this.future;
+  get present(): RunBranch {
+    return this.branch;
   }
 
   /**
@@ -68,15 +68,15 @@ export class TimeTravel {
   }
 
   /** @returns false if the run ends before the target */
-  goTo(target: Target, number = this.future.number): boolean {
-    const future = this.futures[number];
-    if (future === undefined) {
-      const last = this.futures.length - 1;
+  goTo(target: Target, number = this.branch.number): boolean {
+    const branch = this.branches[number];
+    if (branch === undefined) {
+      const last = this.branches.length - 1;
       throw new UsageError('unknown-future', `unknown branch ${number}`, `the branches are numbered 0 to ${last}`);
     }
-    const isAhead = future === this.future && !this.needsRewind(target);
-    this.future = future;
-    const isKnown = isVerified(future, target);
+    const isAhead = branch === this.branch && !this.needsRewind(target);
+    this.branch = branch;
+    const isKnown = isVerified(branch, target);
     const nearest = this.lastBefore(target, isKnown);
     // Restoring a snapshot can also be the fastest way to move forward.
     if (!isAhead || nearest.events > this.system.kernel.events) nearest.restore();
@@ -93,13 +93,13 @@ export class TimeTravel {
     if (this.driver.loop.ending !== null)
       throw new UsageError('ended', 'cannot intervene, because the run has ended', 'rewind it first');
     this.catchUp();
-    const { driver, future, place } = this;
+    const { driver, branch, place } = this;
     const { events } = this.system.kernel;
     const intervention: Intervention =
       place.time === Infinity ? { ...action, afterEvent: events } : { ...action, afterTime: place.time };
-    const made = future.interventions.slice(0, driver.made);
+    const made = branch.interventions.slice(0, driver.made);
     const isAtBranchEnd =
-      made.length === future.interventions.length && events === future.events && this.now >= future.time;
+      made.length === branch.interventions.length && events === branch.events && this.now >= branch.time;
     const undo = this.save('whole');
     try {
       const why = driver.intervene(intervention);
@@ -108,8 +108,8 @@ export class TimeTravel {
       undo();
       throw error;
     }
-    if (!isAtBranchEnd) this.future = this.begin([]);
-    this.future.interventions = [...made, intervention];
+    if (!isAtBranchEnd) this.branch = this.begin([]);
+    this.branch.interventions = [...made, intervention];
     this.place = afterEvents(this.system.kernel.events);
     this.noteProgress();
     return intervention;
@@ -123,7 +123,7 @@ export class TimeTravel {
     const { made } = driver;
     this.lastBefore(place, false).restore();
     this.follow(place);
-    while (driver.made < made) driver.makeNext(this.future.interventions);
+    while (driver.made < made) driver.makeNext(this.branch.interventions);
     assert(!invariants.areStale, 'the invariants are still out of date after catching up');
   }
 
@@ -137,11 +137,11 @@ export class TimeTravel {
     }
   }
 
-  private begin(interventions: readonly Intervention[]): Branch {
+  private begin(interventions: readonly Intervention[]): BranchState {
     const { events, now: time } = this.system.kernel;
-    const future = { number: this.futures.length, interventions, events, time, sound: { events, time } };
-    this.futures.push(future);
-    return future;
+    const branch = { number: this.branches.length, interventions, events, time, sound: { events, time } };
+    this.branches.push(branch);
+    return branch;
   }
 
   private follow(target: Target): boolean {
@@ -150,7 +150,7 @@ export class TimeTravel {
       const light = this.light.dueAfter(kernel.events);
       const whole = invariants.areStale ? Infinity : this.whole.dueAfter(kernel.events);
       const stop = { events: Math.min(target.events, light, whole), time: target.time };
-      const isRunning = this.driver.advance(stop, this.future.interventions);
+      const isRunning = this.driver.advance(stop, this.branch.interventions);
       this.place = isRunning ? target : { events: Infinity, time: Infinity };
       this.noteProgress();
       if (!isRunning) return false;
@@ -162,12 +162,12 @@ export class TimeTravel {
 
   private noteProgress(): void {
     const { kernel, invariants } = this.system;
-    const { future } = this;
+    const { branch } = this;
     const { events, now: time } = kernel;
-    future.events = Math.max(events, future.events);
-    future.time = Math.max(this.now, future.time);
+    branch.events = Math.max(events, branch.events);
+    branch.time = Math.max(this.now, branch.time);
     const isVerifiedHere = !invariants.areStale && kernel.recorder.violations.length === 0;
-    if (isVerifiedHere && events > future.sound.events) future.sound = { events, time };
+    if (isVerifiedHere && events > branch.sound.events) branch.sound = { events, time };
   }
 
   /** True if reaching `target` requires a rewind. */
@@ -184,7 +184,7 @@ export class TimeTravel {
    * @param mayBeLight true if the snapshot may omit the invariants' accumulated state
    */
   private lastBefore(target: Target, mayBeLight: boolean): Snapshot {
-    const { interventions } = this.future;
+    const { interventions } = this.branch;
     const whole = this.whole.before(target, interventions);
     const light = mayBeLight ? this.light.before(target, interventions) : undefined;
     const last = light !== undefined && (whole === undefined || light.events > whole.events) ? light : whole;
@@ -195,7 +195,7 @@ export class TimeTravel {
   /** @param due the event count at which the snapshot was due */
   private keep(depth: Depth, due: number): void {
     const { events, now: time } = this.system.kernel;
-    const interventions = this.future.interventions.slice(0, this.driver.made);
+    const interventions = this.branch.interventions.slice(0, this.driver.made);
     const { os, config } = this.system;
     // If the state of nodes cannot be copied, the only snapshot is the one from before they started.
     const sharesModules = protocolsOf(config.protocol).every(({ instantiate }) => instantiate === undefined);
@@ -215,6 +215,6 @@ export class TimeTravel {
 }
 
 /** True if the invariants are known to hold all the way to `target`. */
-function isVerified({ sound }: Branch, target: Target): boolean {
+function isVerified({ sound }: BranchState, target: Target): boolean {
   return target.events <= sound.events || target.time < sound.time;
 }

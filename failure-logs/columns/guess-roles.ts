@@ -25,9 +25,9 @@ import { isStateColumn, isUpOrDown } from './states.js';
 
 /** The roles that a column of a failure table can have. */
 export const ROLES = ['node', 'start', 'end', 'duration', 'time', 'state', 'severity', 'cause'] as const;
-export type Role = (typeof ROLES)[number];
+export type ColumnRole = (typeof ROLES)[number];
 
-const NO_ROLES: Roles<Role> = {
+const NO_ROLES: Roles<ColumnRole> = {
   node: [],
   start: [],
   end: [],
@@ -44,7 +44,7 @@ const TIMES_EXAMINED = 20;
  * Guesses the role of each column from its heading and its first values. The user's choices take precedence. The result
  * has either a `start`, for a table of intervals, or a `time` and a `state`.
  */
-export function guessRoles(preview: Preview): Roles<Role> | null {
+export function guessRoles(preview: Preview): Roles<ColumnRole> | null {
   const named = withNamed(preview, NO_ROLES);
   if (named === null) return null;
   const found = [STARTS, WEAK_STARTS, TIMES].map((words) => rolesFrom(words, preview, named));
@@ -60,9 +60,9 @@ export function guessRoles(preview: Preview): Roles<Role> | null {
 }
 
 /** Assigns the roles, looking for the first time of each row under the given headings. */
-function rolesFrom(words: Vocabulary, preview: Preview, named: Roles<Role>): Roles<Role> | null {
+function rolesFrom(words: Vocabulary, preview: Preview, named: Roles<ColumnRole>): Roles<ColumnRole> | null {
   const columns = new FreeColumns(preview, Object.values(named).flat());
-  const role = (name: Role, guess: () => readonly number[]): readonly number[] =>
+  const role = (name: ColumnRole, guess: () => readonly number[]): readonly number[] =>
     Object.hasOwn(preview.named, name) ? named[name] : guess();
   const given = [named.start, named.time].find((found) => found.length > 0);
   const from = given ?? columns.time(words, words === STARTS ? undefined : columns.holdsTimes);

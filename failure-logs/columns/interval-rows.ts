@@ -13,7 +13,7 @@ import {
 import { TimeColumns } from '../time/time-columns.js';
 import { lengthIn, lengthInSeconds, unitText, type Unit } from '../time/units.js';
 import type { TraceBuilder } from '../trace-builder.js';
-import type { Role } from './guess-roles.js';
+import type { ColumnRole } from './guess-roles.js';
 import { NodeNames } from './node-names.js';
 import { SeverityColumn } from './shares.js';
 import { StateColumn } from './states.js';
@@ -26,7 +26,7 @@ const ONGOING = /^(ongoing|open|now|present|current|unresolved|active)$|^(000[01
 /** Reads a table in which each row is an outage, with a start and an end, a duration or neither. */
 export class IntervalRows implements RowParser {
   readonly nodes: NodeNames;
-  private readonly roles: Roles<Exclude<Role, 'time'>>;
+  private readonly roles: Roles<Exclude<ColumnRole, 'time'>>;
   private readonly times: TimeColumns;
   private readonly durationUnit: Unit | undefined;
   /** The known forms of a duration such as `1:30`. The first that fits a cell applies. */
@@ -44,7 +44,7 @@ export class IntervalRows implements RowParser {
    */
   constructor(
     private readonly table: Table,
-    roles: Roles<'node' | 'start'> & Partial<Roles<Role>>,
+    roles: Roles<'node' | 'start'> & Partial<Roles<ColumnRole>>,
     private readonly into: TraceBuilder,
     documented?: Unit,
   ) {

@@ -5,7 +5,7 @@ import type { FailureRecord } from '../record.js';
 import { addedNodes, phasesWithin, selectedWindow, SHORTEST_US, within, type Relive } from '../trace-scenario.js';
 
 /** A machine of a failure trace. Times are in microseconds from the start of the replayed window. */
-export interface Machine {
+export interface FleetMachine {
   readonly name: string;
   readonly zone: string | undefined;
   /** In order, with the fraction of the service that was down. */
@@ -14,7 +14,7 @@ export interface Machine {
 
 /** The machines on which a study may place replicas. */
 export interface Fleet {
-  readonly machines: readonly Machine[];
+  readonly machines: readonly FleetMachine[];
   readonly until: Micros;
 }
 
@@ -36,7 +36,7 @@ export function fleetOf(record: FailureRecord, options: Relive): Fleet {
 }
 
 /** Returns the first outage that has not ended by this time. */
-function nextOutage({ outages }: Machine, time: Micros): Machine['outages'][number] | undefined {
+function nextOutage({ outages }: FleetMachine, time: Micros): FleetMachine['outages'][number] | undefined {
   let low = 0;
   let high = outages.length;
   while (low < high) {
@@ -48,13 +48,13 @@ function nextOutage({ outages }: Machine, time: Micros): Machine['outages'][numb
 }
 
 /** Returns the start of the machine's current outage, or null if it is at least partly up. */
-export function downSince(machine: Machine, time: Micros): Micros | null {
+export function downSince(machine: FleetMachine, time: Micros): Micros | null {
   const outage = nextOutage(machine, time);
   return outage !== undefined && outage.from <= time && outage.share === 1 ? outage.from : null;
 }
 
 /** Returns the first later time at which an outage of the machine begins or ends, or Infinity. */
-export function nextChange(machine: Machine, time: Micros): Micros {
+export function nextChange(machine: FleetMachine, time: Micros): Micros {
   const outage = nextOutage(machine, time);
   if (outage === undefined) return Infinity;
   return outage.from > time ? outage.from : outage.to;

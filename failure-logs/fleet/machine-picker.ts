@@ -1,5 +1,5 @@
 import { countEach } from '../../collections/maps.js';
-import type { Machine } from './fleet.js';
+import type { FleetMachine } from './fleet.js';
 
 /** Most draws from a large fleet succeed at once. After this many, the suitable machines are listed instead. */
 const BLIND_DRAWS = 20;
@@ -8,14 +8,14 @@ const BLIND_DRAWS = 20;
 export class MachinePicker {
   /** @param domains the domain of each machine by its name, if the members of a group are to be spread */
   constructor(
-    private readonly machines: readonly Machine[],
+    private readonly machines: readonly FleetMachine[],
     private readonly domains: ReadonlyMap<string, string> | undefined,
     private readonly random: () => number,
   ) {}
 
   /** Draws distinct machines, of which each `groupSize` consecutive ones form a group. A larger draw extends a smaller one. */
-  place(count: number, groupSize: number): Machine[] {
-    const chosen: Machine[] = [];
+  place(count: number, groupSize: number): FleetMachine[] {
+    const chosen: FleetMachine[] = [];
     while (chosen.length < count) {
       const group = chosen.slice(chosen.length - (chosen.length % groupSize));
       const machine = this.pick(group, (candidate) => !chosen.includes(candidate));
@@ -26,10 +26,10 @@ export class MachinePicker {
   }
 
   /** Draws one of the free machines whose domain has the fewest members of the group. */
-  pick(group: readonly Machine[], isFree: (machine: Machine) => boolean): Machine | undefined {
+  pick(group: readonly FleetMachine[], isFree: (machine: FleetMachine) => boolean): FleetMachine | undefined {
     const { machines, domains } = this;
     const used = countEach(domains === undefined ? [] : group.map(({ name }) => domains.get(name)));
-    const neighbours = ({ name }: Machine): number => used.get(domains?.get(name)) ?? 0;
+    const neighbours = ({ name }: FleetMachine): number => used.get(domains?.get(name)) ?? 0;
     for (let draw = 0; draw < BLIND_DRAWS; draw++) {
       const machine = this.anyOf(machines);
       if (machine !== undefined && neighbours(machine) === 0 && isFree(machine)) return machine;
@@ -39,7 +39,7 @@ export class MachinePicker {
     return this.anyOf(free.filter((machine) => neighbours(machine) === fewest));
   }
 
-  private anyOf(machines: readonly Machine[]): Machine | undefined {
+  private anyOf(machines: readonly FleetMachine[]): FleetMachine | undefined {
     return machines[Math.floor(this.random() * machines.length)];
   }
 }

@@ -1,10 +1,10 @@
 import type { Micros } from '../../engine/index.js';
-import { downSince, nextChange, type Fleet, type Machine } from './fleet.js';
+import { downSince, nextChange, type Fleet, type FleetMachine } from './fleet.js';
 import type { MachinePicker } from './machine-picker.js';
 
 /** A machine during the time in which it belongs to a group. */
 export interface Member {
-  readonly machine: Machine;
+  readonly machine: FleetMachine;
   /** The position in the placement. A spare takes the position of the member that it replaces. */
   readonly position: number;
   readonly from: Micros;
@@ -20,7 +20,7 @@ export interface ReplacementPolicy {
 
 interface Seat {
   member: Member;
-  copy: { readonly spare: Machine; readonly doneAt: Micros } | null;
+  copy: { readonly spare: FleetMachine; readonly doneAt: Micros } | null;
 }
 
 /**
@@ -28,14 +28,14 @@ interface Seat {
  * while a majority is up. A copy continues if the old member returns, and is abandoned if the spare fails. A machine that
  * was replaced may serve as a spare later.
  */
-export class Membership {
+export class FleetMembership {
   private readonly members: Member[];
   private readonly seats: readonly Seat[];
   private now: Micros = 0;
 
   constructor(
     private readonly fleet: Fleet,
-    initial: readonly Machine[],
+    initial: readonly FleetMachine[],
     private readonly picker: MachinePicker,
   ) {
     this.members = initial.map((machine, position) => ({ machine, position, from: 0, to: fleet.until }));
@@ -89,17 +89,17 @@ export class Membership {
     return (downSince(member.machine, this.now) ?? Infinity) + after;
   }
 
-  private isUp(machine: Machine): boolean {
+  private isUp(machine: FleetMachine): boolean {
     return downSince(machine, this.now) === null;
   }
 
-  private isTaken(machine: Machine): boolean {
+  private isTaken(machine: FleetMachine): boolean {
     return this.seats.some(({ member, copy }) => member.machine === machine || copy?.spare === machine);
   }
 }
 
 /** Returns the outages that begin while a machine is a member. The last one may outlast its membership. */
-export function outagesOf({ machine, from, to }: Member): Machine['outages'] {
+export function outagesOf({ machine, from, to }: Member): FleetMachine['outages'] {
   return machine.outages
     .filter((outage) => outage.to > from && outage.from <= to)
     .map((outage) => (outage.from < from ? { ...outage, from } : outage));

@@ -1,4 +1,4 @@
-import { guessRoles, type Role } from '../columns/guess-roles.js';
+import { guessRoles, type ColumnRole } from '../columns/guess-roles.js';
 import { IntervalRows } from '../columns/interval-rows.js';
 import { headingOf, isMostly, type Preview, type Roles } from '../table/table.js';
 import { isTimeOfDay } from '../time/dates.js';
@@ -47,7 +47,7 @@ export const outageTable: TraceFormat = {
 export function tableRoles(
   preview: Preview,
   timeRole: 'start' | 'time',
-): { readonly roles: Roles<Role>; readonly hasHeader: boolean } | null {
+): { readonly roles: Roles<ColumnRole>; readonly hasHeader: boolean } | null {
   const roles = guessRoles(preview);
   const column = roles?.[timeRole].at(-1);
   if (roles === null || column === undefined) return null;

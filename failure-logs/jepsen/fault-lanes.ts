@@ -4,7 +4,7 @@ import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros } from '../../engine/index.js';
 import type { PartitionShape } from '../../engine/network/partition.js';
 import type { Period } from '../../harness/check/service-sample.js';
-import { clustersOf } from '../../harness/timeline/periods.js';
+import { periodClustersOf } from '../../harness/timeline/periods.js';
 import type { TimedFault } from './nemesis/fault-schedule.js';
 
 /** The periods of one kind of fault, in order and without overlap. Crashes and pauses have a lane for each node. */
@@ -35,7 +35,7 @@ export function faultLanes(faults: readonly TimedFault[], nodes: readonly string
     );
     const own = relevant.filter(({ action }) => action.do === kind);
     const periods = own.map((fault) => ({ from: fault.from, to: fault.to ?? endOf(fault, relevant, until) }));
-    return { kind, node, periods: clustersOf(periods).map(({ from, to }) => ({ from, to })) };
+    return { kind, node, periods: periodClustersOf(periods).map(({ from, to }) => ({ from, to })) };
   };
   const otherKinds = [...new Set(faults.map(({ action }) => action.do))].filter(
     (kind) => !KINDS_BY_NODE.includes(kind),

@@ -1,6 +1,6 @@
 import type { AnyProtocol, Plain } from '../../engine/index.js';
 import { argumentProblems } from '../../harness/schema/request-arguments.js';
-import type { MembershipChange } from './nemesis/membership-package.js';
+import type { RecordedMembershipChange } from './nemesis/membership-package.js';
 
 /** The request with which an administrator makes a change. */
 export interface MembershipRequest {
@@ -8,7 +8,7 @@ export interface MembershipRequest {
   readonly args: Plain;
 }
 
-type RequestFor = (change: Omit<MembershipChange, 'time'>, membersAfter: string[]) => MembershipRequest;
+type RequestFor = (change: Omit<RecordedMembershipChange, 'time'>, membersAfter: string[]) => MembershipRequest;
 
 /** The ways in which protocols change their members. One server at a time comes first, because a nemesis works that way. */
 const REQUESTS: readonly RequestFor[] = [
@@ -39,6 +39,10 @@ export function membershipOf(protocol: AnyProtocol): MembershipInterface | null 
 }
 
 /** Returns the members after a change, in the order of `nodes`. */
-export function membersAfter(nodes: readonly string[], members: readonly string[], change: MembershipChange): string[] {
+export function membersAfter(
+  nodes: readonly string[],
+  members: readonly string[],
+  change: RecordedMembershipChange,
+): string[] {
   return nodes.filter((node) => (node === change.node ? change.joins : members.includes(node)));
 }

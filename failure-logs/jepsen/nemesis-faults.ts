@@ -10,7 +10,7 @@ import {
   type TimedFault,
   type Translation,
 } from './nemesis/fault-schedule.js';
-import { MembershipPackage, type MembershipChange } from './nemesis/membership-package.js';
+import { MembershipPackage, type RecordedMembershipChange } from './nemesis/membership-package.js';
 import { nemesisOperations, type NemesisOperation } from './nemesis/nemesis-operations.js';
 import { ownFault } from './nemesis/nemesis-value.js';
 import { NodeStates } from './nemesis/node-states.js';
@@ -27,7 +27,7 @@ export interface Untranslated {
 
 export interface NemesisFaults {
   readonly timedFaults: readonly TimedFault[];
-  readonly changes: readonly MembershipChange[];
+  readonly changes: readonly RecordedMembershipChange[];
   /** The nodes that were not members at the start. */
   readonly outsiders: readonly string[];
   /** The nodes that the nemesis names, and whether the history shows that there are no others. */

@@ -5,7 +5,7 @@ import { errorKey } from '../warnings/warning-text.js';
 import { keyTextsOf } from './key-texts.js';
 import { FAILURES_MIN, lastingRefusals } from './service-record.js';
 import { concerns, MISSING_PROBES_MAX, outcomeIn } from './subjects.js';
-import type { StuckRequest } from './suspect.js';
+import type { StuckAttempts } from './unserved-subject.js';
 
 interface Comparison {
   /** The history of the run in which the requests are stuck. */
@@ -19,9 +19,9 @@ interface Comparison {
 /** Continues a control run, which has no faults, and returns the requests that are stuck there in the same way. */
 export function alsoStuckIn(
   control: Aftermath,
-  requests: readonly StuckRequest[],
+  requests: readonly StuckAttempts[],
   { original, horizon, omitsRequests }: Comparison,
-): StuckRequest[] {
+): StuckAttempts[] {
   const { ending, history, virtualTime } = control.result;
   if (ending !== 'finished') return [];
   const subjects = requests.map((stuck) => new ControlSubject(stuck, original, history));
@@ -42,7 +42,7 @@ export function alsoStuckIn(
  * Returns the key that plays the part of the stuck one in the control run. For example, if a server has two slots for
  * three keys, the key that comes last is never served, and faults change that order.
  */
-function counterpartKey({ request, key }: StuckRequest, original: History, control: History): string | undefined {
+function counterpartKey({ request, key }: StuckAttempts, original: History, control: History): string | undefined {
   const servedKeys = (history: History): Set<string> =>
     new Set(history.filter((event) => event.f === request && isServed(event)).flatMap(keyTextsOf));
   const inOriginal = servedKeys(original);
@@ -62,7 +62,7 @@ class ControlSubject {
   private missed = 0;
 
   constructor(
-    readonly stuck: StuckRequest,
+    readonly stuck: StuckAttempts,
     original: History,
     control: History,
   ) {

@@ -6,7 +6,7 @@ import { alsoStuckIn } from './control-run.js';
 import { exemptionLine } from './exemptions.js';
 import { lostScript, ownScript } from './lost-script.js';
 import { lastingRefusals } from './service-record.js';
-import type { StuckRequest, SubjectResult } from './suspect.js';
+import type { StuckAttempts, SubjectResult } from './unserved-subject.js';
 
 /** Each omission costs a run, so only this many lost requests are also left out one by one. */
 const SINGLE_OMISSIONS_MAX = 4;
@@ -25,7 +25,7 @@ export function excuseRequests(
   const requests = results.flatMap(({ stuck }) => stuck ?? []);
   if (requests.length === 0 || scenario.progress === undefined) return results;
 
-  const stuckWithout = (omitted: readonly ScriptedOperation[], asked: readonly StuckRequest[]): StuckRequest[] => {
+  const stuckWithout = (omitted: readonly ScriptedOperation[], asked: readonly StuckAttempts[]): StuckAttempts[] => {
     if (asked.length === 0) return [];
     const script = ownScript(scenario).filter((scripted) => !omitted.includes(scripted));
     const comparison = { original: run.result.history, horizon, omitsRequests: omitted.length > 0 };
@@ -33,7 +33,7 @@ export function excuseRequests(
   };
   const waiting = requests.filter(({ failures }) => lastingRefusals(failures).length === 0);
   const blocking = stuckWithout([], waiting);
-  const dependencies = new Map<StuckRequest, readonly ScriptedOperation[]>();
+  const dependencies = new Map<StuckAttempts, readonly ScriptedOperation[]>();
   for (const omitted of omissionsOf(lostScript(run))) {
     const unexplained = requests.filter((stuck) => !blocking.includes(stuck) && !dependencies.has(stuck));
     for (const stuck of stuckWithout(omitted, unexplained)) dependencies.set(stuck, omitted);

@@ -8,7 +8,7 @@ import { excuseRequests } from './excuse-requests.js';
 import { patienceOf } from './recovery-period.js';
 import { WHOLE_SERVICE } from './stalls.js';
 import { outcomeIn } from './subjects.js';
-import type { Moment, SubjectResult, Suspect } from './suspect.js';
+import type { Moment, SubjectResult, UnservedSubject } from './unserved-subject.js';
 
 /** A subject is stuck only if the continuation has not served it in this many times the limit. */
 const LIMITS_MIN = 5;
@@ -29,12 +29,12 @@ export interface Liveness {
   readonly traffic?: readonly string[];
 }
 
-/** Steers one continuation of a run until each suspect is served, and then says which were late and which are stuck. */
+/** Steers one continuation of a run until each subject is served, and then says which were late and which are stuck. */
 export class LivenessJudge {
-  /** The suspects that the continuation is still waiting for. */
-  open: readonly Suspect[];
-  /** The suspects that it was waiting for at first. */
-  readonly followed: readonly Suspect[];
+  /** The subjects that the continuation is still waiting for. */
+  open: readonly UnservedSubject[];
+  /** The subjects that it was waiting for at first. */
+  readonly followed: readonly UnservedSubject[];
   private moment: Moment;
   private deliveries: ReadonlyMap<string, number> | undefined;
   private readonly limit: Micros;
@@ -43,14 +43,14 @@ export class LivenessJudge {
 
   constructor(
     private readonly run: JudgedRun,
-    private readonly suspects: readonly Suspect[],
+    private readonly subjects: readonly UnservedSubject[],
     private readonly aftermath: Aftermath,
   ) {
     const now = aftermath.result.virtualTime;
     const lagging = run.result.recovery?.lagging ?? [];
     this.limit = patienceOf(run.scenario);
     this.moment = { now, start: now, probingSince: Infinity, horizon: LIMITS_MIN * this.limit, lagging };
-    this.open = this.followed = suspects.filter((suspect) => suspect.poll(this.moment));
+    this.open = this.followed = subjects.filter((subject) => subject.poll(this.moment));
   }
 
   readonly options = {
@@ -68,7 +68,7 @@ export class LivenessJudge {
   } satisfies ContinuationOptions;
 
   private see(outcome: HistoryEvent): void {
-    for (const suspect of this.followed) suspect.see?.(outcome);
+    for (const subject of this.followed) subject.see?.(outcome);
     if (outcome.time - this.moment.start <= this.limit) return;
     this.later[isServed(outcome) ? 'served' : 'failed'].add(outcome.f);
   }
@@ -80,7 +80,7 @@ export class LivenessJudge {
     if (now - this.moment.start > this.limit) this.deliveries ??= aftermath.countDeliveries();
     const horizon = Math.max(this.moment.horizon, aftermath.longestTimer() + this.limit);
     const moment = { ...this.moment, now, horizon, lagging: aftermath.lagging() };
-    this.open = this.followed.filter((suspect) => suspect.poll(moment));
+    this.open = this.followed.filter((subject) => subject.poll(moment));
     const idleTime = aftermath.laterEvents < IDLE.events ? Math.max(horizon, IDLE.duration) : horizon;
     const mayRest = moment.probingSince === Infinity && now - moment.start < idleTime;
     const isResting = mayRest && this.open.some(({ needsIdleTime }) => needsIdleTime);
@@ -89,13 +89,13 @@ export class LivenessJudge {
     return isResting ? 'wait' : 'probe';
   }
 
-  /** True if all open suspects would count as stuck if the continuation ended now. */
+  /** True if all open subjects would count as stuck if the continuation ended now. */
   get areAllStuck(): boolean {
-    return this.open.every((suspect) => suspect.seemsStuck(this.moment));
+    return this.open.every((subject) => subject.seemsStuck(this.moment));
   }
 
   private get hasFoundStuck(): boolean {
-    return this.open.some((suspect) => suspect.seemsStuck(this.moment));
+    return this.open.some((subject) => subject.seemsStuck(this.moment));
   }
 
   /** True if the probes have tried each operation in vain. A service may stop entirely after it has met `progress`. */
@@ -106,8 +106,8 @@ export class LivenessJudge {
   }
 
   conclude(repetitions: Repetitions): Liveness {
-    const { run, moment, suspects } = this;
-    const service = suspects.find(({ cause }) => cause === WHOLE_SERVICE)?.conclude(moment, () => undefined);
+    const { run, moment, subjects } = this;
+    const service = subjects.find(({ cause }) => cause === WHOLE_SERVICE)?.conclude(moment, () => undefined);
     // Nothing excuses a service that has stopped entirely.
     const hasStopped = service?.answer === 'stuck';
     let control: { readonly result: RunResult | undefined } | undefined;
@@ -115,8 +115,8 @@ export class LivenessJudge {
       hasStopped
         ? undefined
         : (control ??= { result: repetitions.withoutFaults(run.scenario, ({ result }) => result) }).result;
-    const results = suspects.flatMap((suspect) =>
-      suspect.cause === WHOLE_SERVICE ? [] : suspect.conclude(moment, withoutFaults),
+    const results = subjects.flatMap((subject) =>
+      subject.cause === WHOLE_SERVICE ? [] : subject.conclude(moment, withoutFaults),
     );
     const all = hasStopped || this.servesNothing ? results : excuseRequests(run, results, repetitions, moment.horizon);
     const unserved = [...all, ...(service ? [service] : [])].filter(({ answer }) => answer !== 'late');

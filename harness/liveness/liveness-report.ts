@@ -10,10 +10,10 @@ import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { FEW_NODES } from '../swarm/plan-frame.js';
 import { STUCK, type Warning } from '../warnings/warning.js';
 import { usedExemptions } from './exemptions.js';
-import { whyReplicasUnchecked } from './find-suspects.js';
+import { whyReplicasUnchecked } from './find-unserved.js';
 import { allowsPartialOutage, hasPositions } from './lasting-faults.js';
 import type { Liveness } from './liveness-judge.js';
-import type { SubjectResult } from './suspect.js';
+import type { SubjectResult } from './unserved-subject.js';
 
 /** The causes of a violation of `progress`, unless a hang or a part explains it. */
 export const SERVICE_CAUSES = { late: 'late', stuck: 'stuck', partialOutage: 'partial outage' } as const;

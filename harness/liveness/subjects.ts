@@ -6,7 +6,7 @@ import { endsExempt } from './exemptions.js';
 import { keyTextsOf } from './key-texts.js';
 import type { ServiceLog } from './service-log.js';
 import type { ServiceRecord } from './service-record.js';
-import type { Suspect } from './suspect.js';
+import type { UnservedSubject } from './unserved-subject.js';
 
 /** A subject that has recovered is in doubt again after this many failures in a row. */
 const RELAPSE_FAILURES = 3;
@@ -48,7 +48,10 @@ export function isBehind({ currentAsOf }: LaggingReplica, log: ServiceLog): bool
 }
 
 /** True if an event belongs to a subject. A subject without a request is the whole service. */
-export function concerns(event: HistoryEvent, { request = event.f, key }: Pick<Suspect, 'request' | 'key'>): boolean {
+export function concerns(
+  event: HistoryEvent,
+  { request = event.f, key }: Pick<UnservedSubject, 'request' | 'key'>,
+): boolean {
   return event.f === request && (key === undefined || keyTextsOf(event).includes(key));
 }
 

@@ -16,15 +16,15 @@ export const PURPOSE = {
   /** Is one of many runs. A check needs input in some of them, but not in each. */
   search: { evidence: false, requireChecks: false },
   /** Is a search with so many faults that they would excuse nearly every warning. A failure is confirmed in full. */
-  walk: { warnings: false, corruptions: false, expectsStuck: true },
+  walk: { warnings: false, corruptions: false, continuesBriefly: true },
   /** Is a search that leaves no time to recover, so that a lack of service means nothing. */
   safety: { warnings: false, corruptions: false, liveness: false },
   /** Shows a strategy what the system does. No check may stop it early, because plans depend on its events. */
   profiling: { evidence: false, warnings: false, requireChecks: false, online: false },
   /** Asks whether a known failure happens again. */
-  recurrence: { evidence: false, warnings: false, expectsStuck: true },
+  recurrence: { evidence: false, warnings: false, continuesBriefly: true },
   /** Like `recurrence`, but the two violations are compared, together with their evidence. */
-  comparison: { warnings: false, expectsStuck: true },
+  comparison: { warnings: false, continuesBriefly: true },
   /** Is made only for its events or its digest, and so is never continued. */
   observation: { evidence: false, warnings: false, failsIfStuck: false, sought: undefined },
 } as const;
@@ -44,7 +44,7 @@ export function optionsForCause(
   return {
     ...(needsEvidence ? PURPOSE.comparison : PURPOSE.recurrence),
     ...(property === 'progress' && { failsIfStuck: true }),
-    expectsStuck: !continuesInFull,
+    continuesBriefly: !continuesInFull,
   };
 }
 

@@ -87,21 +87,23 @@ export interface RunOptions extends Added {
    * @internal
    */
   readonly usualRefusals?: readonly string[];
-  /** If false, the run is never continued, has no warnings and ignores `strict`. Default: true. */
+  /** If false, the run has no warnings, ignores `strict`, and is continued only for `failsIfStuck`. Default: true. */
   readonly warnings?: boolean;
   /** A kind of warning that is a violation in this run, whatever `warnings` and `strict` say. */
   readonly sought?: WarningKind | undefined;
   /**
-   * If true, a kind of request, a key or a replica that is stuck violates the property `progress/stuck`, whatever
-   * `warnings` says. In a scenario without `progress`, it is still only a warning. Default: false.
+   * If true, a kind of request, a key or a replica that is stuck violates the property `progress/stuck`. The run is
+   * continued to find that out, whatever `warnings` says. In a scenario without `progress`, a stuck subject is still
+   * only a warning. Default: false.
    */
   readonly failsIfStuck?: boolean;
   /**
-   * Follows a subject only until it counts as stuck, because another run follows it to the end of the budget.
+   * Follows a subject only until it counts as stuck, and looks for no endless messages. The run that is reported uses
+   * the whole budget.
    *
    * @internal
    */
-  readonly expectsStuck?: boolean;
+  readonly continuesBriefly?: boolean;
   /**
    * Lets a campaign skip or shorten the continuation of a run that has passed.
    *

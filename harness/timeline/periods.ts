@@ -1,7 +1,7 @@
 import type { Period } from '../check/service-sample.js';
 
 /** Divides periods into clusters that overlap or touch. Each cluster is returned with the period that it covers. */
-export function clustersOf<Part extends Period>(parts: readonly Part[]): (Period & { readonly parts: Part[] })[] {
+export function periodClustersOf<Part extends Period>(parts: readonly Part[]): (Period & { readonly parts: Part[] })[] {
   const clusters: { readonly from: number; to: number; readonly parts: Part[] }[] = [];
   for (const part of parts.toSorted((a, b) => a.from - b.from)) {
     const last = clusters.at(-1);

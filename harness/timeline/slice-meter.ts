@@ -2,7 +2,7 @@ import { getOrInsert } from '../../collections/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import type { HistoryEvent, Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
-import { clustersOf, periodsWithout } from './periods.js';
+import { periodClustersOf, periodsWithout } from './periods.js';
 import { RequestTally } from './request-tally.js';
 import type { ServiceOutage } from './service-summary.js';
 import type { TimeScale } from './time-scale.js';
@@ -40,7 +40,7 @@ export class SliceMeter {
 
 /** Joins the outages of several slices. Those that overlap become one. */
 export function mergedOutages(outages: readonly ServiceOutage[]): ServiceOutage[] {
-  return clustersOf(outages).map(({ from, to, parts }) => {
+  return periodClustersOf(outages).map(({ from, to, parts }) => {
     const count = parts.reduce((least, part) => Math.min(least, part.count), Infinity);
     const length = (to - from) / count;
     const hasEnded = parts.every(({ recovery }) => recovery !== null);
@@ -93,7 +93,7 @@ class GroupMeter {
     // A short sample may have no request of this slice, so a sample that is all up or all down applies to every slice.
     const up = scale.samples.filter(({ state }) => state === 'serving' || state === 'sparse');
     const down = scale.samples.filter(({ state }) => state === 'down');
-    return clustersOf([...periodsWithout([...this.downPeriods, ...unended], up), ...down]).map((period) => {
+    return periodClustersOf([...periodsWithout([...this.downPeriods, ...unended], up), ...down]).map((period) => {
       const { from, to } = scale.truePeriod(period);
       const length = scale.lengthOf(period);
       return { from, to, length, count: (to - from) / length, recovery: period.to < end ? length : null };

@@ -1,7 +1,7 @@
 import type { Micros } from '../../engine/index.js';
 import type { Period } from '../check/service-sample.js';
 import { defaultOutageAfter } from './outage-threshold.js';
-import { clustersOf } from './periods.js';
+import { periodClustersOf } from './periods.js';
 import { totalWeight, type TimedRequest } from './requests.js';
 import { joinSilences, silencesOf, type Silence } from './silences.js';
 import { TimeScale } from './time-scale.js';
@@ -129,7 +129,7 @@ function throughItsSample(silence: Silence, scale: TimeScale): Silence {
 /** Lets each stall absorb the outages that it overlaps. */
 function withStalls(outages: readonly Silence[], stalls: readonly Silence[]): readonly Silence[] {
   if (stalls.length === 0) return outages;
-  return clustersOf([...outages, ...stalls]).flatMap(({ from, to, parts }) => {
+  return periodClustersOf([...outages, ...stalls]).flatMap(({ from, to, parts }) => {
     const stall = parts.find(({ request }) => request !== undefined);
     if (stall === undefined) return parts;
     return { ...stall, from, to, waited: to - from, hasEnded: parts.every(({ hasEnded }) => hasEnded) };

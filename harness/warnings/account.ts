@@ -4,8 +4,8 @@ import { isElectionRule } from '../../engine/programs/election-rules.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
 import { excuseBlockedClients } from '../liveness/blocked-clients.js';
-import { findSuspects } from '../liveness/find-suspects.js';
-import { followSuspects, needsUndisturbedEnd, type Followed } from '../liveness/follow-suspects.js';
+import { findUnserved } from '../liveness/find-unserved.js';
+import { followUnserved, needsUndisturbedEnd, type FollowedSubjects } from '../liveness/follow-unserved.js';
 import type { Liveness } from '../liveness/liveness-judge.js';
 import {
   advisingWarningOf,
@@ -91,14 +91,14 @@ function isWorthFollowing({ run, options }: EndedRun): boolean {
 
 function allAccounts(ended: EndedRun): Accounts {
   const { run, options, repetitions } = ended;
-  const suspects = findSuspects(run);
-  const isSeparate = needsUndisturbedEnd(run, suspects);
-  const isJoint = !isSeparate && suspects.length > 0;
+  const unserved = findUnserved(run);
+  const isSeparate = needsUndisturbedEnd(run, unserved);
+  const isJoint = !isSeparate && unserved.length > 0;
   const mayFail = isJoint && options.failsIfStuck === true && run.scenario.progress !== undefined;
   const shortcuts = mayFail ? undefined : shortcutsFor(run, options);
-  const { symptoms, ...findings } = followUp(ended, shortcuts, () => (isJoint ? findSuspects(run) : []));
-  const followed: Followed = isSeparate
-    ? followSuspects(run, suspects, { unused: undefined, repetitions, isBrief: options.expectsStuck === true })
+  const { symptoms, ...findings } = followUp(ended, shortcuts, () => (isJoint ? findUnserved(run) : []));
+  const followed: FollowedSubjects = isSeparate
+    ? followUnserved(run, unserved, { unused: undefined, repetitions, isBrief: options.continuesBriefly === true })
     : findings;
   const liveness = followed.judge.conclude(repetitions);
   const reported = liveness.subjects.filter(({ isReported, stall }) => isReported && !isMerelyLong(stall, findings));
@@ -115,10 +115,10 @@ function allAccounts(ended: EndedRun): Accounts {
 /** Looks only for subjects that are never served, which is all that `failsIfStuck` needs. */
 function livenessAccounts({ run, options, aftermath, repetitions }: EndedRun): Accounts {
   const unused = options.live === true ? undefined : aftermath;
-  const followed = followSuspects(run, findSuspects(run), {
+  const followed = followUnserved(run, findUnserved(run), {
     unused,
     repetitions,
-    isBrief: options.expectsStuck === true,
+    isBrief: options.continuesBriefly === true,
   });
   const liveness = followed.judge.conclude(repetitions);
   const reported = liveness.subjects.filter(
@@ -128,7 +128,7 @@ function livenessAccounts({ run, options, aftermath, repetitions }: EndedRun): A
   return { liveness, stalls: reported.map(({ stall }) => stall), warnings, coverage: [] };
 }
 
-function violationIn({ continuation }: Followed, { result }: JudgedRun): Warning[] {
+function violationIn({ continuation }: FollowedSubjects, { result }: JudgedRun): Warning[] {
   return continuation === undefined ? [] : lateViolation(continuation, beforeFinalReads(result).virtualTime);
 }
 

@@ -1,5 +1,5 @@
 import { groupBy } from '../../collections/maps.js';
-import { TIMED_OUT, type Silence, type UnknownOutcome } from '../../engine/clients/operation-ledger.js';
+import { TIMED_OUT, type PartySilence, type UnknownOutcome } from '../../engine/clients/operation-ledger.js';
 import type { Continuation } from '../../engine/control/aftermath.js';
 import { kindOf } from '../../engine/faults/fault.js';
 import type { Micros, StackFrame } from '../../engine/index.js';
@@ -12,7 +12,7 @@ import { recoveryStart } from '../liveness/recovery-period.js';
 import type { Stall } from '../liveness/stalls.js';
 import type { LivenessJudge } from '../liveness/liveness-judge.js';
 import { advisingWarningOf, warningOf } from '../liveness/liveness-report.js';
-import type { SubjectResult } from '../liveness/suspect.js';
+import type { SubjectResult } from '../liveness/unserved-subject.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses } from './excuses.js';
@@ -145,7 +145,7 @@ function stalls({ run, trouble, outstanding, steady }: Findings, reported: reado
 
 /** Reports the nodes that answered none of the probes either or, if there are none, the clients that got no answer. */
 function silences({ trouble, probes, outstanding }: Findings, reported: readonly SubjectResult[]): Warning[] {
-  const isReported = ({ request }: Silence): boolean =>
+  const isReported = ({ request }: PartySilence): boolean =>
     reported.some(
       ({ stall, answer }) =>
         stall.request === request && (answer === 'stuck' || answer === 'blocking' || !probes.servedAt.has(request)),

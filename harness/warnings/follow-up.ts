@@ -3,7 +3,7 @@ import { seconds, type Micros, type ObservedEvent, type Observer } from '../../e
 import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { LivenessJudge } from '../liveness/liveness-judge.js';
-import type { Suspect } from '../liveness/suspect.js';
+import type { UnservedSubject } from '../liveness/unserved-subject.js';
 import type { Repetitions } from '../run/repetitions.js';
 import type { ContinuationShortcuts, JudgedRun, RunOptions } from '../run/scenario-run.js';
 import { AwaitedCondition } from './awaited-condition.js';
@@ -36,19 +36,19 @@ type Follow = (aftermath: Aftermath, needed?: Micros) => Findings;
  * Heals the faults and continues the run, if anything is outstanding. If something then hangs, the run is repeated to
  * find the source line.
  *
- * @param newSuspects returns the subjects that one continuation must follow too
+ * @param newUnserved returns the subjects that one continuation must follow too
  */
 export function followUp(
   { run, options, aftermath, repetitions, events }: EndedRun,
   shortcuts: ContinuationShortcuts | undefined,
-  newSuspects: () => readonly Suspect[],
+  newUnserved: () => readonly UnservedSubject[],
 ): Findings & Pick<JudgedRun, 'symptoms'> {
   const locate = options.host?.locate ?? ((frame) => frame);
   const follow: Follow = (ended, needed) => {
-    const judge = new LivenessJudge(run, newSuspects(), ended);
+    const judge = new LivenessJudge(run, newUnserved(), ended);
     return continueOnce(run, ended, { locate, judge, awaited: AwaitedCondition.of(run, events), shortcuts, needed });
   };
-  const needsRepetition = options.live === true && (newSuspects().length > 0 || mayContinue(run, aftermath));
+  const needsRepetition = options.live === true && (newUnserved().length > 0 || mayContinue(run, aftermath));
   let findings = needsRepetition ? repetitions.unchanged({}, follow) : follow(aftermath);
   // A refuted symptom is never assumed again, so the result is that of a worker that already knew the samples.
   while (!isConfirmed(findings, shortcuts)) findings = repetitions.unchanged({}, follow);

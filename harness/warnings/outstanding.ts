@@ -1,4 +1,4 @@
-import type { Silence } from '../../engine/clients/operation-ledger.js';
+import type { PartySilence } from '../../engine/clients/operation-ledger.js';
 import type { RecoveryResults, Steering, Trouble } from '../../engine/control/aftermath.js';
 import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
@@ -79,7 +79,7 @@ export class Outstanding {
   }
 
   /** Returns the silences that began in the run, and include an attempt that was made after the faults. */
-  silences({ silences, assertions, faults, now, unknown }: Trouble): Silence[] {
+  silences({ silences, assertions, faults, now, unknown }: Trouble): PartySilence[] {
     // A failed assertion makes an outcome unknown although the node has answered.
     if (assertions.some(({ calledAt }) => calledAt <= this.end)) return [];
     const { isLossy, isSlow, quietSince } = this.excuses;
@@ -92,7 +92,7 @@ export class Outstanding {
     // A recorded request is repeated verbatim, so it may get status 500 as a duplicate for good. The serial runs of
     // `model: self` decide whether such a status is right.
     const isVerbatim = nodeKindOf(this.run.scenario.protocol).recordedStates !== undefined;
-    const isAllowed = ({ request }: Silence): boolean => {
+    const isAllowed = ({ request }: PartySilence): boolean => {
       const { error = '' } = unknown.findLast((outcome) => outcome.request === request) ?? {};
       return (isVerbatim && error.startsWith('status ')) || isExempt(this.run.scenario, request, error);
     };
@@ -122,7 +122,7 @@ export class Outstanding {
    */
   awaitsOnlyStallsAndHangs(trouble: Trouble, unserved: readonly string[]): boolean {
     const { count = 0 } = this.run.scenario.clients ?? {};
-    const hasLeft = ({ isClient, party }: Silence): boolean => isClient && Number(party.slice(1)) > count;
+    const hasLeft = ({ isClient, party }: PartySilence): boolean => isClient && Number(party.slice(1)) > count;
     const isPlainHang = ({ kind, isDormant, isTentative }: Wait): boolean =>
       kind === 'hang' && isDormant !== true && isTentative !== true;
     return (

@@ -67,8 +67,8 @@ export class SteadyContinuation {
   outcomes(trouble: Trouble): Map<string, number> {
     const { outstanding, judge, suspectedHangs = [] } = this;
     const outcomes = new Map<string, number>();
-    for (const [symptom, suspects] of groupBy(judge.followed, ({ cause }) => cause))
-      outcomes.set(symptom, suspects.every((suspect) => judge.open.includes(suspect)) ? 1 : 0);
+    for (const [symptom, unserved] of groupBy(judge.followed, ({ cause }) => cause))
+      outcomes.set(symptom, unserved.every((subject) => judge.open.includes(subject)) ? 1 : 0);
     const remaining = new Set(outstanding.waits(trouble).map(({ id }) => id));
     for (const [symptom, hangs] of groupBy(suspectedHangs, symptomOf))
       outcomes.set(symptom, hangs.every(({ id }) => remaining.has(id)) ? hangs.length : 0);

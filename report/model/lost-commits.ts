@@ -5,7 +5,7 @@
 import { counted } from '../../checkers/values.js';
 import type { ShownLostCommit } from '../../diagnosis/explain/lost-commits.js';
 import { listed } from '../../protocols/parts/narration.js';
-import type { Draft } from './captions/caption.js';
+import type { CaptionDraft } from './captions/caption.js';
 import type { OperationSpan } from './operations.js';
 import { perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';
@@ -20,7 +20,7 @@ export const lostCommitsIn = perRun(({ record, lastAt }): readonly PlacedLostCom
 );
 
 /** Describes the commits that are lost at a position: several at a promotion, or one that an old primary accepts. */
-export function lostCommitCaption(model: RunModel, at: number): Draft | null {
+export function lostCommitCaption(model: RunModel, at: number): CaptionDraft | null {
   const lost = lostCommitsIn(model).filter(({ lostAt }) => lostAt === at);
   if (lost.length === 0) return null;
   const { node, statement, acknowledgedUs, lostUs } = lost[0]!;

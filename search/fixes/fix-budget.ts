@@ -3,7 +3,7 @@ import { FUZZ_RUNS } from '../fuzz/default-runs.js';
 import { seedIndex } from '../fuzz/seed-index.js';
 
 /** The things that a scenario's seeds run. `experiments` are those of `model: self`. */
-export type RunKind = 'handlers' | 'programs' | 'experiments';
+export type SystemKind = 'handlers' | 'programs' | 'experiments';
 
 interface Costs {
   /** The work of starting a run. */
@@ -16,7 +16,7 @@ interface Costs {
  * The unit of work is one event of handlers, which takes roughly 10 µs in a campaign. A seed of experiments makes many
  * runs that report no events. It also tries every interleaving of its requests, so variations would add nothing.
  */
-const COSTS: Readonly<Record<RunKind, Costs>> = {
+const COSTS: Readonly<Record<SystemKind, Costs>> = {
   handlers: { run: 200, event: 1, variationsMax: 200 },
   programs: { run: 800, event: 16, variationsMax: 80 },
   experiments: { run: 20_000, event: 16, variationsMax: 0 },
@@ -47,7 +47,7 @@ function effortOf({ seed, runs }: ReproOrigin): number {
  * Returns the number of seeds that a failure's strategy gets after a default campaign. A partial fix of a bug that was
  * hard to find can leave one that a whole campaign misses.
  */
-export function laterSeedCount(kind: RunKind, origin: ReproOrigin): number {
+export function laterSeedCount(kind: SystemKind, origin: ReproOrigin): number {
   const effort = effortOf(origin);
   return kind === 'handlers' && effort > SEEDS_MIN ? Math.min(EFFORT_AIMED * effort, FUZZ_RUNS) : 0;
 }
@@ -68,7 +68,7 @@ export class FixBudget {
    * @param laterSeeds see `laterSeedCount`
    */
   constructor(
-    kind: RunKind,
+    kind: SystemKind,
     origin: ReproOrigin,
     private readonly runsMax: number | undefined,
     campaignLength: number,

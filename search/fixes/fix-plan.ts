@@ -14,14 +14,14 @@ import type { FuzzOptions } from '../fuzz/fuzz-seed.js';
 import { seedIndex } from '../fuzz/seed-index.js';
 import { experimentSearchOf } from '../strategies/self-model/self-model.js';
 import { strategyOf } from '../strategies/portfolio.js';
-import { laterSeedCount, type RunKind } from './fix-budget.js';
+import { laterSeedCount, type SystemKind } from './fix-budget.js';
 import { dependsOnRecordedReplies } from './recorded-replies.js';
 import { freedomOf, type Freedom } from './variation.js';
 import { reportingChecks } from './reporting-checks.js';
 
 /** The facts about a scenario that guide the search for a repro's failure. They are data, so a worker can send them. */
 export interface FixPlan {
-  readonly kind: RunKind;
+  readonly kind: SystemKind;
   /** Null if the repro must not be varied. */
   readonly freedom: Freedom | null;
   /** The seeds that are most likely to find the failure again, starting with the seed that found it. */
@@ -81,7 +81,7 @@ export function neededRequests(scenario: Scenario, { plan, interventions = [] }:
   return workload.filter((name) => sent.some(({ request }) => request === name));
 }
 
-function runKindOf(scenario: Scenario): RunKind {
+function runKindOf(scenario: Scenario): SystemKind {
   if (experimentsOf(scenario) !== undefined) return 'experiments';
   return nodeKindOf(scenario.protocol).isCostly === true ? 'programs' : 'handlers';
 }

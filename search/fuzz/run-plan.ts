@@ -28,24 +28,29 @@ export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, 
 /** Runs and checks a plan. A run that passes is replaced by one of full length if it has ended too early. */
 export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOptions): ScenarioRun {
   // Only the failure of a plan with an early end is sure to be repeated, and then followed to the end.
-  const expectsStuck = options.expectsStuck === true && plan.endOnRecoveryFrom !== undefined;
+  const continuesBriefly = options.continuesBriefly === true && plan.endOnRecoveryFrom !== undefined;
   const claiming = withTrialClaim(scenario, plan.added);
-  const first = runScenario(claiming, runOptionsOf(scenario, plan, options, expectsStuck));
+  const first = runScenario(claiming, runOptionsOf(scenario, plan, options, continuesBriefly));
   const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
   const run = isTooShort
-    ? runScenario(claiming, runOptionsOf(scenario, atFullLength(plan), options, expectsStuck))
+    ? runScenario(claiming, runOptionsOf(scenario, atFullLength(plan), options, continuesBriefly))
     : first;
   if (run.verdict === 'violation') noteViolation(scenario, { plan, run }, options);
   return run;
 }
 
-function runOptionsOf(scenario: Scenario, plan: SwarmPlan, options: PlanOptions, expectsStuck: boolean): RunOptions {
+function runOptionsOf(
+  scenario: Scenario,
+  plan: SwarmPlan,
+  options: PlanOptions,
+  continuesBriefly: boolean,
+): RunOptions {
   const { seed, executionMode, lasting, corruptions = isSampledForCorruptions(seed) } = options;
   return {
     seed,
     executionMode,
     corruptions,
-    expectsStuck,
+    continuesBriefly,
     ...plan.added,
     ...PURPOSE.search,
     ...(options.liveness !== false && stuckRuleOf(scenario)),

@@ -7,7 +7,7 @@ import { judgePlan, type Attempt, type PlanRunner } from '../../harness/judge/ju
 import { findSoleServer, PROBE_SEED } from '../../harness/judge/sole-server.js';
 import { ReachRecord } from '../../harness/reach/reach-record.js';
 import type { SwarmPlan } from '../../harness/swarm/swarm-plan.js';
-import { FOLLOW_UPS, strategyOf, type Assignment } from '../strategies/portfolio.js';
+import { FOLLOW_UPS, strategyOf, type SeedAssignment } from '../strategies/portfolio.js';
 import { ProbeCache, type ProbeContext } from '../strategies/probes/probe-cache.js';
 import { dense } from '../strategies/strategies.js';
 import type {
@@ -56,7 +56,7 @@ export interface FuzzOptions {
    *
    * @internal
    */
-  readonly assignment?: Assignment;
+  readonly assignment?: SeedAssignment;
 }
 
 const soleServers = new ProbeCache(({ scenario, probe }: ProbeContext) => findSoleServer(scenario, probe));

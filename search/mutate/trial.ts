@@ -4,7 +4,7 @@ import { fuzzSeed } from '../fuzz/fuzz-seed.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
 
 /** One seed of a campaign. */
-export interface Trial {
+export interface MutantTrial {
   /** An index into the list of scenarios. */
   readonly scenario: number;
   readonly seed: string;
@@ -42,7 +42,7 @@ export function exerciseInFull(scenario: Scenario, host: HostServices): void {
 /** Runs a seed as `fuzz` does. A warning kills no mutant, so only a strict scenario looks for them. */
 export function attempt(
   scenario: Scenario,
-  { seed, both }: Trial,
+  { seed, both }: MutantTrial,
   host: HostServices,
 ): Omit<TrialOutcome, 'steps' | 'seen'> {
   const { strict = false } = scenario;

@@ -19,7 +19,7 @@ const ALL = Object.values<Strategy>(strategies).toSorted((a, b) => (a.name < b.n
 export const STRATEGIES = ALL.filter((strategy) => strategy.weight !== undefined).toReversed();
 export const FOLLOW_UPS = ALL.filter((strategy) => strategy.weight === undefined);
 
-export interface Assignment extends Pick<SearchContext, 'turn'> {
+export interface SeedAssignment extends Pick<SearchContext, 'turn'> {
   readonly strategy: Strategy;
 }
 
@@ -32,7 +32,7 @@ const tolerance = new WeakMap<Scenario, boolean>();
  *
  * @throws UsageError if `swarm.strategies` has an unknown name
  */
-export function strategyOf(scenario: Scenario, seed: string): Assignment {
+export function strategyOf(scenario: Scenario, seed: string): SeedAssignment {
   const slots = roundOf(scenario);
   const index = seedIndex(seed) - openingOf(scenario, slots);
   if (index < 0) return { strategy: dense, turn: 0 };

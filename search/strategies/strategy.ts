@@ -67,7 +67,7 @@ export interface PlannedRun extends Added {
 
 export interface AttemptOptions extends Pick<
   RunOptions,
-  'trace' | 'observer' | 'warnings' | 'corruptions' | 'usualRefusals' | 'expectsStuck'
+  'trace' | 'observer' | 'warnings' | 'corruptions' | 'usualRefusals' | 'continuesBriefly'
 > {
   /** False for a run in which a stuck subject would mean nothing. Default: true. */
   readonly liveness?: boolean;

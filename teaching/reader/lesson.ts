@@ -38,13 +38,13 @@ export interface Task {
   readonly says: readonly TextNode[];
   /** Feedback shown when the task is complete. */
   readonly done: readonly TextNode[];
-  readonly check: Check;
+  readonly check: TaskCheck;
   /** A sample solution, shown on request and run by the tests. */
   readonly solution: readonly Solution[];
 }
 
 /** The conditions for completing a task, all of which must hold. Each string is a search query for an event. */
-export interface Check {
+export interface TaskCheck {
   /** One of the events in the student's intervention. */
   readonly action?: string | undefined;
   /** Events that must precede the action. */

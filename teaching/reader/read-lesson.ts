@@ -5,7 +5,7 @@ import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import { shuffledAnswers } from './answer-order.js';
-import type { Check, Lesson, Question, Solution, LessonStep, Task } from './lesson.js';
+import type { TaskCheck, Lesson, Question, Solution, LessonStep, Task } from './lesson.js';
 import { stepSchema, type StepInput } from './schema.js';
 import { inlineRichText, richTextOf, type TextNode } from './rich-text.js';
 import { MarkdownLexer } from './markdown-lexer.js';
@@ -131,7 +131,7 @@ function taskOf(input: StepInput, fail: (message: string) => void): Task | null 
   };
 }
 
-function checkOf(input: StepInput['check'] = {}): Check {
+function checkOf(input: StepInput['check'] = {}): TaskCheck {
   const { hand, action = hand, after = [], before = [], then = [], later = [], never = [], verdict } = input;
   return { action, after, before, then, later, never, verdict };
 }

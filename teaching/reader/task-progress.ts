@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { matchesOf } from './find-in-run.js';
-import type { Check } from './lesson.js';
+import type { TaskCheck } from './lesson.js';
 
 /** The indexes of an intervention's events: from `sameEvents` up to, but not including, `changedEvents`. */
 interface Intervention {
@@ -23,7 +23,7 @@ export type TaskProgress =
  * Checks a task in a run. Each click forks a branch, so the task's action may be any intervention in the run, but the
  * outcome must hold in this run: a later intervention can undo it.
  */
-export function taskProgress(check: Check, attempt: Attempt): TaskProgress {
+export function taskProgress(check: TaskCheck, attempt: Attempt): TaskProgress {
   const interventions = interventionsIn(attempt);
   if (interventions.length === 0) return { state: 'untried' };
   const actions = check.action === undefined ? null : matchesOf(attempt.record.events, check.action);
@@ -40,7 +40,7 @@ function interventionsIn({ fork }: Attempt): Intervention[] {
   return [fork, ...interventionsIn(fork.from).filter(({ changedEvents }) => changedEvents <= fork.sameEvents)];
 }
 
-function progressAfter(check: Check, { record }: Attempt, actedAt: number, changedEvents: number): TaskProgress {
+function progressAfter(check: TaskCheck, { record }: Attempt, actedAt: number, changedEvents: number): TaskProgress {
   const { events, footer } = record;
   const hasHappened = (query: string): boolean => matchesOf(events, query).some((at) => at < actedAt);
   const follows = (query: string): boolean => matchesOf(events, query).some((at) => at >= changedEvents);

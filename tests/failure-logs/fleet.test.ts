@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededStream } from '../../engine/random/single-draw.js';
 import { countGroup, type GroupCount } from '../../failure-logs/fleet/count-group.js';
-import type { Fleet, Machine } from '../../failure-logs/fleet/fleet.js';
+import type { Fleet, FleetMachine } from '../../failure-logs/fleet/fleet.js';
 import { MachinePicker } from '../../failure-logs/fleet/machine-picker.js';
-import { Membership, type ReplacementPolicy } from '../../failure-logs/fleet/membership.js';
+import { FleetMembership, type ReplacementPolicy } from '../../failure-logs/fleet/membership.js';
 import { mean } from '../../harness/statistics.js';
 
-function machine(name: string, ...outages: (readonly [number, number])[]): Machine {
+function machine(name: string, ...outages: (readonly [number, number])[]): FleetMachine {
   return { name, zone: undefined, outages: outages.map(([from, to]) => ({ from, to, share: 1 })) };
 }
 
@@ -18,7 +18,7 @@ function pickerOf({ machines }: Fleet, seed = 1, domains?: Map<string, string>):
 function counts(fleet: Fleet, size: number, placements: number, policy?: ReplacementPolicy): GroupCount[] {
   return Array.from({ length: placements }, (_, seed) => {
     const picker = pickerOf(fleet, seed);
-    const members = new Membership(fleet, picker.place(size, size), picker).follow(policy);
+    const members = new FleetMembership(fleet, picker.place(size, size), picker).follow(policy);
     return countGroup(members, fleet.until, (down) => size - down.size >= (size + 1) / 2);
   });
 }
@@ -88,7 +88,7 @@ it.each([
 ] as const)('a spare joins %s', (_, ofMember, ofPeer, ofSpare, joinsAt) => {
   const group = [machine('member', ofMember), machine('peer', ofPeer), machine('healthy')];
   const fleet = { machines: [...group, machine('spare', ofSpare)], until: 100 };
-  const members = new Membership(fleet, group, pickerOf(fleet)).follow({ after: 5, copy: 3 });
+  const members = new FleetMembership(fleet, group, pickerOf(fleet)).follow({ after: 5, copy: 3 });
   expect(members.slice(3).map(({ from }) => from)).toEqual(joinsAt);
 });
 
@@ -96,7 +96,7 @@ it('spreads a group evenly over unequal racks, and extends a smaller draw', () =
   const machines = Array.from({ length: 100 }, (_, i) => machine(`m${i}`));
   const racks = new Map(machines.map(({ name }, i) => [name, ['a', 'a', 'b', 'b'][i] ?? 'c']));
   for (let seed = 0; seed < 20; seed++) {
-    const place = (size: number): Machine[] => pickerOf({ machines, until: 1 }, seed, racks).place(size, size);
+    const place = (size: number): FleetMachine[] => pickerOf({ machines, until: 1 }, seed, racks).place(size, size);
     expect(
       place(6)
         .map(({ name }) => racks.get(name))

@@ -4,11 +4,11 @@ import { targeted } from '../../engine/faults/target-key.js';
 import { UsageError } from '../../engine/index.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import { placeOf } from '../../teaching/reader/find-in-run.js';
-import type { Check, LessonStep, Solution } from '../../teaching/reader/lesson.js';
+import type { TaskCheck, LessonStep, Solution } from '../../teaching/reader/lesson.js';
 import { readLesson } from '../../teaching/reader/read-lesson.js';
 import { actionOf } from '../../teaching/reader/solution-action.js';
 import { taskProgress } from '../../teaching/reader/task-progress.js';
-import type { Branch } from '../../visualizer/interactive/live-run.js';
+import type { Branch } from '../../visualizer/interactive/interactive-run.js';
 import { LiveEngine } from '../../visualizer/live/live-engine.js';
 import { nodeViews, unmet } from './false-claims.js';
 import { CLAIMS } from './lesson-claims.js';
@@ -97,7 +97,7 @@ function otherTargets(solution: readonly Solution[], { nodes }: RunModel): Solut
   });
 }
 
-const isDone = (check: Check, branch: Branch): boolean => taskProgress(check, branch).state === 'done';
+const isDone = (check: TaskCheck, branch: Branch): boolean => taskProgress(check, branch).state === 'done';
 
 describe('the tasks of the built-in lessons', () => {
   it('each have an independent statement of their outcome', () => {

@@ -116,7 +116,7 @@ const identityTests = [
     advice: 'ask historyCheckOf(scenario) for a capability',
   },
   {
-    pattern: /\b(warnings|corruptions|liveness|failsIfStuck|expectsStuck): (true|false)\b/,
+    pattern: /\b(warnings|corruptions|liveness|failsIfStuck|continuesBriefly): (true|false)\b/,
     allowed: /^harness\/run\/(purpose|scenario-run)\.ts$/,
     advice: 'give the run a PURPOSE from harness/run/purpose.ts',
   },

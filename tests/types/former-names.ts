@@ -12,7 +12,7 @@ export const formerNames: Readonly<Record<string, Readonly<Record<'values' | 'ty
     `,
     types: `
       Action AnyProtocol Budget BugOf<1> Change ChoiceLog ChoicesOptions ClientsConfig ClockConfig Damage DeepReadonly<1>
-      Definition<1> DiskConfig DiskHandlers<1> Distribution DurableOf<1> Ending Fault FaultFamily FaultNote History
+      Definition<1> DiskConfig DiskHandlers<1> Distribution DurableOf<1> Ending Fault FaultFamily FaultNote Future History
       HistoryEvent HostServices IdleFault Invariant<2> LinkException LinkRule Message<1> MessageHandlers<1> MessageOfType<2>
       MessageType<1> Micros NetworkConfig Node<1> NodeId NodeView<1> Nothing ObservedEvent Observer OperationSpec
       OptionsOf<1> PartitionShape Plain PlantedBug ProcessId Protocol<1> Random Request<2> RequestHandlers<1> RequestName<1>

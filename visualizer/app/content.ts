@@ -4,13 +4,13 @@ import type { Address } from '../source/address.js';
 import type { RunProblem } from '../source/run-reading.js';
 import type { HistoryVerdictProps } from '../history/history-verdict.js';
 import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
-import type { LiveRun } from '../interactive/live-run.js';
+import type { InteractiveRun } from '../interactive/interactive-run.js';
 import type { PlaygroundProps } from '../playground/student-work.js';
 
 export interface ShownRun {
   readonly record: PageRecord;
   readonly notices: readonly string[];
-  readonly live: LiveRun | null;
+  readonly live: InteractiveRun | null;
   /** The view to open, parsed from the URL. Null if the run did not come from a link. */
   readonly address: Pick<Address, 'view'> | null;
   /** The lesson that this run belongs to. */

@@ -4,7 +4,7 @@ import { previewLength } from '../../report/model/protocol-views.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { createAxis } from '../canvas/axis.js';
-import type { Branch, LiveRun } from '../interactive/live-run.js';
+import type { Branch, InteractiveRun } from '../interactive/interactive-run.js';
 import { firstLowerPanel } from '../load/lower-panel.js';
 import { leaveRoomAfter } from '../playback/initial-view.js';
 import { createPlayer } from '../playback/player.js';
@@ -16,7 +16,7 @@ import type { ViewMode } from './view-mode.js';
 /** Creates the view state for a run. */
 export function createView(
   record: PageRecord,
-  live: LiveRun | null,
+  live: InteractiveRun | null,
   showsFuture: boolean,
   viewMode: Signal<ViewMode>,
 ): ViewContext {

@@ -6,7 +6,7 @@ import type { LessonPlayer } from '../lesson-panel/lesson-player.js';
 import { SpaceTime } from '../space-time/lazy-space-time.js';
 import { StatePanel } from '../state/lazy-state-panel.js';
 import { comparedBranch, ParentBranch } from './parent-branch.js';
-import type { Branch } from '../interactive/live-run.js';
+import type { Branch } from '../interactive/interactive-run.js';
 import { PanelTabs } from './panel-tabs.js';
 import { isPresenting } from './presentation-mode.js';
 import { lazy } from './lazy.js';

@@ -8,7 +8,7 @@ import { readAddress, readLessonAddress, slideParameters, viewIn, type Address }
 import type { EngineInPage } from '../source/engine-in-page.js';
 import type { RunReading } from '../source/run-reading.js';
 import { App } from './app.js';
-import { makeLiveRun } from '../interactive/live-run.js';
+import { makeInteractiveRun } from '../interactive/interactive-run.js';
 import type { Content } from './content.js';
 import { Playground } from '../playground/playground.js';
 import type { RunOrShowError, Teaching } from '../lesson-panel/teaching.js';
@@ -53,7 +53,7 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
     address: Pick<Address, 'view'> | null,
     mode: ViewMode,
   ): void => {
-    const live = isReplayable(record) ? makeLiveRun(engine, record, { takesOver: true }) : null;
+    const live = isReplayable(record) ? makeInteractiveRun(engine, record, { takesOver: true }) : null;
     batch(() => {
       viewMode.value = hasSinglePanel() ? 'inspect' : mode;
       content.value = { record, notices: [...notices, ...(record.notes ?? [])], live, address, visit: ++visits };

@@ -6,7 +6,7 @@ import type { OperationSpan } from '../../report/model/operations.js';
 import type { ProgramLog } from '../../report/model/program-logs.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
-import type { LiveRun } from '../interactive/live-run.js';
+import type { InteractiveRun } from '../interactive/interactive-run.js';
 import type { Player } from '../playback/player.js';
 import type { drawClocks } from '../space-time/draw-clocks.js';
 import type { ViewMode } from './view-mode.js';
@@ -41,7 +41,7 @@ export interface ViewContext {
   /** True if the diagrams show events after the cursor. Lessons hide them so that students can predict what happens. */
   readonly showsFuture: boolean;
   /** Null if the run cannot be re-executed in the browser and is therefore read-only. */
-  readonly live: LiveRun | null;
+  readonly live: InteractiveRun | null;
   /** The tool that is open below the cluster: the request form or the list of pending events. */
   readonly openTool: Signal<'request' | 'pending' | null>;
   /** The index of the first event that differs from the parent branch, or null for the original run. */

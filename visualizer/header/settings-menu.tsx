@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { lazy } from '../app/lazy.js';
 import { useRun } from '../app/view-context.js';
-import { useSetup } from '../interactive/live-run.js';
+import { useSetup } from '../interactive/interactive-run.js';
 import { useMenu } from './use-menu.js';
 
 const SettingsForm = lazy(async () => (await import('./settings-form.js')).SettingsForm);

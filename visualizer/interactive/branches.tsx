@@ -10,12 +10,12 @@ import { isTakenOver } from '../../report/model/original-run.js';
 import { openRun } from '../app/view-address.js';
 import { changedRepro } from './changed-repro.js';
 import { goTo } from '../playback/go-to.js';
-import type { Fork, LiveRun, Branch } from './live-run.js';
+import type { Fork, InteractiveRun, Branch } from './interactive-run.js';
 import { nameOfRun, saveFile } from '../app/save-file.js';
 import { useRun } from '../app/view-context.js';
 
 /** The branch bar, with one button for each branch of the run. */
-export function Branches({ live }: { readonly live: LiveRun }): JSX.Element {
+export function Branches({ live }: { readonly live: InteractiveRun }): JSX.Element {
   const shown = live.shown.value;
   const list = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -44,7 +44,7 @@ export function Branches({ live }: { readonly live: LiveRun }): JSX.Element {
 }
 
 /** The Stage's short form of the branch bar: the original run, and the displayed or else the latest branch. */
-export function StageBranches({ live }: { readonly live: LiveRun }): JSX.Element {
+export function StageBranches({ live }: { readonly live: InteractiveRun }): JSX.Element {
   const shown = live.shown.value;
   const first = live.branches.value[0]!;
   const other = shown === first ? live.branches.value.at(-1)! : shown;
@@ -67,7 +67,7 @@ export function StageBranches({ live }: { readonly live: LiveRun }): JSX.Element
   );
 }
 
-function BranchButton({ live, branch }: { readonly live: LiveRun; readonly branch: Branch }): JSX.Element {
+function BranchButton({ live, branch }: { readonly live: InteractiveRun; readonly branch: Branch }): JSX.Element {
   const verdict = shownVerdict(branch.record.footer);
   return (
     <button type="button" aria-pressed={branch === live.shown.value} onClick={() => (live.shown.value = branch)}>
@@ -77,7 +77,7 @@ function BranchButton({ live, branch }: { readonly live: LiveRun; readonly branc
   );
 }
 
-function Comparison(props: { readonly live: LiveRun; readonly fork: Fork }): JSX.Element {
+function Comparison(props: { readonly live: InteractiveRun; readonly fork: Fork }): JSX.Element {
   const view = useRun();
   const { live, fork } = props;
   return (

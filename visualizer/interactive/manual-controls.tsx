@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Alert } from '../app/controls.js';
 import { RequestForm } from './lazy-request-form.js';
 import { actionsNow, intervene, pinnedLeg, toggleTool, type ManualAction } from './manual-actions.js';
-import type { LiveRun } from './live-run.js';
+import type { InteractiveRun } from './interactive-run.js';
 import { usePossible } from './use-possible.js';
 import { useRun } from '../app/view-context.js';
 import { lazy } from '../app/lazy.js';
@@ -84,7 +84,7 @@ export function ActionButtons(props: { readonly actions: readonly ManualAction[]
 }
 
 /** Shows that the engine is applying an intervention, or why the last one failed. */
-export function EngineStatus({ live }: { readonly live: LiveRun }): JSX.Element {
+export function EngineStatus({ live }: { readonly live: InteractiveRun }): JSX.Element {
   return (
     <>
       {live.isBusy.value ? (

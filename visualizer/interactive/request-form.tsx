@@ -7,7 +7,7 @@ import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { useRun } from '../app/view-context.js';
 import type { DeclaredRequest } from '../live/run-setup.js';
-import { useSetup } from './live-run.js';
+import { useSetup } from './interactive-run.js';
 import { intervene } from './manual-actions.js';
 import { argumentsOf, choicesOf, fieldsOf, labelOf, type RequestField } from './request-fields.js';
 

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import { placeOf } from '../../teaching/reader/find-in-run.js';
-import type { Check, LessonStep, Task } from '../../teaching/reader/lesson.js';
+import type { TaskCheck, LessonStep, Task } from '../../teaching/reader/lesson.js';
 import { actionOf } from '../../teaching/reader/solution-action.js';
 import { taskProgress, type TaskProgress } from '../../teaching/reader/task-progress.js';
 import { RichText } from '../app/rich-text.js';
@@ -97,7 +97,7 @@ function WatchButtons({ outcomeAt }: { readonly outcomeAt: number }): JSX.Elemen
 }
 
 /** Returns the position at which the student has seen everything that the check of a solved task asks for. */
-function outcomePosition(model: RunModel, { verdict, never }: Check, resultAt: number | null): number {
+function outcomePosition(model: RunModel, { verdict, never }: TaskCheck, resultAt: number | null): number {
   const [violation] = model.record.footer.violations;
   if (verdict === 'violation' && violation !== undefined) return Math.max(resultAt ?? -1, model.placeOf(violation));
   const isAboutWholeRun = verdict !== undefined || never.length > 0;

@@ -7,7 +7,7 @@ import { ownLesson } from '../source/own-lesson.js';
 import type { ViewMode } from '../app/view-mode.js';
 import type { Content } from '../app/content.js';
 import { makeLessonPlayer, stepOfRun, type LessonPlayer } from './lesson-player.js';
-import { makeLiveRun } from '../interactive/live-run.js';
+import { makeInteractiveRun } from '../interactive/interactive-run.js';
 import { resumeWork, type PlaygroundProps } from '../playground/student-work.js';
 
 /** Runs `work`, and shows an error page with this title if it fails. */
@@ -34,7 +34,7 @@ export class Teaching {
         const record = await student.call('open', seed === null ? run : await student.call('shrunk', run, seed));
         this.viewMode.value = seed === null ? 'stage' : 'explain';
         const back = (): void => void (content.value = { playground });
-        content.value = { record, notices: [], live: makeLiveRun(student, record), address: null, back };
+        content.value = { record, notices: [], live: makeInteractiveRun(student, record), address: null, back };
       });
     const playground: PlaygroundProps = { exercise, work: resumeWork(exercise), viewRun };
     content.value = { playground };
@@ -57,7 +57,7 @@ export class Teaching {
     const run = stepOfRun(lesson, index)?.run;
     if (run === undefined || run === null) throw new Error('the first step of a lesson must name a scenario');
     const record = await this.engine.call('open', run);
-    const live = makeLiveRun(this.engine, record);
+    const live = makeInteractiveRun(this.engine, record);
     batch(() => {
       player.index.value = index;
       this.content.value = { record, notices: [], live, address: null, lesson: player, visit: ++this.visits };

@@ -99,7 +99,7 @@ export interface ShownExercise {
 interface Branch {
   readonly run: LiveRun;
   readonly repro: Repro;
-  readonly future: number;
+  readonly number: number;
 }
 
 /**
@@ -169,7 +169,7 @@ export class LiveEngine {
     const { scenario, repro } = this.readRun(text);
     const run = openRun(scenario, { ...runOptionsOf(repro), trace: 'states', executionMode: 'recorded' });
     this.branches.clear();
-    const branch = { run, repro, future: 0 };
+    const branch = { run, repro, number: 0 };
     this.branches.set(text, branch);
     return this.finished(branch);
   }
@@ -228,8 +228,8 @@ export class LiveEngine {
   change(parent: string, wanted: RunPosition, actions: readonly PageAction[], takesOver = false): ChangedRun {
     const { text, place } = this.positionForAction(parent, wanted);
     const branch = this.goTo(text, place);
-    const { repro, future } = branch;
-    if ('event' in place) keepQueuedRequests(branch.run.simulation, place, future);
+    const { repro, number } = branch;
+    if ('event' in place) keepQueuedRequests(branch.run.simulation, place, number);
     const run = this.withRoomForTwins(text, branch.run, place, actions);
     const { simulation } = run;
     const sameEvents = simulation.events;
@@ -241,7 +241,7 @@ export class LiveEngine {
     const isTakenOver = takesOver && isIntroductionName(repro.scenario);
     if (isTakenOver) endScript(simulation);
     const [changedEvents, time] = [simulation.events, simulation.now];
-    const record = this.finished({ run, repro, future: simulation.future!.number });
+    const record = this.finished({ run, repro, number: simulation.branch!.number });
     return { record: isTakenOver ? this.untilAnswered(record) : record, sameEvents, changedEvents, time };
   }
 
@@ -338,7 +338,7 @@ export class LiveEngine {
   private goTo(text: string, place: RunPosition): Branch {
     if (!this.branches.has(text)) this.open(text);
     const branch = this.branches.get(text)!;
-    branch.run.simulation.goTo(place, branch.future);
+    branch.run.simulation.goTo(place, branch.number);
     return branch;
   }
 
@@ -374,11 +374,11 @@ export class LiveEngine {
     return duration === null ? record : this.open(withDuration(record.repro, duration));
   }
 
-  private finished({ run, repro, future }: Branch): LiveRecord {
+  private finished({ run, repro, number }: Branch): LiveRecord {
     const checked = run.finish();
     const { settings = {} } = repro;
     const parts = pageParts(checked, settings, repro);
-    this.branches.set(parts.repro, { run, repro, future });
+    this.branches.set(parts.repro, { run, repro, number });
     return {
       header: traceHeader(checked, settings, 'states'),
       events: [...checked.result.trace!.events()],

@@ -6,7 +6,7 @@ import type { LiveRun } from '../../harness/index.js';
  * no event, so the position after them has the same event number as the position before them, and going to that number
  * stops before them. A further action would then start a branch without them.
  */
-export function keepQueuedRequests(simulation: LiveRun['simulation'], place: RunPosition, future: number): void {
+export function keepQueuedRequests(simulation: LiveRun['simulation'], place: RunPosition, branch: number): void {
   const { events } = simulation;
   const requests = simulation.interventions.flatMap(({ afterEvent, afterTime: _, ...action }) =>
     afterEvent === events && action.do === 'request' ? [action] : [],
@@ -14,6 +14,6 @@ export function keepQueuedRequests(simulation: LiveRun['simulation'], place: Run
   for (const request of requests) simulation.intervene(request);
   if (simulation.events === events) return;
   // The last request was sent at once. It has events of its own after `place`, so the user has rewound past it.
-  simulation.goTo(place, future);
+  simulation.goTo(place, branch);
   for (const request of requests.slice(0, -1)) simulation.intervene(request);
 }

@@ -1,6 +1,6 @@
 import { definedFields, getOrInsert } from '../../../collections/maps.js';
 import { toJson } from '../../../engine/content/plain.js';
-import type { Checkpoint, Reply } from '../../../engine/clients/clients.js';
+import type { DataCheckpoint, Reply } from '../../../engine/clients/clients.js';
 import type { Observation } from '../../../engine/control/aftermath.js';
 import { SteeredRun } from '../../../engine/control/steered-run.js';
 import { targeted } from '../../../engine/faults/target-key.js';
@@ -145,7 +145,7 @@ export function spaced(steps: readonly Omit<ScriptedOperation, 'at'>[]): Omit<Se
 /** Sends each request after the reply to the one before. Returns the reason if the run fails. */
 export function runSerially(run: SteeredRun, { steps, settle }: Omit<SerialPlan, 'restarted'>): Observation | string {
   const replies: Reply[] = [];
-  const checkpoints: Checkpoint[] = [];
+  const checkpoints: DataCheckpoint[] = [];
   for (const { pause, operation, skipsSequences } of steps) {
     const at = run.now + pause;
     if (skipsSequences && run.failure === null) run.state.skipSequences();

@@ -1,4 +1,4 @@
-import type { Round, Subject } from './subjects.js';
+import type { Round, SelfSubject } from './subjects.js';
 
 /** Common pools have 5 to 20 connections. */
 const SIZE = 32;
@@ -6,7 +6,7 @@ const SIZE = 32;
 const LARGE_SIZE = 64;
 
 /** Lists one burst for each request, which many clients send to one server at the same instant. */
-export function burstSubjects({ requests, servers: [server = ''], number, prefix, settle }: Round): Subject[] {
+export function burstSubjects({ requests, servers: [server = ''], number, prefix, settle }: Round): SelfSubject[] {
   return requests.map((request) => {
     const size = number % 4 === 1 && request.effects.length > 0 ? LARGE_SIZE : SIZE;
     // Requests with equal values of $unique are often refused, and the path of a refusal may leak a connection.

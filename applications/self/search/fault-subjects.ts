@@ -4,7 +4,7 @@ import { oneByOne, type Step } from '../check/experiment.js';
 import { LOST_REPLY_DELAY } from '../check/holds.js';
 import { isSuccess } from '../../../harness/run/reply-status.js';
 import { GAP } from '../check/serial-runs.js';
-import { delayedReply, laterRequests, whenSent, type Round, type Subject } from './subjects.js';
+import { delayedReply, laterRequests, whenSent, type Round, type SelfSubject } from './subjects.js';
 
 const FAULT_POINTS_MAX = 24;
 
@@ -23,7 +23,7 @@ export interface FaultTiming {
  * Planner 5 adds a crash after the reply, and the loss of each statement. It also resets the connections of requests
  * that only read, which may cache a failure or keep a lock.
  */
-export function faultSubjects(round: Round, families: readonly FaultFamily[], timing: FaultTiming): Subject[] {
+export function faultSubjects(round: Round, families: readonly FaultFamily[], timing: FaultTiming): SelfSubject[] {
   const {
     servers: [server = ''],
     random,
@@ -36,7 +36,7 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
   return [...writing, ...reading].flatMap((request) => {
     const steps = request.steps('c1', 1).map((step) => ({ ...step, target: server }));
     const { script, settle } = aroundFault(round, steps, timing);
-    const subjects = (family: FaultFamily, name: string, faults: readonly Fault[]): Subject[] =>
+    const subjects = (family: FaultFamily, name: string, faults: readonly Fault[]): SelfSubject[] =>
       random.sample(families.includes(family) ? faults : [], FAULT_POINTS_MAX).map((fault) => ({
         name: `${request.name} + ${name}`,
         cell: { requests: [request.name], fault: name },
@@ -84,13 +84,13 @@ export function faultSubjects(round: Round, families: readonly FaultFamily[], ti
 }
 
 /** A crash at the first calls precedes every write, and one at the last calls follows them all. */
-function fromMiddle(crashes: readonly Subject[]): Subject[] {
-  const distance = (subject: Subject): number => Math.abs(crashes.indexOf(subject) - crashes.length / 2);
+function fromMiddle(crashes: readonly SelfSubject[]): SelfSubject[] {
+  const distance = (subject: SelfSubject): number => Math.abs(crashes.indexOf(subject) - crashes.length / 2);
   return crashes.toSorted((a, b) => distance(a) - distance(b));
 }
 
 /** Takes one subject from each list in turn, so that a short campaign tries every family. */
-function inTurns(lists: readonly Subject[][]): Subject[] {
+function inTurns(lists: readonly SelfSubject[][]): SelfSubject[] {
   const turns = Math.max(...lists.map(({ length }) => length));
   return Array.from({ length: turns }, (_, i) => lists.flatMap((list) => list[i] ?? [])).flat();
 }

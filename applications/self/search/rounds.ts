@@ -17,7 +17,7 @@ import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { burstSubjects } from './bursts.js';
 import { profileRequests } from './profile.js';
 import { faultSubjects } from './fault-subjects.js';
-import { pairSubjects, type Round, type Subject } from './subjects.js';
+import { pairSubjects, type Round, type SelfSubject } from './subjects.js';
 import { PREFIX_INSTANCE, promisingPrefixes, type PromisingPrefix } from './probes.js';
 import type { StateFocus } from '../../../harness/schema/self-check-schema.js';
 
@@ -26,7 +26,7 @@ const ROUNDS_KEPT_MAX = 16;
 
 export interface PlannedRound extends Round {
   /** In the order of their seeds. */
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly SelfSubject[];
 }
 
 /** A round depends only on the scenario and the code, so every worker plans the same one. */
@@ -65,7 +65,7 @@ export function previewRounds(scenario: Scenario, config: SimulationConfig): Pla
   );
 }
 
-function isPreparedBy({ request, isLimit }: PromisingPrefix, { cell, priority }: Subject): boolean {
+function isPreparedBy({ request, isLimit }: PromisingPrefix, { cell, priority }: SelfSubject): boolean {
   if (cell.fault !== undefined || !cell.requests.includes(request)) return false;
   // The check of a limit may read other data than the request writes.
   return priority === 'first' || (isLimit && cell.requests.every((name) => name === request));
@@ -106,9 +106,9 @@ function planRound(
 }
 
 /** Selects the subjects of a recorded state. A pair that another state tries as well can wait. */
-function inFocus(subjects: readonly Subject[], focus: StateFocus | undefined): readonly Subject[] {
+function inFocus(subjects: readonly SelfSubject[], focus: StateFocus | undefined): readonly SelfSubject[] {
   if (focus === undefined) return subjects;
-  const involves = ({ cell }: Subject, requests: readonly string[]): boolean =>
+  const involves = ({ cell }: SelfSubject, requests: readonly string[]): boolean =>
     cell.requests.some((request) => requests.includes(request));
   return subjects
     .filter((subject) => involves(subject, focus.requests))

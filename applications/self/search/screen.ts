@@ -12,7 +12,7 @@ import { judgeOutcome } from '../check/judge-outcome.js';
 import { isSuccess } from '../../../harness/run/reply-status.js';
 import { runSerially, spaced, undisturbed, type SerialRunner } from '../check/serial-runs.js';
 import type { Stage } from './seed-order.js';
-import { isScreenedRound, type Subject } from './subjects.js';
+import { isScreenedRound, type SelfSubject } from './subjects.js';
 import type { Reply } from '../../../engine/clients/clients.js';
 import { BATCH } from '../../../search/fuzz/seed-index.js';
 import { selfRules } from '../self-rules.js';
@@ -34,13 +34,13 @@ const REPEATS_TRIED_MAX = 4;
 type ScreenedVerdict = OutcomeVerdict & Pick<Screening, 'isRepeated'>;
 
 /** The verdicts depend only on the round, so they are the same whichever seed asks first. */
-const screened = new WeakMap<Subject, readonly ScreenedVerdict[]>();
+const screened = new WeakMap<SelfSubject, readonly ScreenedVerdict[]>();
 
 /**
  * Makes the experiments of several subjects and their serial orders in one start, and restores the stored data between
  * them. The memory of the programs is not restored, so this only selects the experiments that are worth a fresh start.
  */
-export function screen(scenario: Scenario, config: SimulationConfig, stage: Stage, subject: Subject): Screening {
+export function screen(scenario: Scenario, config: SimulationConfig, stage: Stage, subject: SelfSubject): Screening {
   const { round, subjects, from } = stage;
   const { experiments, laterFrom = Infinity } = subject;
   if (!subject.isScreened || scenario.faults?.length || !isScreenedRound(round))
@@ -84,7 +84,7 @@ export function screen(scenario: Scenario, config: SimulationConfig, stage: Stag
 function screenInTurn(
   run: SteeredRun,
   scenario: Scenario,
-  subjects: readonly Subject[],
+  subjects: readonly SelfSubject[],
   stopsAtFinding: boolean,
 ): void {
   run.advanceTo(firstRequestTime(scenario));
@@ -97,7 +97,7 @@ function screenInTurn(
 }
 
 /** Returns the verdicts of the first experiments, or null if restoring the stored data does not undo the requests. */
-function screenSubject(run: SteeredRun, scenario: Scenario, subject: Subject): ScreenedVerdict[] | null {
+function screenSubject(run: SteeredRun, scenario: Scenario, subject: SelfSubject): ScreenedVerdict[] | null {
   const before = runSerially(run, spaced(subject.prefix));
   if (typeof before === 'string') return null;
   const restore = run.state.save();

@@ -6,7 +6,7 @@ import type { OutcomeVerdict } from '../check/finding.js';
 import { makeRepro, type Repro } from '../../../diagnosis/repro/repro.js';
 import { cellKey, worstFirst, type CellRun, type RequestMatrix } from '../../../search/fuzz/request-matrix.js';
 import type { PlannedRound } from './rounds.js';
-import type { Subject } from './subjects.js';
+import type { SelfSubject } from './subjects.js';
 
 /**
  * Returns one seed's part of the matrix: its own cell, and the faults that its round plans. The rows are those of the
@@ -15,7 +15,7 @@ import type { Subject } from './subjects.js';
 export function seedMatrix(
   scenario: Scenario,
   round: PlannedRound,
-  { cell }: Subject,
+  { cell }: SelfSubject,
   tried: readonly CellRun[],
 ): RequestMatrix {
   const faults = round.subjects.map((one) => one.cell).filter(({ fault }) => fault !== undefined);

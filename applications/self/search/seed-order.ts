@@ -2,7 +2,7 @@ import type { SimulationConfig } from '../../../engine/index.js';
 import type { Scenario } from '../../../harness/index.js';
 import { seedIndex } from '../../../search/fuzz/seed-index.js';
 import { previewRounds, roundAt, type PlannedRound } from './rounds.js';
-import type { Subject } from './subjects.js';
+import type { SelfSubject } from './subjects.js';
 
 /** Twenty requests that all update one table make 210 pairs with priority, and a race at a limit must not wait for all. */
 const LEADING_MAX = 24;
@@ -10,17 +10,17 @@ const LEADING_MAX = 24;
 /** Subjects of one round that have consecutive seeds. */
 export interface Stage {
   readonly round: PlannedRound;
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly SelfSubject[];
   /** The index of the first seed. */
   readonly from: number;
 }
 
 /** A seed's subject, and its position in the order of all subjects. */
 export interface SeedSubject {
-  readonly subject: Subject;
+  readonly subject: SelfSubject;
   readonly stage: Stage;
   /** The subjects of all preview rounds. Planning them takes several starts, so the seeds before them do without. */
-  readonly previews?: readonly Subject[];
+  readonly previews?: readonly SelfSubject[];
 }
 
 /**

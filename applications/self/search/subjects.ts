@@ -11,7 +11,7 @@ import { touches, type Effect, type Profile, type RequestProfile } from './profi
 import type { MatrixCell } from '../../../search/fuzz/request-matrix.js';
 
 /** The work of one seed: some requests, and the ways in which they are interleaved or interrupted. */
-export interface Subject {
+export interface SelfSubject {
   /** For example, `accept + reject`, or `pay + crash`. */
   readonly name: string;
   readonly cell: Pick<MatrixCell, 'requests' | 'fault'>;
@@ -54,7 +54,7 @@ export function isScreenedRound({ number }: Round): boolean {
 }
 
 /** Lists all pairs of requests, with those first that change the same data. */
-export function pairSubjects(round: Round): Subject[] {
+export function pairSubjects(round: Round): SelfSubject[] {
   const { requests, random, number } = round;
   const pairs = requests.flatMap((first, i) => requests.slice(i).map((second) => [first, second] as const));
   const score = ([a, b]: (typeof pairs)[number]): number => conflictOf(a, b) + conflictOf(b, a);
@@ -80,7 +80,7 @@ export function pairSubjects(round: Round): Subject[] {
 }
 
 /** A pair comes first if one request can overwrite or invalidate what the other has read, and last if both only read. */
-function priorityOf(a: RequestProfile, b: RequestProfile, all: readonly RequestProfile[]): Subject['priority'] {
+function priorityOf(a: RequestProfile, b: RequestProfile, all: readonly RequestProfile[]): SelfSubject['priority'] {
   const shared = a.writes.filter((name) => b.writes.includes(name));
   if (shared.some((name) => mayReadBeforeWriting(a, name) || mayReadBeforeWriting(b, name))) return 'first';
   // If nothing is ever stored, the data is in memory, and any request may change it.
@@ -109,7 +109,7 @@ function concurrently(
   round: Round,
   requests: readonly RequestProfile[],
   secondUserAt?: number,
-): Omit<Subject, 'name' | 'cell'> {
+): Omit<SelfSubject, 'name' | 'cell'> {
   const { servers, number, random, gap } = round;
   // The rounds alternate between several servers and one, and between equal values of $unique and different ones.
   const chains = requests.map((request, i) =>

@@ -28,7 +28,7 @@ import type { PlannedRound } from './rounds.js';
 import { screen, type Screening } from './screen.js';
 import { screenedCell, seedMatrix, startedCell } from './seed-matrix.js';
 import { subjectOf, type SeedSubject } from './seed-order.js';
-import type { Subject } from './subjects.js';
+import type { SelfSubject } from './subjects.js';
 import { getOrInsert, groupBy } from '../../../collections/maps.js';
 import type { OutcomeVerdict } from '../check/finding.js';
 import { PREFIX_INSTANCE, REPEATS_MAX } from './probes.js';
@@ -42,16 +42,21 @@ const WARM_STARTS_MAX = 8;
 
 const unnoticed = new WeakMap<Scenario, { readonly reason: string | null }>();
 
-export interface SubjectResult {
+export interface SelfSubjectResult {
   /** The worst run from a fresh start. It is absent if screening has left no doubt. */
   readonly run: ScenarioRun | undefined;
   readonly coverage: readonly CheckCoverage[];
-  readonly family?: Subject['family'];
+  readonly family?: SelfSubject['family'];
   readonly matrix?: (settings: Settings) => RequestMatrix;
 }
 
 /** Makes the experiments of one seed of a scenario with `model: self`. */
-export function trySubject(scenario: Scenario, seed: string, host: HostServices, reach: ReachRecord): SubjectResult {
+export function trySubject(
+  scenario: Scenario,
+  seed: string,
+  host: HostServices,
+  reach: ReachRecord,
+): SelfSubjectResult {
   const { scenario: inState, config, added } = stateOfSeed(scenario, seed, host);
   const planned = subjectOf(inState, config);
   if (planned === null) {
@@ -177,7 +182,7 @@ function isWarning({ kind }: { readonly kind: string }): boolean {
  * example, two requests may overlap only once the pool has opened its connections. Reads leave the data as it is, but
  * only the pair's own requests are certain to reach its code. Each length also leads to other random choices.
  */
-function warmUpsOf({ requests }: PlannedRound, { cell }: Subject): Step[][] {
+function warmUpsOf({ requests }: PlannedRound, { cell }: SelfSubject): Step[][] {
   const own = withoutLogouts(requests).filter(({ name }) => cell.requests.includes(name));
   const reads = withoutLogouts(requests).filter(({ writes, reply }) => writes.length === 0 && isSuccess(reply));
   if (own.length === 0 && reads.length === 0) return [];
@@ -271,7 +276,10 @@ function previewCoverage({ stage, previews }: SeedSubject): CheckCoverage[] {
   return [{ check: 'the search for limits', reason, isRequired: false }];
 }
 
-function roundCoverage({ subjects, requests, servers }: PlannedRound, previews: readonly Subject[]): CheckCoverage[] {
+function roundCoverage(
+  { subjects, requests, servers }: PlannedRound,
+  previews: readonly SelfSubject[],
+): CheckCoverage[] {
   const reason = 'serial runs use the same servers, so a cache that is stale without any race passes';
   return [
     ...(servers.length > 1 ? [{ check: 'agreement between servers', reason, isRequired: false }] : []),

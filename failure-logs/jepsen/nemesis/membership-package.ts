@@ -12,7 +12,7 @@ import { nodesIn, perNode } from './nemesis-value.js';
 import type { NodeStates } from './node-states.js';
 
 /** A node that joined or left the cluster. The time, in microseconds, is that of the request. */
-export interface MembershipChange {
+export interface RecordedMembershipChange {
   readonly time: number;
   readonly node: string;
   readonly joins: boolean;
@@ -32,7 +32,7 @@ const NOT_TRIED = /^(no-nodes-available|too-few-members)/;
  * and then the node. Others, such as that for Redis-Raft, log the node and then the cluster's reply.
  */
 export class MembershipPackage implements NemesisPackage {
-  readonly changes: MembershipChange[] = [];
+  readonly changes: RecordedMembershipChange[] = [];
   /** Whether each node was a member before the first attempt to add or remove it. */
   readonly wasMember = new Map<string, boolean>();
   /** True if some change is acknowledged explicitly. The result `nil` then means that the cluster did not reply. */

@@ -4,7 +4,7 @@ import type { Property } from '../../schema/property-schema.js';
 import { nodesOf, type Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { optional, required } from '../coverage.js';
-import { isSatisfied, judgeProperty, type JudgedProperty, type Observation } from '../properties/properties.js';
+import { isSatisfied, judgeProperty, type JudgedProperty, type PropertyFacts } from '../properties/properties.js';
 import { corruptionsOf } from '../properties/property-corruptions.js';
 
 /** The scenario's `properties`. */
@@ -43,7 +43,7 @@ function corruptions(property: Property, run: FinishedRun): Corruptions {
   return { copies: copies(), unnoticed: () => ({ reason: `it could not have failed: ${ofEvents.whyUnnoticed}` }) };
 }
 
-function observationOf(property: Property, run: FinishedRun, events: readonly ObservedEvent[]): Observation {
+function observationOf(property: Property, run: FinishedRun, events: readonly ObservedEvent[]): PropertyFacts {
   const { scenario, result, workload, livenessWaived } = run;
   const recoveryFrom = run.recoveryFromFor('within' in property ? property.within : undefined);
   const finished = result.ending === 'finished';

@@ -37,7 +37,7 @@ import { formatPlain } from '../../../engine/content/format-plain.js';
 import { errorKey, oneLine } from '../../warnings/warning-text.js';
 
 /** The facts about a run that properties are checked against. */
-export interface Observation {
+export interface PropertyFacts {
   readonly events: readonly ObservedEvent[];
   readonly nodes: readonly string[];
   /** The time at which the last fault ended. */
@@ -69,7 +69,7 @@ export interface JudgedProperty {
 }
 
 /** Checks one of a scenario's `properties`. */
-export function judgeProperty(property: Property, observation: Observation): JudgedProperty {
+export function judgeProperty(property: Property, observation: PropertyFacts): JudgedProperty {
   const { found, at, cause, witnesses } = checkProperty(property, observation);
   const name = property.name ?? property.property;
   const reason = whyNotChecked(property, found.verdict, observation);
@@ -80,7 +80,7 @@ export function judgeProperty(property: Property, observation: Observation): Jud
 }
 
 /** True if nothing in a run contradicts a property, even if the run never exercised it. */
-export function isSatisfied(property: Property, observation: Observation): boolean {
+export function isSatisfied(property: Property, observation: PropertyFacts): boolean {
   return checkProperty(property, observation).found.verdict === 'ok';
 }
 
@@ -98,7 +98,7 @@ const LIVENESS: ReadonlySet<Property['property']> = new Set([
 function whyNotChecked(
   property: Property,
   verdict: PropertyVerdict['verdict'],
-  { events, marks, livenessWaived }: Observation,
+  { events, marks, livenessWaived }: PropertyFacts,
 ): string | null {
   if (verdict === 'ok') return missingInput(property, events, marks);
   return verdict === 'violation' && LIVENESS.has(property.property) ? (livenessWaived ?? null) : null;
@@ -112,7 +112,7 @@ interface Found {
   readonly at: (position: number) => Micros;
 }
 
-function checkProperty(property: Property, observation: Observation): Found {
+function checkProperty(property: Property, observation: PropertyFacts): Found {
   switch (property.property) {
     case 'always':
     case 'eventually':
@@ -153,18 +153,18 @@ function checkProperty(property: Property, observation: Observation): Found {
 }
 
 /** True if a message that has not been delivered by the end of the run counts as lost. */
-function isComplete({ complete }: { readonly complete?: boolean | undefined }, { finished }: Observation): boolean {
+function isComplete({ complete }: { readonly complete?: boolean | undefined }, { finished }: PropertyFacts): boolean {
   return complete === true && finished;
 }
 
-function broadcast(property: Broadcast, observation: Observation): Found {
+function broadcast(property: Broadcast, observation: PropertyFacts): Found {
   const options = { properties: [property.property], complete: isComplete(property, observation) };
   return traced(observation, (event) => broadcastIn(property, event))(
     (trace) => broadcastProperties(trace, observation.nodes, options)[0]!,
   );
 }
 
-function commitment(property: Called<'atomic commitment'>, observation: Observation): Found {
+function commitment(property: Called<'atomic commitment'>, observation: PropertyFacts): Found {
   const { participants, within } = property;
   const { quietSince: from, end, livenessWaived } = observation;
   const termination = within === undefined || livenessWaived !== undefined ? undefined : { from, within, end };
@@ -173,7 +173,7 @@ function commitment(property: Called<'atomic commitment'>, observation: Observat
   );
 }
 
-function exclusion(property: Called<'mutual exclusion'>, { events }: Observation): Found {
+function exclusion(property: Called<'mutual exclusion'>, { events }: PropertyFacts): Found {
   const insiders = new LockHolders(property);
   const trace = events.flatMap((event) => insiders.see(event).map((entry) => ({ entry, time: event.time })));
   return { found: mutualExclusion(trace.map(({ entry }) => entry)), at: (position) => trace[position]!.time };
@@ -185,7 +185,7 @@ type Temporal = Extract<Property, { readonly property: 'always' | 'eventually' |
  * Checks a temporal property. The trace consists of an initial state and two states per event: one at the event, and
  * one after it.
  */
-function temporal(property: Temporal, { events, quietSince: from, end }: Observation): Found {
+function temporal(property: Temporal, { events, quietSince: from, end }: PropertyFacts): Found {
   const states = [{ time: 0, state: 0 }];
   for (const { time } of events) {
     states.push({ time, state: states.length });
@@ -214,7 +214,7 @@ function temporal(property: Temporal, { events, quietSince: from, end }: Observa
 }
 
 /** Adds to a violation the nodes that its `inside` condition counted when it failed, or at its deadline. */
-function withOccupancy(checked: Found, property: Temporal, { events, quietSince }: Observation): Found {
+function withOccupancy(checked: Found, property: Temporal, { events, quietSince }: PropertyFacts): Found {
   const { found, at } = checked;
   if (found.verdict !== 'violation') return checked;
   const [state = 0] = found.events;
@@ -242,7 +242,7 @@ function sentencesIn(value: Plain): string[] {
 
 /** Converts the relevant events to the entries that a property's checker takes. */
 function traced<Entry>(
-  { events }: Observation,
+  { events }: PropertyFacts,
   entryOf: (event: ObservedEvent) => Entry | undefined,
 ): (check: (trace: readonly Entry[]) => PropertyVerdict) => Found {
   const trace: Entry[] = [];

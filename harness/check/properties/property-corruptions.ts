@@ -2,14 +2,14 @@ import { sameValue } from '../../../checkers/values.js';
 import type { HistoryEvent, ObservedEvent, Plain } from '../../../engine/index.js';
 import type { Condition, EventPattern, Property } from '../../schema/property-schema.js';
 import { tornValue, withOneUnitMore } from '../history/history-corruptions.js';
-import type { Observation } from './properties.js';
+import type { PropertyFacts } from './properties.js';
 import { balancesIn, fieldOf, isDown, matches, type Called } from './property-events.js';
 
 type Events = readonly ObservedEvent[];
 
 /** The ways in which a broken system could have violated a property. */
 interface Corruptions {
-  readonly copies: (run: Observation) => Iterable<Events>;
+  readonly copies: (run: PropertyFacts) => Iterable<Events>;
   /** The likely reason if the property holds in every copy. */
   readonly whyUnnoticed: string;
 }
@@ -80,7 +80,7 @@ function patternsOf(condition: Condition): EventPattern[] {
 }
 
 /** Returns the nodes and clients at which an event could match a pattern. */
-function actorsOf({ nodes, events }: Observation, pattern: EventPattern): string[] {
+function actorsOf({ nodes, events }: PropertyFacts, pattern: EventPattern): string[] {
   if (pattern.node !== undefined) return [pattern.node];
   const servers = new Set(nodes);
   const actors = events.flatMap((event) => (matches(pattern, event) ? (event.node ?? []) : []));

@@ -21,7 +21,7 @@ export interface Caption {
 }
 
 /** A candidate for a caption. The text has no full stop yet. */
-export interface Draft extends Pick<Caption, 'text' | 'note' | 'kind' | 'nodes' | 'isDecisive' | 'entry'> {
+export interface CaptionDraft extends Pick<Caption, 'text' | 'note' | 'kind' | 'nodes' | 'isDecisive' | 'entry'> {
   /**
    * Drafts with the same topic report the same kind of thing, which becomes routine once it has been seen. A draft
    * without a topic is always major, and a draft whose topic is null is always routine.

@@ -7,7 +7,7 @@ import { SETUP_MARK } from '../../../engine/clients/setup-phase.js';
 import { shorten } from '../../../engine/content/format-plain.js';
 import { listed, sentences } from '../../../protocols/parts/narration.js';
 import { isIntroductionName } from '../../../scenarios/introductions.js';
-import type { Caption, Draft } from './caption.js';
+import type { Caption, CaptionDraft } from './caption.js';
 import { faultCaption, lifecycleCaption } from './fault-captions.js';
 import { Glossary } from './glossary.js';
 import { lossCaption } from './loss-captions.js';
@@ -47,7 +47,7 @@ export interface CaptionSequence {
 class CaptionScan implements CaptionSequence {
   readonly captions: Caption[];
   private readonly counts = new Map<string, number>();
-  private readonly seen = new Set<Draft['topic']>();
+  private readonly seen = new Set<CaptionDraft['topic']>();
   private readonly stops: StopChooser;
   private readonly origins: RequestOrigins;
   /** The sentence of the latest caption, as it was drafted. */
@@ -78,7 +78,7 @@ class CaptionScan implements CaptionSequence {
     return captions.findLast(({ at }) => at <= cursor) ?? captions[0]!;
   }
 
-  private add(at: number, draft: Draft, origin: RequestOrigin | undefined): void {
+  private add(at: number, draft: CaptionDraft, origin: RequestOrigin | undefined): void {
     const { kind, nodes, topic, isDecisive, once, entry } = draft;
     const { captions, counts, seen } = this;
     if (kind === 'fault') counts.clear();
@@ -115,7 +115,7 @@ class CaptionScan implements CaptionSequence {
     return count;
   }
 
-  private isLeftOut(at: number, { text, explains, topic }: Draft, isMajor: boolean, isNew: boolean): boolean {
+  private isLeftOut(at: number, { text, explains, topic }: CaptionDraft, isMajor: boolean, isNew: boolean): boolean {
     const { model } = this;
     const last = this.captions.at(-1)!;
     if (text === this.lastDraft || sentenceOf(text) === last.text) return true;
@@ -129,7 +129,7 @@ class CaptionScan implements CaptionSequence {
   }
 }
 
-function draftAt(model: RunModel, at: number, origin: RequestOrigin | undefined): Draft | null {
+function draftAt(model: RunModel, at: number, origin: RequestOrigin | undefined): CaptionDraft | null {
   const own =
     lostCommitCaption(model, at) ??
     operationCaption(model, at) ??
@@ -197,7 +197,7 @@ const setupEndOf = perRun(({ events, clients }) =>
   events.findIndex(({ kind, name, node }) => kind === 'mark' && name === SETUP_MARK && clients.includes(node!)),
 );
 
-function eventCaption(model: RunModel, at: number, origin: RequestOrigin | undefined): Draft | null {
+function eventCaption(model: RunModel, at: number, origin: RequestOrigin | undefined): CaptionDraft | null {
   // The migrations and logins of a set-up would use up the major captions before the first request.
   if (at < setupEndOf(model)) return null;
   if (at === setupEndOf(model)) return { kind: 'client', text: 'The set-up is done', nodes: [] };

@@ -3,14 +3,14 @@ import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import { listed, sentences, subject } from '../../../protocols/parts/narration.js';
 import { blockedLinksInWords, messageActionText, sidesInWords } from '../../../diagnosis/explain/partition-in-words.js';
 import type { TraceEvent } from '../../../engine/index.js';
-import type { Draft } from './caption.js';
+import type { CaptionDraft } from './caption.js';
 import { activeAt, type FaultBand } from '../faults.js';
 import { doomedMessagesText, lostCopiesText } from './loss-captions.js';
 import type { RunModel } from '../run-model.js';
 import { describeEvent } from '../sentences.js';
 
 /** Describes a crash, halt, pause or restart. Nodes to which the same thing happens at once share one caption. */
-export function lifecycleCaption(model: RunModel, at: number): Draft | null {
+export function lifecycleCaption(model: RunModel, at: number): CaptionDraft | null {
   const event = model.events[at]!;
   const { kind, why } = event;
   if (kind === 'start' && (why === 'first' || why === 'twin')) return null;
@@ -51,7 +51,7 @@ function together({ events }: RunModel, at: number, direction: 1 | -1): string[]
 }
 
 /** Describes the beginning or the end of a fault, unless `lifecycleCaption` describes its effect. */
-export function faultCaption(model: RunModel, at: number): Draft | null {
+export function faultCaption(model: RunModel, at: number): CaptionDraft | null {
   const event = model.events[at]!;
   if (event.name === 'skipped') return null;
   const isEnd = event.name === 'end';
@@ -86,6 +86,6 @@ function partitionText({ nodes }: RunModel, { action, groups, says }: FaultBand)
   return `The network splits: ${subject(smallest, 'is', 'are')} cut off from ${isRest ? 'the rest' : listed(others[0]!)}`;
 }
 
-function fault(text: string, nodes: readonly string[]): Draft {
+function fault(text: string, nodes: readonly string[]): CaptionDraft {
   return { kind: 'fault', text, nodes };
 }

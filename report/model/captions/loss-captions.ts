@@ -6,7 +6,7 @@ import { copiesOf } from '../message-copies.js';
 import { messageLabel, messageText } from '../message-label.js';
 import type { MessageLeg } from '../messages.js';
 import type { RunModel } from '../run-model.js';
-import type { Draft } from './caption.js';
+import type { CaptionDraft } from './caption.js';
 
 const REASONS: Readonly<Record<string, string>> = {
   lost: 'dropped by the network',
@@ -16,7 +16,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Describes the loss of a message, unless it is background traffic. */
-export function lossCaption(model: RunModel, at: number): Draft | null {
+export function lossCaption(model: RunModel, at: number): CaptionDraft | null {
   const leg = model.messages.endedBy.get(at);
   if (leg === undefined || model.background.has(leg) || isDroppedManually(model, leg)) return null;
   const { from, to } = leg;

@@ -1,7 +1,7 @@
 import { isRecord } from '../../../collections/objects.js';
 import { NOT_TAKEN } from '../../../engine/clients/operation-ledger.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
-import type { Draft } from './caption.js';
+import type { CaptionDraft } from './caption.js';
 import { messageText } from '../message-label.js';
 import type { MessageLeg } from '../messages.js';
 import { describeOperation, knownAt, type OperationSpan } from '../operations.js';
@@ -14,12 +14,12 @@ import { operationsAt, originOf, type RequestOrigin } from './request-origins.js
 export const READS: ReadonlySet<string> = new Set(['read', 'get']);
 
 /** Describes the event at position `at` if it is the invocation or the end of a client operation. */
-export function operationCaption(model: RunModel, at: number): Draft | null {
+export function operationCaption(model: RunModel, at: number): CaptionDraft | null {
   const operation = operationsAt(model).get(at);
   if (operation === undefined || operation.client === null) return null;
   const { client, beginsAt, outcome, f } = operation;
   const { isNotable } = originOf(model, operation);
-  const draft = (text: string, topic: string | null): Draft => ({
+  const draft = (text: string, topic: string | null): CaptionDraft => ({
     kind: 'client',
     text,
     nodes: [client],
@@ -63,7 +63,7 @@ function latestReply(
 }
 
 /** Describes the event at position `at` if a client is sending a request again, after a redirect or a timeout. */
-export function retryCaption(model: RunModel, at: number, origin: RequestOrigin | undefined): Draft | null {
+export function retryCaption(model: RunModel, at: number, origin: RequestOrigin | undefined): CaptionDraft | null {
   const leg = model.messages.begunBy.get(at);
   if (leg === undefined || !leg.type.startsWith('request:') || !model.clients.includes(leg.from)) return null;
   if (model.events[at - 1]?.kind === 'invoke') return null;

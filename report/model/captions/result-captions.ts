@@ -2,7 +2,7 @@ import { counted } from '../../../checkers/values.js';
 import { isTwin } from '../../../engine/byzantine/twin-names.js';
 import type { Violation } from '../../../engine/index.js';
 import { sentences, subject } from '../../../protocols/parts/narration.js';
-import type { Draft } from './caption.js';
+import type { CaptionDraft } from './caption.js';
 import { historyCaption } from './history-caption.js';
 import { lossText, lostCommitsIn } from '../lost-commits.js';
 import { byzantineAt, narratedConclusion } from './narration-input.js';
@@ -19,7 +19,7 @@ const violationsOf = perRun((model) => model.record.footer.violations.map((one) 
  *
  * @param stopped the nodes whose crash or pause the same caption reports
  */
-export function resultCaption(model: RunModel, at: number, stopped: readonly string[] = []): Draft | null {
+export function resultCaption(model: RunModel, at: number, stopped: readonly string[] = []): CaptionDraft | null {
   const violations = violationsOf(model);
   const own = violations.find(([, position]) => position === at);
   if (own !== undefined) return violationCaption(model, ...own);
@@ -82,9 +82,9 @@ function faultyNodes(model: RunModel, at: number, stopped: readonly string[] = [
 }
 
 /** @param shownAt the position of the caption, which is later than `at` if the end of the run repeats it */
-function violationCaption(model: RunModel, violation: Violation, at: number, shownAt = at): Draft {
+function violationCaption(model: RunModel, violation: Violation, at: number, shownAt = at): CaptionDraft {
   const { property, message, node } = violation;
-  const draft = (text: string): Draft => ({
+  const draft = (text: string): CaptionDraft => ({
     kind: 'violation',
     text: sentences(text, lessonOf(model, violation, at) ?? null),
     isDecisive: true,

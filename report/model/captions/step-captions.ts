@@ -2,7 +2,7 @@ import { sameValue } from '../../../checkers/values.js';
 import { hasFields } from '../../../engine/content/plain.js';
 import type { StepCaption, TraceEvent } from '../../../engine/index.js';
 import { listed, type DetailedCaption } from '../../../protocols/parts/narration.js';
-import { topicOf, type Draft } from './caption.js';
+import { topicOf, type CaptionDraft } from './caption.js';
 import { messageLabel, messageText, valuesOf } from '../message-label.js';
 import type { MessageLeg } from '../messages.js';
 import { marksOf, narratedStep, reachedAt, sendsOf } from './narration-input.js';
@@ -25,7 +25,7 @@ const wipedNodesOf = perRun(
 );
 
 /** The caption of a step, before it is attributed to its node. */
-type StepText = Pick<Draft, 'text' | 'note' | 'isDecisive' | 'entry'> & {
+type StepText = Pick<CaptionDraft, 'text' | 'note' | 'isDecisive' | 'entry'> & {
   readonly topic: string | null;
   readonly kind?: 'message';
 };
@@ -34,7 +34,7 @@ type StepText = Pick<Draft, 'text' | 'note' | 'isDecisive' | 'entry'> & {
  * Describes the step at position `at` in the words of the protocol's narration. Failing that, it describes the step's
  * role change, its last mark or its messages, in this order of preference.
  */
-export function stepCaption(model: RunModel, at: number): Draft | null {
+export function stepCaption(model: RunModel, at: number): CaptionDraft | null {
   const { node, id, role } = model.events[at]!;
   if (node === null || model.clients.includes(node)) return null;
   const shown = (sendsOf(model).get(id) ?? []).filter((leg) => leg.to !== node && !model.background.has(leg));
@@ -61,7 +61,7 @@ export function stepCaption(model: RunModel, at: number): Draft | null {
 }
 
 /** Makes a routine step a stop if its message is late, because the audience is waiting for that step. */
-function withWait(model: RunModel, trigger: MessageLeg | undefined, draft: Draft): Draft {
+function withWait(model: RunModel, trigger: MessageLeg | undefined, draft: CaptionDraft): CaptionDraft {
   if (trigger === undefined || draft.topic !== null) return draft;
   const note = waitNote(model, trigger);
   return note === undefined ? draft : { ...draft, note, topic: `${trigger.to} late ${topicOf(draft.text)}` };
@@ -195,7 +195,7 @@ function trafficText(
 }
 
 /** Describes a step that redirects a client. Narrations skip such steps, but a user must learn why a request waits. */
-export function redirectCaption(model: RunModel, at: number, { f }: OperationSpan): Draft | null {
+export function redirectCaption(model: RunModel, at: number, { f }: OperationSpan): CaptionDraft | null {
   const reply = sendsOf(model)
     .get(model.events[at]!.id)
     ?.find(({ type }) => type === 'reply:redirect');

@@ -1,4 +1,4 @@
-import { topicOf, type Draft } from './caption.js';
+import { topicOf, type CaptionDraft } from './caption.js';
 import type { Glossary } from './glossary.js';
 import type { RequestOrigin } from './request-origins.js';
 
@@ -25,7 +25,7 @@ export class StopChooser {
   constructor(private readonly glossary: Glossary) {}
 
   /** True if a draft reports a kind of thing that the audience has yet to see. */
-  isNew(draft: Draft, origin: RequestOrigin | undefined): boolean {
+  isNew(draft: CaptionDraft, origin: RequestOrigin | undefined): boolean {
     const { text, kind, topic } = draft;
     if (topic === undefined || this.isReturn(draft)) return true;
     if (topic !== null || origin?.isManual === true) return !this.topicsOf(origin).has(topicKey(draft, origin));
@@ -34,7 +34,7 @@ export class StopChooser {
   }
 
   /** Returns the words of a stop, or null if the caption is none. Call it once for each caption, in order. */
-  choose(draft: Draft, origin: RequestOrigin | undefined): StopText | null {
+  choose(draft: CaptionDraft, origin: RequestOrigin | undefined): StopText | null {
     const { text, kind, topic, isDecisive } = draft;
     if (!this.isNew(draft, origin)) return null;
     // A second crash of the same node matters although its sentence is not new, but a second vote does not.
@@ -48,11 +48,11 @@ export class StopChooser {
     return note === '' ? { text } : { text, note };
   }
 
-  private isReturn({ kind, nodes }: Draft): boolean {
+  private isReturn({ kind, nodes }: CaptionDraft): boolean {
     return kind === 'protocol' && nodes.some((node) => this.returned.has(node));
   }
 
-  private remember(draft: Draft, origin: RequestOrigin | undefined): void {
+  private remember(draft: CaptionDraft, origin: RequestOrigin | undefined): void {
     const { text, kind, nodes, isRestart = false } = draft;
     if (kind === 'fault') {
       this.topics.clear();
@@ -73,11 +73,11 @@ export class StopChooser {
 }
 
 /** True for a step of a request that is narrated in full, even if another request has taken the same steps. */
-function isFollowed({ kind }: Draft, origin: RequestOrigin | undefined): boolean {
+function isFollowed({ kind }: CaptionDraft, origin: RequestOrigin | undefined): boolean {
   return origin !== undefined && (origin.isManual || (origin.isNotable && kind === 'protocol'));
 }
 
-function topicKey(draft: Draft, origin: RequestOrigin | undefined): string {
+function topicKey(draft: CaptionDraft, origin: RequestOrigin | undefined): string {
   const topic = draft.topic ?? `routine ${topicOf(draft.text)}`;
   return isFollowed(draft, origin) ? `${origin?.operation.invoke} ${topic}` : topic;
 }

@@ -1,6 +1,6 @@
 import { FIRST_SEEDS, type Mutant, type MutantList } from '../../../search/mutate/mutant.js';
 import { NONE, SEEN } from '../../../search/mutate/switches.js';
-import type { Trial, TrialOutcome } from '../../../search/mutate/trial.js';
+import type { MutantTrial, TrialOutcome } from '../../../search/mutate/trial.js';
 import { RunawayHandler } from '../../workers/pool/executor.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { mapInParallel, type Task } from '../task.js';
@@ -58,7 +58,7 @@ const ROUND_SEEDS_MAX = 200;
  * other mutant can change the outcome of these runs.
  */
 interface Baseline extends Pick<TrialOutcome, 'digest' | 'steps'> {
-  readonly trial: Trial;
+  readonly trial: MutantTrial;
   readonly seen: Uint8Array;
 }
 
@@ -169,7 +169,7 @@ class MutationTest {
     }
   }
 
-  private async submit(mutant: number, trials: readonly Trial[]): Promise<readonly TrialOutcome[]> {
+  private async submit(mutant: number, trials: readonly MutantTrial[]): Promise<readonly TrialOutcome[]> {
     const { executor, signal } = this.task;
     const outcomes = await executor.submit(
       { kind: 'trials', targets: this.options.targets, mutant, trials },
@@ -179,7 +179,7 @@ class MutationTest {
     return outcomes;
   }
 
-  private killerOf({ scenario, seed }: Trial, property: string, message: string): Killer {
+  private killerOf({ scenario, seed }: MutantTrial, property: string, message: string): Killer {
     return { scenario: this.list.scenarios[scenario]!.name, seed, property, message };
   }
 }

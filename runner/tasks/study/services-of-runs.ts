@@ -1,6 +1,6 @@
 import { groupBy } from '../../../collections/maps.js';
 import type { Period } from '../../../harness/check/service-sample.js';
-import { clustersOf } from '../../../harness/timeline/periods.js';
+import { periodClustersOf } from '../../../harness/timeline/periods.js';
 import type { Lane } from '../../../report/html/plots/timeline-plot.js';
 import type { FirstRun, ServiceOfRuns } from '../../../report/html/study-figures/study-figures.js';
 import { outageLengths, pooledLatencies } from './estimator/distributions.js';
@@ -65,7 +65,9 @@ export function firstRunsOf(study: Study, measured: readonly Measured[]): FirstR
 /** Returns the periods in which some key of a group has no quorum, or null if there is no count. */
 function countedLosses({ runs, isCounted }: Replay, seed: number, group: number): Period[] | null {
   const sets = runs[seed - 1]!.context.counted.filter((set) => set.group === group);
-  return isCounted ? clustersOf(sets.flatMap(({ losses }) => losses)).map(({ from, to }) => ({ from, to })) : null;
+  return isCounted
+    ? periodClustersOf(sets.flatMap(({ losses }) => losses)).map(({ from, to }) => ({ from, to }))
+    : null;
 }
 
 function unmeasuredPeriods(run: Measured): Period[] {

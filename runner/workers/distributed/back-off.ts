@@ -9,7 +9,7 @@ export const RETRY_MS = 500;
  *
  * @param Base BullMQ's class, which is loaded on demand
  */
-export function withBackOff(Base: typeof Worker<unknown>): typeof Worker<unknown> {
+export function workerWithBackOff(Base: typeof Worker<unknown>): typeof Worker<unknown> {
   return class extends Base {
     /** BullMQ would repeat this call at once. */
     protected override async moveToActive(token: string, name?: string): Promise<Job<unknown>> {

@@ -31,7 +31,7 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
  * Measures how long a peer's heartbeat has not changed. It adds up the observer's own intervals between successful
  * reads, so that neither clock skew nor an outage of Redis makes a peer look dead.
  */
-export class Silence {
+export class HeartbeatSilence {
   ms = 0;
   latest: string | undefined;
 

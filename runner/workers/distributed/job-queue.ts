@@ -6,7 +6,7 @@ import type { SubmitOptions } from '../pool/executor.js';
 import { decode, toJson } from './encoding.js';
 import { beatMsFor, pause } from './heartbeats.js';
 import { keysOf, OFFERS_KEY, PREFIX, removeQueue } from './keys.js';
-import { fromRemoteError, replySchema, type Offer, type Reply, type Request } from './messages.js';
+import { fromRemoteError, replySchema, type Offer, type JobReply, type JobRequest } from './messages.js';
 import { disputesIn } from './read-check.js';
 import type { RedisConnection } from './redis-connection.js';
 import type { RemoteJob } from './remote-jobs.js';
@@ -101,7 +101,7 @@ export class JobQueue {
   private add(id: string, pending: Pending): void {
     pending.outages = this.connection.outages;
     pending.isMissing = false;
-    const request: Request = { job: pending.job, isolated: pending.options.isolated === true };
+    const request: JobRequest = { job: pending.job, isolated: pending.options.isolated === true };
     const options = { jobId: id, removeOnComplete: true, removeOnFail: true };
     this.queue.add(pending.job.kind, toJson(request), options).catch(this.connection.report);
   }
@@ -145,7 +145,7 @@ export class JobQueue {
 
   private receive(encoded: Uint8Array): void {
     this.replies.read++;
-    let reply: Reply;
+    let reply: JobReply;
     try {
       reply = decode(replySchema, encoded, 'reply');
     } catch (error) {

@@ -1,7 +1,7 @@
 import { fingerprintLike } from '../../input/loading/file-reads.js';
 import { WorkerPool } from '../pool/pool.js';
 import { toJson } from './encoding.js';
-import { LEASE_MS_DEFAULT, Silence } from './heartbeats.js';
+import { LEASE_MS_DEFAULT, HeartbeatSilence } from './heartbeats.js';
 import { keysOf, OFFERS_KEY, PREFIX, removeQueue } from './keys.js';
 import type { WorkerStatus } from './messages.js';
 import { matchOffer, readOffer } from './offers.js';
@@ -21,9 +21,9 @@ export interface WorkerIdentity {
 }
 
 /** A worker's relation to one queue: it examines the offer, takes or refuses the jobs, and reports its status. */
-export class Membership {
+export class QueueMembership {
   leaseMs = LEASE_MS_DEFAULT;
-  private readonly coordinator = new Silence();
+  private readonly coordinator = new HeartbeatSilence();
   private consumer: QueueConsumer | undefined;
   private refusal: string | undefined;
   /** The time until the offer is examined again. A refusal is not final, because the files may still be arriving. */

@@ -36,7 +36,7 @@ export type WorkerStatus = z.infer<typeof statusSchema>;
 
 /** The data of a BullMQ job. */
 export const requestSchema = z.strictObject({ job: remoteJobSchema, isolated: z.boolean() });
-export type Request = z.infer<typeof requestSchema>;
+export type JobRequest = z.infer<typeof requestSchema>;
 
 const errorSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('usage'), code: text, message: text, hint: text.optional() }),
@@ -64,7 +64,7 @@ export const replySchema = z.object({
   result: z.unknown().optional(),
   error: errorSchema.optional(),
 });
-export type Reply = z.infer<typeof replySchema>;
+export type JobReply = z.infer<typeof replySchema>;
 
 /** @param firstSeed the index in the original job of the first seed that was run */
 export function toRemoteError(error: unknown, firstSeed = 0): RemoteError {

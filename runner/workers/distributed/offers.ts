@@ -8,7 +8,7 @@ import { programFiles } from '../../input/loading/program-files.js';
 import type { Executor } from '../pool/executor.js';
 import { decode } from './encoding.js';
 import { offerSchema, versionSchema, type Offer } from './messages.js';
-import { isScenarioFile, type Subject } from './remote-jobs.js';
+import { isScenarioFile, type JobSources } from './remote-jobs.js';
 import { Sources } from './sources.js';
 
 /** The build that this process has loaded. The files may be replaced while it runs. */
@@ -23,7 +23,7 @@ export function thisBuild(): string {
  *
  * @throws UsageError if a scenario file has no path that is valid on other machines
  */
-export async function makeOffer(subject: Subject, leaseMs: number, local: Executor): Promise<Offer> {
+export async function makeOffer(subject: JobSources, leaseMs: number, local: Executor): Promise<Offer> {
   const outside = subject.files.find((file) => isAbsolute(file));
   if (outside !== undefined)
     throw new UsageError(
@@ -68,7 +68,7 @@ export async function matchOffer(offer: Offer, allowed: readonly string[], local
   return check(new Sources(offer, programs), true);
 }
 
-async function programsOf({ files }: Subject, local: Executor): Promise<string[]> {
+async function programsOf({ files }: JobSources, local: Executor): Promise<string[]> {
   const programs: string[] = [];
   for (const file of files) programs.push(...(await programFiles(file, local)));
   return programs;

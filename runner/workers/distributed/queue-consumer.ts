@@ -2,10 +2,10 @@ import type { Job as QueuedJob, Worker } from 'bullmq';
 import type { SeedOutcome } from '../../../search/index.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
 import { WorkerPool } from '../pool/pool.js';
-import { RETRY_MS, withBackOff } from './back-off.js';
+import { RETRY_MS, workerWithBackOff } from './back-off.js';
 import { decode, invalidMessage, toCompressedJson } from './encoding.js';
 import { keysOf, PREFIX } from './keys.js';
-import { requestSchema, toRemoteError, type Offer, type Reply, type Request } from './messages.js';
+import { requestSchema, toRemoteError, type Offer, type JobReply, type JobRequest } from './messages.js';
 import type { RedisConnection } from './redis-connection.js';
 import { subjectKey, subjectOf } from './remote-jobs.js';
 import type { Sources } from './sources.js';
@@ -19,7 +19,7 @@ const STALLS_BEFORE_SUSPICION = 2;
 /** The time after which the threads of an idle queue are terminated, to free their memory for other queues. */
 const IDLE_MS = 5_000;
 
-type Answer = Omit<Reply, 'id'>;
+type Answer = Omit<JobReply, 'id'>;
 
 /**
  * A worker's end of a BullMQ queue whose offer it has accepted. Simulations run in worker threads, so this thread is
@@ -49,7 +49,7 @@ export class QueueConsumer {
     private readonly workerId: string,
   ) {
     const { leaseMs } = queue.offer;
-    const PausingWorker = withBackOff(connection.bullmq.Worker);
+    const PausingWorker = workerWithBackOff(connection.bullmq.Worker);
     this.worker = new PausingWorker(queue.name, (job, token) => this.process(job, token), {
       connection: connection.redis,
       prefix: PREFIX,
@@ -109,7 +109,7 @@ export class QueueConsumer {
     }
     // BullMQ completes the job on the same connection, so Redis gets the reply first, and both share one round trip.
     const { redis, report } = this.connection;
-    const reply: Reply = { id, worker: this.workerId, reads, ...answer };
+    const reply: JobReply = { id, worker: this.workerId, reads, ...answer };
     redis.rpush(keysOf(this.queue.name).replies, toCompressedJson(reply)).catch(report);
   }
 
@@ -134,7 +134,7 @@ export class QueueConsumer {
    * Runs a job while nothing else runs in this process. Before each seed, it stores the seed's number, counted from 1,
    * as the job's progress. If the process dies, the next worker finds that number and reports the seed.
    */
-  private async runAlone(queued: QueuedJob<unknown>, request: Request): Promise<Answer> {
+  private async runAlone(queued: QueuedJob<unknown>, request: JobRequest): Promise<Answer> {
     const { job } = request;
     if (job.kind !== 'seeds') {
       await queued.updateProgress(1);
@@ -152,7 +152,7 @@ export class QueueConsumer {
     return { result: outcomes };
   }
 
-  private async run({ id }: QueuedJob<unknown>, { job, isolated }: Request): Promise<unknown> {
+  private async run({ id }: QueuedJob<unknown>, { job, isolated }: JobRequest): Promise<unknown> {
     if (this.isStopped) throw new Error('the worker has stopped');
     this.threads ??= new WorkerPool({ onLog: (text) => this.connection.log(text.replace(/\n$/, '')) });
     const onProgress = (done: number | null): void => void (done !== null && this.progress.set(id!, done));

@@ -8,7 +8,7 @@ import { checkOptions, rules } from '../../tasks/check-options.js';
 import { withoutPasswords } from '../passwords.js';
 import { beatMsFor, pause } from './heartbeats.js';
 import { OFFERS_KEY, QUEUE_NAME } from './keys.js';
-import { Membership, type WorkerIdentity } from './membership.js';
+import { QueueMembership, type WorkerIdentity } from './membership.js';
 import { thisBuild } from './offers.js';
 import { RedisConnection } from './redis-connection.js';
 import { ThreadSlots } from './thread-slots.js';
@@ -35,7 +35,7 @@ export interface RedisWorkerOptions {
  * `bullmq` and `ioredis`.
  */
 export class RedisWorker {
-  private readonly memberships = new Map<string, Membership>();
+  private readonly memberships = new Map<string, QueueMembership>();
   /** The memberships that have ended, until their queues have been removed. */
   private readonly ending = new Map<string, Promise<unknown>>();
   private readonly closing = new AbortController();
@@ -90,7 +90,7 @@ export class RedisWorker {
     if (this.closing.signal.aborted) return;
     for (const name of Object.keys(beats))
       if (QUEUE_NAME.test(name) && !this.memberships.has(name) && !this.ending.has(name))
-        this.memberships.set(name, new Membership(this.connection, name, this.identity));
+        this.memberships.set(name, new QueueMembership(this.connection, name, this.identity));
     for (const [name, membership] of this.memberships) {
       if (membership.beat(beats[name], intervalMs)) continue;
       this.memberships.delete(name);

@@ -103,7 +103,7 @@ export function isRemote(job: Job): job is RemoteJob {
 }
 
 /** The source code that a job loads in addition to splitbrain's build. */
-export interface Subject {
+export interface JobSources {
   /** Scenario files, relative to the working directory. */
   readonly files: readonly string[];
   /** Built-in protocols whose source files are mutated. */
@@ -114,7 +114,7 @@ export function isScenarioFile(target: string): boolean {
   return isYaml(target) || isCode(target);
 }
 
-export function subjectOf(job: RemoteJob): Subject {
+export function subjectOf(job: RemoteJob): JobSources {
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
   return {
     files: targets.filter(isScenarioFile),
@@ -122,7 +122,7 @@ export function subjectOf(job: RemoteJob): Subject {
   };
 }
 
-export function subjectKey({ files, protocols }: Subject): string {
+export function subjectKey({ files, protocols }: JobSources): string {
   return JSON.stringify([files, protocols]);
 }
 

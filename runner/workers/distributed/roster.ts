@@ -1,4 +1,4 @@
-import { Silence } from './heartbeats.js';
+import { HeartbeatSilence } from './heartbeats.js';
 import { decode } from './encoding.js';
 import { statusSchema, type WorkerStatus } from './messages.js';
 
@@ -6,7 +6,7 @@ import { statusSchema, type WorkerStatus } from './messages.js';
 export class Roster {
   /** The latest status of each live worker, by id. */
   readonly workers = new Map<string, WorkerStatus>();
-  private readonly silences = new Map<string, Silence>();
+  private readonly silences = new Map<string, HeartbeatSilence>();
 
   constructor(
     private readonly leaseMs: number,
@@ -23,7 +23,7 @@ export class Roster {
     for (const id of this.silences.keys()) if (!Object.hasOwn(statuses, id)) this.silences.delete(id);
     const dead: string[] = [];
     for (const [id, encoded] of Object.entries(statuses)) {
-      const silence = this.silences.get(id) ?? new Silence();
+      const silence = this.silences.get(id) ?? new HeartbeatSilence();
       this.silences.set(id, silence);
       silence.observe(encoded, intervalMs);
       try {

@@ -6,7 +6,7 @@ import { resolveModule } from '../../../runtime/javascript/loader/resolve-module
 import { packageFolders } from '../../../runtime/javascript/loader/source-files.js';
 import { sourceFiles } from '../../input/loading/code-version.js';
 import { someOf } from '../../tasks/study/measured.js';
-import type { Subject } from './remote-jobs.js';
+import type { JobSources } from './remote-jobs.js';
 import { PACKAGE_ROOT } from '../../input/package-root.js';
 import { nativePath, posixPath, withSlashes } from '../../../runtime/javascript/fs/native-paths.js';
 import type { Mode } from '../../../runtime/javascript/loader/package-maps.js';
@@ -29,7 +29,7 @@ export class Sources {
   private readonly packages = new Set<string>();
 
   /** @param programs the files of the scenarios' programs */
-  constructor({ files, protocols }: Subject, programs: readonly string[] = []) {
+  constructor({ files, protocols }: JobSources, programs: readonly string[] = []) {
     forgetFiles();
     for (const [file, text] of sourceFiles([...files, ...programs], (...source) => this.namedImports(...source)))
       this.addFile(relative('.', file), file, text);

@@ -8,7 +8,7 @@ import { readHistoryText } from '../../../harness/check/history/history-text.js'
 import { nearest } from '../../../harness/nearest.js';
 import { checkOutputs, writeAtomically } from '../../input/files/files.js';
 import { writeHistoryFile } from '../../input/files/history-file.js';
-import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';
+import type { FormattedHistoryCheck, CheckFlags, Job } from '../pool/jobs.js';
 import { verdictProgram } from '../../input/files/page-html.js';
 import type { CheckReport } from '../../../report/json/reports.js';
 import { readRunHistory, type RunHistory } from '../../input/files/jepsen-store-history.js';
@@ -62,7 +62,7 @@ function readInput(
 export async function executeCheck(
   { file, source, flags, colour, columns }: Extract<Job, { kind: 'check' }>,
   stopped: () => boolean,
-): Promise<CheckedHistory> {
+): Promise<FormattedHistoryCheck> {
   checkNames(flags);
   const historyFile = historyIn(file);
   checkOutputs([flags.history, flags.html, flags.svg], [historyFile]);

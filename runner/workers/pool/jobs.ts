@@ -25,7 +25,7 @@ import type { ZooFinding } from '../../../search/fuzz/zoo.js';
 import type { CausalChain, ShrinkOutcome, PlacedEvent, Repro, WrittenOut } from '../../../diagnosis/index.js';
 import type { SeedOutcome } from '../../../search/index.js';
 import type { MutantList } from '../../../search/mutate/mutant.js';
-import type { Trial, TrialOutcome } from '../../../search/mutate/trial.js';
+import type { MutantTrial, TrialOutcome } from '../../../search/mutate/trial.js';
 import type { ModelSource } from '../../tasks/explore/load-model.js';
 import type { Assignment, Findings } from '../../tasks/grade/assignment.js';
 import type { FileReads } from '../../input/loading/file-reads.js';
@@ -253,7 +253,7 @@ export type Job =
       readonly targets: readonly string[];
       /** The mutant's index, or -1 for the unmodified code. */
       readonly mutant: number;
-      readonly trials: readonly Trial[];
+      readonly trials: readonly MutantTrial[];
     };
 
 /** The limits that a pool enforces on a job, apart from those on a single step. */
@@ -343,7 +343,7 @@ export interface JobResults {
   counterexample: Confirmation;
   module: unknown;
   verify: VerifyReport;
-  check: CheckedHistory;
+  check: FormattedHistoryCheck;
   cap: CapReport;
   'cap-scenario': CapReport;
   zoo: ZooFinding;
@@ -365,7 +365,7 @@ export interface JobResults {
 }
 
 /** The result of a history check, formatted for output. */
-export interface CheckedHistory {
+export interface FormattedHistoryCheck {
   readonly verdict: CheckReport['verdict'];
   /** Human-readable text, or JSON with `--json`. */
   readonly text: string;

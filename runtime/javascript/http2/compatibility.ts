@@ -46,16 +46,17 @@ export function emitRequest(
   const Request = (options.Http2ServerRequest ?? real.Http2ServerRequest) as Constructor<Http2.Http2ServerRequest>;
   const Response = (options.Http2ServerResponse ?? real.Http2ServerResponse) as Constructor<Http2.Http2ServerResponse>;
   const [request, response] = [new Request(stream, headers, undefined, rawHeaders), new Response(stream)];
-  const isHandled = (event: string): boolean => server.emit(event, request, response);
+  /** Returns true if the event had a listener. */
+  const emit = (event: string): boolean => server.emit(event, request, response);
   const reject = (statusCode: number): void => void Object.assign(response, { statusCode }).end();
   if (headers[':method'] === 'CONNECT') {
-    if (!isHandled('connect')) reject(405);
+    if (!emit('connect')) reject(405);
   } else if (headers.expect === undefined) {
-    isHandled('request');
+    emit('request');
   } else if (headers.expect !== '100-continue') {
-    if (!isHandled('checkExpectation')) reject(417);
-  } else if (!isHandled('checkContinue')) {
+    if (!emit('checkExpectation')) reject(417);
+  } else if (!emit('checkContinue')) {
     response.writeContinue();
-    isHandled('request');
+    emit('request');
   }
 }

@@ -9,7 +9,7 @@ import { PURPOSE } from '../../../harness/run/purpose.js';
 import type { Bounds } from '../model/limits/bounds.js';
 import type { ModelViolation } from '../model/monitors/violation.js';
 import { freshState, initialRow } from '../model/initial-state.js';
-import { Model } from '../model/model.js';
+import { ExploredModel } from '../model/model.js';
 import { setUp, type Setup } from '../model/setup.js';
 import type { PathStep, StepChoice } from '../model/step.js';
 import type { Counterexample } from '../search/search-types.js';
@@ -190,7 +190,7 @@ export function startingRepro(scenario: Scenario, settings: Settings, bug: strin
 
 /** Returns the first steps of the nodes. A path omits them if they send nothing, but they may draw timer durations. */
 function silentStarts(scenario: Scenario, setup: Setup): PathStep[] {
-  const model = new Model(scenario, setup, new Set(setup.config.standby));
+  const model = new ExploredModel(scenario, setup, new Set(setup.config.standby));
   const nodes = initialRow(model, freshState(model)).slice(0, setup.nodes.count);
   return nodes.flatMap((part) => model.parts.moves(part)[0]?.step ?? []).filter(({ kind }) => kind === 'start');
 }

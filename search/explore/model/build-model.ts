@@ -13,11 +13,11 @@ import {
 } from '../transition-system.js';
 import type { Bounds } from './limits/bounds.js';
 import type { NodeMove } from './context.js';
-import { coverageOf, whyNoDeadlockCheck, type ModelCoverage } from './limits/coverage.js';
+import { modelCoverageOf, whyNoDeadlockCheck, type ModelCoverage } from './limits/coverage.js';
 import { encode } from './encoding.js';
 import { growingFields, type GrowingField } from './limits/growing-fields.js';
 import { freshState, initialRow, withSilentStarts } from './initial-state.js';
-import { Model } from './model.js';
+import { ExploredModel } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './limits/reached.js';
@@ -28,7 +28,7 @@ import { together, type ModelViolation } from './monitors/violation.js';
 export type { ModelViolation };
 
 /** The options of `buildModel`. */
-export interface ModelOptions {
+export interface BuildModelOptions {
   /** Bounds that replace the protocol's own and the defaults. */
   readonly bounds?: Partial<Bounds>;
   /** A planted bug to enable, overriding the scenario's. With `from`, the run's bug applies instead. */
@@ -56,7 +56,7 @@ export interface ProtocolModel extends TransitionSystem<PathStep, ModelViolation
  * its faults, latencies and duration play no part.
  * @throws UsageError if the scenario cannot be modelled (`not-explorable`), or if a bound or a declaration is invalid
  */
-export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: ModelOptions = {}): ProtocolModel {
+export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: BuildModelOptions = {}): ProtocolModel {
   const setup = setUp(
     scenario,
     bounds,
@@ -112,22 +112,27 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     exportPart: (part) => parts.export(part),
     importPart: (contents) => parts.import(contents),
     endViolation: () => endViolation,
-    coverage: () => coverageOf(model, scenario, reached),
+    coverage: () => modelCoverageOf(model, scenario, reached),
     growingFields: () => growingFields(model),
   };
 }
 
 /** The components of a model. Its parts depend on the reductions, so a change of these needs new components. */
 interface Assembly {
-  readonly model: Model;
-  readonly parts: Model['parts'];
+  readonly model: ExploredModel;
+  readonly parts: ExploredModel['parts'];
   readonly initial: readonly StatePart[];
   readonly goals: readonly ((slots: readonly StatePart[]) => boolean)[];
   readonly reached: Reached;
 }
 
 function assemble(scenario: Scenario, setup: Setup, from: Simulation | undefined, reductions?: Reductions): Assembly {
-  const model = new Model(scenario, setup, from ? unbornNodes(from.system) : new Set(setup.config.standby), reductions);
+  const model = new ExploredModel(
+    scenario,
+    setup,
+    from ? unbornNodes(from.system) : new Set(setup.config.standby),
+    reductions,
+  );
   const initial = slotsOf(
     model,
     from ? initialRow(model, pausedState(model, from)) : withSilentStarts(model, initialRow(model, freshState(model))),
@@ -138,7 +143,7 @@ function assemble(scenario: Scenario, setup: Setup, from: Simulation | undefined
 
 function identityOf(
   { name }: Scenario,
-  { setup, parts }: Model,
+  { setup, parts }: ExploredModel,
   initial: readonly StatePart[],
   from?: Simulation,
 ): string {
@@ -152,7 +157,7 @@ function identityOf(
  * other slots wait.
  */
 function slotsOf(
-  { parts, operations, nodes, budget, invariants, setup }: Model,
+  { parts, operations, nodes, budget, invariants, setup }: ExploredModel,
   row: readonly StatePart[],
 ): readonly StatePart[] {
   const slots = row.slice(0, operations.slotCount);
@@ -181,7 +186,7 @@ function slotsOf(
   );
 }
 
-function deadlockIn(model: Model, row: readonly StatePart[]): ModelViolation | null {
+function deadlockIn(model: ExploredModel, row: readonly StatePart[]): ModelViolation | null {
   // After a fault, a client that gets no reply times out, which is no error.
   const { budget, clients } = model;
   if (whyNoDeadlockCheck(model) !== null || budget.table.get(row[budget.slot]!).faults > 0) return null;
@@ -189,7 +194,10 @@ function deadlockIn(model: Model, row: readonly StatePart[]): ModelViolation | n
   return message === undefined ? null : { property: DEADLOCK, message };
 }
 
-function goalChecker({ world, parts }: Model, goal: LivenessGoal<object>): (slots: readonly StatePart[]) => boolean {
+function goalChecker(
+  { world, parts }: ExploredModel,
+  goal: LivenessGoal<object>,
+): (slots: readonly StatePart[]) => boolean {
   const results = new ReadTree();
   const holds = (read: Read): number => (goal.holds(world.show(read, 0)) ? 1 : 0);
   const observed = (read: Read): number => parts.merges.observe(() => `the goal "${goal.name}"`, read, holds, String);

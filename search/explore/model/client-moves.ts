@@ -1,20 +1,20 @@
 import { freeze } from 'immer';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
 import { NONE, VIOLATED, type StatePart, type Read, type Refutation, type Update } from '../transition-system.js';
-import { Clients, refOf, type RequestAttempt, type ClientsState } from './clients.js';
+import { ModelClients, refOf, type RequestAttempt, type ClientsState } from './clients.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
 import type { ModelViolation } from './monitors/violation.js';
 import type { HistoryMonitor } from './monitors/history-monitor.js';
 import { NEW_REQUESTS } from './mailboxes.js';
-import type { Network } from './network.js';
+import type { ModelNetwork } from './network.js';
 import type { PartTable } from './parts.js';
 import { silentStep, stepMessage, type StepAction, type StepMessage, type StepRequest } from './step.js';
 import type { ModelRequests } from './workload.js';
 
 interface Context extends ModelContext {
-  readonly network: Network;
+  readonly network: ModelNetwork;
   readonly workload: ModelRequests;
   readonly history: HistoryMonitor;
 }
@@ -38,7 +38,7 @@ export const SINGLE_REPLIES = 'one reply to each request';
 
 /** The moves of the clients. A request or a reply arrives either within the step that sends it, or in any later one. */
 export class ClientMoves {
-  readonly behaviour: Clients;
+  readonly behaviour: ModelClients;
   private readonly states: PartTable<ClientsState>;
   private readonly offers: PartTable<Offer>;
   private readonly slot: number = NONE;
@@ -47,7 +47,7 @@ export class ClientMoves {
 
   constructor(private readonly model: Context) {
     const { setup, parts, operations, workload, history } = model;
-    this.behaviour = new Clients(setup, workload, history);
+    this.behaviour = new ModelClients(setup, workload, history);
     const mayRetry = this.behaviour.retries && setup.bounds.attempts > 1;
     this.delaysAllReplies = mayRetry || model.reductions.refuted.includes(SINGLE_REPLIES);
     this.states = parts.define<ClientsState>({

@@ -23,7 +23,7 @@ export interface OpenRequest extends RequestAttempt {
   readonly isUncertain: boolean;
 }
 
-export interface Client {
+export interface ModelClient {
   readonly name: string;
   readonly process: number;
   readonly sequence: number;
@@ -37,7 +37,7 @@ export interface Client {
 
 /** The state of all clients and of their history. It is immutable. */
 export interface ClientsState {
-  readonly clients: readonly Client[];
+  readonly clients: readonly ModelClient[];
   readonly issued: number;
   readonly nextUnique: number;
   readonly histories: Histories;
@@ -53,7 +53,7 @@ type Next = ClientsState | ModelViolation;
 const PROCESS_STRIDE = 1_000_000;
 
 /** The behaviour of clients, as functions from state to state. It follows the engine's `Clients`. */
-export class Clients {
+export class ModelClients {
   readonly retries: boolean;
   /** True once a request has had a second reply, so that the order of replies can matter. */
   hasSecondReply = false;
@@ -66,7 +66,7 @@ export class Clients {
     this.retries = setup.config.clients?.retry === true;
   }
 
-  newClient(name: string, process: number): Client {
+  newClient(name: string, process: number): ModelClient {
     const next = this.workload.templates.findIndex(({ client }) => client === name);
     return { name, process, sequence: 0, open: null, next, variables: {}, timedOut: [] };
   }
@@ -148,16 +148,16 @@ export class Clients {
    * Returns the clients whose timeout is worth exploring. A request that stays open has the same meaning in a history
    * as one that timed out, so a timeout matters only if the client is needed for a further request.
    */
-  impatient(state: ClientsState): Client[] {
+  impatient(state: ClientsState): ModelClient[] {
     if (state.issued >= this.setup.bounds.requests) return [];
     const busy = state.clients.filter(({ open }) => open !== null);
     if (this.workload.isScript) return busy.filter((client) => this.following(client, 'info') >= 0);
-    const isNeeded = (client: Client): boolean =>
+    const isNeeded = (client: ModelClient): boolean =>
       this.hasMemory(client) || this.following(client, 'info') >= 0 || this.following(client, 'fail') >= 0;
     return this.issuers(state).length > 0 ? busy.filter(isNeeded) : busy;
   }
 
-  timeOut(state: ClientsState, client: Client): Next {
+  timeOut(state: ClientsState, client: ModelClient): Next {
     const { isWaiting, isUncertain, sequence } = client.open!;
     return this.close(
       state,
@@ -171,22 +171,22 @@ export class Clients {
   }
 
   /** Returns the clients that may issue the next request. Of clients that are interchangeable, one is enough. */
-  private issuers({ clients, issued }: ClientsState): Client[] {
+  private issuers({ clients, issued }: ClientsState): ModelClient[] {
     if (issued >= this.setup.bounds.requests) return [];
     const idle = clients.filter(({ open }) => open === null);
     if (this.workload.isScript) return idle.filter(({ next }) => next >= 0);
     const [fresh, used] = [idle.filter(({ sequence }) => sequence === 0), idle.filter(({ sequence }) => sequence > 0)];
-    const hasMemory = (client: Client): boolean => this.hasMemory(client);
+    const hasMemory = (client: ModelClient): boolean => this.hasMemory(client);
     return [...used.filter(hasMemory), ...[...fresh, ...used.filter((client) => !hasMemory(client))].slice(0, 1)];
   }
 
-  private hasMemory({ next, variables }: Client): boolean {
+  private hasMemory({ next, variables }: ModelClient): boolean {
     return this.retries || next >= 0 || Object.keys(variables).length > 0;
   }
 
   private firstAttempts(
     { nextUnique }: ClientsState,
-    { name: client, sequence, next, variables }: Client,
+    { name: client, sequence, next, variables }: ModelClient,
   ): RequestAttempt[] {
     return this.workload.templates.flatMap((one, template) => {
       if (next >= 0 ? template !== next : !one.isFirst) return [];
@@ -195,7 +195,7 @@ export class Clients {
     });
   }
 
-  private succeed(state: ClientsState, client: Client, result: Plain): Next {
+  private succeed(state: ClientsState, client: ModelClient, result: Plain): Next {
     const { args, name, template } = client.open!;
     const completion = completionOf(args, valueOf(args), result);
     const { type, value } = completion;
@@ -212,7 +212,7 @@ export class Clients {
     return this.record(state, client, { ...client, open: null, next, variables: Object.fromEntries(kept) }, completion);
   }
 
-  private close(state: ClientsState, client: Client, outcome: Pick<ClientEvent, 'type' | 'error'>): Next {
+  private close(state: ClientsState, client: ModelClient, outcome: Pick<ClientEvent, 'type' | 'error'>): Next {
     const process = client.process + (outcome.type === 'info' ? PROCESS_STRIDE : 0);
     return this.record(
       state,
@@ -223,7 +223,7 @@ export class Clients {
   }
 
   /** Returns the template that must follow the client's open request, or -1. */
-  private following({ name, open, next }: Client, outcome: ClientEvent['type']): number {
+  private following({ name, open, next }: ModelClient, outcome: ClientEvent['type']): number {
     const { templates, isScript } = this.workload;
     const { template } = open!;
     if (template < 0) return next;
@@ -234,8 +234,8 @@ export class Clients {
 
   private record(
     state: ClientsState,
-    { process, open }: Client,
-    after: Client,
+    { process, open }: ModelClient,
+    after: ModelClient,
     outcome: Pick<ClientEvent, 'type'> & Partial<ClientEvent>,
   ): Next {
     const key = keyOf(open!.args);
@@ -252,6 +252,6 @@ export function refOf({ client, sequence, attempt }: StepRequest): string {
   return formatRef(client, sequence, attempt);
 }
 
-function withClient(state: ClientsState, client: Client): ClientsState {
+function withClient(state: ClientsState, client: ModelClient): ClientsState {
   return { ...state, clients: state.clients.map((other) => (other.name === client.name ? client : other)) };
 }

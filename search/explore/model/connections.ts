@@ -31,7 +31,7 @@ interface Link {
  * The connections between nodes. Each end sees a prefix of the messages of the old connection, then a reset, then the
  * new connection. It may notice the reset after any delay, and until then the messages that it sends are lost.
  */
-export class Connections {
+export class ModelConnections {
   private readonly links: PartTable<Link>;
   private readonly statuses: PartTable<ConnectionStatus>;
   private readonly slot: number;

@@ -1,6 +1,6 @@
 import type { FairStep } from '../../../engine/index.js';
 import type { Move, StatePart, Reductions, Update } from '../transition-system.js';
-import type { Budget } from './limits/budget.js';
+import type { BudgetSlot } from './limits/budget.js';
 import type { Renaming } from './deep-copy.js';
 import type { ModelViolation } from './monitors/violation.js';
 import type { Envelope } from './node-state.js';
@@ -35,7 +35,7 @@ export interface ModelContext {
   readonly renamings: readonly Renaming[];
   readonly parts: Parts;
   readonly operations: Operations;
-  readonly budget: Budget;
+  readonly budget: BudgetSlot;
   readonly nodes: {
     readonly runner: { readonly sharing: SharedObjects };
     deliver(message: Envelope, receiver: StatePart, source: StatePart): NodeMove[];

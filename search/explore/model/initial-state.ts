@@ -2,7 +2,7 @@ import type { NodeId } from '../../../engine/index.js';
 import { NONE, type StatePart } from '../transition-system.js';
 import type { ClientsState } from './clients.js';
 import type { ConnectionStatus } from './connections.js';
-import type { Model } from './model.js';
+import type { ExploredModel } from './model.js';
 import type { Envelope, NodeState } from './node-state.js';
 
 /** The contents of a model's initial state. */
@@ -16,7 +16,7 @@ export interface InitialState {
 }
 
 /** Returns the state before any node has started. */
-export function freshState({ setup, workload, nodes: moves, clients: { behaviour } }: Model): InitialState {
+export function freshState({ setup, workload, nodes: moves, clients: { behaviour } }: ExploredModel): InitialState {
   const { config, nodes } = setup;
   const standby = new Set(config.standby as readonly NodeId[] | undefined);
   const clients = workload.clients.map((name, i) => behaviour.newClient(name, i));
@@ -35,7 +35,7 @@ export function freshState({ setup, workload, nodes: moves, clients: { behaviour
 
 /** Returns the part in each slot, followed by the datagrams in flight. */
 export function initialRow(
-  model: Model,
+  model: ExploredModel,
   { nodes, connections, inFlight, clients, memories }: InitialState,
 ): StatePart[] {
   const { budget, network, invariants, clock } = model;
@@ -49,7 +49,10 @@ export function initialRow(
 }
 
 /** Starts all nodes within the initial state, if that involves no choice, datagram or violation. */
-export function withSilentStarts({ parts, operations }: Model, unstarted: readonly StatePart[]): readonly StatePart[] {
+export function withSilentStarts(
+  { parts, operations }: ExploredModel,
+  unstarted: readonly StatePart[],
+): readonly StatePart[] {
   const row = [...unstarted];
   for (const node of operations.nodeSlots) {
     const starts = parts.moves(row[node]!);

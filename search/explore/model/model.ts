@@ -2,14 +2,14 @@ import { numbered } from '../../../checkers/values.js';
 import type { FairStep } from '../../../engine/index.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
 import type { Move, Reductions, Refutation } from '../transition-system.js';
-import { Budget } from './limits/budget.js';
+import { BudgetSlot } from './limits/budget.js';
 import { ClientMoves } from './client-moves.js';
 import type { ModelContext, Scheduling } from './context.js';
 import type { Renaming } from './deep-copy.js';
 import { declarationsOf } from './field-rules.js';
 import { HistoryMonitor } from './monitors/history-monitor.js';
 import { InvariantMonitor } from './monitors/invariant-monitor.js';
-import { Network } from './network.js';
+import { ModelNetwork } from './network.js';
 import { NodeMoves } from './node-moves.js';
 import { cutBy, Operations } from './operations.js';
 import { Parts, type PartTable } from './parts.js';
@@ -21,15 +21,15 @@ import { ModelWorld } from './model-world.js';
 import { ONE_INCARNATION } from './node-state.js';
 
 /** The components of a model. Each owns some slots of the state, and contributes moves or updates. */
-export class Model implements ModelContext {
+export class ExploredModel implements ModelContext {
   readonly parts: Parts;
   readonly operations: Operations;
   readonly workload: ModelRequests;
   readonly renamings: readonly Renaming[];
   readonly history: HistoryMonitor;
-  readonly budget: Budget;
+  readonly budget: BudgetSlot;
   readonly nodes: NodeMoves;
-  readonly network: Network;
+  readonly network: ModelNetwork;
   readonly clients: ClientMoves;
   readonly world: ModelWorld;
   readonly invariants: InvariantMonitor;
@@ -50,9 +50,9 @@ export class Model implements ModelContext {
     this.workload = new ModelRequests(setup);
     this.renamings = renamingsOf(setup, this.workload);
     this.history = new HistoryMonitor(scenario);
-    this.budget = new Budget(setup.bounds, parts, operations);
+    this.budget = new BudgetSlot(setup.bounds, parts, operations);
     this.nodes = new NodeMoves(this);
-    this.network = new Network(this);
+    this.network = new ModelNetwork(this);
     this.clients = new ClientMoves(this);
     this.world = new ModelWorld(setup, this.nodes.states, standby);
     this.invariants = new InvariantMonitor(this, this.world, this.nodes.states);

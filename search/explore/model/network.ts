@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../engine/index.js';
 import { BLOCKED, NONE, type Move, type StatePart, type Update } from '../transition-system.js';
-import { Connections, type ConnectionStatus } from './connections.js';
+import { ModelConnections, type ConnectionStatus } from './connections.js';
 import type { ModelContext } from './context.js';
 import { Mailboxes } from './mailboxes.js';
 import { encodeEnvelope, type Envelope } from './node-state.js';
@@ -15,11 +15,11 @@ export interface NetworkEffects {
 }
 
 /** The messages between nodes: datagrams or connections, and the messages from a node to itself. */
-export class Network {
+export class ModelNetwork {
   /** Every message that has been sent. Only datagrams appear in a state's row. */
   readonly messages: PartTable<Envelope>;
   readonly mailboxes: Mailboxes;
-  private readonly connections: Connections | null;
+  private readonly connections: ModelConnections | null;
 
   constructor(private readonly model: ModelContext) {
     const { setup, parts } = model;
@@ -32,7 +32,7 @@ export class Network {
       deliveries: (message, _, receiver) => model.nodes.deliver(message, receiver, NONE),
     });
     this.mailboxes = new Mailboxes(model);
-    this.connections = setup.usesConnections ? new Connections(model) : null;
+    this.connections = setup.usesConnections ? new ModelConnections(model) : null;
   }
 
   /** Fills in this network's slots, and returns the datagrams in flight. */

@@ -7,7 +7,7 @@ import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
 import { HandlerRunner, type HandlerCall, type HandlerResult } from './handler-runner.js';
 import type { InvariantMonitor } from './monitors/invariant-monitor.js';
-import type { Network } from './network.js';
+import type { ModelNetwork } from './network.js';
 import {
   afterSync,
   encodeEnvelope,
@@ -24,7 +24,7 @@ import type { PartTable } from './parts.js';
 import { effectsKey, silentStep, stepMessage, type Notice, type PathStep, type StepMessage } from './step.js';
 
 interface Context extends ModelContext {
-  readonly network: Network;
+  readonly network: ModelNetwork;
   readonly clients: ClientMoves;
   readonly invariants: InvariantMonitor;
 }

@@ -7,12 +7,12 @@ import type { History, NodeId, Simulation } from '../../../engine/index.js';
 import { CALL, PENDING } from '../../../engine/kernel/events.js';
 import { STATUS } from '../../../engine/nodes/nodes.js';
 import type { System } from '../../../engine/system.js';
-import type { Client, ClientsState } from './clients.js';
+import type { ModelClient, ClientsState } from './clients.js';
 import type { ConnectionStatus } from './connections.js';
 import { deepCopy } from './deep-copy.js';
 import type { Histories } from './monitors/history-monitor.js';
 import type { InitialState } from './initial-state.js';
-import type { Model } from './model.js';
+import type { ExploredModel } from './model.js';
 import type { Envelope, NodeState, Timer } from './node-state.js';
 import { notExplorable, type ClockOrigin } from './setup.js';
 
@@ -33,7 +33,7 @@ export function unbornNodes({ nodes }: System): Set<NodeId> {
  * messages and steps by any amount anyway.
  * @throws UsageError if the run is in a state that the model cannot represent
  */
-export function pausedState(model: Model, simulation: Simulation): InitialState {
+export function pausedState(model: ExploredModel, simulation: Simulation): InitialState {
   const { system } = simulation;
   refuseUnsupported(simulation);
   if (system.nodes.byzantine.includes(1)) throw notExplorable('this run', 'twins and lies are not modelled');
@@ -75,7 +75,7 @@ function refuseUnsupported({ system, events, violations }: Simulation): void {
   if (isSyncing || hasNotice) refuse('a disk sync or a connection reset is in progress; choose another event');
 }
 
-function nodeState({ setup }: Model, { nodes, kernel, timers }: System, index: number): NodeState {
+function nodeState({ setup }: ExploredModel, { nodes, kernel, timers }: System, index: number): NodeState {
   const { pending, now, clocks } = kernel;
   const entries = [...kernel.queue.list().map(({ item }) => item), ...(nodes.inboxes[index] ?? [])];
   const running = entries.flatMap((entry): Timer[] => {
@@ -112,10 +112,14 @@ function connectionsOf({ nodes, kernel }: System): ConnectionStatus {
   return { all: new Set(all), down: new Set(nodes.ids.filter((_, i) => !nodes.isUp(i))) };
 }
 
-function clientsOf(model: Model, { system, history, events }: Simulation, replies: readonly Envelope[]): ClientsState {
+function clientsOf(
+  model: ExploredModel,
+  { system, history, events }: Simulation,
+  replies: readonly Envelope[],
+): ClientsState {
   const { behaviour } = model.clients;
   const running: readonly EngineClient[] = system.clients['clients'];
-  const known = running.map(({ name, process, sequence, open }): Client => {
+  const known = running.map(({ name, process, sequence, open }): ModelClient => {
     const client = { ...behaviour.newClient(name, process), sequence };
     const last = [...open.values()].at(-1);
     if (last === undefined) return client;
@@ -153,7 +157,11 @@ function clientsOf(model: Model, { system, history, events }: Simulation, replie
 }
 
 /** Feeds the monitor the history of the keys that can still be accessed. */
-function historiesOf({ history: monitor, workload }: Model, history: History, clients: readonly Client[]): Histories {
+function historiesOf(
+  { history: monitor, workload }: ExploredModel,
+  history: History,
+  clients: readonly ModelClient[],
+): Histories {
   const args = [...workload.templates.map((one) => one.args), ...clients.map(({ open }) => open?.args)];
   const keys = new Set([keyName(0), ...args.map(keyOf)]);
   let histories: Histories = {};

@@ -14,7 +14,7 @@ import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
 import { allowedFaults } from '../../../harness/swarm/allowed-faults.js';
-import type { Bounds, FaultKind } from './limits/bounds.js';
+import type { Bounds, ExploredFaultKind } from './limits/bounds.js';
 import { startsTwins } from '../../../engine/byzantine/twin-names.js';
 import { byzantineLimits } from '../../../harness/swarm/byzantine-limits.js';
 
@@ -54,7 +54,7 @@ export interface ClockOrigin {
   readonly clocks: readonly { readonly monotonic: Micros; readonly wall: Micros }[];
 }
 
-const FAULT_KINDS: readonly FaultKind[] = ['crash', 'lose', 'duplicate', 'reset'];
+const FAULT_KINDS: readonly ExploredFaultKind[] = ['crash', 'lose', 'duplicate', 'reset'];
 /** The number of nodes that stands in for a larger scenario. */
 export const DEFAULT_NODES = 3;
 const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 16 };
@@ -163,9 +163,9 @@ function refuseUnsupported({ name, protocol, groupSize }: Scenario): void {
   if (groupSize !== undefined) throw notExplorable(name, 'independent groups of nodes (groupSize) are not modelled');
 }
 
-function toleratedFaults(scenario: Scenario, usesConnections: boolean): FaultKind[] {
+function toleratedFaults(scenario: Scenario, usesConnections: boolean): ExploredFaultKind[] {
   const { families, duplicates } = allowedFaults(scenario);
-  const kinds: FaultKind[] = families.includes('crash') ? ['crash'] : [];
+  const kinds: ExploredFaultKind[] = families.includes('crash') ? ['crash'] : [];
   if (families.includes('partition') || families.includes('link')) kinds.push(usesConnections ? 'reset' : 'lose');
   if (families.includes('link') && duplicates && !usesConnections) kinds.push('duplicate');
   return kinds;

@@ -53,7 +53,7 @@ export function faultOf(
 }
 
 /** Draws the duration of an aim's fault, which is at most `longest`. */
-export function drawDuration(
+export function drawAimDuration(
   random: PlanRandom,
   { timers, roundTrip }: Observation,
   { lasts }: Aim,

@@ -4,7 +4,7 @@ import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 import { groupBy } from '../../../collections/maps.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
-import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
+import { aimsAt, drawAimDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
 import { observe } from '../probes/observe.js';
 import { horizonOf, aimedPlan } from '../probes/aimed-plan.js';
 import { caseAt } from '../probes/case-at.js';
@@ -36,7 +36,7 @@ export const repeat: Strategy = {
         aim.action.do === 'crash' ? TIMES[0]! : Infinity,
         scenario.swarm?.faultsMax ?? Infinity,
       );
-      const duration = drawDuration(random, seen, aim, Math.min(limit, room / 3));
+      const duration = drawAimDuration(random, seen, aim, Math.min(limit, room / 3));
       const gap = (2 * (seen.settled - seen.begin)) / aim.point.times.length;
       const from = end;
       end += Math.max(duration, Math.floor(Math.min(room, times * (2 * gap + duration + 4 * seen.roundTrip))));

@@ -4,7 +4,7 @@ import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 import { type Fault, type Micros } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
-import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
+import { aimsAt, drawAimDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
 import { observe } from '../probes/observe.js';
 import { aimedPlan } from '../probes/aimed-plan.js';
 import { limitsOfProbes } from '../probes/limits-of-probes.js';
@@ -33,7 +33,7 @@ export const sweep: Strategy = {
     const from = outage?.at ?? (isSteady ? random.integer(Math.min(times[0]!, seen.settled), seen.settled) : 0);
     const add = (aim: Aim, nth: number, expectedBy: Micros): Micros => {
       const until = Math.max(from, Math.min(expectedBy, last - 1));
-      const duration = drawDuration(random, seen, aim, last - until);
+      const duration = drawAimDuration(random, seen, aim, last - until);
       faults.push(faultOf(aim, { from, until, ...(nth > 1 && { nth }) }, duration));
       return until + duration;
     };

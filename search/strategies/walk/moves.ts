@@ -13,7 +13,7 @@ export interface MoveSite {
 export type TimedFault = Fault & { readonly at: Micros };
 
 /** One fault, or two that belong together. */
-export interface Move {
+export interface WalkMove {
   readonly families: readonly FaultFamily[];
   /** The fraction of the walks that use the move. */
   readonly probability: number;
@@ -23,7 +23,7 @@ export interface Move {
 }
 
 /** Cuts off a minority. Clients still reach both sides, so they can ask a deposed leader. */
-export const ISOLATE: Move = {
+export const ISOLATE: WalkMove = {
   families: ['partition'],
   probability: 0.35,
   faults: ({ node, at, lasts }, { random, nodes }) => [
@@ -31,7 +31,7 @@ export const ISOLATE: Move = {
   ],
 };
 
-export const MOVES: readonly Move[] = [
+export const MOVES: readonly WalkMove[] = [
   ISOLATE,
   {
     families: ['partition'],

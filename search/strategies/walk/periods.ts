@@ -1,11 +1,11 @@
 import type { Fault, Micros, NodeSelector } from '../../../engine/index.js';
-import { ISOLATE, mayWithholdLabel, MOVES, reboot, withheldLabel, type Move, type TimedFault } from './moves.js';
+import { ISOLATE, mayWithholdLabel, MOVES, reboot, withheldLabel, type WalkMove, type TimedFault } from './moves.js';
 import type { WalkFrame } from './walk-frame.js';
 import { drawsTrait } from './walk-tuning.js';
 
 /** The choices that hold for a whole walk. As in a swarm, most walks leave out most kinds of fault. */
 interface Gait {
-  readonly moves: readonly Move[];
+  readonly moves: readonly WalkMove[];
   readonly movesPerPeriod: number;
   /** The probability that a period's first move cuts off a minority. */
   readonly isolation: number;
@@ -99,7 +99,7 @@ function drawGait(frame: WalkFrame): Gait {
 }
 
 /** An aimed move waits for the gait's message, and hits its sender. The sender of a reply, for example, is a leader. */
-function moveFaults(frame: WalkFrame, { aim, aimed }: Gait, move: Move, at: Micros, lasts: Micros): Moves {
+function moveFaults(frame: WalkFrame, { aim, aimed }: Gait, move: WalkMove, at: Micros, lasts: Micros): Moves {
   const { random, nodes, timeout, end } = frame;
   const node = random.pick(nodes);
   const peer = random.pick(nodes.filter((other) => other !== node));

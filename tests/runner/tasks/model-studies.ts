@@ -1,10 +1,10 @@
 import { seededStream } from '../../../engine/random/single-draw.js';
 import { ms, seconds } from '../../../engine/time.js';
-import type { Machine } from '../../../failure-logs/fleet/fleet.js';
+import type { FleetMachine } from '../../../failure-logs/fleet/fleet.js';
 import { MachinePicker } from '../../../failure-logs/fleet/machine-picker.js';
-import { Membership, outagesOf, type Member } from '../../../failure-logs/fleet/membership.js';
+import { FleetMembership, outagesOf, type Member } from '../../../failure-logs/fleet/membership.js';
 import type { Period } from '../../../harness/check/service-sample.js';
-import { clustersOf } from '../../../harness/timeline/periods.js';
+import { periodClustersOf } from '../../../harness/timeline/periods.js';
 import { sumOf } from '../../../harness/statistics.js';
 import type { ServiceOutage } from '../../../harness/timeline/service-summary.js';
 import { accountFor } from '../../../runner/tasks/study/estimator/outage-account.js';
@@ -178,7 +178,7 @@ export function exactAnswers(trace: Trace, kind: FleetKind): Record<string, numb
   };
 }
 
-export function machineOf(hours: readonly boolean[], index: number): Machine {
+export function machineOf(hours: readonly boolean[], index: number): FleetMachine {
   const starts = hours.flatMap((isDown, hour) => (isDown && !hours[hour - 1] ? hour : []));
   const outages = starts.map((hour) => ({
     from: hour * HOUR,
@@ -200,14 +200,14 @@ function leaderlessPeriods(members: readonly Member[], quorums: Quorums, random:
     leader = possible[Math.floor(random() * possible.length)] ?? null;
     if (leader === null) periods.push({ from, to: from + HOUR });
   }
-  return clustersOf(periods);
+  return periodClustersOf(periods);
 }
 
 function periodsWithoutQuorum(members: readonly Member[], system: QuorumSystem): Period[] {
   const hours = Array.from({ length: HOURS }, (_, hour) => ({ from: hour * HOUR, to: (hour + 1) * HOUR }));
   const isUpAt = (time: number) => (member: number) =>
     !members[member]!.machine.outages.some(({ from, to }) => from <= time && time < to);
-  return clustersOf(hours.filter(({ from }) => !isQuorumOf(system, isUpAt(from))));
+  return periodClustersOf(hours.filter(({ from }) => !isQuorumOf(system, isUpAt(from))));
 }
 
 function modelRun(
@@ -271,7 +271,7 @@ export async function modelStudy(
   const nodes = kind.system?.votes.length ?? 3;
   const membersOf = (placement: number): readonly Member[] => {
     const picker = new MachinePicker(fleet.machines, racks, seededStream(`${seed} ${placement}`, 'placement', ''));
-    return new Membership(fleet, picker.place(nodes, nodes), picker).follow(replacementOf(plan));
+    return new FleetMembership(fleet, picker.place(nodes, nodes), picker).follow(replacementOf(plan));
   };
   const deployment: Deployment = {
     plan,

@@ -23,7 +23,7 @@ import {
   type ScenarioInput,
 } from '../../../harness/index.js';
 import type { Bounds } from '../../../search/explore/model/limits/bounds.js';
-import { buildModel, type ModelOptions } from '../../../search/explore/model/build-model.js';
+import { buildModel, type BuildModelOptions } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
 
 function scenarioOf(protocol: AnyProtocol, input: Partial<ScenarioInput> = {}): Scenario {
@@ -31,7 +31,7 @@ function scenarioOf(protocol: AnyProtocol, input: Partial<ScenarioInput> = {}): 
 }
 
 /** `failed` is the violated property, or null if the search completed without a violation. */
-function explore(scenario: Scenario, bounds: Partial<Bounds> = {}, options: ModelOptions = {}) {
+function explore(scenario: Scenario, bounds: Partial<Bounds> = {}, options: BuildModelOptions = {}) {
   const model = buildModel(scenario, { bounds: { faults: 0, ...bounds }, ...options });
   const result = searchToEnd(model, { statesMax: 200_000 });
   const found = result.counterexample;

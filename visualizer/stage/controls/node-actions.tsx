@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useRun } from '../../app/view-context.js';
-import { useSetup } from '../../interactive/live-run.js';
+import { useSetup } from '../../interactive/interactive-run.js';
 import { nodeActions, toggleTool } from '../../interactive/manual-actions.js';
 import { ActionButtons } from '../../interactive/manual-controls.js';
 import { RequestForm } from '../../interactive/lazy-request-form.js';

@@ -7,7 +7,7 @@ import type { StorePair } from '../../../scenarios/cap/store-pair.js';
 import { groupTitle } from '../../../teaching/catalogue/titles.js';
 import { createView } from '../../app/create-view.js';
 import type { SideBySide, ViewContext } from '../../app/view-context.js';
-import type { LiveRun } from '../../interactive/live-run.js';
+import type { InteractiveRun } from '../../interactive/interactive-run.js';
 import { otherRepro, type PairedRun } from '../../live/paired-run.js';
 import type { DeclaredRequest } from '../../live/run-setup.js';
 import { clearSelection, isHeld } from '../../playback/keep-playing.js';
@@ -27,7 +27,7 @@ export interface PairView {
 }
 
 /** Runs the other store with the actions of the branch that `live` shows, and combines it with a view of that branch. */
-export async function loadPairView(view: ViewContext, live: LiveRun, pair: StorePair): Promise<PairView> {
+export async function loadPairView(view: ViewContext, live: InteractiveRun, pair: StorePair): Promise<PairView> {
   const { record, options } = await live.pairedRun(JSON.stringify(otherRepro(view.model.record, pair)));
   await loadProtocolViews(record);
   const shared = view.live && sharedControls(view.live, view, pair);
@@ -69,7 +69,7 @@ export function shareClock({ main, other, captions }: PairView): () => void {
 }
 
 /** An action in either scene changes the main run at the current time, and the other run is derived from that. */
-function sharedControls(live: LiveRun, view: ViewContext, { key }: StorePair): LiveRun {
+function sharedControls(live: InteractiveRun, view: ViewContext, { key }: StorePair): InteractiveRun {
   const { player } = view;
   // The request form offers only what both stores accept.
   const requests: DeclaredRequest[] = [

@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import type { StorePair } from '../../../scenarios/cap/store-pair.js';
 import { Alert } from '../../app/controls.js';
 import { useRun, type ViewContext } from '../../app/view-context.js';
-import type { LiveRun } from '../../interactive/live-run.js';
+import type { InteractiveRun } from '../../interactive/interactive-run.js';
 import { clearSelection } from '../../playback/keep-playing.js';
 import { CaptionText, NoteText } from '../stage-caption.js';
 import { PairTools, QuorumOptions } from './pair-controls.js';
@@ -13,7 +13,7 @@ import { StoreColumn } from './store-column.js';
 /** The picture and the footer of a Stage with two stores. After an action, the old runs stay until both new ones are ready. */
 export function TwoStores(props: {
   readonly pair: StorePair;
-  readonly live: LiveRun;
+  readonly live: InteractiveRun;
   readonly isAsking: boolean;
   readonly hasNotes: boolean;
 }): JSX.Element | null {

@@ -1,7 +1,7 @@
 import type { Micros } from '../../../../engine/index.js';
 import { overlapOf, type Period } from '../../../../harness/check/service-sample.js';
 import { sumOf } from '../../../../harness/statistics.js';
-import { clustersOf } from '../../../../harness/timeline/periods.js';
+import { periodClustersOf } from '../../../../harness/timeline/periods.js';
 import type { ServiceOutage } from '../../../../harness/timeline/service-summary.js';
 import type { CountedSet } from '../fleet/replay.js';
 import type { Weighted } from './intervals.js';
@@ -119,37 +119,39 @@ function withLeaderless(
     const outage = outages.find(({ from, to, recovery }) => from < gap.to && (to >= gap.to || recovery === null));
     return outage === undefined ? [] : { from: Math.max(gap.from, outage.from), to: gap.to };
   });
-  return clustersOf([...losses, ...leaderless]);
+  return periodClustersOf([...losses, ...leaderless]);
 }
 
 function join(simulated: readonly ServiceOutage[], losses: readonly Period[], group: number): Joined[] {
-  return clustersOf<ServiceOutage | Period>([...simulated, ...losses]).flatMap(({ from, to, parts }): Joined[] => {
-    const outages = parts.filter((part): part is ServiceOutage => 'count' in part);
-    const lost = parts.filter((part) => !('count' in part));
-    const lastLoss = lost.at(-1);
-    if (lastLoss === undefined)
-      return outages.map(({ length, count, recovery }) => ({
-        event: `${group} ${from}`,
-        value: length,
-        weight: count,
-        added: length,
-        isCounted: false,
-        losses: 0,
-        recovery: recovery === null ? null : length,
-      }));
-    const hasEnded = outages.length > 0 && outages.every(({ recovery }) => recovery !== null);
-    return [
-      {
-        event: `${group} ${outages[0]?.from ?? from}`,
-        value: to - from,
-        weight: 1,
-        added: to - from - sumOf(lost, (loss) => loss.to - loss.from),
-        isCounted: true,
-        losses: lost.length,
-        recovery: hasEnded ? to - lastLoss.to : null,
-      },
-    ];
-  });
+  return periodClustersOf<ServiceOutage | Period>([...simulated, ...losses]).flatMap(
+    ({ from, to, parts }): Joined[] => {
+      const outages = parts.filter((part): part is ServiceOutage => 'count' in part);
+      const lost = parts.filter((part) => !('count' in part));
+      const lastLoss = lost.at(-1);
+      if (lastLoss === undefined)
+        return outages.map(({ length, count, recovery }) => ({
+          event: `${group} ${from}`,
+          value: length,
+          weight: count,
+          added: length,
+          isCounted: false,
+          losses: 0,
+          recovery: recovery === null ? null : length,
+        }));
+      const hasEnded = outages.length > 0 && outages.every(({ recovery }) => recovery !== null);
+      return [
+        {
+          event: `${group} ${outages[0]?.from ?? from}`,
+          value: to - from,
+          weight: 1,
+          added: to - from - sumOf(lost, (loss) => loss.to - loss.from),
+          isCounted: true,
+          losses: lost.length,
+          recovery: hasEnded ? to - lastLoss.to : null,
+        },
+      ];
+    },
+  );
 }
 
 function tallyOf(outages: readonly Joined[], sizeOf: (outage: Joined) => number): Tally {

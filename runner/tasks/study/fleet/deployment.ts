@@ -2,9 +2,9 @@ import { definedFields } from '../../../../collections/maps.js';
 import { UsageError } from '../../../../engine/errors.js';
 import { seededStream } from '../../../../engine/random/single-draw.js';
 import { seconds, US_PER_SECOND } from '../../../../engine/time.js';
-import { fleetOf, type Fleet, type Machine } from '../../../../failure-logs/fleet/fleet.js';
+import { fleetOf, type Fleet, type FleetMachine } from '../../../../failure-logs/fleet/fleet.js';
 import { MachinePicker } from '../../../../failure-logs/fleet/machine-picker.js';
-import { Membership, type Member } from '../../../../failure-logs/fleet/membership.js';
+import { FleetMembership, type Member } from '../../../../failure-logs/fleet/membership.js';
 import type { FailureRecord } from '../../../../failure-logs/record.js';
 import { DEFAULT_COUNT, relive, unusedReplayOptions, type Relive } from '../../../../failure-logs/trace-scenario.js';
 import { grouped, many } from '../../../../report/text/layout.js';
@@ -60,7 +60,7 @@ export async function deploymentOf(plan: FleetPlan, inputs: StudyInputs): Promis
     remarks: fixed?.remarks ?? [],
     membersOf(number) {
       const picker = new MachinePicker(fleet.machines, domains, seededStream(String(number), 'placement', ''));
-      return new Membership(fleet, fixed?.machines ?? picker.place(nodes, groupSize), picker).follow(replacement);
+      return new FleetMembership(fleet, fixed?.machines ?? picker.place(nodes, groupSize), picker).follow(replacement);
     },
   };
 }
@@ -123,7 +123,7 @@ function fixedMachines(
   fleet: Fleet,
   options: Relive,
   { geography }: FleetPlan,
-): { readonly machines: readonly Machine[]; readonly remarks: readonly string[] } {
+): { readonly machines: readonly FleetMachine[]; readonly remarks: readonly string[] } {
   // With a geography, the sites are the zones, so the trace needs none.
   const { nodes, remarks } = relive(record, geography === undefined ? options : { ...options, means: 'crash' });
   const isFilled = fleet.machines.length > record.nodes.length;

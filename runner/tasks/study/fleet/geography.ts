@@ -1,7 +1,7 @@
 import { groupBy } from '../../../../collections/maps.js';
 import type { LinkException } from '../../../../engine/config.js';
 import { UsageError, type Micros } from '../../../../engine/index.js';
-import type { Machine } from '../../../../failure-logs/fleet/fleet.js';
+import type { FleetMachine } from '../../../../failure-logs/fleet/fleet.js';
 import type { Member } from '../../../../failure-logs/fleet/membership.js';
 import { siteLatency, type Latencies } from '../../../../failure-logs/latency/latencies.js';
 import { WITHIN_REGION } from '../../../../harness/schema/regions.js';
@@ -26,7 +26,7 @@ export class Geography {
   constructor(
     private readonly plan: NonNullable<FleetPlan['geography']>,
     private readonly latencies: Latencies,
-    candidates: readonly Machine[],
+    candidates: readonly FleetMachine[],
   ) {
     const nodeSites = [...new Set(plan.nodes ?? candidates.map((machine) => this.siteOfMachine(machine)))];
     this.clientSites = plan.clients ?? nodeSites;
@@ -70,7 +70,7 @@ export class Geography {
     return { uniform: [least, Math.round(least * (1 + this.plan.jitter))] };
   }
 
-  private siteOfMachine({ name, zone }: Machine): string {
+  private siteOfMachine({ name, zone }: FleetMachine): string {
     const site = zone ?? name;
     if (this.latencies.places.includes(site)) return site;
     throw new UsageError(

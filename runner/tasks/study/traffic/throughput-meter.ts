@@ -2,7 +2,7 @@ import { groupBy } from '../../../../collections/maps.js';
 import { defaultWindow } from '../../../../engine/clients/latencies.js';
 import { kindOf } from '../../../../engine/faults/fault.js';
 import type { Fault, FaultNote, Micros, ObservedEvent } from '../../../../engine/index.js';
-import { clustersOf } from '../../../../harness/timeline/periods.js';
+import { periodClustersOf } from '../../../../harness/timeline/periods.js';
 import type { SteadySample, TimeScale } from '../../../../harness/timeline/time-scale.js';
 import type { MarkedFault, ThroughputSeries } from '../../../../report/html/study-figures/throughput-figure.js';
 
@@ -94,7 +94,7 @@ export class ThroughputMeter {
       return { kind: fault.do, from, to: to ?? (lasts ? end : from) };
     });
     return [...groupBy(all, ({ kind }) => kind)]
-      .flatMap(([kind, own]) => clustersOf(own).map(({ from, to }) => ({ kind, from, to })))
+      .flatMap(([kind, own]) => periodClustersOf(own).map(({ from, to }) => ({ kind, from, to })))
       .sort((a, b) => a.from - b.from);
   }
 }

@@ -9,7 +9,7 @@ const MAY_BE_INEXACT = /\d{16}/;
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
 const INTEGER = /^-?\d+$/;
 
-export type Part = string | Uint8Array;
+export type FramePart = string | Uint8Array;
 
 /** Reads the parts of a frame from the program, in order. */
 export class FrameReader {
@@ -69,7 +69,7 @@ export class FrameReader {
 }
 
 /** Encodes a frame for the program, after its own length. */
-export function frameOf(...parts: Part[]): Buffer {
+export function frameOf(...parts: FramePart[]): Buffer {
   const size = parts.reduce((sum, part) => sum + LENGTH_BYTES + Buffer.byteLength(part), 0);
   const frame = Buffer.allocUnsafe(LENGTH_BYTES + size);
   let offset = frame.writeUInt32LE(size);
@@ -84,7 +84,7 @@ export function frameOf(...parts: Part[]): Buffer {
 }
 
 /** Reverses `FrameReader.value`, but drops the fields that describe bytes. */
-export function dataOf(value: unknown): Part {
+export function dataOf(value: unknown): FramePart {
   if (isBytes(value)) return value;
   const bytes = isRecord(value) ? value['bytes'] : undefined;
   return isBytes(bytes) ? bytes : jsonOf(value);

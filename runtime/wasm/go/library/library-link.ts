@@ -6,7 +6,7 @@ import { programHooks } from '../../../javascript/process/hooks.js';
 import type { ProgramHooks } from '../../../javascript/program-hooks.js';
 import type { Guest, GuestHost } from '../../guest.js';
 import { HostPipe } from '../../sockets/host-pipe.js';
-import { dataOf, frameOf, FrameReader, type Part } from './frames.js';
+import { dataOf, frameOf, FrameReader, type FramePart } from './frames.js';
 
 const ROLE_REQUEST = frameOf('role');
 
@@ -139,7 +139,7 @@ export class LibraryLink {
     return request;
   }
 
-  private notify(...event: Part[]): void {
+  private notify(...event: FramePart[]): void {
     this.pipe.input.push(frameOf(...event));
     this.host.process.soon(() => this.host.run());
   }

@@ -13,7 +13,7 @@ interface Spent {
 }
 
 /** The slot that enforces the bounds on faults and timeouts. */
-export class Budget {
+export class BudgetSlot {
   readonly slot: number;
   readonly fault: Update;
   readonly timeout: readonly Update[];

@@ -5,11 +5,11 @@ import { formatDuration } from '../../../../engine/index.js';
 import type { Scenario } from '../../../../harness/schema/scenario.js';
 import { allowedFaults } from '../../../../harness/swarm/allowed-faults.js';
 import { declarationsOf } from '../field-rules.js';
-import type { Model } from '../model.js';
+import type { ExploredModel } from '../model.js';
 import type { Reached } from './reached.js';
 
 /** Returns the reasons why a search without a violation proves nothing. */
-export function obstaclesOf({ setup, nodes, parts }: Model, reached: Reached): string[] {
+export function obstaclesOf({ setup, nodes, parts }: ExploredModel, reached: Reached): string[] {
   const { unrepeatable } = parts.merges;
   return [
     nodes.runner.sharing.problem,
@@ -23,7 +23,7 @@ export function obstaclesOf({ setup, nodes, parts }: Model, reached: Reached): s
 }
 
 /** Returns short phrases for everything that the search sampled or held fixed, apart from its bounds. */
-export function caveatsOf(model: Model, scenario: Scenario, reached: Reached): string[] {
+export function caveatsOf(model: ExploredModel, scenario: Scenario, reached: Reached): string[] {
   const { setup, nodes, parts, reductions } = model;
   const { constraint, options = {} } = setup.declared;
   const standby = setup.config.standby ?? [];
@@ -57,7 +57,7 @@ export function caveatsOf(model: Model, scenario: Scenario, reached: Reached): s
 }
 
 /** Returns the protocol's declarations in words. */
-export function assumptionsOf({ setup: { declared, origin }, reductions }: Model): string[] {
+export function assumptionsOf({ setup: { declared, origin }, reductions }: ExploredModel): string[] {
   const { options = {}, sets = [], ignored = [], saturating = {}, untimed } = declared;
   const held = (field: string, paths: readonly string[]): string =>
     paths.filter((path) => !reductions.refuted.includes(`${field}: ${path}`)).join(', ');
@@ -73,7 +73,7 @@ export function assumptionsOf({ setup: { declared, origin }, reductions }: Model
 }
 
 /** Returns the names of the goals in a mask. */
-export function goalsIn({ declared }: Model['setup'], mask: number): string[] {
+export function goalsIn({ declared }: ExploredModel['setup'], mask: number): string[] {
   return (declared.eventually ?? []).filter((_, i) => (mask & (1 << i)) !== 0).map(({ name }) => name);
 }
 
@@ -81,11 +81,11 @@ export function goalsIn({ declared }: Model['setup'], mask: number): string[] {
  * True if a handler has read a clock that stands still, and may be waiting for it. A search cannot tell a deadline from
  * a timestamp, so only the protocol can rule that out.
  */
-export function needsClock({ setup: { tickUs, origin, declared }, nodes }: Model): boolean {
+export function needsClock({ setup: { tickUs, origin, declared }, nodes }: ExploredModel): boolean {
   return nodes.runner.hasReadClock && tickUs === null && origin === null && declared.untimed === undefined;
 }
 
-function timeCaveats({ setup, nodes: { runner }, world }: Model): string[] {
+function timeCaveats({ setup, nodes: { runner }, world }: ExploredModel): string[] {
   const { tickUs, delayUsMax, origin, bounds } = setup;
   if (tickUs !== null) {
     const timeMax = bounds.ticks * tickUs;
@@ -100,7 +100,7 @@ function timeCaveats({ setup, nodes: { runner }, world }: Model): string[] {
   return ['clocks stand still, so code that waits for a clock to advance never proceeds'];
 }
 
-function diskCaveats({ setup, nodes }: Model, scenario: Scenario): string[] {
+function diskCaveats({ setup, nodes }: ExploredModel, scenario: Scenario): string[] {
   if (!setup.hasDisks || !nodes.runner.hasWritten) return [];
   if (!setup.losesWrites) return ['writes reach the disk within their step'];
   const { torn = 0, lyingSync = 0 } = setup.config.disk ?? {};
@@ -126,7 +126,7 @@ function faultCaveats(scenario: Scenario): (string | false)[] {
   ];
 }
 
-function clientCaveats({ setup: { config, bounds }, workload }: Model): (string | false)[] {
+function clientCaveats({ setup: { config, bounds }, workload }: ExploredModel): (string | false)[] {
   if (workload.templates.length === 0 || bounds.requests === 0) return [];
   return [
     !workload.isScript && (config.clients?.keys ?? 1) > 1 && 'clients use one key',

@@ -4,7 +4,7 @@ import type { NotChecked } from '../../../../engine/index.js';
 import { DEADLOCK } from '../../../../harness/check/explored-run.js';
 import type { Scenario } from '../../../../harness/schema/scenario.js';
 import { assumptionsOf, caveatsOf, goalsIn, needsClock, obstaclesOf } from './caveats.js';
-import type { Model } from '../model.js';
+import type { ExploredModel } from '../model.js';
 import type { Reached, Unreached } from './reached.js';
 
 /** The properties that a search has checked so far, and its assumptions. */
@@ -38,13 +38,13 @@ export interface ModelCoverage {
 }
 
 /** Returns the reason why a client that waits forever is not reported, or null. */
-export function whyNoDeadlockCheck({ setup, workload }: Model): string | null {
+export function whyNoDeadlockCheck({ setup, workload }: ExploredModel): string | null {
   if (setup.origin !== null) return 'earlier faults of the run may have left a request unanswered';
   if (workload.templates.length === 0 || setup.bounds.requests === 0) return 'no client makes a request';
   return setup.declared.unchecked?.[DEADLOCK] ?? null;
 }
 
-export function coverageOf(model: Model, scenario: Scenario, reached: Reached): ModelCoverage {
+export function modelCoverageOf(model: ExploredModel, scenario: Scenario, reached: Reached): ModelCoverage {
   const invariants = model.invariants.coverage();
   const { check } = model.history;
   const others: [name: string, skipped: string | null][] = [[DEADLOCK, whyNoDeadlockCheck(model)]];

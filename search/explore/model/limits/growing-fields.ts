@@ -2,7 +2,7 @@ import { compareText } from '../../../../checkers/values.js';
 import { formatPlain } from '../../../../engine/content/format-plain.js';
 import { entriesOf } from '../deep-copy.js';
 import type { FieldRules } from '../field-rules.js';
-import type { Model } from '../model.js';
+import type { ExploredModel } from '../model.js';
 
 /** A field that was still taking new values when the search stopped. */
 export interface GrowingField {
@@ -27,7 +27,7 @@ interface Tally {
 }
 
 /** Finds the fields that keep the state space from closing, those with the most values first. */
-export function growingFields({ nodes, network, invariants, setup, parts }: Model): GrowingField[] {
+export function growingFields({ nodes, network, invariants, setup, parts }: ExploredModel): GrowingField[] {
   const tallies = { value: new Map<string, Tally>(), size: new Map<string, Tally>() };
   let progress = 0;
   const count = (grows: GrowingField['grows'], path: string, value: unknown): void => {

@@ -1,6 +1,6 @@
 import { REQUEST_PREFIX } from '../../../../engine/protocol/runtime.js';
 import { NONE, type GoalCoverage, type Move, type StatePart } from '../../transition-system.js';
-import type { Model } from '../model.js';
+import type { ExploredModel } from '../model.js';
 import type { PathStep } from '../step.js';
 
 /** The parts of a protocol that no step within the bounds has used. */
@@ -30,7 +30,7 @@ export class Reached {
   goals: GoalCoverage = { cutOff: 0, neverRegained: 0 };
 
   constructor(
-    private readonly model: Model,
+    private readonly model: ExploredModel,
     initial: readonly StatePart[],
   ) {
     const hasStarted = initial.some((part) => model.nodes.states.has(part) && this.isUp(part));

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { decode, toCompressedJson, toJson } from '../../../../runner/workers/distributed/encoding.js';
-import { Silence } from '../../../../runner/workers/distributed/heartbeats.js';
+import { HeartbeatSilence } from '../../../../runner/workers/distributed/heartbeats.js';
 import { fromRemoteError, requestSchema, toRemoteError } from '../../../../runner/workers/distributed/messages.js';
 import type { RemoteJob } from '../../../../runner/workers/distributed/remote-jobs.js';
 import { checkResult } from '../../../../runner/workers/distributed/remote-results.js';
@@ -124,7 +124,7 @@ it('a job that needs all threads runs alone, and is not overtaken', async () => 
 });
 
 it('a peer is silent while its heartbeat is unchanged or absent', () => {
-  const silence = new Silence();
+  const silence = new HeartbeatSilence();
   const times = ['1', '1', undefined, '2', '3'].map((beat) => (silence.observe(beat, 100), silence.ms));
   expect(times).toEqual([0, 100, 200, 0, 0]);
 });

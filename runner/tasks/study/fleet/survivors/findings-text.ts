@@ -1,5 +1,5 @@
 import { many } from '../../../../../report/text/layout.js';
-import type { Counterexample, QuorumFindings } from './test-quorums.js';
+import type { QuorumCounterexample, QuorumFindings } from './test-quorums.js';
 
 /** Returns the note that says what the count of a protocol relies on. */
 export function findingsNote(name: string, findings: QuorumFindings): string {
@@ -41,6 +41,6 @@ function triedText(tried: number): string {
   return `${many(tried, 'set')} of survivors`;
 }
 
-function exampleText({ down, requests }: Counterexample, outcome: string): string {
+function exampleText({ down, requests }: QuorumCounterexample, outcome: string): string {
   return `with ${down.join(', ') || 'no node'} down, ${requests.join(' and ')} ${outcome}`;
 }

@@ -20,7 +20,7 @@ import { KEYS_MAX, ReplicaSets } from '../../../../../harness/timeline/replica-s
 import { operationIn } from '../../../../../harness/timeline/requests.js';
 import { LeaderWatch, SETTLING_REQUESTS } from '../leader-watch.js';
 import type { Survivors } from './quorum-table.js';
-import { isAsExpected, type ExpectedService, type QuorumSubject, type Trial } from './test-quorums.js';
+import { isAsExpected, type ExpectedService, type QuorumSubject, type SurvivorTrial } from './test-quorums.js';
 
 /** These lengths are multiples of the clients' timeout, or of a second if that is longer. */
 const START_UP_MAX = 128;
@@ -113,7 +113,7 @@ export class SurvivorTrials implements QuorumSubject {
     return { serves, elects: this.quorums.election(running) };
   }
 
-  trials(survivors: Survivors): Trial[] {
+  trials(survivors: Survivors): SurvivorTrial[] {
     const { openings } = this;
     if (openings.length === 0) return [];
     const down: string[] = this.members.filter((_, i) => survivors[i] === '0');
@@ -163,12 +163,12 @@ export class SurvivorTrials implements QuorumSubject {
   }
 
   /** Looks at the second half of the time since the last failure whenever that time has doubled. */
-  private trial(opening: Opening, down: readonly string[], interval: Micros, expected: ExpectedService): Trial {
+  private trial(opening: Opening, down: readonly string[], interval: Micros, expected: ExpectedService): SurvivorTrial {
     const faults = down.map((node, i) => this.faultOf(node, opening.settledAt + 1 + i * interval));
     const failedAt = opening.settledAt + 1 + Math.max(0, down.length - 1) * interval;
     const leader = fateOf(opening.leader, down, interval);
     const patience = this.vainWaits < VAIN_WAITS_MAX ? PATIENCE : Math.max(SHORT_PATIENCE, 2 * this.longestWait);
-    return this.simulate(opening.seed, faults, (simulation, progress): Trial => {
+    return this.simulate(opening.seed, faults, (simulation, progress): SurvivorTrial => {
       for (let units = FIRST_LOOK; ; units *= 2) {
         const since = failedAt + (units / 2) * this.unit;
         const servesAll = (): boolean => this.requests.every((request) => (progress.served.get(request) ?? 0) > since);
@@ -237,7 +237,7 @@ export class SurvivorTrials implements QuorumSubject {
 }
 
 /** If the nodes fail one by one, a leader that fails early may have a successor among the survivors. */
-function fateOf(leader: string | undefined, down: readonly string[], interval: Micros): Trial['leader'] {
+function fateOf(leader: string | undefined, down: readonly string[], interval: Micros): SurvivorTrial['leader'] {
   if (leader === undefined) return 'unknown';
   if (!down.includes(leader)) return 'survived';
   return interval === 0 || down.length === 1 ? 'failed' : 'unknown';

@@ -18,7 +18,7 @@ const DRAWS = 32;
 export type ExpectedService = Pick<SurvivorService, 'serves' | 'elects'>;
 
 /** One run with a set of survivors. */
-export interface Trial {
+export interface SurvivorTrial {
   /** The kinds of request that were served, in the order of `requests`. Null if the run ended early. */
   readonly served: readonly string[] | null;
   readonly leader: 'survived' | 'failed' | 'unknown';
@@ -33,13 +33,13 @@ export interface QuorumSubject {
   readonly isDeclared: boolean;
   expected(survivors: Survivors): ExpectedService;
   /** Returns no trials if the protocol serves nothing even with all of its nodes. */
-  trials(survivors: Survivors): readonly Trial[];
+  trials(survivors: Survivors): readonly SurvivorTrial[];
   /** True if the survivors give this service even if the other members never start, or if that does not matter. */
   canStart(survivors: Survivors, service: ExpectedService): boolean;
 }
 
 /** A set of survivors, given by the members that were down, with the requests for which the model was wrong. */
-export interface Counterexample {
+export interface QuorumCounterexample {
   readonly down: readonly string[];
   readonly requests: readonly string[];
 }
@@ -52,8 +52,8 @@ export interface QuorumFindings {
   /** The number of sets that the count needs, if only a sample of them was run. */
   readonly sampledFrom?: number;
   /** The sets that served less than expected, and those that served more. The fewest failures come first. */
-  readonly shortfalls: readonly Counterexample[];
-  readonly excesses: readonly Counterexample[];
+  readonly shortfalls: readonly QuorumCounterexample[];
+  readonly excesses: readonly QuorumCounterexample[];
   /** The failed members of the sets whose trials disagreed with each other, or ended early. */
   readonly unclear: readonly (readonly string[])[];
   /** Members without which the service continues, but does not start. */
@@ -66,11 +66,11 @@ export interface TestedQuorums {
 }
 
 interface Observation extends SurvivorService {
-  readonly trials: readonly Trial[];
+  readonly trials: readonly SurvivorTrial[];
   readonly isExpected: boolean;
 }
 
-export function isAsExpected({ serves, elects }: ExpectedService, { served, leader }: Trial): boolean {
+export function isAsExpected({ serves, elects }: ExpectedService, { served, leader }: SurvivorTrial): boolean {
   if (served === null) return false;
   const isSame = served.join() === serves.join();
   if (elects || leader === 'survived') return isSame;
@@ -207,10 +207,10 @@ class QuorumExamination {
   }
 
   /** @param isServed whether to list the requests that were served against the expectation, or those that were not */
-  private counterexamples(isServed: boolean): Counterexample[] {
+  private counterexamples(isServed: boolean): QuorumCounterexample[] {
     const found = [...this.observed].flatMap(([survivors, { trials, doubt }]) => {
       const expected = this.subject.expected(survivors);
-      const contradicts = (request: string, trial: Trial): boolean => {
+      const contradicts = (request: string, trial: SurvivorTrial): boolean => {
         const isPromised = expected.serves.includes(request) && (expected.elects || trial.leader !== 'failed');
         return (
           !isAsExpected(expected, trial) && trial.served?.includes(request) === isServed && isPromised !== isServed
@@ -224,7 +224,11 @@ class QuorumExamination {
 }
 
 /** Returns the service that unexpected trials show. If they disagree, it is their best, so that the runs add the rest. */
-function serviceIn(trials: readonly Trial[], expected: ExpectedService, requests: readonly string[]): SurvivorService {
+function serviceIn(
+  trials: readonly SurvivorTrial[],
+  expected: ExpectedService,
+  requests: readonly string[],
+): SurvivorService {
   if (trials.length === 0 || trials.some(({ served }) => served === null)) return { ...expected, doubt: 1 };
   const serves = requests.filter((request) => trials.some(({ served }) => served?.includes(request)));
   if (!differ(trials)) return { serves, elects: serves.length > 0, doubt: 0 };
@@ -234,7 +238,7 @@ function serviceIn(trials: readonly Trial[], expected: ExpectedService, requests
   return { serves, elects: !needsLeader, doubt: needsLeader ? 0 : 1 };
 }
 
-function differ(trials: readonly Trial[]): boolean {
+function differ(trials: readonly SurvivorTrial[]): boolean {
   return new Set(trials.flatMap(({ served }) => served?.join() ?? [])).size > 1;
 }
 

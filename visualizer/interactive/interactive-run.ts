@@ -35,7 +35,7 @@ export interface Branch {
  * An interactive run. Each time the user intervenes, for example by crashing a node, a new branch is created. Earlier
  * branches remain available.
  */
-export interface LiveRun {
+export interface InteractiveRun {
   readonly branches: ReadonlySignal<readonly Branch[]>;
   readonly shown: Signal<Branch>;
   /** True if the parent branch is drawn below the current one. */
@@ -71,7 +71,11 @@ export interface LiveRun {
 }
 
 /** @param takesOver true if an action ends the script of an introduction. A lesson's tasks depend on the script. */
-export function makeLiveRun(engine: EngineInPage, record: LiveRecord, { takesOver = false } = {}): LiveRun {
+export function makeInteractiveRun(
+  engine: EngineInPage,
+  record: LiveRecord,
+  { takesOver = false } = {},
+): InteractiveRun {
   const first = freeze<Branch>({ record, fork: null });
   const branches = signal<readonly Branch[]>([first]);
   const shown = signal(first);
@@ -155,7 +159,7 @@ function digestCheck(engine: EngineInPage, record: LiveRecord): () => Promise<vo
 }
 
 /** Returns the settings and requests that a run accepts, or null while they are being fetched. */
-export function useSetup(live: LiveRun | null): RunSetup | null {
+export function useSetup(live: InteractiveRun | null): RunSetup | null {
   useEffect(() => live?.loadSetup(), [live]);
   return live?.setup.value ?? null;
 }

@@ -4,37 +4,37 @@ import type { Repetitions } from '../run/repetitions.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { allowsPartialOutage, lastingFaultsOf } from './lasting-faults.js';
 import { LivenessJudge } from './liveness-judge.js';
-import type { Suspect } from './suspect.js';
+import type { UnservedSubject } from './unserved-subject.js';
 
 /** Even a brief continuation has this many events, so that it outlasts a lease in a system that is nearly idle. */
 const BRIEF_EVENTS_MIN = 2_000;
 
-export interface Followed {
+export interface FollowedSubjects {
   readonly judge: LivenessJudge;
   readonly continuation?: Continuation;
 }
 
 /** True if final reads, or the continuation that looks for hangs, would change the answer by healing or by asking. */
-export function needsUndisturbedEnd({ scenario, result }: JudgedRun, suspects: readonly Suspect[]): boolean {
+export function needsUndisturbedEnd({ scenario, result }: JudgedRun, unserved: readonly UnservedSubject[]): boolean {
   const canRepeat = result.ending === 'finished' && nodeKindOf(scenario.protocol).isRealTime !== true;
-  if (suspects.length === 0 || !canRepeat) return false;
-  return lastingFaultsOf(result).length > 0 || suspects.some(({ needsIdleTime }) => needsIdleTime);
+  if (unserved.length === 0 || !canRepeat) return false;
+  return lastingFaultsOf(result).length > 0 || unserved.some(({ needsIdleTime }) => needsIdleTime);
 }
 
 /**
- * Continues a run for its suspects alone, with its lasting faults in place.
+ * Continues a run for its unserved subjects alone, with its lasting faults in place.
  *
  * @param unused the run's own aftermath, unless that has been continued or cannot be
- * @param isBrief true to stop as soon as all suspects seem stuck, and not at the end of the budget
+ * @param isBrief true to stop as soon as all subjects seem stuck, and not at the end of the budget
  */
-export function followSuspects(
+export function followUnserved(
   run: JudgedRun,
-  suspects: readonly Suspect[],
+  unserved: readonly UnservedSubject[],
   { unused, repetitions, isBrief }: { unused: Aftermath | undefined; repetitions: Repetitions; isBrief: boolean },
-): Followed {
+): FollowedSubjects {
   const mayStop = isBrief || (run.verdict === 'ok' && allowsPartialOutage(run.scenario, run.result));
-  const follow = (aftermath: Aftermath): Followed => {
-    const judge = new LivenessJudge(run, suspects, aftermath);
+  const follow = (aftermath: Aftermath): FollowedSubjects => {
+    const judge = new LivenessJudge(run, unserved, aftermath);
     if (judge.open.length === 0 || nodeKindOf(run.scenario.protocol).isRealTime === true) return { judge };
     const steer: Steering = ({ now }) => {
       const next = judge.poll(now);
@@ -42,6 +42,6 @@ export function followSuspects(
     };
     return { judge, continuation: aftermath.continue(steer, { ...judge.options, keepsFaults: true }) };
   };
-  const isDisturbed = run.result.finalPhase !== undefined && needsUndisturbedEnd(run, suspects);
+  const isDisturbed = run.result.finalPhase !== undefined && needsUndisturbedEnd(run, unserved);
   return unused === undefined || isDisturbed ? repetitions.withoutFinalReads(follow) : follow(unused);
 }

@@ -9,10 +9,10 @@ import { ServiceLog } from './service-log.js';
 import { FAILURES_MIN, isRefusal } from './service-record.js';
 import { causeOfStall, type Stall } from './stalls.js';
 import { concerns, MISSING_PROBES_MAX } from './subjects.js';
-import type { Answer, Moment, SubjectResult, Suspect } from './suspect.js';
+import type { Answer, Moment, SubjectResult, UnservedSubject } from './unserved-subject.js';
 
 /** A kind of request, a kind with one key or, if the stall names neither, the whole service. */
-export class RequestSuspect implements Suspect {
+export class UnservedRequest implements UnservedSubject {
   readonly cause: string;
   readonly request: string | undefined;
   readonly key: string | undefined;

@@ -7,13 +7,13 @@ import type { JudgedRun } from '../run/scenario-run.js';
 import { roughly } from '../warnings/warning-text.js';
 import { allowsPartialOutage, lastingFaultsText } from './lasting-faults.js';
 import { causeOfStall, type Stall } from './stalls.js';
-import type { Answer, Moment, SubjectResult, Suspect } from './suspect.js';
+import type { Answer, Moment, SubjectResult, UnservedSubject } from './unserved-subject.js';
 
 /** Requests with such names keep the node that they name. Any other request may remove it. */
 const KEEPS_MEMBER = /add|join|promote|transfer|leader|elect|campaign/i;
 
 /** A replica that must reach the position that the furthest one had when the run ended. */
-export class ReplicaSuspect implements Suspect {
+export class UnservedReplica implements UnservedSubject {
   readonly cause: string;
   private readonly stall: Stall;
   /** The reason to think that the node is no member, if there is one. */

@@ -3,7 +3,7 @@ import type { LaggingReplica } from '../../engine/nodes/replica-positions.js';
 import type { Stall } from './stalls.js';
 
 /** A subject that a run has not shown to be served. It follows the run's continuation, and then gives its answer. */
-export interface Suspect {
+export interface UnservedSubject {
   /** Equal for the same subject in other runs, whatever the names of its key or its node. */
   readonly cause: string;
   /** The kind of request and the key that probes must ask for, if any. */
@@ -46,7 +46,7 @@ export interface Moment {
 export type Answer = 'late' | 'stuck' | 'by design' | 'excused' | 'blocking' | 'idle' | 'not checked';
 
 /** A kind of request, or a kind with one key, that a continuation has never served. */
-export interface StuckRequest {
+export interface StuckAttempts {
   readonly request: string;
   readonly key: string | undefined;
   /** Its outcomes in the continuation. */
@@ -65,7 +65,7 @@ export interface SubjectResult {
   /** True if the subject is not checked because the continuation ended too soon. */
   readonly isCutShort?: boolean;
   /** The evidence with which `excuseRequests` compares its control runs. */
-  readonly stuck?: StuckRequest;
+  readonly stuck?: StuckAttempts;
   /** The line with which the scenario would exempt the request. */
   readonly exemptionLine?: string;
 }

@@ -39,6 +39,8 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/reference/strategies.html#adding-a-strategy': 'CONTRIBUTING.html#add-a-search-strategy',
   'docs/guides/tutorial.html#write-your-own-protocol-in-50-lines': 'docs/guides/tutorial.html#write-your-own-protocol',
   'docs/reference/strategies.html#probes': 'docs/reference/strategies.html#profiling-runs',
+  'docs/reference/strategies.html#conditions': 'docs/internals/deep-search.html#what-the-strategies-share',
+  'docs/reference/scenarios.html#planner-versions': 'docs/upgrading.html#planner-versions',
   'docs/guides/which-command.html': 'docs/concepts.html#which-command-to-use',
 };
 

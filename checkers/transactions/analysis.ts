@@ -1,5 +1,5 @@
-import { BudgetMeter } from '../budget.js';
-import { EdgeList, PROCESS, REALTIME, RW, WR } from '../graph/edges.js';
+import { BudgetMeter, type Exhausted } from '../budget.js';
+import { EdgeList, PROCESS, REALTIME, RW, WR, type Graph } from '../graph/edges.js';
 import type { Cycle } from '../graph/cycle-search.js';
 import { Accesses } from './accesses.js';
 import { Findings } from './anomaly.js';
@@ -10,6 +10,7 @@ import { LevelChecker, type LevelOutcome } from './order/level-checker.js';
 import { meetAtKey } from './order/key-time.js';
 import { forbiddenAt, LEVELS, type IsolationLevel } from './levels.js';
 import { analyseLists } from './anomalies/list-append.js';
+import { findLostAppends, reportLostAppend, type LostAppend } from './anomalies/lost-appends.js';
 import { phenomenonOf } from './phenomena.js';
 import { analyseRegisters, type RegisterOptions } from './anomalies/rw-register.js';
 import { aliasOf, isLongFork, describeCycle, stepsOf } from './explain/describe-cycle.js';
@@ -69,7 +70,7 @@ export class Analysis {
     addRealTimeEdges(this.table, this.edges);
     const graph = this.edges.graph(transactions.length);
     const half = meter.part({ steps: Math.ceil(meter.left / 2) });
-    const { ranOut } = findCycles(graph, this.findings.refuted, half, ({ name, cycle }) => this.addCycle(name, cycle));
+    const ranOut = this.addCycles(graph, half);
     // If the cycle search ran out of steps, charge all the steps that it was given. Otherwise, a larger total budget
     // could end up leaving fewer steps for the later phases.
     if (ranOut === 'steps') half.spend(half.left);
@@ -85,6 +86,22 @@ export class Analysis {
 
   get edgeCount(): number {
     return this.edges.size;
+  }
+
+  /** Reports the cycles and the lost appends. Returns the resource that ended a search early. */
+  private addCycles(graph: Graph, meter: BudgetMeter): Exhausted | undefined {
+    const { table, findings } = this;
+    const losses = this.kind === 'list-append' ? findLostAppends(table) : [];
+    const unreported = new Set(losses);
+    const { ranOut } = findCycles(graph, findings.refuted, meter, ({ name, cycle }) => {
+      // A lost append takes the place of the cycle that it causes.
+      const isCause = ({ lost }: LostAppend): boolean => cycle.nodes.includes(lost.by) && cycle.keys.includes(lost.key);
+      const loss = name === 'G0-realtime' ? losses.find(isCause) : undefined;
+      if (loss === undefined) this.addCycle(name, cycle);
+      else if (unreported.delete(loss)) reportLostAppend(table, loss, findings);
+    });
+    for (const loss of unreported) reportLostAppend(table, loss, findings);
+    return ranOut;
   }
 
   private addCycle(name: Parameters<typeof forbiddenAt>[0], cycle: Cycle): void {

@@ -77,6 +77,9 @@ export interface RefutedCase {
   readonly cycle: readonly CycleStep[];
 }
 
+/** The alias of a `G0-realtime` in which a list has gone on without an acknowledged append. */
+export const LOST_APPEND = 'lost append';
+
 const SHOWN_MAX = 4;
 
 /**
@@ -191,7 +194,13 @@ export function sizeOf({ cycle, transactions }: Pick<Anomaly, 'cycle' | 'transac
   return Math.max(cycle.length, transactions.length);
 }
 
+/** Orders anomalies for a reader. A lost append comes first among the smallest, because it causes many of the others. */
+export function bySimplicity(a: Anomaly, b: Anomaly): number {
+  return proofSizeOf(a) - proofSizeOf(b) || Number(b.alias === LOST_APPEND) - Number(a.alias === LOST_APPEND);
+}
+
 /** Counts the transactions that prove an anomaly. A cycle of writes also needs a reader that reveals their order. */
-export function proofSizeOf(anomaly: Anomaly): number {
+function proofSizeOf(anomaly: Anomaly): number {
+  if (anomaly.alias === LOST_APPEND) return anomaly.cycle.length;
   return sizeOf(anomaly) + (anomaly.name === 'G0' ? 1 : 0);
 }

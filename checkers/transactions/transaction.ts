@@ -273,9 +273,13 @@ export function listOf(value: Value): readonly Value[] {
 
 const ELEMENTS_SHOWN = 8;
 
-/** Formats a read result, showing only the end of a long list. */
-export function showRead(value: Value): string {
+/** Formats a read result. A long list shows only its end, and the elements at `indexes`. */
+export function showRead(value: Value, indexes: readonly number[] = []): string {
   if (!isList(value)) return showValue(value);
-  const shown = value.slice(-ELEMENTS_SHOWN).map(showValue);
-  return `[${value.length > ELEMENTS_SHOWN ? '… ' : ''}${shown.join(' ')}]`;
+  const isShown = (i: number): boolean => i >= value.length - ELEMENTS_SHOWN || indexes.includes(i);
+  const shown = value.flatMap((element, i) => {
+    if (isShown(i)) return showValue(element);
+    return isShown(i + 1) ? '…' : [];
+  });
+  return `[${shown.join(' ')}]`;
 }

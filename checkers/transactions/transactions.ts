@@ -1,5 +1,5 @@
 import type { History, Value } from '../../engine/history.js';
-import { proofSizeOf, type Anomaly } from './anomaly.js';
+import { bySimplicity, type Anomaly } from './anomaly.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import type { CommitOrder } from './certificate/commit-order.js';
 import { Analysis } from './analysis.js';
@@ -127,7 +127,7 @@ export function transactions(history: History, options: TransactionOptions = {})
   const known = options.hasTimes === false ? LEVELS.filter((level) => !countsTime(level)) : LEVELS;
   const anomalies = findings.anomalies
     .filter(({ refutes }) => refutes.length === 0 || refutes.some((level) => known.includes(level)))
-    .sort((a, b) => proofSizeOf(a) - proofSizeOf(b));
+    .sort(bySimplicity);
   const counts = [...findings.counts].filter(([name]) => options.hasTimes !== false || !name.endsWith('-realtime'));
   const levels = analysis.verdicts.rows(anomalies).filter(({ level }) => known.includes(level));
   const { verdict, unjudged } = verdictAbout(levels, consistency);

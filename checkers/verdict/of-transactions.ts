@@ -1,6 +1,7 @@
 import { pictureOfTransactions } from '../report/pictures.js';
 import { ranOut } from '../report/exhaustion.js';
 import { formatTransactions } from '../report/format-transactions.js';
+import { LOST_APPEND } from '../transactions/anomaly.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
 import { counted } from '../values.js';
 import type { Breach, Judged, JudgementReport } from './judgement.js';
@@ -29,9 +30,11 @@ function violationOf({ consistency, anomalies }: TransactionsResult): Breach {
     return { property: consistency, message: `not ${consistency}`, at: undefined, evidence: { operations: [] } };
   }
   const operations = found.transactions.map(({ id }) => id);
+  // SQL has no name for a lost append.
+  const common = found.alias === LOST_APPEND ? LOST_APPEND : found.sql;
   return {
     property: consistency,
-    message: `not ${consistency}: ${found.name}${found.sql === undefined ? '' : `, ${found.sql}`}: ${found.says}`,
+    message: `not ${consistency}: ${found.name}${common === undefined ? '' : `, ${common}`}: ${found.says}`,
     at: operations.at(-1),
     evidence: { operations, explanation: found.says },
   };

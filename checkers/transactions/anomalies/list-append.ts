@@ -3,6 +3,7 @@ import { sameValue, showValue } from '../../values.js';
 import type { Findings } from '../anomaly.js';
 import type { Dependencies, ReadsFrom } from '../dependencies.js';
 import { type EdgeList, RW, WR, WW } from '../../graph/edges.js';
+import { appendsIn, citeRead, explainAppendOrder } from '../explain/append-order.js';
 import { readOfAppend } from '../explain/shorten-cycle.js';
 import { ListOrder } from './list-order.js';
 import type { Read, Table, Write } from '../table.js';
@@ -177,24 +178,15 @@ function lengthOf(value: Value): number {
 }
 
 function explainEdge(table: Table, order: ListOrder, from: number, to: number, kind: number): string {
+  if (kind === WW) return explainAppendOrder(table, from, to, order.key) as string;
   const name = showValue(table.key(order.key).name);
   const [a, b] = [table.nameOf(from), table.nameOf(to)];
-  if (kind === WW) {
-    const pair = order.adjacent(from, to);
-    if (pair === undefined) return `${a} appended to ${name} before ${b}`;
-    const [first, second] = pair.map((write) => showValue(write.value)) as [string, string];
-    return order.unseen.includes(pair[1])
-      ? `${b} appended ${second} to ${name} after ${a}’s ${first}, since no read contains ${second}`
-      : `${b} appended ${second} to ${name} right after ${a}’s ${first}`;
-  }
   const reads = (table.readsOf[kind === WR ? to : from] as Read[]).filter((one) => one.key === order.key);
   if (kind === WR) {
     const direct = reads.find((one) => order.sourceOf(one) === from || order.writerRead(one)?.by === from);
     const read = direct ?? (readOfAppend(table, to, from, order.key) as Read);
-    const list = listOf(read.value);
-    const own = (table.writesOf[from] as Write[]).filter((write) => write.key === order.key);
-    const appended = own.findLast((write) => list.some((value) => sameValue(value, write.value)));
-    return `${b} read ${name} = ${showRead(list)} with ${a}’s append of ${showValue(appended?.value)}`;
+    const index = appendsIn(table, read).findLastIndex((write) => write?.by === from);
+    return `${citeRead(table, read, [index])} with ${a}’s append of ${showValue(listOf(read.value)[index])}`;
   }
   const read = reads.find((one) => one.external && order.firstMissed(one).some((write) => write.by === to)) as Read;
   const missed = order.firstMissed(read).find((write) => write.by === to);

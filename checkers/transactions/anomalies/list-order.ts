@@ -226,21 +226,6 @@ export class ListOrder {
     return own.place >= listOf(read.value).length ? own : undefined;
   }
 
-  /**
-   * Returns two consecutive appends, the first by transaction `from` and the second by `to`, or undefined if there is
-   * no such pair.
-   */
-  adjacent(from: number, to: number): [Write, Write] | undefined {
-    let last: Write | undefined;
-    for (const write of this.versions) {
-      if (write === undefined) continue;
-      if (last?.by === from && write.by === to) return [last, write];
-      last = write;
-    }
-    const next = this.unseen.find((write) => write.by === to);
-    return last?.by === from && next !== undefined ? [last, next] : undefined;
-  }
-
   private get name(): string {
     return showValue(this.info.name);
   }

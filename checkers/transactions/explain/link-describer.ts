@@ -1,6 +1,8 @@
-import { PROCESS, REALTIME, RW, WR } from '../../graph/edges.js';
+import { PROCESS, REALTIME, RW, WR, WW } from '../../graph/edges.js';
 import { sameValue, showValue } from '../../values.js';
+import type { Analysis } from '../analysis.js';
 import type { CycleStep } from '../anomaly.js';
+import { explainAppendOrder } from './append-order.js';
 import type { Link } from './order-proof.js';
 import type { Table } from '../table.js';
 import { showRead, type MicroOperation, type Transaction } from '../transaction.js';
@@ -10,12 +12,19 @@ import { showRead, type MicroOperation, type Transaction } from '../transaction.
  * of the original transactions.
  */
 export class LinkDescriber {
-  /** @param kept maps each transaction of the sub-history to its index in the full history. */
+  private readonly part: Table;
+
+  /**
+   * @param analysis the analysis of the sub-history.
+   * @param kept maps each transaction of the sub-history to its index in the full history.
+   */
   constructor(
     private readonly whole: Table,
-    private readonly part: Table,
+    private readonly analysis: Analysis,
     private readonly kept: readonly number[],
-  ) {}
+  ) {
+    this.part = analysis.table;
+  }
 
   stepOf(link: Link): CycleStep {
     const common = { from: this.idOf(link.from), to: this.idOf(link.to), says: this.says(link) };
@@ -47,10 +56,21 @@ export class LinkDescriber {
     if (kind === PROCESS) return `process ${this.transaction(from).process} ran ${a} before ${b}`;
     if (kind === REALTIME) return `${a} completed before ${b} began`;
     if (kind === WR) return `${this.read(to, link)} with ${a}’s ${this.wrote(from, link)}`;
+    if (kind === WW && why.length === 0) return this.versionOrder(link);
     const reasons = why === 'assumed' ? [] : why.filter((one) => one.why !== 'assumed').map((one) => this.says(one));
-    const because = reasons.length === 0 ? '' : `: ${reasons.join('; and ')}`;
+    const assumption = why === 'assumed' ? ', as assumed' : '';
+    const because = reasons.length === 0 ? assumption : `: ${reasons.join('; and ')}`;
     if (kind === RW) return `${this.read(from, link)} without ${b}’s ${this.wrote(to, link)}${because}`;
     return `${a}’s ${this.wrote(from, link)} to ${this.keyOf(link)} preceded ${b}’s ${this.wrote(to, link)}${because}`;
+  }
+
+  /** Explains an order of two writes that the history shows directly. */
+  private versionOrder({ from, to, key }: Link): string {
+    if (this.analysis.kind === 'rw-register') return this.analysis.dependencies.explain(from, to, WW, key);
+    // The lists of the sub-history lack the appends of the other transactions.
+    const { name } = this.part.key(key);
+    const wholeKey = this.whole.keys.findIndex((one) => sameValue(one.name, name));
+    return explainAppendOrder(this.whole, this.kept[from] as number, this.kept[to] as number, wholeKey) as string;
   }
 
   private read(t: number, link: Link): string {

@@ -65,7 +65,7 @@ class MissingOrder {
     const implied = refutes.filter((one) => isolationLattice.isImplied(one, level));
     const easiest = implied.find((one) => guaranteeOf(one).keeps !== 'real time of keys') ?? level;
     const cases = kept.length > PROVEN_MAX ? undefined : this.prove(part, guaranteeOf(easiest));
-    this.report(new LinkDescriber(this.whole.table, part.table, kept), kept, refutes, cases);
+    this.report(new LinkDescriber(this.whole.table, part, kept), kept, refutes, cases);
   }
 
   private analyse(kept: readonly number[]): Analysis {

@@ -18,13 +18,24 @@ export function withoutIntermediateAppends(cycle: Cycle, table: Table): Cycle {
   for (const [i, edge] of rotated.entries()) {
     const previous = kept.at(-1);
     const to = rotated[(i + 1) % rotated.length]!.from;
-    const continues = previous?.kind === WW && previous.key === edge.key && previous.from !== to;
+    const continues =
+      previous?.kind === WW &&
+      previous.key === edge.key &&
+      previous.from !== to &&
+      hasOneRun(table, edge.from, edge.key);
     if (continues && edge.kind === WR && readOfAppend(table, to, previous.from, edge.key) !== undefined)
       previous.kind = WR;
     else if (!continues || edge.kind !== WW) kept.push(edge);
   }
   if (kept.length === edges.length) return cycle;
   return { nodes: kept.map(({ from }) => from), kinds: kept.map(({ kind }) => kind), keys: kept.map(({ key }) => key) };
+}
+
+/** True if a transaction's appends to a list are adjacent. Otherwise, its successor may precede its predecessor. */
+function hasOneRun(table: Table, writer: number, key: number): boolean {
+  return table.writesOf[writer]!.every(
+    (write) => write.key !== key || write.previous === undefined || write.place === write.previous.place + 1,
+  );
 }
 
 /** Returns the reader's read of a list, if it contains an append of the writer. */

@@ -3,6 +3,7 @@ import { components, EdgeList, PROCESS, REALTIME, subgraph, WW } from '../../gra
 import { BudgetMeter } from '../../budget.js';
 import { shortestCycles } from '../../graph/cycle-search.js';
 import { showValue } from '../../values.js';
+import { explainAppendOrder } from '../explain/append-order.js';
 import type { FoundCycle } from '../explain/commit-reasons.js';
 import { firstOrder } from './first-order.js';
 import type { Keeps } from '../levels.js';
@@ -48,7 +49,7 @@ export function uncommittedOrder(
   const cycle = [...shortestCycles(subgraph(graph, members, mask), wanted, steps)].at(-1)!;
   const nodes = cycle.nodes.map((node) => members[node] as number);
   const explain = (from: number, to: number, _: number, key: number): string =>
-    `${table.nameOf(from)} appended to ${showValue(table.key(key).name)} before ${table.nameOf(to)}`;
+    explainAppendOrder(table, from, to, key) as string;
   const shown = stepsOf(table, explain, { ...cycle, nodes });
   return { cycle: { transactions: nodes, says: describeCycle(shown), cycle: shown } };
 }

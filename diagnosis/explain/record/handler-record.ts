@@ -93,11 +93,11 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
   };
 }
 
-/** The story of a stall also follows the writes of its blocking fields backwards. */
+/** Follows the writes of witnesses backwards, such as those of the blocking fields of a stall. */
 function withCausesOf(witnesses: readonly Witness[], traced: TracedFailure, dependencies: Dependencies): TracedFailure {
   const { symptoms, history } = traced;
-  if (!symptoms.isLiveness) return traced;
-  const writes = witnesses.flatMap(({ event, path }) => {
+  const followed = witnesses.filter(({ isCause }) => symptoms.isLiveness || isCause);
+  const writes = followed.flatMap(({ event, path }) => {
     const step = history.stepAt(event.id);
     return step && path ? { fact: writeFact({ step, paths: [path] }, traced.last), weight: 1 } : [];
   });

@@ -57,6 +57,8 @@ export interface Witness {
   readonly path?: Path;
   /** A clause to add to the key step. */
   readonly note?: string;
+  /** True if the story should also show what led to the write. In a stall, it always does. */
+  readonly isCause?: true;
 }
 
 /** An event that the key steps may show. */

@@ -2,6 +2,7 @@ import { differingConfigurations } from '../facts/membership-changes.js';
 import { mergeParallel, withFirstTime } from '../fewer-links.js';
 import { linkOf, type ChainLink } from '../narrator.js';
 import type { Candidate, RunRecord, Witness } from '../record/run-record.js';
+import { erasedAppend } from './erased-append.js';
 import { LINE_LENGTH } from './finding-in-words.js';
 import { isCrashFault, StoryFaults } from './story-faults.js';
 
@@ -18,10 +19,11 @@ const STALL_LINES_MAX = 10;
  */
 export function tellKeySteps(
   record: RunRecord,
-  witnesses: readonly Witness[],
+  ofFacts: readonly Witness[],
   isBackground?: (event: number) => boolean,
 ): ChainLink[] {
   const { trace, last, candidates } = record;
+  const witnesses = [...erasedAppend(record), ...ofFacts];
   const isTold = ({ event }: ChainLink): boolean =>
     witnesses.some((witness) => witness.event.id === event) || isBackground?.(event) !== true;
   const ranked = candidates(witnesses).map((found) => ({ ...found, describe: () => found.describe().filter(isTold) }));

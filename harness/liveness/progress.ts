@@ -55,23 +55,22 @@ export function checkProgress(
     const end = asking === until ? 'the run ended' : 'clients stopped';
     return { unjudged: `the deadline was ${formatDuration(to)}, but ${end} at ${formatDuration(asking)}` };
   }
-  const faults = [...(scenario.faults ?? []), ...added];
-  if (!result.hasMajority && !expectsStall(scenario)) return { unjudged: whyNoMajority(faults, result) };
+  if (!result.hasMajority && !expectsStall(scenario)) return { unjudged: whyNoMajority(scenario, added, result) };
   const foiled = added.length === 0 ? undefined : unfinishedBeforeStop(scenario, history);
   if (foiled !== undefined) return { unjudged: `the scenario stopped nodes before its ${foiled} had succeeded` };
-  const message = describeStall(scenario, faults, result, { recoveryFrom, from, to });
+  const message = describeStall(scenario, added, result, { recoveryFrom, from, to });
   return { unjudged: null, broken: { property: 'progress', message, time: to } };
 }
 
 /** Names the period without a successful operation, the event that began it, and the faults that still apply. */
 function describeStall(
   scenario: Scenario,
-  faults: readonly Fault[],
+  added: readonly Fault[],
   result: RunResult,
   { recoveryFrom, from, to }: Record<'recoveryFrom' | 'from' | 'to', Micros>,
 ): string {
-  const stays = describeActiveFaults(faults, result);
-  const began = stays === null ? describeRecoveryStart(faults, result) : null;
+  const stays = describeActiveFaults(scenario, added, result);
+  const began = stays === null ? describeRecoveryStart([...(scenario.faults ?? []), ...added], result) : null;
   const last = lastChangeText(scenario, from);
   const asks =
     from === recoveryFrom && recoveryFrom > result.quietSince ? `when the ${last}` : 'when a client sent a request';
@@ -93,8 +92,8 @@ export function expectsStall({ expects }: Scenario): boolean {
 }
 
 /** Explains why a liveness check does not apply to a run that ended without a majority. */
-export function whyNoMajority(faults: readonly Fault[], result: RunResult): string {
-  return `no majority of the nodes was reachable at the end${endlessFaults(faults, result)}`;
+export function whyNoMajority(scenario: Scenario, added: readonly Fault[], result: RunResult): string {
+  return `no majority of the nodes was reachable at the end${endlessFaults(scenario, added, result)}`;
 }
 
 /** Describes the event that started the recovery period. */
@@ -103,17 +102,25 @@ function describeRecoveryStart(faults: readonly Fault[], { strikes }: RunResult)
 }
 
 /** Describes the faults that may still be active; null if all have ended. */
-function describeActiveFaults(faults: readonly Fault[], result: RunResult): string | null {
+function describeActiveFaults(scenario: Scenario, added: readonly Fault[], result: RunResult): string | null {
   const { strikes, quietSince, virtualTime } = result;
-  const endless = endlessFaults(faults, result);
+  const faults = [...(scenario.faults ?? []), ...added];
+  const endless = endlessFaults(scenario, added, result);
   const endInTime = faults.every((fault, i) => strikes[i] === 0 || quietSince + (fault.for ?? 0) <= virtualTime);
   return endless === '' && endInTime ? null : `no fault started or ended${endless}`;
 }
 
-/** Returns a clause that lists the injected faults that never end; empty if there are none. */
-function endlessFaults(faults: readonly Fault[], { strikes }: RunResult): string {
-  const named = faults.flatMap((fault, i) =>
-    strikes[i]! > 0 && isEndless(fault) ? [`fault ${i + 1} (${fault.do})`] : [],
+/**
+ * Returns a clause that lists the injected faults that never end; empty if there are none. A missing `for` may be an
+ * oversight only in the scenario's own faults. The fuzzer omits it on purpose, and so does the plan of a repro.
+ */
+function endlessFaults(scenario: Scenario, added: readonly Fault[], { strikes }: RunResult): string {
+  const own = scenario.faults ?? [];
+  const endless = [...own, ...added].flatMap((fault, i) =>
+    strikes[i]! > 0 && isEndless(fault) ? { name: `fault ${i + 1} (${fault.do})`, isOwn: i < own.length } : [],
   );
-  return named.length === 0 ? '' : `; still active because "for" is not set: ${named.join(', ')}`;
+  if (endless.length === 0) return '';
+  const mayBeOversight = scenario.plan === undefined && endless.every(({ isOwn }) => isOwn);
+  const reason = mayBeOversight ? ' because "for" is not set' : '';
+  return `; still active${reason}: ${endless.map(({ name }) => name).join(', ')}`;
 }

@@ -159,7 +159,7 @@ function stallsOf({ scenario, result, workload, recoveryFrom }: FinishedRun): St
 function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult): string | undefined {
   const { faults = [], interventions = [] } = added;
   const wasChanged = faults.some(isEndless) || interventions.some((one) => one.do !== 'reseed' && one.do !== 'request');
-  return wasChanged && !result.hasMajority ? whyNoMajority([...(scenario.faults ?? []), ...faults], result) : undefined;
+  return wasChanged && !result.hasMajority ? whyNoMajority(scenario, faults, result) : undefined;
 }
 
 /**

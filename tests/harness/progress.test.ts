@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, type Fault } from '../../engine/index.js';
 import { defineScenario, runScenario, type ScenarioRun } from '../../harness/index.js';
+import { withPlan } from '../../harness/run/plan.js';
 import { planNotes } from '../../harness/run/plan-notes.js';
 
 interface Moody {
@@ -61,6 +62,17 @@ describe('a progress violation', () => {
     const { violations } = run(more);
     expect(violations.map((one) => one.message)).toEqual([`no operation succeeded ${message}`]);
   });
+});
+
+it('a missing "for" is not blamed on a fault of the fuzzer or of a repro', () => {
+  const { scenario } = run({});
+  const faults: Fault[] = [{ do: 'pause', target: 'n1', at: 1_000_000 }];
+  const fuzzed = runScenario(scenario, { seed: '1', faults });
+  const planned = runScenario(withPlan(scenario, { nodes: 3, until: 4_000_000, clients: scenario.clients!, faults }), {
+    seed: '1',
+  });
+  for (const { violations } of [fuzzed, planned])
+    expect(violations[0]!.message).toMatch(/; still active: fault 1 \(pause\)$/);
 });
 
 it('a request type that makes no progress is a warning, unless a property requires it', () => {

@@ -49,7 +49,7 @@ interface Memory {
  * const faults = [{ do: 'crash', target: 'n1', at: seconds(1) }] as const;
  * const { violations } = new Simulation({ protocol, nodes: 3, seed: '1', until: seconds(5), faults }).run();
  * const message = violations[0]?.message;
- * message; // => 'no agreed leader in the last 2 s: n2, n3 follow n1 (down); nothing happens after 1 s'
+ * message; // => 'no agreed leader in the last 2 s (the run ends at 5 s, but nothing happens after 1 s): n2, n3 follow n1 (down)'
  * ```
  */
 export function agreedLeader<P>(
@@ -117,8 +117,10 @@ function judge<P>(memory: Memory, world: World<P>, { leaderOf, within, nodes }: 
   if (isAgreed(named)) return { kind: 'agreed' };
   if (hasAgreedSince(memory.claims, electorate.nodes, from))
     return notChecked(`a new election began less than ${limit} before the end`);
-  const silence = world.now < electorate.until ? `; nothing happens after ${formatDuration(world.now)}` : '';
-  const message = `no agreed leader in the last ${limit}: ${describeLeaders(named, electorate.absent)}${silence}`;
+  // A violation has the time of the last event, which can be long before the period that is judged.
+  const silence = ` (the run ends at ${formatDuration(electorate.until)}, but nothing happens after ${formatDuration(world.now)})`;
+  const period = `the last ${limit}${world.now < from ? silence : ''}`;
+  const message = `no agreed leader in ${period}: ${describeLeaders(named, electorate.absent)}`;
   return { kind: 'violated', message };
 }
 

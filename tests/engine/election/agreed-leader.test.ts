@@ -89,7 +89,9 @@ test('fails for elections that never end', () => {
 });
 
 test('fails in a system that has fallen silent', () => {
-  expect(answerTo(nobody, { definition: { onStart() {} } })).toMatch(/^no agreed leader.*nothing happens after 0/);
+  expect(answerTo(nobody, { definition: { onStart() {} } })).toMatch(
+    /^no agreed leader in the last 2 s \(the run ends at 5 s, but nothing happens after 0 .s\): /,
+  );
 });
 
 test('withinMs sets the limit', () => {

@@ -1,6 +1,8 @@
 import type { FaultNote, TraceEvent } from '../../engine/index.js';
 import { ringReach } from '../../engine/network/partition.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
+import { UNRECORDED } from '../../engine/trace/old-fault-sentences.js';
+import { durationsInWords } from './durations-in-words.js';
 
 type Groups = readonly (readonly string[])[];
 
@@ -63,8 +65,8 @@ const REWORDED = [
 ] as const;
 
 /**
- * Describes a fault event. The trace's own sentence lists overlapping groups, but is fixed because stored traces are
- * compared with it.
+ * Describes a fault event. The trace's own sentence lists overlapping groups and has no value for a latency, but is
+ * fixed because stored traces are compared with it.
  */
 export function faultEventInWords(event: TraceEvent): string {
   if (event.name === 'skipped')
@@ -73,6 +75,9 @@ export function faultEventInWords(event: TraceEvent): string {
   const { action, groups, manual, nodes } = note;
   // The trace says "by hand", although the fuzzer and the explorer intervene in the same way as a person.
   if (manual !== undefined) return messageActionText(note) ?? manual;
+  const latency = action?.do === 'link' ? action.rule.latency : undefined;
+  if (latency !== undefined && latency !== UNRECORDED)
+    return (event.why ?? 'a fault').replace('other latency', `latency ${durationsInWords(latency)}`);
   if (action?.do === 'partition' && 'ring' in action.shape && nodes.length > 0)
     return `partition ${ringInWords(nodes)}`;
   if (action?.do !== 'partition' || !('groups' in action.shape)) return event.why ?? 'a fault';

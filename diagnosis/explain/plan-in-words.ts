@@ -17,12 +17,12 @@ import type {
   NodeSelector,
 } from '../../engine/index.js';
 import { ANY_SYSTEM_CALL } from '../../engine/programs/system-calls.js';
-import { meanOf } from '../../engine/random/distribution-mean.js';
 import type { DiskConfig } from '../../engine/nodes/disk.js';
 import type { NetworkConfig } from '../../engine/config.js';
 import type { RunPlan } from '../../harness/index.js';
 import { formatDuration, formatLongDuration } from '../../engine/time.js';
 import { ordinal } from '../repro/choice-meaning.js';
+import { durationsInWords } from './durations-in-words.js';
 import { groupsInWords } from './partition-in-words.js';
 import { argumentsInWords, inWords, valueInWords } from './words.js';
 
@@ -123,22 +123,6 @@ export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfi
       : [`${shareInWords(lyingSync)} of syncs falsely report success`]),
   ];
   return inWords(`disks: ${parts.join(', ')}`, rest);
-}
-
-/** Describes a distribution by its range (`1 ms to 10 ms`), or by its mean if it is unbounded. */
-export function durationsInWords(durations: Distribution): string {
-  const range = rangeOf(durations);
-  if (range !== null) return [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
-  const mean = meanOf(durations);
-  return mean === null ? 'a random time' : `${formatDuration(Math.round(mean))} on average`;
-}
-
-function rangeOf(durations: Distribution): readonly [Micros, Micros] | null {
-  if ('constant' in durations) return [durations.constant, durations.constant];
-  if ('uniform' in durations) return durations.uniform;
-  if (!('mixture' in durations)) return null;
-  const ends = durations.mixture.flatMap(({ of }) => rangeOf(of) ?? [Number.NaN]);
-  return ends.some(Number.isNaN) ? null : [Math.min(...ends), Math.max(...ends)];
 }
 
 function shareInWords(share: number): string {

@@ -5,7 +5,7 @@ import type { Distribution } from '../random/distribution.js';
 import { parseDuration } from '../time.js';
 
 /** Stands in for a distribution, which no sentence spells out. */
-const UNRECORDED: Distribution = { constant: 0 };
+export const UNRECORDED: Distribution = { constant: 0 };
 
 /**
  * Recovers a fault from its sentence, for traces that were written before fault events had an `action`. This is the

@@ -12,7 +12,7 @@ import {
 } from '../../engine/index.js';
 import { TERMINATION_SIGNAL } from '../../engine/nodes/signals.js';
 import { shorten } from '../../engine/content/format-plain.js';
-import { RECENTLY_APPLIED } from '../../engine/programs/applied-commands.js';
+import { APPLIED_MARK, RECENTLY_APPLIED } from '../../engine/programs/applied-commands.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import { printedLines } from '../../engine/trace/console-output.js';
 import { withReadableBytes } from './bytes-in-words.js';
@@ -22,14 +22,7 @@ import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { asked, completed, operation, reason } from './operation-in-words.js';
 import { faultEventInWords } from './partition-in-words.js';
-import {
-  hookMessageInWords,
-  isHookMessage,
-  isSocketPacket,
-  packetInWords,
-  segmentKey,
-  sendOf,
-} from './programs/packet-in-words.js';
+import { isHookMessage, isSocketPacket, packetInWords, segmentKey, sendOf } from './programs/packet-in-words.js';
 import { inWords, isEmpty, repeats, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
@@ -70,6 +63,8 @@ const PROGRAM_EFFECTS_MAX = 3;
 const PROGRAM_CHANGE_LENGTH_MAX = 60;
 const EXCEPTION_LENGTH_MAX = 160;
 
+type EffectKind = 'marks' | 'changes' | 'statements' | 'printed' | 'notes' | 'exceptions';
+
 export interface NarratorOptions {
   /** Steps to describe in full. The description lists every state change, or says that nothing changed. */
   readonly detailed?: ReadonlySet<number>;
@@ -84,8 +79,8 @@ export interface NarratorOptions {
   readonly ownCode?: ReadonlySet<number>;
   /** In a run of programs, the step in which the failure showed. It is described even if it only changed a counter. */
   readonly failingStep?: number;
-  /** True to show more fields of each message, and to leave writes to storage to the caller. */
-  readonly isLibrary?: boolean;
+  /** Given for a library: formats a message of its hooks. The caller then also describes the applied commands. */
+  readonly libraryMessage?: (sent: TraceEvent) => string;
   /** Phrases to add to the messages of certain deliveries. */
   readonly notes?: ReadonlyMap<number, string> | undefined;
   /** In a run of programs, the deliveries after which one read returned several packets, with their number. */
@@ -137,7 +132,8 @@ export class Narrator {
 
   private gatherMarks(): void {
     const add = (step: number, says: string): unknown => this.marks.set(step, [...(this.marks.get(step) ?? []), says]);
-    for (const mark of this.trace.events(['mark'])) add(mark.cause, markInWords(mark));
+    for (const mark of this.trace.events(['mark']))
+      if (mark.name !== APPLIED_MARK || this.options.libraryMessage === undefined) add(mark.cause, markInWords(mark));
     const duplicated = new Map<string, { readonly step: number; readonly name: string; readonly peers: string[] }>();
     for (const { cause, name = '', peer } of this.trace.events(['duplicate'])) {
       const step = this.trace.event(cause).cause;
@@ -216,7 +212,7 @@ export class Narrator {
 
   /** The counters that a timer advances are routine, except for the term of a library. */
   private hidesCounters(id: number): boolean {
-    return id !== this.options.failingStep && this.options.isLibrary !== true;
+    return id !== this.options.failingStep && this.options.libraryMessage === undefined;
   }
 
   private isDetailed(id: number): boolean {
@@ -232,24 +228,28 @@ export class Narrator {
 
   /** Describes the marks, changes, statements, output and exception of a step. */
   effectsOf(event: TraceEvent): string[] {
+    return Object.values(this.effectsByKind(event)).flat();
+  }
+
+  effectsByKind(event: TraceEvent): Readonly<Record<EffectKind, readonly string[]>> {
     const { id } = event;
     const marks = this.marks.get(id) ?? [];
-    const effects = [
-      ...(this.options.ownCode === undefined ? marks : firstFew(marks, 'marks')),
-      ...(this.changes.get(id) ?? []),
-      ...(this.options.isLibrary === true ? [] : statementsInWords(event)),
-      ...outputInWords(event),
-    ];
-    if (this.exceptions.has(id)) effects.push(this.exceptions.get(id)!);
-    return effects;
+    return {
+      marks: this.options.ownCode === undefined ? marks : firstFew(marks, 'marks'),
+      changes: this.changes.get(id) ?? [],
+      statements: statementsInWords(event),
+      printed: printedInWords(event),
+      notes: notesInWords(event),
+      exceptions: this.exceptions.has(id) ? [this.exceptions.get(id)!] : [],
+    };
   }
 
   /** Describes the event with this id. Returns null if there is nothing worth reporting. */
-  describe(id: number): ChainLink | null {
+  describe(id: number, effects = this.effectsOf(this.trace.event(id))): ChainLink | null {
     const event = this.trace.event(id);
     const { time } = event;
     const node = event.kind === 'drop' ? this.trace.event(event.cause).peer! : event.node;
-    const did = this.effectsOf(event).join('; ') || this.noEffectText(event);
+    const did = effects.join('; ') || this.noEffectText(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
     // A message that a node sends to itself is worth reporting only if it has an effect.
@@ -420,16 +420,18 @@ function statementsInWords({ statements = [] }: TraceEvent): readonly string[] {
   );
 }
 
-/** Quotes the first lines that a program printed in a step. The runtime's notes follow without quotes. */
-function outputInWords(event: TraceEvent): string[] {
-  const { kind, notes = [] } = event;
+/** Quotes the first lines that a program printed in a step. */
+function printedInWords(event: TraceEvent): string[] {
   const lines = printedLines(event).filter((line) => line.trim() !== '');
   const shown = lines
     .slice(0, OUTPUT_LINES_MAX)
     .map((line) => JSON.stringify(shorten(logMessage(line), OUTPUT_LENGTH_MAX)));
-  const printed = lines.length === 0 ? [] : [`prints ${shown.join(', ')}${lines.length > shown.length ? ', …' : ''}`];
-  // The notes of a crash say what it has interrupted and lost.
-  return [...printed, ...(kind === 'crash' ? notes.map(withReadableBytes) : firstFew(notes, 'notes'))];
+  return lines.length === 0 ? [] : [`prints ${shown.join(', ')}${lines.length > shown.length ? ', …' : ''}`];
+}
+
+/** The runtime's notes on a crash say what it has interrupted and lost. */
+function notesInWords({ kind, notes = [] }: TraceEvent): readonly string[] {
+  return kind === 'crash' ? notes.map(withReadableBytes) : firstFew(notes, 'notes');
 }
 
 /** Describes the drop of a message, with its reason unless it was random. */
@@ -448,8 +450,8 @@ const REPLY_NAMES: Readonly<Record<string, string>> = {
   'reply:unknown': 'unknown outcome',
 };
 
-function sentInWords(sent: TraceEvent, { isLibrary }: NarratorOptions = {}): string {
-  if (isLibrary === true && isHookMessage(sent.body)) return hookMessageInWords(sent);
+function sentInWords(sent: TraceEvent, { libraryMessage }: NarratorOptions): string {
+  if (libraryMessage !== undefined && isHookMessage(sent.body)) return libraryMessage(sent);
   return isSocketPacket(sent.body) ? packetInWords(sent) : contentInWords(sent.name ?? '', sent.body);
 }
 

@@ -1,4 +1,4 @@
-import type { FaultNote, TraceEvent } from '../../engine/index.js';
+import type { FaultNote, LinkRule, TraceEvent } from '../../engine/index.js';
 import { ringReach } from '../../engine/network/partition.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { UNRECORDED } from '../../engine/trace/old-fault-sentences.js';
@@ -75,9 +75,7 @@ export function faultEventInWords(event: TraceEvent): string {
   const { action, groups, manual, nodes } = note;
   // The trace says "by hand", although the fuzzer and the explorer intervene in the same way as a person.
   if (manual !== undefined) return messageActionText(note) ?? manual;
-  const latency = action?.do === 'link' ? action.rule.latency : undefined;
-  if (latency !== undefined && latency !== UNRECORDED)
-    return (event.why ?? 'a fault').replace('other latency', `latency ${durationsInWords(latency)}`);
+  if (action?.do === 'link') return withLatency(event.why ?? 'a fault', action.rule);
   if (action?.do === 'partition' && 'ring' in action.shape && nodes.length > 0)
     return `partition ${ringInWords(nodes)}`;
   if (action?.do !== 'partition' || !('groups' in action.shape)) return event.why ?? 'a fault';
@@ -85,4 +83,9 @@ export function faultEventInWords(event: TraceEvent): string {
   const sides: unknown = groups ?? action.shape.groups;
   const isValid = Array.isArray(sides) && sides.every((side) => Array.isArray(side));
   return isValid ? `partition ${groupsInWords(sides as Groups)}` : (event.why ?? 'a fault');
+}
+
+function withLatency(sentence: string, { latency }: LinkRule): string {
+  if (latency === undefined || latency === UNRECORDED) return sentence;
+  return sentence.replace('other latency', `latency ${durationsInWords(latency)}`);
 }

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
+import { makeRepro } from '../../diagnosis/index.js';
+import { runScenario } from '../../harness/index.js';
 import { appliedFigure } from '../../report/model/applied-figure.js';
 import { inMacrotask } from '../../runtime/index.js';
 import { fuzzSeed } from '../../search/index.js';
@@ -59,6 +61,26 @@ test('the key steps show stored bytes by their length and their text', async () 
   const { keySteps, suspects } = await inMacrotask(() => keyFindingsOf(scenario, repro!, {}));
   expect(keySteps.at(-1)!.says).toContain('storage.append(<200 bytes>, <14 bytes: term=2 vote=n1>)');
   expect(suspects[0]).toMatchObject({ line: 3, says: 'fails at n1' });
+});
+
+test('a busy step of a library is summarized, and has no base64', async () => {
+  const program = `const state = { role: 'follower', term: 0 };
+  splitbrain.expose(() => state);
+  const Candidate = Buffer.from(splitbrain.id).toString('base64');
+  setTimeout(() => splitbrain.id === 'n1' && splitbrain.send('n2', { type: 'Ask', Candidate, First: 'p '.repeat(50), Second: 'q '.repeat(50) }), 10);
+  splitbrain.onMessage(({ Candidate }) => {
+    state.term = 3;
+    for (const Key of ['CurrentTerm', 'LastVoteTerm', 'LastVoteCand']) splitbrain.storage.appendSync({ Key, Candidate });
+    for (let index = 1; index <= 9; index++) splitbrain.applied(index, { op: 'write', key: 'x', value: 1000 + index });
+    console.log('a long line of the log '.repeat(5));
+    setTimeout(() => process.exit(1), 5);
+  });`;
+  const scenario = scenarioOf({ 'adapter.js': program }, { nodes: 2, define: { library: true }, swarm: {} });
+  const run = await inMacrotask(() => runScenario(scenario, { seed: '1' }));
+  const { keySteps } = await inMacrotask(() => keyFindingsOf(scenario, makeRepro(run, {}), {}));
+  expect(keySteps.map(({ says }) => says)).toContainEqual(
+    expect.stringMatching(/Ask \(Candidate n1, .*\); n2: term = 3; applied \(index 1 to 9\); 3 writes to storage$/),
+  );
 });
 
 test("the Stage aligns a library's applied commands by their indexes", () => {

@@ -22,14 +22,6 @@ export function isHookMessage(content: Plain): boolean {
   return hasFields(content) && 'type' in content && !('via' in content);
 }
 
-/** Formats a library's message, without the fields that only repeat its sender and its receiver. */
-export function hookMessageInWords({ name = '', body, node, peer }: TraceEvent): string {
-  const { from, to } = body as Fields;
-  const content = { ...(body as Fields), from: from === node ? undefined : from, to: to === peer ? undefined : to };
-  const fields = abridge(content, { length: JSON_MAX });
-  return fields === '' ? name : `${name} (${fields})`;
-}
-
 export function isTcpPacket(content: Plain): boolean {
   return hasFields(content) && content['via'] === 'tcp';
 }

@@ -2,19 +2,18 @@ import { groupBy } from '../../../collections/maps.js';
 import { plainEquals, type TraceEvent } from '../../../engine/index.js';
 import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
-import { formatSeconds } from '../../../engine/time.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
-import { FEW_NODES } from '../../../harness/swarm/plan-frame.js';
 import { executeRepro } from '../../repro/run-repro.js';
-import { withReadableBytes } from '../bytes-in-words.js';
 import { positionOf } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';
-import { linkOf, Narrator, WITH_STATES, type ChainLink } from '../narrator.js';
+import { linkOf, WITH_STATES, type ChainLink } from '../narrator.js';
 import { isSample } from '../programs/election-wins.js';
 import { operationEvents } from '../programs/relevance.js';
+import { textWithoutBase64 } from '../library/base64.js';
 import { LibraryLines, ProbedLines } from '../library/library-lines.js';
+import { LibraryNarrator } from '../library/library-narrator.js';
 import { LibrarySteps, type Election } from '../library/library-steps.js';
 import type { DocumentHistory } from './document-history.js';
 import { stepsIn, type Candidate, type Rerun, type RunRecord } from './run-record.js';
@@ -62,16 +61,18 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
       ? worthTelling([...owners, ...writesBeforeCrashes(log)], log)
       : neededSteps(failed, log, owners);
     const all = [...needed, ...(isOfDocuments ? editsAndMerges(log, record.documents!) : fillers(log))];
-    const ids = new Set(all.flatMap((step) => log.partsOf(step).map(({ id }) => id)));
-    const narrator = new Narrator(trace, ids, { ownCode: ids, failingStep: last, isLibrary: true });
+    const narrator = new LibraryNarrator(log, all);
     const describe = (step: TraceEvent): ChainLink[] => {
-      const link = folded(step, log, narrator);
+      const link = narrator.describe(step);
       const line = lineOf(step.id);
       return link === null ? [] : [{ ...link, ...(line && { source: { handler: step.name ?? 'start', ...line } }) }];
     };
     return [
       // The line of a restart would be the adapter's.
-      { isEssential: true, describe: () => stops.map(({ source: _, ...stop }) => stop) },
+      {
+        isEssential: true,
+        describe: () => stops.map(({ source: _, ...stop }) => linkOf({ ...stop, did: textWithoutBase64(stop.did) })),
+      },
       ...all.map((step, i): Candidate => ({ isEssential: i < needed.length, describe: () => describe(step) })),
     ];
   };
@@ -193,28 +194,4 @@ function writesBeforeCrashes(steps: LibrarySteps): TraceEvent[] {
       (crash) =>
         steps.all.findLast(({ id, node, statements }) => id < crash.id && node === crash.node && statements) ?? [],
     );
-}
-
-/** Describes a step together with the completions of its file calls. */
-function folded(step: TraceEvent, steps: LibrarySteps, narrator: Narrator): ChainLink | null {
-  const link = narrator.describe(step.id);
-  if (link === null) return null;
-  const parts = steps.partsOf(step);
-  // Other steps may come in between, so a later effect has its own time.
-  const later = parts.slice(1).flatMap((part) => {
-    const time = formatSeconds(part.time);
-    return narrator
-      .effectsOf(part)
-      .map((effect) => (time === formatSeconds(step.time) ? effect : `${effect} at ${time}`));
-  });
-  const statements = parts.flatMap((part) => part.statements ?? []);
-  const effects = [link.did, ...new Set(statements.map(({ text }) => withReadableBytes(text)))];
-  const votes = steps.elections.find(({ won }) => won === step)?.votes ?? [];
-  if (votes.length > 0 && steps.nodeCount > FEW_NODES)
-    effects.push(`of ${steps.nodeCount} nodes, it has heard from ${votes.map(({ peer }) => peer).join(', ')}`);
-  // This is no mistake in itself: a leader may send its entries while it stores them.
-  const isPending = step.statements?.at(-1)?.result === 'pending';
-  const hasty = new Set(isPending ? steps.sentBy(step).map(({ name }) => name) : []);
-  if (hasty.size > 0) effects.push(`sends ${[...hasty].join(', ')} before that is durable`);
-  return linkOf({ ...link, did: [...effects, ...later].filter((effect) => effect !== '').join('; ') });
 }

@@ -138,12 +138,13 @@ export async function explainRepro(
   const { cause } = outcome;
   const defersChain = !needsChain || onStory !== undefined;
   const traced = await task.executor.submit({ kind: 'chain', repro, isBrief: defersChain });
-  const { events, links, steadyState, keySteps = [], suspects = [], message, details } = traced;
+  const { events, links, steadyState, keySteps = [], suspects = [], message, details, notes } = traced;
   const story = {
     file,
     property: repro.property ?? null,
     message,
     ...(details && { details }),
+    ...(notes && { notes }),
     ...(steadyState && { steadyState }),
     keySteps,
     suspects,

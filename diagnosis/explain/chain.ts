@@ -1,5 +1,6 @@
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
+import { smallerClusterNotes } from '../../harness/run/smaller-cluster-notes.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
 import type { Repro } from '../repro/repro.js';
 import { executeRepro, scenarioOf } from '../repro/run-repro.js';
@@ -30,6 +31,8 @@ export interface CausalChain {
   readonly message: string;
   /** The violation's further sentences, such as the goroutines in a deadlock. */
   readonly details?: readonly string[];
+  /** Differences between the run and its scenario that a reader needs to know, such as a smaller cluster. */
+  readonly notes?: readonly string[];
   /** The step in which a planted bug caused the failure; null if the failure does not depend on a planted bug. */
   readonly mistake: Mistake | null;
 }
@@ -59,11 +62,13 @@ export async function traceFailure(
   const recording = recordFailure(scenario, repro, options);
   const { failing, last } = recording;
   const findings = explainRecording(recording, { scenario, repro });
+  const notes = smallerClusterNotes(failing.scenario);
   return {
     events: last,
     links: await recording.chain(isBrief && findings.keySteps.length > 0),
     ...findings,
     ...violationText(failing.failed),
+    ...(notes.length > 0 && { notes }),
     mistake: isBrief ? null : mistakeOf(failing.scenario, failing.repro, options),
   };
 }

@@ -14,6 +14,8 @@ export interface Explanation {
   readonly message: string;
   /** The violation's further sentences, such as the goroutines in a deadlock. */
   readonly details?: readonly string[];
+  /** Differences between the run and its scenario that a reader needs to know, such as a smaller cluster. */
+  readonly notes?: readonly string[];
   /** For a stall: what repeats, what blocks, and since when. */
   readonly steadyState?: SteadyState;
   /** Up to twelve steps and missing messages that matter most, in time order. Empty if the run could not be traced. */

@@ -4,6 +4,7 @@ import { LOST_DATA, OTHER_SETTINGS } from '../../engine/programs/stored-state.js
 import { faultModelNotes } from './fault-model-notes.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './scenario-run.js';
+import { smallerClusterNotes } from './smaller-cluster-notes.js';
 import type { ScenarioInput } from '../schema/schema.js';
 import { setupEnd } from '../../engine/config.js';
 import { byzantineLimits } from '../swarm/byzantine-limits.js';
@@ -28,6 +29,7 @@ export function planNotes(run: ScenarioRun): string[] {
     ...lateScript(scenario.script ?? [], scenario.until),
     ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
     ...byzantineNotes(run),
+    ...smallerClusterNotes(scenario),
     ...faultModelNotes(run),
   ];
   const { start = 0, stop = scenario.until } = scenario.clients ?? {};

@@ -1,6 +1,6 @@
 import { produce } from '../schema/immutable.js';
 import { unknownName } from '../schema/unknown-name.js';
-import { makeScenario, ScenarioError, type Scenario } from '../schema/scenario.js';
+import { makeScenario, nodesOf, ScenarioError, type Scenario } from '../schema/scenario.js';
 import { planSchema, type RunPlan, type ScenarioInput } from '../schema/schema.js';
 
 /**
@@ -25,9 +25,12 @@ export function withPlan(scenario: Scenario, plan: RunPlan): Scenario {
 }
 
 /** Returns the fields in which a scenario records that it follows a plan. */
-export function planFields(scenario: Scenario, plan: RunPlan): Pick<Scenario, 'plan' | 'replacedSwarm'> {
-  const { replacedSwarm = scenario.swarm } = scenario;
-  return { plan, ...(replacedSwarm && { replacedSwarm }) };
+export function planFields(
+  scenario: Scenario,
+  plan: RunPlan,
+): Pick<Scenario, 'plan' | 'replacedSwarm' | 'replacedNodeCount'> {
+  const { replacedSwarm = scenario.swarm, replacedNodeCount = nodesOf(scenario).length } = scenario;
+  return { plan, replacedNodeCount, ...(replacedSwarm && { replacedSwarm }) };
 }
 
 /** Returns the scenario's parts with the plan's sizes. Their protocols, options, ports and checks are kept. */

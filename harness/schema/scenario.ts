@@ -51,6 +51,12 @@ export interface Scenario extends ScenarioData {
    * @internal
    */
   readonly replacedSwarm?: Scenario['swarm'];
+  /**
+   * The number of nodes before the plan replaced them.
+   *
+   * @internal
+   */
+  readonly replacedNodeCount?: number;
   /** The input before parsing, which `withSettings` edits. A fault's `target` appears here as `whom`. */
   readonly input: NormalizedInput;
   /**

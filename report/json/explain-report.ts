@@ -33,6 +33,7 @@ export const explainShape = z.object({
   property: z.string().nullable(),
   message: z.string().describe('The violation message'),
   details: violation.shape.details,
+  notes: strings.optional().describe('Differences between the run and its scenario, such as a smaller cluster'),
   steadyState: z
     .object({
       from: count.describe('The start of the period that the facts describe, in virtual microseconds'),

@@ -254,7 +254,9 @@ export const runShape = z.object({
   files: strings.describe('The files that were written'),
   notWritten: strings.optional().describe('The reasons why requested files were not written'),
   notes: strings,
-  settingNotes: strings.optional().describe('The notes that name a default which may explain the violation'),
+  settingNotes: strings
+    .optional()
+    .describe('The notes that name a default, or a smaller cluster, which may explain the violation'),
 });
 
 const comparison = z.object({

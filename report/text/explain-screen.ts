@@ -12,18 +12,19 @@ import type {
   Suspect,
   TurningPoint,
 } from '../../diagnosis/index.js';
-import { sourceText } from '../../diagnosis/explain/data-flow/source-position.js';
+import { sourceText, type StepSource } from '../../diagnosis/explain/data-flow/source-position.js';
 import { mistakeTexts, neededText, sufficientText, type Explanation } from '../../diagnosis/explain/explanation.js';
 import { periodText } from '../../diagnosis/explain/stall/steady-fact.js';
 import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
 import { intervalOf, type FailingShare } from '../../diagnosis/explain/turning-point.js';
 import { shellWord } from '../shell-words.js';
 import type { Terminal } from './terminal.js';
-import { linesOf, paragraph, proseWidth, widthOf } from './layout.js';
+import { linesOf, paragraph, prose, proseWidth, widthOf } from './layout.js';
 
 const PARTS_MAX = 8;
 const LINKS_MAX = 12;
 const TEXT_INDENT = 12;
+const PATH_LENGTH_MAX = 60;
 /** Matches the place of a handler in a protocol, such as `onMessage.Vote`, but not the name of a program's function. */
 const HANDLER_PATH = /^on(Start$|[A-Z]\w+\.)/;
 const BARS = '▁▂▃▄▅▆▇█';
@@ -47,12 +48,13 @@ export type KeyStory = Omit<Explanation, 'sufficient' | 'needed' | 'turning' | '
  * @param isFull whether to include the guesses
  */
 export function keyStoryScreen(story: KeyStory, terminal: Terminal, isFull: boolean): string {
-  const { file, property, message, details = [] } = story;
+  const { file, property, message, details = [], notes = [] } = story;
   const { paint } = terminal;
   const title = `${paint('red', '✗')} ${paint('bold', legible(file))}   ${legible(property ?? '')}`;
   return [
     title,
     ...[message, ...details].flatMap((text) => paragraph(legible(text), 4, terminal)),
+    ...notes.flatMap((note) => prose('note', note, terminal)),
     ...keyStoryLines(story, terminal, isFull),
   ].join('\n');
 }
@@ -71,7 +73,7 @@ function keyStoryLines(story: KeyStory, terminal: Terminal, isFull: boolean): st
   const more = `    ${terminal.paint('dim', 'full chain:')} npx splitbrain explain ${shellWord(file)} --full`;
   const steady = story.steadyState === undefined ? [] : ['', ...steadyLines(story.steadyState, terminal)];
   const others = sections(terminal, {
-    'key steps': [...locatedLines(briefSteps(story), terminal), ...(isFull || file === '' ? [] : [more])],
+    'key steps': [...locatedLines(briefSteps(story), terminal, isFull), ...(isFull || file === '' ? [] : [more])],
     suspects: suspectLines(withoutGuesses(suspects), terminal),
     guesses: isFull ? suspectLines(guesses, terminal) : [],
   });
@@ -85,7 +87,7 @@ export function furtherLines(explanation: Explanation, terminal: Terminal, isFul
     'faults sufficient to cause the failure, before shrinking': sufficient ? setLines(sufficient, terminal) : [],
     'needed to reproduce': neededLines(needed, terminal),
     'turning point': turning ? turningLines(turning, turned, terminal) : [],
-    'causal chain': isFull ? locatedLines(chain, terminal) : [],
+    'causal chain': isFull ? locatedLines(chain, terminal, true) : [],
     'effect of the planted bug': mistake ? mistakeLines(mistake, terminal) : [],
   });
 }
@@ -107,8 +109,11 @@ function sections(terminal: Terminal, linesByTitle: Readonly<Record<string, read
   );
 }
 
-function locatedLines(links: readonly ChainLink[], terminal: Terminal): string[] {
-  return links.flatMap((link) => stepLines(link, link.source && sourceText(link.source), terminal));
+/** Without `isFull`, a long path, as of an installed library, is cut to the name of its file, to save a line per step. */
+function locatedLines(links: readonly ChainLink[], terminal: Terminal, isFull: boolean): string[] {
+  const positionOf = (source: StepSource): string =>
+    !isFull && source.file.length > PATH_LENGTH_MAX ? briefPosition(source.statement ?? source) : sourceText(source);
+  return links.flatMap((link) => stepLines(link, link.source && positionOf(link.source), terminal));
 }
 
 /** The parts of an explanation that the default report shows. */

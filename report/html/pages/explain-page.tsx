@@ -28,6 +28,9 @@ export function explainPage(explanation: Explanation, repro: Repro, hrefOf?: (fi
       <h1>{title}</h1>
       <p class="bad-text">{message}</p>
       <p class="quiet">{about.filter(Boolean).join(' · ')}</p>
+      {(explanation.notes ?? []).map((note) => (
+        <p class="quiet">{note}</p>
+      ))}
       {explanation.steadyState === undefined ? null : <Steady state={explanation.steadyState} />}
       {keySteps.length === 0 ? null : (
         <>

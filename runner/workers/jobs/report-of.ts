@@ -12,6 +12,7 @@ import { serviceOf, summaryOf, type ScenarioRun, type Settings } from '../../../
 import { disabledBug } from '../../../harness/run/disabled-bug.js';
 import { notesOf } from '../../../harness/run/notes.js';
 import { planNotes } from '../../../harness/run/plan-notes.js';
+import { smallerClusterNotes } from '../../../harness/run/smaller-cluster-notes.js';
 import { clientsOf } from '../../../harness/run/run.js';
 import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { timeSpent } from '../../../harness/run/time-spent.js';
@@ -97,7 +98,7 @@ export function reportOf(
 }
 
 function settingNotesOf(run: ScenarioRun): Pick<RunReport, 'settingNotes'> {
-  const settingNotes = faultModelNotes(run);
+  const settingNotes = [...smallerClusterNotes(run.scenario), ...faultModelNotes(run)];
   return settingNotes.length === 0 ? {} : { settingNotes };
 }
 

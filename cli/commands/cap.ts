@@ -14,6 +14,7 @@ interface CapFlags extends CapSettings {
   readonly seed: string;
   readonly seeds: number;
   readonly html?: string;
+  readonly full?: boolean;
   readonly json?: boolean;
 }
 
@@ -33,6 +34,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
     .option('-n, --seeds <n>', 'seeds per partition', capSeedsOption, SEEDS)
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--html <file>', 'write an HTML report with a diagram of each partition')
+    .option('--full', "also print the legend, and each store's partitions and counterexample")
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
@@ -49,7 +51,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
         writeAtomically(flags.html, [capPage(reports)]);
       }
       context.terminal.out(
-        flags.json === true ? JSON.stringify(listing, null, 2) : capScreen(listing, context.terminal),
+        flags.json === true ? JSON.stringify(listing, null, 2) : capScreen(listing, context.terminal, flags.full),
       );
       if (flags.html !== undefined) context.terminal.err(`wrote ${flags.html}`);
       const isClassified = reports.every((one) => one.class !== 'inadequate' && one.class !== 'undecided');

@@ -1,5 +1,5 @@
 import type { CapListing, CapRow } from '../json/cap-report.js';
-import { durationText } from './layout.js';
+import { counted, durationText } from './layout.js';
 
 export const CLASSES: Readonly<Record<CapRow['class'], string>> = {
   AP: 'always available, but may return inconsistent results',
@@ -28,12 +28,23 @@ export const PARTITIONS_LEGEND =
   'All: both sides together. Converged: the time from healing until all nodes agreed. ' +
   'Contended: operations during the partition on a key that the other side wrote.';
 
+function pairsText({ rows, boundUs }: CapListing): string {
+  const seeds = counted(rows[0]?.seeds.length ?? 0, 'seed');
+  return `Each pair is the percentage of reads/writes answered within ${durationText(boundUs)}, for the worst of ${seeds} per partition.`;
+}
+
+export function shortLegend(listing: CapListing): string {
+  return `${pairsText(listing)} --full adds the legend, each partition and any counterexample.`;
+}
+
 /** Explains the columns of the summary, and then each label that occurs in it, with one string per paragraph. */
-export function summaryLegend({ rows, boundUs, settlingUs }: CapListing): string[] {
+export function summaryLegend(listing: CapListing): string[] {
+  const { rows, settlingUs } = listing;
   const isPrinted = (label: string): boolean => rows.some((row) => row.class === label || row.pacelc.includes(label));
   const labels = Object.entries({ ...CLASSES, ...PACELC_LABELS }).filter(([label]) => isPrinted(label));
   const columns = [
-    `Each pair is the percentage of reads/writes answered within ${durationText(boundUs)}, for the worst seed; – if none was sent.`,
+    pairsText(listing),
+    'A dash means that none was sent.',
     'A range spans the partitions that have a majority and a minority, which halves and bridge do not.',
     `Only requests sent at least ${durationText(settlingUs)} after the partition began are counted.`,
     'Lost writes: acknowledged additions that later went missing; – if the store can only overwrite values.',

@@ -1,42 +1,43 @@
 import { percentAnswered } from '../../scenarios/cap/availability.js';
-import { EACH_ALONE, hasMinority } from '../../scenarios/cap/cuts.js';
+import { EACH_ALONE } from '../../scenarios/cap/cuts.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
-import { PARTITIONS_LEGEND, summaryLegend } from './cap-legend.js';
+import { classSentences, rangeSentences, rangeText } from './cap-answer.js';
+import { PARTITIONS_LEGEND, shortLegend, summaryLegend } from './cap-legend.js';
 import type { Terminal } from './terminal.js';
-import { aligned, counted, durationText, paragraph, prose } from './layout.js';
+import { aligned, dimParagraph, durationText, hangingParagraph, joinedBlocks, paragraph, prose } from './layout.js';
 import { table } from './table.js';
 
 /** The terminal width from which the table has room for the stores and their configurations. */
 const ONE_LINE_COLUMNS_MIN = 118;
-const RESULT_HEADINGS = ['class', '', 'no fault', 'majority', 'minority', 'lost writes'];
+const RESULT_HEADINGS = ['class', 'PACELC', 'no fault', 'majority', 'minority', 'lost writes'];
+const WEAK_WORKLOAD =
+  'no violation was found in the control store, so this workload is too weak to classify the others';
 
 /**
- * Formats the output of `cap`, with one row per store. For one or two stores, it also lists each partition and the
- * evidence for any violation.
+ * Formats the output of `cap`: the class of each store, the notes that limit it, and a table with one row per store.
+ *
+ * @param isFull true to add the legend, and each store's partitions and counterexample
  */
-export function capScreen(listing: CapListing, terminal: Terminal): string {
+export function capScreen(listing: CapListing, terminal: Terminal, isFull = false): string {
   const { rows, control } = listing;
   const { paint } = terminal;
-  const lines = [
-    `  ${paint('bold', 'Consistency and availability under network partitions')}   ${counted(rows[0]?.seeds.length ?? 0, 'seed')} per partition`,
-    '',
+  const indented = (text: string): string[] => paragraph(text, 2, terminal);
+  const blocks = [
+    [
+      ...(control ? [] : [`${paint('red', '✗')} ${WEAK_WORKLOAD}`]),
+      ...classSentences(rows).flatMap((text) => hangingParagraph(text, terminal).map((line) => paint('bold', line))),
+      ...rows.flatMap((row) => notesOf(row, rows.length)).flatMap(indented),
+    ],
+    storeLines(rows, terminal),
+    rangeSentences(rows).flatMap(indented),
+    isFull ? summaryLegend(listing).flatMap(indented) : dimParagraph(shortLegend(listing), 2, terminal),
+    ...(isFull ? rows.map((row) => details(row, terminal)) : []),
   ];
-  lines.push(
-    ...storeLines(rows, terminal),
-    '',
-    ...summaryLegend(listing).flatMap((text) => paragraph(text, 2, terminal)),
-  );
-  if (!control)
-    lines.push(
-      '',
-      `  ${paint('red', '✗')} no violation was found in the control store, so this workload is too weak to classify the others`,
-    );
-  for (const row of rows) {
-    const notes = (row.notes ?? []).flatMap((note) => paragraph(note, 2, terminal));
-    const body = [...notes, ...(rows.length <= 2 ? details(row, terminal) : [])];
-    if (body.length > 0) lines.push('', `  ${paint('bold', row.store)}   ${row.configuration}`, ...body);
-  }
-  return lines.join('\n');
+  return joinedBlocks(blocks);
+}
+
+function notesOf({ store, configuration, notes = [] }: CapRow, rowCount: number): readonly string[] {
+  return rowCount === 1 || notes.length === 0 ? notes : [`${store} (${configuration}): ${notes.join(' ')}`];
 }
 
 /** In a narrow terminal, each store's name and configuration get a line of their own, above its results. */
@@ -67,19 +68,6 @@ function resultCells(row: CapRow): string[] {
   ];
 }
 
-/** Formats the percentages of reads and writes that one side answered in the partitions: `100/0–100`. */
-function rangeText({ cuts }: CapRow, side: number): string {
-  const rangeOf = (kind: 'reads' | 'writes'): string => {
-    const outcomes = cuts.filter(hasMinority).map(({ bySide }) => bySide[side]![kind]);
-    const percentages = outcomes.filter(({ asked }) => asked > 0).map(percentAnswered);
-    if (percentages.length === 0) return '–';
-    const least = Math.min(...percentages);
-    const most = Math.max(...percentages);
-    return least === most ? String(least) : `${least}–${most}`;
-  };
-  return `${rangeOf('reads')}/${rangeOf('writes')}`;
-}
-
 function details(row: CapRow, terminal: Terminal): string[] {
   const { paint } = terminal;
   const cuts = row.cuts.map((cut) => [
@@ -95,6 +83,7 @@ function details(row: CapRow, terminal: Terminal): string[] {
   ]);
   const { readSlope, writeSlope, refuted } = row.else;
   const lines = [
+    `  ${paint('bold', row.store)}   ${row.configuration}`,
     ...table(
       [
         '',

@@ -88,6 +88,16 @@ export function paragraph(text: string, indent: number, terminal: Terminal): str
   return linesOf(text, proseWidth(terminal) - indent).map((line) => ' '.repeat(indent) + line);
 }
 
+/** Wraps prose that starts at the margin, and indents its later lines. */
+export function hangingParagraph(text: string, terminal: Terminal): string[] {
+  return linesOf(text, proseWidth(terminal) - 2).map((line, i) => (i === 0 ? line : `  ${line}`));
+}
+
+/** Joins blocks of lines with an empty line between them, and leaves out empty blocks. */
+export function joinedBlocks(blocks: readonly (readonly string[])[]): string {
+  return blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
+}
+
 export function dimParagraph(text: string, indent: number, terminal: Terminal): string[] {
   return paragraph(text, indent, terminal).map((line) => terminal.paint('dim', line));
 }

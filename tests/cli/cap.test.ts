@@ -29,7 +29,7 @@ it('cap rejects settings for a built-in store', async () => {
   expect((await place.run(['cap', 'raft', '--set', 'nodes=3'])).stderr).toContain('apply to scenarios');
 });
 
-it('cap summarizes all partitions, and explains the labels that it prints', async () => {
+it('cap summarizes all partitions, and explains the labels that it prints with --full', async () => {
   place.write(
     'home.ts',
     `import { defineProtocol } from 'splitbrain';
@@ -44,7 +44,9 @@ it('cap summarizes all partitions, and explains the labels that it prints', asyn
        clients: { count: 1, operations: [{ request: read }, { request: write }] },
        check: { consistency: linearizable, model: kv } }`,
   );
-  const { stdout } = await place.run(['cap', file, '--seeds', '1']);
+  const { stdout } = await place.run(['cap', file, '--seeds', '1', '--full']);
+  expect(stdout).toMatch(/^home: read-only /);
+  expect(stdout).toMatch(/✗ +majority and minority/);
   expect(stdout).toMatch(/read-only +P–\/E– +100\/100 +100\/0–100 +100\/0 /);
   expect(stdout.match(/(?<=^ {2})(read-only|neither|[A-Z][A-Z–?])(?=: )/gm)).toEqual(['read-only', 'P–', 'E–']);
 });

@@ -9,6 +9,7 @@ interface StudyFlags {
   readonly out?: string;
   readonly workers: number;
   readonly pool?: string;
+  readonly full?: boolean;
   readonly json?: boolean;
 }
 
@@ -27,6 +28,7 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     .option('-o, --out <folder>', 'output folder (default: the file name without its extension)')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--pool <url>', POOL_HELP)
+    .option('--full', 'print every table with its legend, and every warning')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
@@ -57,13 +59,13 @@ Example, published.yaml:
   experiments: [quorum/pbs, { name: raft/election-times, set: { runs: 200 } }]
   seeds: 5`,
     )
-    .action(async (file: string, { json, pool, workers, ...flags }: StudyFlags) => {
+    .action(async (file: string, { full, json, pool, workers, ...flags }: StudyFlags) => {
       const { runStudy } = await import('../../runner/tasks/study/run-study.js');
       const { studyScreen } = await import('./study-screen.js');
       const result = await withPool(pool, context, (pooled) =>
         runStudy(file, { ...flags, ...taskOptions(pooled, workers) }),
       );
-      terminal.out(json === true ? JSON.stringify(result, null, 2) : studyScreen(result, terminal));
+      terminal.out(json === true ? JSON.stringify(result, null, 2) : studyScreen(result, terminal, full));
       done(statusOf(result));
     });
 }

@@ -35,8 +35,19 @@ export function uptimeBounds({
 /** If an interval ends beyond this many of the mean's units, each of its ends gets a unit of its own. */
 const FAR_END = 10_000;
 
-/** Formats a table cell as lines: the mean, its interval, and the number of values unless every run or placement has one. */
-export function estimateLines(row: Estimates, { name, unit = '', table }: StudyMetric): string[] {
+/** The numbers of decimals that may be added to tell the ends of an interval apart. */
+const ADDED_DECIMALS = [0, 1, 2, 3];
+
+/**
+ * Formats a table cell as lines: the mean, its interval, and the number of values unless every run or placement has one.
+ *
+ * @param separatesEnds true to add decimals to an interval whose ends would be rounded to the same number
+ */
+export function estimateLines(
+  row: Estimates,
+  { name, unit = '', table }: StudyMetric,
+  separatesEnds = false,
+): string[] {
   const bounds = name === 'uptime' ? uptimeBounds(row) : null;
   if (bounds !== null) return [`≥ ${numberText(bounds.least)}`, `≤ ${numberText(bounds.most)}`];
   const estimate = row.estimates[name] ?? null;
@@ -45,18 +56,31 @@ export function estimateLines(row: Estimates, { name, unit = '', table }: StudyM
   if (mean === Infinity) return [`≥ ${durationInOwnUnit(low)}`, 'no loss'];
   const count = row.measuredRuns[name]!;
   const shown = shownUnit(unit, [mean]);
-  const text = (value: number): string => numberText(value / shown.size, mean / shown.size, unit);
+  const decimals = decimalsFor(mean / shown.size, unit);
+  const needed = separatesEnds ? separatingDecimals(low / shown.size, high / shown.size, decimals) : decimals;
+  const text = (value: number): string => (value / shown.size).toFixed(needed ?? decimals);
   const suffix = unit === 'ms' ? ` ${shown.name}` : '';
   const isCounted = table === 'count';
   const all = isCounted ? (row.placements ?? 0) : row.runs;
   if (isCounted && all === 1) return [text(mean) + suffix];
-  const isFar = unit === 'ms' && Number.isFinite(high) && high >= FAR_END * shown.size;
-  const interval = isFar ? `${durationInOwnUnit(low)} to ${durationInOwnUnit(high)}` : `${text(low)} to ${text(high)}`;
+  const near = needed === undefined ? 'no variation' : `${text(low)} to ${text(high)}`;
+  const interval = isFar(high, unit, shown.size) ? `${durationInOwnUnit(low)} to ${durationInOwnUnit(high)}` : near;
   return [
     text(mean) + suffix,
     count < 2 ? 'no interval' : interval,
     ...(count < all ? [`${count} of ${all}${isCounted ? '' : ' runs'}`] : []),
   ];
+}
+
+function isFar(high: number, unit: string, unitSize: number): boolean {
+  return unit === 'ms' && Number.isFinite(high) && high >= FAR_END * unitSize;
+}
+
+/** Returns undefined if the ends are equal, or so close that they count as equal. */
+function separatingDecimals(low: number, high: number, usual: number): number | undefined {
+  return ADDED_DECIMALS.map((more) => usual + more).find(
+    (decimals) => low.toFixed(decimals) !== high.toFixed(decimals),
+  );
 }
 
 function durationInOwnUnit(durationMs: number): string {
@@ -66,7 +90,11 @@ function durationInOwnUnit(durationMs: number): string {
 
 /** Formats a number with the decimals that `typical` needs: 99.996 must not read as 100.0, nor 0.002 as 0.00. */
 export function numberText(value: number, typical = value, unit = '%'): string {
+  return value.toFixed(decimalsFor(typical, unit));
+}
+
+function decimalsFor(typical: number, unit: string): number {
   const zerosIn = (small: number): number => (small > 0 && small < 1 ? Math.min(7, -Math.floor(Math.log10(small))) : 0);
   const nines = unit === '%' ? zerosIn(100 - typical) : 0;
-  return value.toFixed(typical < 10 ? Math.max(2, 1 + zerosIn(typical)) : 1 + nines);
+  return typical < 10 ? Math.max(2, 1 + zerosIn(typical)) : 1 + nines;
 }

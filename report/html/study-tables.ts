@@ -19,6 +19,7 @@ export interface StudyRow extends Estimates {
 
 /** The lines of a table cell. */
 type Cell = readonly string[];
+export type CellFormat = (row: StudyRow, metric: StudyMetric) => Cell;
 
 /** A table of a study's results, for the terminal or the page. */
 export interface StudyTable {
@@ -65,14 +66,27 @@ const HEADINGS: Readonly<Record<string, string>> = {
 /** These columns come first in their tables. Downtime is followed by its two parts. */
 const LEADING_COLUMNS = ['uptime', 'quorum', 'downtime', 'counted downtime', 'added', 'mean time to data loss'];
 
-/** Arranges the results in tables, beginning with the time in service. */
-export function studyTables(metrics: readonly StudyMetric[], results: readonly StudyRow[]): StudyTable[] {
-  if (results.length === 0) return [];
+/** Removes the settings that all configurations share, which a label does not need. */
+export function withVaryingSettings(results: readonly StudyRow[]): StudyRow[] {
   const varying = varyingSettings(results);
-  const rows = results.map((row) => ({
+  return results.map((row) => ({
     ...row,
     settings: Object.fromEntries(Object.entries(row.settings).filter(([name]) => varying.includes(name))),
   }));
+}
+
+export function headingOf(name: string): string {
+  return Object.hasOwn(HEADINGS, name) ? HEADINGS[name]! : name;
+}
+
+/** Arranges the results in tables, beginning with the time in service. */
+export function studyTables(
+  metrics: readonly StudyMetric[],
+  results: readonly StudyRow[],
+  cellOf: CellFormat = estimateLines,
+): StudyTable[] {
+  if (results.length === 0) return [];
+  const rows = withVaryingSettings(results);
   const rank = ({ name, table }: StudyMetric): number =>
     table !== undefined && LEADING_COLUMNS.includes(name) ? LEADING_COLUMNS.indexOf(name) : LEADING_COLUMNS.length;
   const whole = shownMetrics(metrics, rows);
@@ -81,7 +95,7 @@ export function studyTables(metrics: readonly StudyMetric[], results: readonly S
     ({ name, table }) => (table === 'count' ? (COUNTED_PARTS[name] ?? table) : table),
   );
   const tablesOf = (title: string, table: StudyMetric['table']): StudyTable[] =>
-    inChunks(byTable.get(table) ?? []).map((chunk) => tableOf(title, chunk, rows));
+    inChunks(byTable.get(table) ?? []).map((chunk) => tableOf(title, chunk, rows, cellOf));
   const placements = [...new Set(rows.flatMap((row) => row.placements ?? []))].map(grouped).join(' or ');
   const isSample = rows.some((row) => (row.placements ?? 1) > 1);
   return [
@@ -93,7 +107,7 @@ export function studyTables(metrics: readonly StudyMetric[], results: readonly S
       columns: [...table.columns, 'violations'],
       rows: table.rows.map(({ label, cells }, i) => ({ label, cells: [...cells, outcomeLines(rows[i]!)] })),
     })),
-    ...sliceTables(metrics, rows),
+    ...sliceTables(metrics, rows, cellOf),
   ];
 }
 
@@ -122,18 +136,22 @@ function inChunks(metrics: readonly StudyMetric[]): StudyMetric[][] {
   return Array.from({ length }, (_, i) => metrics.slice(i * size, (i + 1) * size));
 }
 
-function tableOf(title: string, metrics: readonly StudyMetric[], rows: readonly StudyRow[]): StudyTable {
+function tableOf(
+  title: string,
+  metrics: readonly StudyMetric[],
+  rows: readonly StudyRow[],
+  cellOf: CellFormat,
+): StudyTable {
   const isCounted = metrics.every(({ table }) => table === 'count');
-  const heading = (name: string): string => (Object.hasOwn(HEADINGS, name) ? HEADINGS[name]! : name);
   return {
     title,
-    columns: metrics.map(({ name }) => heading(name)),
+    columns: metrics.map(({ name }) => headingOf(name)),
     rows: rows.map((row) => ({
       label: [...labelOf(row), ...(isCounted ? [] : unmeasuredLines(row))],
-      cells: metrics.map((metric) => estimateLines(row, metric)),
+      cells: metrics.map((metric) => cellOf(row, metric)),
     })),
     // The cells of a duration have their own units.
-    legend: `${metrics.map(({ name, says, unit }) => `${heading(name)}: ${unit === 'ms' ? says.replace(', in ms', '') : says}`).join('; ')}.`,
+    legend: `${metrics.map(({ name, says, unit }) => `${headingOf(name)}: ${unit === 'ms' ? says.replace(', in ms', '') : says}`).join('; ')}.`,
   };
 }
 
@@ -146,14 +164,19 @@ function labelOf(row: StudyRow): string[] {
   return [isSplit ? row.scenario : start, ...(isSplit ? [first, ...others] : others).map((setting) => `  ${setting}`)];
 }
 
-function unmeasuredLines(row: StudyRow): string[] {
+export function unmeasuredLines(row: StudyRow): string[] {
   const bounds = uptimeBounds(row);
   return bounds === null ? [] : [`  ${numberText(bounds.unmeasured)} % unmeasured`];
 }
 
 type SliceMetric = StudyMetric & NonNullable<StudyMetric['slice']>;
 
-function sliceTables(metrics: readonly StudyMetric[], ofAllLoads: readonly StudyRow[]): StudyTable[] {
+/** Returns a table for each way in which the metrics divide the requests, such as by their kind or by site. */
+export function sliceTables(
+  metrics: readonly StudyMetric[],
+  ofAllLoads: readonly StudyRow[],
+  cellOf: CellFormat,
+): StudyTable[] {
   const { rows, note: loadNote } = atHighestLoad(ofAllLoads);
   const sliced = metrics.flatMap((metric) => (metric.slice === undefined ? [] : { ...metric, ...metric.slice }));
   const byLeader = sliced.filter(({ by }) => by === 'leader');
@@ -181,7 +204,7 @@ function sliceTables(metrics: readonly StudyMetric[], ofAllLoads: readonly Study
           label: i === 0 ? [...labelOf(row), ...unmeasuredLines(row)] : [''],
           cells: [
             [label],
-            ...columns.map((metric) => (leaderSites(row, metric) > 1 ? ['by leader'] : estimateLines(row, metric))),
+            ...columns.map((metric) => (leaderSites(row, metric) > 1 ? ['by leader'] : cellOf(row, metric))),
           ],
         })),
     );

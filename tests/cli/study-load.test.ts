@@ -28,7 +28,7 @@ it('a load sweep finds its scenario beside its file, and shows only results that
     'paper/sweep.yaml',
     'name: x\nscenarios: [steady.yaml]\nset: { clients.count: [1, 2], nodes: 3 }\nseeds: 2',
   );
-  const study = () => place.run(['study', 'paper/sweep.yaml']);
+  const study = () => place.run(['study', 'paper/sweep.yaml', '--full']);
   const { stdout } = await study();
   expect(stdout).toMatch(/throughput +p50 +p99 +messages +violations\n +steady.yaml clients.count=1 .* 4\.00 /);
   expect(stdout).not.toMatch(/Time in service|By kind|nodes=3/);

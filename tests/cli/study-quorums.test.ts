@@ -101,5 +101,5 @@ it('the result states its period', async () => {
   );
   expect(scenarios[0]!.period).toEqual({ from: expect.closeTo(1e6, -5.5), to: expect.closeTo(2e6, -5) });
   expect(place.output('index.html')).toContain('Measured from 1');
-  expect((await place.run(['study', 'x.yaml'])).stdout).toContain('Measured from 1');
+  expect((await place.run(['study', 'x.yaml', '--full'])).stdout).toMatch(/Measured\s+from\s+1/);
 });

@@ -55,7 +55,7 @@ it('classifies the fixed library as CP', async () => {
 
 it('studies the fixed library beside the built-in Raft', async () => {
   place.write('both.yaml', 'name: Two Rafts\nscenarios: [my-raft/scenario.yaml, raft/happy-path]\nseeds: 2\n');
-  const { status, stdout } = await place.run(['study', 'both.yaml', '--out', 'both']);
+  const { status, stdout } = await place.run(['study', 'both.yaml', '--out', 'both', '--full']);
   expect([status, stdout]).toEqual([0, expect.stringMatching(/my-raft.* 0 of 2[^]*raft\/happy-path.* 0 of 2/)]);
 });
 

@@ -27,6 +27,12 @@ async function itRuns(line: string): Promise<string> {
   return output;
 }
 
+function expectToFit(output: string, linesMax: number): void {
+  const lines = output.trimEnd().split('\n');
+  expect(lines.length, output).toBeLessThanOrEqual(linesMax);
+  expect(lines.filter(({ length }) => length > 120)).toEqual([]);
+}
+
 describe('README.md', () => {
   const fences = fencesOf('README.md', readme);
   cpSync(`${root}examples/trace-study`, place.path('examples/trace-study'), { recursive: true });
@@ -39,10 +45,19 @@ describe('README.md', () => {
   const lines = linesOf(fences);
   it('shows the command that starts it', () => expect(lines).not.toHaveLength(0));
   it.each(lines)('%s fits on one screen', { timeout: 300_000 }, async (line) => {
-    const report = (outputs.get(line) ?? (await itRuns(line))).trimEnd().split('\n');
-    expect(report.length, report.join('\n')).toBeLessThanOrEqual(30);
-    expect(report.filter(({ length }) => length > 120)).toEqual([]);
+    expectToFit(outputs.get(line) ?? (await itRuns(line)), 30);
   });
+  it('has a study that fits on one screen', () => {
+    const study = [...outputs.keys()].find((line) => line.includes(' study '));
+    expectToFit(outputs.get(study!)!, 24);
+  });
+});
+
+describe('docs/guides/cap.md', () => {
+  const outputs = new Map<string, string>();
+  for (const fence of fencesOf('docs/guides/cap.md', readFileSync(`${root}docs/guides/cap.md`, 'utf8')))
+    itMatchesShownOutput(fence, place, outputs);
+  it('has a report that fits on one screen', () => expectToFit(outputs.get('npx splitbrain cap abd')!, 24));
 });
 
 describe('docs/guides/programs.md', () => {

@@ -45,7 +45,8 @@ it('keeps the other runs while a scenario that cannot be loaded is corrected', a
   const study = (...flags: string[]) => place.run(['study', 'load.yaml', '--workers', '1', ...flags]);
   const { status, stdout } = await study();
   expect(status).toBe(2);
-  expect(stdout).toMatch(/mine.yaml( +–){4}\n[^]*mine.yaml( +–){2} +2 failed\n/);
+  expect(stdout).toMatch(/mine.yaml( +–)+ +2 failed\n/);
+  expect((await study('--full')).stdout).toMatch(/mine.yaml( +–){4}\n[^]*mine.yaml( +–){2} +2 failed\n/);
   expect(stdout).toContain('✗ mine.yaml until=100ms failed with seeds 1, 2');
   const json = studyShape.parse(JSON.parse((await study('--json')).stdout));
   expect(json).toMatchObject({ resumed: 2, failures: [{ cause: 'input', seed: 1 }, { seed: 2 }] });

@@ -1,0 +1,75 @@
+import type { StudyMetric } from '../json/study-report.js';
+import { configurationText } from '../html/configuration-text.js';
+import { estimateLines, uptimeBounds, type Estimate } from '../html/estimate.js';
+import { shownMetrics } from '../html/shown-metrics.js';
+import type { StudyRow } from '../html/study-tables.js';
+
+/** The metrics of every scenario. Any other one without a table is in the study's `timeUntil` or `metrics`. */
+const OF_REQUESTS: readonly string[] = [
+  'availability',
+  'throughput',
+  'p50',
+  'p99',
+  'silence',
+  'messages per operation',
+  'network messages per operation',
+];
+
+const OF_DURABILITY = ['mean time to data loss', 'data loss'];
+/** The metrics that answer each kind of study, with the most important one first. */
+const ANSWERS = {
+  trace: ['downtime', 'uptime', 'added'],
+  geography: ['downtime', 'uptime', 'p50', 'p99'],
+  scenarios: ['downtime', 'availability', 'throughput', 'p50', 'p99'],
+} as const;
+
+/** The metrics that answer a study's question. */
+export interface AnswerMetrics {
+  /** The metrics that the study has asked for, with `timeUntil`, `metrics` or wipes. */
+  readonly asked: readonly StudyMetric[];
+  /** The usual metrics for its kind of study, with the most important one first. */
+  readonly usual: readonly StudyMetric[];
+}
+
+export function answerMetrics(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): AnswerMetrics {
+  const shown = shownMetrics(metrics, rows);
+  const named = (names: readonly string[]): StudyMetric[] =>
+    names.flatMap((name) => shown.find((metric) => metric.name === name) ?? []);
+  const own = shown.filter(({ name, table }) => table === undefined && !OF_REQUESTS.includes(name));
+  const asked = new Set([...own, ...named(OF_DURABILITY)]);
+  const hasSites = metrics.some(({ slice }) => slice?.by === 'site');
+  const hasOutagesOfTrace = shown.some(({ name }) => name === 'added');
+  const kind = hasSites ? 'geography' : hasOutagesOfTrace ? 'trace' : 'scenarios';
+  // If some time is unmeasured, only the uptime has bounds that allow for it.
+  const bounded = rows.some((row) => uptimeBounds(row) !== null) ? ['uptime'] : [];
+  const usual = named([...new Set([...bounded, ...ANSWERS[kind]])]).filter((metric) => !asked.has(metric));
+  return { asked: [...asked], usual };
+}
+
+/**
+ * States the lowest and the highest value of the first metric that every measured configuration has, as in
+ * `downtime from 21.0 min (raft nodes=5) to 158.2 min (raft nodes=3)`. A mere bound cannot be ranked, and is no value.
+ */
+export function answerText(metrics: readonly StudyMetric[], rows: readonly StudyRow[]): string | undefined {
+  const measured = rows.filter(({ runs }) => runs > 0);
+  const hasValue = (row: StudyRow, { name, table }: StudyMetric): boolean =>
+    Number.isFinite(row.estimates[name]?.mean) && (table !== 'service' || uptimeBounds(row) === null);
+  const metric = metrics.find((candidate) => measured.every((row) => hasValue(row, candidate)));
+  if (metric === undefined || measured.length === 0) return undefined;
+  const estimateOf = (row: StudyRow): Estimate => row.estimates[metric.name]!;
+  const valueOf = (row: StudyRow): string => estimateLines(row, metric, true)[0] + unitSuffix(metric);
+  const sorted = measured.toSorted((a, b) => estimateOf(a).mean - estimateOf(b).mean);
+  const lowest = sorted[0]!;
+  const highest = sorted.at(-1)!;
+  if (rows.length === 1) return `${metric.name} ${valueOf(lowest)}`;
+  if (lowest === highest) return `${metric.name} ${valueOf(lowest)} (${configurationText(lowest)})`;
+  if (valueOf(lowest) === valueOf(highest)) return `${metric.name} ${valueOf(lowest)} in each measured configuration`;
+  const overlap = estimateOf(lowest).high >= estimateOf(highest).low ? ', but the intervals overlap' : '';
+  const end = (row: StudyRow): string => `${valueOf(row)} (${configurationText(row)})`;
+  return `${metric.name} from ${end(lowest)} to ${end(highest)}${overlap}`;
+}
+
+/** Returns the unit of a metric whose cells have none. */
+export function unitSuffix({ unit }: StudyMetric): string {
+  return unit === '%' ? ' %' : unit === '1/s' ? '/s' : '';
+}

@@ -2,7 +2,7 @@ import { counted } from '../checkers/values.js';
 import type { NotChecked } from '../engine/index.js';
 import { isRequestCoverage } from '../harness/check/request-coverage.js';
 import { isToDo } from '../harness/check/to-do.js';
-import { rankedGaps, type Gap, type GapRank, type GapSubject } from '../harness/reach/gaps.js';
+import { COMMAND_REMEDIES, rankedGaps, type Gap, type GapRank, type GapSubject } from '../harness/reach/gaps.js';
 import type { Reach } from '../harness/reach/reach.js';
 import { NOT_TRIED } from '../harness/check/finding-kinds.js';
 
@@ -20,7 +20,7 @@ const RANKS = new Map<string, Pick<Gap, 'rank' | 'remedy'>>([
   ['known causes', { rank: 'major' }],
   ['fault families', { rank: 'major', remedy: 'add them to "faults", or run more seeds' }],
   ['fault targets', { rank: 'major', remedy: 'run more seeds, or add nodes if "survivable" spares them all' }],
-  ['fault triggers', { rank: 'major', remedy: 'run more seeds' }],
+  ['fault triggers', { rank: 'major', remedy: COMMAND_REMEDIES.moreSeeds }],
   ['handlers', { rank: 'middle', remedy: 'change the options or the operations' }],
   ['marks', { rank: 'minor' }],
   ['lasting partitions', { rank: 'minor' }],
@@ -70,7 +70,7 @@ export function mainGaps(
   // A run without fuzzing is expected to leave most things untried.
   const room = subject === 'run' ? 0 : Math.max(0, ENTRIES_MAX - idleReasons.length - major.length);
   const shown = [...idle, ...major, ...closable.slice(0, room)];
-  return { shown: shown.map(withRemedy), others: all.length - shown.length };
+  return { shown: shown.map((gap) => withRemedy(gap, reach?.isBuiltIn === true)), others: all.length - shown.length };
 }
 
 /** Replaces the pairs that `model: self` has not tried, of which there can be hundreds, with their number. */
@@ -86,6 +86,9 @@ function rankOf(entry: NotChecked): Pick<Gap, 'rank' | 'remedy'> {
   return RANKS.get(entry.check) ?? { rank: isMajor ? 'major' : 'idle' };
 }
 
-function withRemedy({ check, reason, remedy }: Gap): NotChecked {
-  return { check, reason: remedy === undefined ? reason : `${reason} (${remedy})` };
+function withRemedy({ check, reason, remedy }: Gap, isBuiltIn: boolean): NotChecked {
+  const isAvailable = isBuiltIn
+    ? Object.values(COMMAND_REMEDIES).some((command) => command === remedy)
+    : remedy !== undefined;
+  return { check, reason: isAvailable ? `${reason} (${remedy})` : reason };
 }

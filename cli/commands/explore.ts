@@ -1,3 +1,4 @@
+import { extname } from 'node:path';
 import { availableParallelism } from 'node:os';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
@@ -121,7 +122,9 @@ async function runExplore(target: string, flags: ExploreFlags, context: CommandC
   if (failing !== undefined) rememberFailure(failing);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
   else {
-    terminal.out((await import('../../report/text/explore-screen.js')).exploreScreen(report, terminal));
+    const { exploreScreen } = await import('../../report/text/explore-screen.js');
+    // Catalogue names have no file extension.
+    terminal.out(exploreScreen(report, terminal, extname(target) === ''));
     const explanation = failing === undefined ? null : await explanationOf(failing, { workers }, context);
     const { briefStoryLines } = await import('../../report/text/explain-screen.js');
     if (explanation !== null) terminal.out(['', ...briefStoryLines(explanation, terminal)].join('\n'));

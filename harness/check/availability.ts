@@ -1,6 +1,7 @@
 import { formatDuration, type History, type Violation } from '../../engine/index.js';
 import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { counted } from '../../checkers/values.js';
+import { settingAdvice } from '../schema/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { cutOffFrom, sampleOf } from './service-sample.js';
 
@@ -23,10 +24,8 @@ export function checkAvailability({ availability: required, clients }: Scenario,
 }
 
 /** Explains why the completed operations do not show that `availability` holds, or returns null. */
-export function whyAvailabilityUnchecked(
-  { availability = 0, clients, until }: Scenario,
-  history: History,
-): string | null {
+export function whyAvailabilityUnchecked(scenario: Scenario, history: History): string | null {
+  const { availability = 0, clients, until } = scenario;
   const from = preparationEnd(clients);
   const completed = history.filter(({ type, time }) => type !== 'invoke' && time >= from);
   if (completed.length === 0) return 'no operation completed';
@@ -36,6 +35,6 @@ export function whyAvailabilityUnchecked(
   if (ok / completed.length < availability || ok / (completed.length + open) >= availability) return null;
   return (
     `${counted(ok, 'operation')} succeeded, but ${open} had been waiting for more than ${formatDuration(until - to)} ` +
-    'when the run ended; lower clients.timeout or raise until'
+    `when the run ended; ${settingAdvice(scenario, 'lower clients.timeout or raise until')}`
   );
 }

@@ -2,6 +2,7 @@ import { counted } from '../../checkers/values.js';
 import { NOT_IMPLEMENTED } from '../../engine/clients/final-reads-config.js';
 import type { RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { backloggedPart, lacksQuietReads } from './history/run-history.js';
@@ -60,10 +61,11 @@ function missesUpdates({ check, finalReads }: Scenario, { history, finalPhase }:
 }
 
 /** Returns undefined if the absence of final reads is not worth a mention. */
-function whyAbsent({ check, protocol }: Scenario, result: RunResult): string | undefined {
+function whyAbsent(scenario: Scenario, result: RunResult): string | undefined {
+  const { check, protocol } = scenario;
   const { history, quietSince, struckFaults } = result;
   if (lacksQuietReads(historyCheckOf({ check }), result))
-    return 'no read followed a quiet period, so replicas that never converge may pass; set finalReads: true';
+    return `no read followed a quiet period, so replicas that never converge may pass${editAdvice(scenario, '; set finalReads: true')}`;
   if (check === undefined || nodeKindOf(protocol).hasFinalReads !== true || struckFaults.length === 0) return undefined;
   const { names } = historyCheckOf({ check })!.reads;
   // A lock or a generator of ids stores nothing that a read could miss.

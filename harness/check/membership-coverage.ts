@@ -1,6 +1,7 @@
 import type { RunResult } from '../../engine/index.js';
 import { CONFIGURATION_RULES } from '../../engine/membership/configuration-rules.js';
 import { MEMBERSHIP_MARKS } from '../../engine/membership/membership-config.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { requestCheck } from './request-coverage.js';
 
@@ -10,9 +11,11 @@ type Entry = readonly [check: string, reason: string | null];
 const MEMBERSHIP_CHANGES = 'changes of membership';
 
 /** Says whether a run has changed the membership, and which rules for configurations had their input. */
-export function membershipCoverage({ membership, swarm }: Scenario, result: RunResult): Entry[] {
+export function membershipCoverage(scenario: Scenario, result: RunResult): Entry[] {
+  const { membership, swarm } = scenario;
   if (membership === undefined) {
-    const reason = 'the family "membership" only restarts nodes; to change the members, declare "membership"';
+    const advice = editAdvice(scenario, '; to change the members, declare "membership"');
+    const reason = `the family "membership" only restarts nodes${advice}`;
     return swarm?.families?.includes('membership') === true ? [[MEMBERSHIP_CHANGES, reason]] : [];
   }
   const rules = Object.entries(CONFIGURATION_RULES).map(([rule, field]): Entry => {
@@ -21,7 +24,7 @@ export function membershipCoverage({ membership, swarm }: Scenario, result: RunR
   });
   const requests = Array.from(result.requestedChanges ?? [], ([change, tookEffect]): Entry => [
     requestCheck(`for membership.${change}`),
-    tookEffect ? null : 'never took effect (check its name and arguments)',
+    tookEffect ? null : `never took effect${editAdvice(scenario, ' (check its name and arguments)')}`,
   ]);
   return [
     ...rules,

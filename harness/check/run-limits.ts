@@ -2,6 +2,7 @@ import type { Judgement } from '../../checkers/index.js';
 import type { NotChecked, RunResult } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import { historyLimits, type CheckLimit } from './history/history-limits.js';
@@ -30,7 +31,8 @@ export function runLimits(scenario: Scenario, { result, judgement, boundaries }:
 }
 
 /** Only the scenario's own crashes count, because a campaign varies the disks and the times of the crashes that it adds. */
-function crashLimits({ protocol, faults = [], disk, check }: Scenario, result: RunResult): NotChecked[] {
+function crashLimits(scenario: Scenario, result: RunResult): NotChecked[] {
+  const { protocol, faults = [], disk, check } = scenario;
   const crashes = faults.flatMap((one) => (one.do === 'crash' || one.do === 'restart' ? (one.at ?? 0) : []));
   if (crashes.length === 0 || result.ending !== 'finished' || nodeKindOf(protocol).hasFinalReads === true) return [];
   const limits: NotChecked[] = [];
@@ -39,6 +41,9 @@ function crashLimits({ protocol, faults = [], disk, check }: Scenario, result: R
   const reads = result.finalPhase === undefined ? (historyCheckOf({ check })?.reads.names ?? []) : [];
   const lastRead = result.history.findLast(({ type, f }) => type === 'ok' && reads.includes(f))?.time ?? Infinity;
   if (crashes.some((at) => at > lastRead && at <= result.virtualTime))
-    limits.push({ check: 'lost writes', reason: 'no read followed the last crash; set finalReads: true' });
+    limits.push({
+      check: 'lost writes',
+      reason: `no read followed the last crash${editAdvice(scenario, '; set finalReads: true')}`,
+    });
   return limits;
 }

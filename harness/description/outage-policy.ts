@@ -1,5 +1,6 @@
 import type { ClientsConfig } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from '../swarm/allowed-faults.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';
@@ -68,16 +69,17 @@ function whyImpossible(scenario: Scenario, { lostNodes }: OwnTimeline): string |
   if (minority === 0) return 'fewer than three nodes have no minority to lose';
   if (lostNodes >= minority) return "the scenario's own lasting faults leave no further node to lose";
   if (progress !== undefined && clients !== undefined && mayAllBeStranded(scenario, clients))
-    return 'every client could be tied to a node that is down (set clients.target to random, or add clients)';
+    return `every client could be tied to a node that is down${editAdvice(scenario, ' (set clients.target to random, or add clients)')}`;
   return undefined;
 }
 
 /** For these systems, a minority of all nodes says little about the losses that they tolerate. */
-function whyNoTrial({ protocol, standby = [] }: Scenario): string | undefined {
-  const remedy = 'set swarm.permanent to the nodes that may stay down, or to false';
-  if (isComposed(protocol)) return `the system has several parts (${remedy})`;
-  if (protocol.faultModel?.byzantine !== undefined) return `the protocol is Byzantine (${remedy})`;
-  return standby.length > 0 ? `some nodes are on standby (${remedy})` : undefined;
+function whyNoTrial(scenario: Scenario): string | undefined {
+  const { protocol, standby = [] } = scenario;
+  const remedy = editAdvice(scenario, ' (set swarm.permanent to the nodes that may stay down, or to false)');
+  if (isComposed(protocol)) return `the system has several parts${remedy}`;
+  if (protocol.faultModel?.byzantine !== undefined) return `the protocol is Byzantine${remedy}`;
+  return standby.length > 0 ? `some nodes are on standby${remedy}` : undefined;
 }
 
 function mayAllBeStranded(scenario: Scenario, clients: ClientsConfig): boolean {

@@ -5,6 +5,7 @@ import { descriptionOf } from '../description/system-description.js';
 import { nameList } from '../reach/gaps.js';
 import type { Added } from '../run/added.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { Warning } from '../warnings/warning.js';
 
@@ -40,13 +41,15 @@ export function withOutageWarning(failed: ScenarioRun, passed: ScenarioRun, scen
       : `[${claimed.map((node) => JSON.stringify(node)).join(', ')}]`;
   const others = claimed.length === 1 ? ', with any other nodes that may stay down (true selects all)' : '';
   const symptom = violation === undefined ? harm.message : `${violation.property} is violated`;
+  const advice =
+    `. If the system must survive that, add swarm: { permanent: ${claim} }${others}; ` +
+    'if not, add swarm: { permanent: false }';
   const warning: Warning = {
     kind: 'kind' in harm ? harm.kind : 'stall',
     cause: `permanent outage of ${claim}`,
     message:
-      `while ${nameList(down, 'and')} ${down.length === 1 ? 'stays' : 'stay'} down, ${symptom}. ` +
-      `If the system must survive that, add swarm: { permanent: ${claim} }${others}; ` +
-      'if not, add swarm: { permanent: false }',
+      `while ${nameList(down, 'and')} ${down.length === 1 ? 'stays' : 'stay'} down, ${symptom}` +
+      editAdvice(scenario, advice),
   };
   return { ...passed, warnings: [warning, ...passed.warnings], trial: { warning, claim, run: failed } };
 }
@@ -62,7 +65,7 @@ export function withLoadWarning(failed: ScenarioRun, passed: ScenarioRun): Scena
     cause: 'late under another load',
     message:
       'under a workload that the fuzzer chose, service resumed after the limit of progress, and no backlog explains ' +
-      'the delay. If the delay is acceptable, raise "progress"',
+      `the delay${editAdvice(failed.scenario, '. If the delay is acceptable, raise "progress"')}`,
   });
 }
 
@@ -77,8 +80,11 @@ export function withVotersWarning(failed: ScenarioRun, passed: ScenarioRun): Sce
     cause: 'undeclared voters',
     message:
       `the membership can change, and service was lacking without ${nameList(lostNodesOf(failed), 'and')}. ` +
-      'That is right if no majority of the voters was left. To find out, declare the voters in "position", or with ' +
-      'the hook exposeConfiguration',
+      'That is right if no majority of the voters was left' +
+      editAdvice(
+        failed.scenario,
+        '. To find out, declare the voters in "position", or with the hook exposeConfiguration',
+      ),
   });
 }
 

@@ -1,6 +1,7 @@
 import { isFaultKind, kindOf } from '../../engine/faults/fault.js';
 import type { NotChecked } from '../../engine/index.js';
 import { SCALE_METRICS, type Reach, type ReachDimension, type ScaleMetric } from './reach.js';
+import { editAdvice } from '../schema/edit-advice.js';
 
 const NAMES_SHOWN_MAX = 12;
 
@@ -22,6 +23,9 @@ export interface Gap extends NotChecked {
   readonly remedy?: string | undefined;
 }
 
+/** The remedies that need no edit of the scenario. */
+export const COMMAND_REMEDIES = { fuzz: 'use fuzz', moreSeeds: 'run more seeds' } as const;
+
 interface GapRule {
   readonly dimension: ReachDimension;
   /** The name of the gap under `not checked`. */
@@ -33,6 +37,8 @@ interface GapRule {
   /** Selects the names for this rule, if a dimension has several. */
   readonly only?: (name: string, reach: Reach) => boolean;
   readonly some: (names: string, missing: readonly string[], reach: Reach) => string;
+  /** An edit of the scenario, which follows the reason in every report. */
+  readonly edit?: string;
   /** Replaces `some` if nothing was done in the dimension. */
   readonly none?: string;
   readonly rank: GapRank;
@@ -76,7 +82,8 @@ const RULES: readonly GapRule[] = [
     dimension: 'compared',
     among: 'succeeded',
     check: 'replies',
-    some: () => 'no check compares the replies that the clients got (add "check")',
+    some: () => 'no check compares the replies that the clients got',
+    edit: 'add "check"',
     rank: 'major',
   },
   {
@@ -97,14 +104,16 @@ const RULES: readonly GapRule[] = [
     dimension: 'effects',
     among: 'succeeded',
     check: 'effects',
-    some: (names) => `no result depended on an update by ${names} (check its arguments)`,
+    some: (names) => `no result depended on an update by ${names}`,
+    edit: 'check its arguments',
     rank: 'major',
   },
   {
     dimension: 'repeatedEffects',
     among: 'effects',
     check: 'later updates',
-    some: (names) => `no result depended on any ${names} after the first of its key (vary the values with $unique)`,
+    some: (names) => `no result depended on any ${names} after the first of its key`,
+    edit: 'vary the values with $unique',
     rank: 'major',
   },
   {
@@ -138,7 +147,7 @@ const RULES: readonly GapRule[] = [
     rank: 'middle',
     isMajor: (missing) => missing.some((name) => BASIC_FAULTS.has(name)),
     remedy: {
-      run: 'use fuzz',
+      run: COMMAND_REMEDIES.fuzz,
       campaign: 'allow them in "swarm", or else run more seeds',
       sweep: 'with a swarm, model: self injects crash and link; the others need a model',
     },
@@ -169,7 +178,7 @@ const RULES: readonly GapRule[] = [
     none: 'no node restarted',
     rank: 'middle',
     isMajor: (_, { done }) => done.restarted === undefined,
-    remedy: { run: 'give a crash a "for"', campaign: 'run more seeds' },
+    remedy: { run: 'give a crash a "for"', campaign: COMMAND_REMEDIES.moreSeeds },
   },
   {
     dimension: 'powerFailures',
@@ -211,7 +220,8 @@ const RULES: readonly GapRule[] = [
     dimension: 'faults',
     only: isRareFault,
     check: 'rare faults',
-    some: (names) => `no ${names} fault was injected (see swarm.kinds)`,
+    some: (names) => `no ${names} fault was injected`,
+    edit: 'see swarm.kinds',
     rank: 'minor',
   },
 ];
@@ -252,7 +262,7 @@ function ruleGaps(reach: Reach, listed: readonly NotChecked[], subject: GapSubje
   const { possible, done } = reach;
   const isListed = (request: string): boolean => listed.some(({ check }) => check === `request ${request}`);
   return RULES.flatMap((rule) => {
-    const { dimension, check, among, only, applies, some, none, isMajor, remedy } = rule;
+    const { dimension, check, among, only, applies, some, edit, none, isMajor, remedy } = rule;
     const missing = (possible[dimension] ?? [])
       .filter((name) => done[dimension]?.includes(name) !== true && only?.(name, reach) !== false)
       .filter((name) => among === undefined || done[among]?.includes(name) === true)
@@ -260,9 +270,10 @@ function ruleGaps(reach: Reach, listed: readonly NotChecked[], subject: GapSubje
     if (missing.length === 0 || applies?.(reach) === false) return [];
     const isEmpty = none !== undefined && done[dimension] === undefined;
     const names = nameList(missing, dimension === 'succeeded' ? 'and' : 'or');
+    const advice = edit === undefined ? '' : editAdvice(reach, ` (${edit})`);
     return {
       check,
-      reason: isEmpty ? none : some(names, missing, reach),
+      reason: isEmpty ? none : some(names, missing, reach) + advice,
       rank: isMajor?.(missing, reach) === true ? 'major' : rule.rank,
       remedy: typeof remedy === 'object' ? remedy[subject] : remedy,
     };

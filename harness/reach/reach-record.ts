@@ -101,6 +101,7 @@ export class ReachRecord {
         observed.size === 0 ? declared : reachSets((dimension) => observed.get(dimension) ?? declared[dimension] ?? []),
       done: reachSets((dimension) => this.done.get(dimension) ?? []),
       scale: { servers: servers.length, ...this.scale },
+      ...(scenario.isBuiltIn === true && { isBuiltIn: true }),
     };
   }
 

@@ -37,6 +37,8 @@ export interface Reach {
   readonly done: ReachSets;
   /** The maximum in one run. A metric is absent if it does not apply, such as `keys` for requests without a key. */
   readonly scale: { readonly [Metric in ScaleMetric]?: number };
+  /** True if the scenario is built in, so that a gap comes without advice to edit it. */
+  readonly isBuiltIn?: boolean | undefined;
 }
 
 /** Adds the reach of two sets of runs. The sum does not depend on their order, so shards equal a local campaign. */
@@ -52,6 +54,7 @@ export function addedReach(one: Reach | undefined, other: Reach): Reach {
     possible: unitedSets(one.possible, other.possible),
     done: unitedSets(one.done, other.done),
     scale,
+    ...((one.isBuiltIn === true || other.isBuiltIn === true) && { isBuiltIn: true }),
   };
 }
 

@@ -2,12 +2,13 @@ import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { followsRecovery, isLivenessViolation } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import type { ScenarioRun } from './scenario-run.js';
+import { editAdvice } from '../schema/edit-advice.js';
 
-const PERMANENT_OUTAGE =
-  'a node stayed down for good; if the system is not meant to fail over, set swarm.permanent: false';
-const UNDONE_STEP =
-  'a crash lost the writes of a step that the invariant had already seen; if it remembers stored decisions, read ' +
-  'node.synced in place of node.durable, or set swarm.disk: false';
+const PERMANENT_OUTAGE = 'a node stayed down for good';
+const OUTAGE_ADVICE = '; if the system is not meant to fail over, set swarm.permanent: false';
+const UNDONE_STEP = 'a crash lost the writes of a step that the invariant had already seen';
+const UNDONE_ADVICE =
+  '; if it remembers stored decisions, read node.synced in place of node.durable, or set swarm.disk: false';
 
 /** Names the defaults of the fuzzer that may explain a violation in a system that works as its author meant it to. */
 export function faultModelNotes(run: ScenarioRun): string[] {
@@ -15,9 +16,12 @@ export function faultModelNotes(run: ScenarioRun): string[] {
   if (violation === undefined || run.bug !== undefined) return [];
   // A recovery period restarts every node.
   if (followsRecovery(run, violation)) return [];
-  if (isLivenessViolation(run, violation)) return hasDefaultOutage(run) ? [PERMANENT_OUTAGE] : [];
+  if (isLivenessViolation(run, violation))
+    return hasDefaultOutage(run) ? [PERMANENT_OUTAGE + editAdvice(run.scenario, OUTAGE_ADVICE)] : [];
   const isInvariant = run.scenario.protocol.invariants?.some(({ name }) => name === violation.property) === true;
-  return isInvariant && run.result.undoneSteps !== undefined ? [UNDONE_STEP] : [];
+  return isInvariant && run.result.undoneSteps !== undefined
+    ? [UNDONE_STEP + editAdvice(run.scenario, UNDONE_ADVICE)]
+    : [];
 }
 
 /** True if the run has a permanent crash, which neither the scenario's `swarm` nor its protocol has asked for. */

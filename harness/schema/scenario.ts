@@ -38,6 +38,12 @@ export interface Scenario extends ScenarioData {
   /** The file that the scenario was loaded from; undefined for a built-in scenario. */
   readonly file: string | undefined;
   /**
+   * True if the user chose the scenario by its name in the catalogue, and so cannot edit it.
+   *
+   * @internal
+   */
+  readonly isBuiltIn?: boolean | undefined;
+  /**
    * Finds a protocol that a setting names for a part.
    *
    * @internal
@@ -199,7 +205,10 @@ export function makeScenario(
   throw new ScenarioError(parts.file ?? nameOf(input), [{ path: ['parts'], message: EITHER_PROTOCOL_OR_PARTS }]);
 }
 
-function checkedScenario(input: ScenarioInput, parts: Pick<Scenario, 'protocol'> & Optional<ScenarioParts>): Scenario {
+function checkedScenario(
+  input: ScenarioInput,
+  parts: Pick<Scenario, 'protocol' | 'isBuiltIn'> & Optional<ScenarioParts>,
+): Scenario {
   const parsed = parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
   const written = withSelfCheck(withSetupTime(parsed.data as ScenarioData));
@@ -217,6 +226,7 @@ function checkedScenario(input: ScenarioInput, parts: Pick<Scenario, 'protocol'>
     protocol: parts.protocol,
     versions: parts.versions ?? {},
     file: parts.file,
+    ...(parts.isBuiltIn === true && { isBuiltIn: true }),
     input: normalized(input),
   };
 }

@@ -149,6 +149,7 @@ export const reach = z
     possible: reachSets.describe('The requests, faults and nodes that the scenario has or its fault model allows'),
     done: reachSets.describe('The values that occurred in at least one run'),
     scale: z.partialRecord(z.enum(SCALE_METRICS), count).describe('The highest value of each metric in one run'),
+    isBuiltIn: z.boolean().optional().describe('True if the scenario is built in, so that no gap advises editing it'),
   })
   .optional()
   .describe('The data from which the gaps in notChecked are computed. Absent if no run recorded it');

@@ -39,7 +39,7 @@ function undecidedLines({ holdsAt, failsAt, points }: GoodputCurve): string[] {
   const rates = points.map(({ rate }) => rate).filter((rate) => rate > (holdsAt ?? 0) && rate < (failsAt ?? Infinity));
   if (rates.length === 0) return [];
   const range = rates.length === 1 ? `at ${rates[0]}` : `from ${rates[0]} to ${rates.at(-1)}`;
-  return [`    undecided ${range}/s: the runs are too short to tell; raise until`];
+  return [`    undecided ${range}/s: the runs are too short to tell; raise until with --set`];
 }
 
 function rowOf(name: string, { holdsAt, failsAt, seed, part, points }: GoodputCurve): string[] {

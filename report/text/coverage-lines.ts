@@ -58,10 +58,11 @@ export function mainUncheckedLines(report: ReportedGaps, subject: GapSubject, te
   return [...lines, label(isOnly ? 'not checked' : '', terminal.paint('dim', rest), terminal)];
 }
 
-export function warningAdvice(terminal: Terminal): string[] {
+export function warningAdvice({ reach }: ReportedGaps, terminal: Terminal): string[] {
+  const strict = reach?.isBuiltIn === true ? '--set strict=true' : 'strict: true';
   return prose(
     'next',
-    '`npx splitbrain explain` explains the first warning; `strict: true` makes most warnings fail',
+    `\`npx splitbrain explain\` explains the first warning; \`${strict}\` makes most warnings fail`,
     terminal,
   );
 }

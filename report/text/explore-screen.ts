@@ -16,14 +16,18 @@ const RESUME_ADVICE = {
 };
 const DEADLOCK_ADVICE =
   'if the protocol may give up on a request and let its client time out, add --no-deadlock to search past such states';
+const STILL_CLOCKS = 'handlers read a clock, so a lease or a failure detector may never have expired';
 const CLOCK_ADVICE = [
-  'handlers read a clock, so a lease or a failure detector may never have expired',
   'to let time pass, add to the protocol, with about half of that timeout: exploration: { clock: { tickMs: 100 } }',
   "if no failover waits for a clock, give the reason: exploration: { untimed: 'clock readings are only timestamps' }",
 ];
 
-/** Formats the result of an exploration: its summary, then the counterexample or what was covered. */
-export function exploreScreen(explored: ExploreReport, terminal: Terminal): string {
+/**
+ * Formats the result of an exploration: its summary, then the counterexample or what was covered.
+ *
+ * @param isBuiltIn true for a scenario of the catalogue, whose protocol is not the user's to edit
+ */
+export function exploreScreen(explored: ExploreReport, terminal: Terminal, isBuiltIn = false): string {
   const { paint } = terminal;
   const report = legibleReport(explored);
   const { verdict, states, seconds, counterexample } = report;
@@ -37,7 +41,7 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal): stri
     `${mark} ${paint('bold', report.scenario)}   ${many(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
     ...paragraph(report.summary, 2, terminal),
     ...(report.oldCheckpoint === undefined ? [] : flowed('notice', restartNotice(report.oldCheckpoint), terminal)),
-    ...(counterexample === undefined ? coverage(report, terminal) : violationLines(report, terminal)),
+    ...(counterexample === undefined ? coverage(report, terminal, isBuiltIn) : violationLines(report, terminal)),
   ].join('\n');
 }
 
@@ -125,7 +129,7 @@ function counterexampleLines(
   ];
 }
 
-function coverage(report: ExploreReport, terminal: Terminal): string[] {
+function coverage(report: ExploreReport, terminal: Terminal, isBuiltIn: boolean): string[] {
   const { checked, notChecked, assumptions, marks, symmetry, partialOrder, growing, unfinished, checkpoint } = report;
   const reductions = Object.entries({ symmetry, 'partial order': partialOrder }).map(
     ([name, { used, reason }]) => `${name} ${used ? 'on' : 'off'}${reason === undefined ? '' : ` (${reason})`}`,
@@ -135,7 +139,7 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
   const clean = (search: SearchReport): string =>
     `${many(search.states, 'state')} without a violation, with ${boundsText(search)}`;
   return [
-    ...list('clocks', report.needsClock ? CLOCK_ADVICE : []),
+    ...list('clocks', report.needsClock ? [STILL_CLOCKS, ...(isBuiltIn ? [] : CLOCK_ADVICE)] : []),
     ...coverageLines(checked, notChecked, terminal),
     ...wrapped('reached', marks, terminal),
     ...list('unreached', unreachedLines(report)),

@@ -371,7 +371,7 @@ export function additions(report: RunReport, terminal: Terminal): string[] {
 }
 
 function adviceLines(report: RunReport, terminal: Terminal): string[] {
-  return 'repro' in report && report.verdict !== 'violation' ? warningAdvice(terminal) : [];
+  return 'repro' in report && report.verdict !== 'violation' ? warningAdvice(report, terminal) : [];
 }
 
 function closing(report: RunReport, terminal: Terminal): string[] {

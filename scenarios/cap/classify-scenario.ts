@@ -1,4 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
+import { editAdvice } from '../../harness/schema/edit-advice.js';
 import { nodesOf, type Scenario } from '../../harness/schema/scenario.js';
 import { availability, isTotal, percentAnswered, type Availability } from './availability.js';
 import { allNodes, cutReport, duringCut, type CapReport, type CutRun } from './cap.js';
@@ -8,6 +9,9 @@ import { lostAdditions, totalLosses } from './losses.js';
 import { pacelcOf } from './pacelc.js';
 import { BOUND, CALM, FAULT_FREE_END } from './cap-run.js';
 import { EARLY_END, ScenarioProber } from './scenario-prober.js';
+
+const BLIND_ADVICE = '; write $unique values, and read the same keys';
+const HARD_ADVICE = '; write $unique values, or raise clients.keys to 3';
 
 /**
  * Measures a scenario as `measureCap` measures a built-in store. The scenario was not written for this purpose, so
@@ -29,9 +33,9 @@ export function classifyScenario(scenario: Scenario, seeds: readonly string[], h
   const problems = [...prober.problems.values()];
   const doubts = problems.length === 0 || isSound ? availabilityDoubts(runs, noFault, called) : problems;
   const isBlind = !refuted && !check.noticesStaleReads(baseline.result.history);
-  if (isBlind) doubts.push('the check would not notice stale reads; write $unique values, and read the same keys');
+  if (isBlind) doubts.push(`the check would not notice stale reads${editAdvice(scenario, BLIND_ADVICE)}`);
   if (!refuted && cuts.some(({ verdict }) => verdict === 'undecided'))
-    doubts.push('a history was too hard to check; write $unique values, or raise clients.keys to 3');
+    doubts.push(`a history was too hard to check${editAdvice(scenario, HARD_ADVICE)}`);
   const elseClass = isRefutedWithoutCut ? 'neither' : isBlind ? 'undecided' : 'C';
   return {
     store: scenario.name,

@@ -20,6 +20,7 @@ import type { MetFailure, VariationOutcome } from './try-variation.js';
 import { variationOf } from './variation.js';
 import { DETERMINISM } from '../../diagnosis/repro/determinism.js';
 import type { OutsideState } from '../../harness/instances/outside-state.js';
+import { editAdvice } from '../../harness/schema/edit-advice.js';
 
 /** Makes the runs of a search, on a worker or in the calling thread. */
 export interface FixHost {
@@ -207,7 +208,7 @@ class FixSearch {
   private refusedRequests(): CheckTotal[] {
     const { sent = [], succeeded = [] } = this.reach?.done ?? {};
     const refused = sent.filter((name) => this.plan.neededRequests.includes(name) && !succeeded.includes(name));
-    const reason = 'it never succeeded; if that is intended, set check.requireInput: false';
+    const reason = `it never succeeded${editAdvice(this.reach ?? {}, '; if that is intended, set check.requireInput: false')}`;
     return refused.map((check) => ({ check, reason, runs: 0, isRequired: true }));
   }
 

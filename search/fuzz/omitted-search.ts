@@ -8,6 +8,7 @@ import { nameList } from '../../harness/reach/gaps.js';
 import { victimsOf } from '../../harness/swarm/permanent-outage.js';
 import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
+import { editAdvice } from '../../harness/schema/edit-advice.js';
 
 const NO_WALK = 'overlapping faults (the walk)';
 export const NO_OUTAGES = 'permanent outages';
@@ -26,8 +27,9 @@ export function omittedSearch(scenario: Scenario): CheckCoverage[] {
 }
 
 /** Returns the line for nodes that a trial leaves alone. */
-export function untriedOutages(nodes: readonly string[], because: string): string {
-  return `${nameList(nodes, 'and')} never stayed down, ${because} (set swarm.permanent to the nodes that may, or to false)`;
+export function untriedOutages(scenario: Scenario, nodes: readonly string[], because: string): string {
+  const advice = editAdvice(scenario, ' (set swarm.permanent to the nodes that may, or to false)');
+  return `${nameList(nodes, 'and')} never stayed down, ${because}${advice}`;
 }
 
 /** Two copies of an application in front of a database do not replicate anything. */
@@ -43,5 +45,5 @@ function whyUntried(scenario: Scenario): string | undefined {
   if (outages.mode !== 'trial' || (whyNoWalk === null && hasEndings)) return undefined;
   const { among } = victimsOf(scenario);
   const untried = peerGroups.flat().filter((node) => among?.includes(node) === false);
-  return untried.length === 0 ? undefined : untriedOutages(untried, 'for lack of two peers');
+  return untried.length === 0 ? undefined : untriedOutages(scenario, untried, 'for lack of two peers');
 }

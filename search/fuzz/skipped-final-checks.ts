@@ -4,6 +4,7 @@ import type { Scenario } from '../../harness/index.js';
 import { experimentsOf } from '../../harness/check/checks.js';
 import { finalInvariantsOf, needsFullRuns } from '../../harness/swarm/final-invariants.js';
 import type { CheckTotal } from './check-tally.js';
+import { editAdvice } from '../../harness/schema/edit-advice.js';
 
 /** Marks the totals of one seed whose runs all stopped before a final check that needs a full run. */
 export function withSkippedFinalChecks(scenario: Scenario, totals: readonly CheckTotal[]): readonly CheckTotal[] {
@@ -20,7 +21,8 @@ export function withSkippedFinalChecks(scenario: Scenario, totals: readonly Chec
 function adviceFor(scenario: Scenario): string {
   if (scenario.prefix !== undefined) return 'the continuations of a script check only safety, so fuzz a scenario too';
   if (!needsFullRuns(scenario)) return 'this planner ends runs early, so remove swarm.planner';
-  return 'a run ends early if a node stays down, so set swarm.permanent to true (check anyway) or false (no such runs)';
+  const advice = editAdvice(scenario, ', so set swarm.permanent to true (check anyway) or false (no such runs)');
+  return `a run ends early if a node stays down${advice}`;
 }
 
 /** Returns the final checks that a campaign made in fewer than half of its runs, each with a way to change that. */

@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
+import { EDIT_ADVICE } from '../scenarios/edit-advice.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -123,4 +124,38 @@ export const scenario = defineScenario({ name: 'echo', summary: 'Echoes.', proto
     expect(stdout).toMatch(/Kept: only \d of 6 runs reached its final check: [^]*remove\s+swarm.planner/);
     expect((await place.run('fuzz final.js --runs 6'.split(' '))).stdout).toMatch(/^✓/);
   });
+});
+
+describe('the advice to edit a scenario', () => {
+  const REPLIES = 'no check compares the replies that the clients got';
+
+  it.each([
+    'fuzz paxos --runs 2',
+    'fuzz paxos --runs 2 --full --set nodes=3',
+    'run paxos/stormy',
+    'run paxos/stormy --seeds 2',
+    'run paxos/stormy --json',
+  ])('is left out by %s, which still states the limit', async (line) => {
+    const { stdout } = await place.run(line.split(' '));
+    expect(stdout).toContain(REPLIES);
+    expect(stdout).not.toMatch(EDIT_ADVICE);
+  });
+
+  it('is left out when a run of a built-in scenario is replayed', async () => {
+    await place.run('run paxos/stormy --trace paxos.jsonl'.split(' '));
+    const { stdout } = await place.run('replay paxos.jsonl --full'.split(' '));
+    expect(stdout).toContain(REPLIES);
+    expect(stdout).not.toMatch(EDIT_ADVICE);
+  });
+
+  it.each(['run copy.js', 'fuzz copy.js --runs 2'])(
+    'is given by %s, although the copy has kept its name',
+    async (line) => {
+      place.write(
+        'copy.js',
+        "import { scenarioNamed } from 'splitbrain/scenarios';\nexport default scenarioNamed('paxos/stormy');",
+      );
+      expect((await place.run(line.split(' '))).stdout).toContain(`${REPLIES} (add "check")`);
+    },
+  );
 });

@@ -1,11 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { groupBy } from '../../collections/maps.js';
+import { notCheckedIn } from '../../harness/check/coverage.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
+import { asBuiltIn } from '../../harness/schema/edit-advice.js';
+import { mainGaps } from '../../report/main-gaps.js';
 import { catalogue } from '../../scenarios/index.js';
+import { campaignGaps } from '../../search/fuzz/campaign-gaps.js';
+import { NO_RUNS } from '../../search/fuzz/campaign-tally.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
 import { strategyOf } from '../../search/strategies/portfolio.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
+import { editAdviceIn } from './edit-advice.js';
 
 /** Returns the first failing seed, counting from 1. */
 function firstFound(scenario: Scenario, bug: string, seedsMax: number): number | null {
@@ -28,13 +34,28 @@ describe('swarms', () => {
     expect(targets.filter(({ swarm }) => swarm!.planner !== undefined).map(({ name }) => name)).toEqual([]);
   });
 
-  it.each(targets.map((scenario) => [scenario.name, scenario] as const))(
-    'find no violation in the correct %s',
+  it.each(targets.map((scenario) => [scenario.name, asBuiltIn(scenario)] as const))(
+    'find no violation in the correct %s, and do not advise editing it',
     (_, scenario) => {
       // The tests of each protocol run its main storms with more seeds.
       for (const seed of seedsOfEachStrategy(scenario)) {
-        const { verdict, strategy, message } = fuzzSeed(scenario, seed, { settings: {} });
+        const {
+          verdict,
+          strategy,
+          message,
+          checks = [],
+          warnings,
+          reach,
+          missed,
+        } = fuzzSeed(scenario, seed, { settings: {} });
         expect(verdict, `seed ${seed} (${strategy}): ${message}`).toBe('ok');
+        const idle = notCheckedIn(checks);
+        const notChecked = [
+          ...idle,
+          ...campaignGaps({ ...NO_RUNS, runs: 1, reach: reach!, missed: missed ?? null }, idle),
+        ];
+        const { shown } = mainGaps({ notChecked, reach }, 'campaign');
+        expect(editAdviceIn([...notChecked, ...shown], warnings), `seed ${seed}`).toEqual([]);
       }
     },
   );

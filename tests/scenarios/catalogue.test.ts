@@ -8,9 +8,13 @@ import {
   type Scenario,
   type ScenarioRun,
 } from '../../harness/index.js';
+import { asBuiltIn } from '../../harness/schema/edit-advice.js';
+import { checksReport } from '../../report/json/checks-report.js';
+import { mainGaps } from '../../report/main-gaps.js';
 import { catalogue } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 import { named, runs, SEEDS } from './catalogue-runs.js';
+import { editAdviceIn } from './edit-advice.js';
 
 const scenarios = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario');
 const bugScenarios = new Set(protocols.flatMap(({ bugs }) => Object.values(bugs).map(({ scenario }) => scenario)));
@@ -20,7 +24,7 @@ afterAll(() => knownRuns.clear());
 /** Returns the memoized run of a built-in scenario. */
 function runOf(name: string, seed: string): ScenarioRun {
   const key = `${name} ${seed}`;
-  if (!knownRuns.has(key)) knownRuns.set(key, runScenario(named(name), { seed, evidence: false }));
+  if (!knownRuns.has(key)) knownRuns.set(key, runScenario(asBuiltIn(named(name)), { seed, evidence: false }));
   return knownRuns.get(key)!;
 }
 
@@ -79,6 +83,13 @@ it.each(predictable)('%s has its expected outcome with every seed', (name) => {
     const { expected, violations, undecided } = runOf(name, seed);
     expect(expected, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe(true);
   }
+});
+
+it.each(predictable)('%s does not advise editing it', (name) => {
+  const run = runOf(name, SEEDS[0]);
+  const report = checksReport(run);
+  const gaps = [...report.notChecked, ...mainGaps(report, 'run').shown];
+  expect(editAdviceIn(gaps, run.warnings)).toEqual([]);
 });
 
 it.each(namesOf(isRepresentative))('%s gives the same run in both execution modes', (name) => {

@@ -60,6 +60,7 @@ import type { TextNode } from '../../teaching/reader/rich-text.js';
 import { startsTwins } from '../../engine/byzantine/twin-names.js';
 import { fieldSettings, hasModulesPerNode } from '../../harness/instances/modules-setting.js';
 import { ReloadedProtocols, type Evaluation } from '../../harness/instances/reloaded-protocols.js';
+import { asBuiltIn } from '../../harness/schema/edit-advice.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -319,7 +320,7 @@ export class LiveEngine {
     const own = this.own.get(repro.scenario) ?? this.own.get(presentGoalName(repro.scenario));
     const known = own ?? scenarioNamed(repro.scenario);
     if (known.kind === 'experiment') throw new Error(`${known.name} is an experiment; run it from the command line`);
-    const shared = withSettings(known, fieldSettings(repro.settings));
+    const shared = withSettings(own === undefined ? asBuiltIn(known) : known, fieldSettings(repro.settings));
     const evaluate = hasModulesPerNode(repro.settings) ? this.evaluators.get(known) : undefined;
     const scenario = scenarioOf(evaluate ? new ReloadedProtocols(shared, evaluate).perNode() : shared, repro);
     // A stored run without a version is an old one. A link or a lesson has no digest.

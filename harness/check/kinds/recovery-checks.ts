@@ -1,6 +1,7 @@
 import type { RunResult } from '../../../engine/index.js';
 import { withFields } from '../../../engine/run-result.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
+import { editAdvice } from '../../schema/edit-advice.js';
 import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { withNothingServed } from '../corruptions.js';
@@ -44,10 +45,8 @@ function withGrowingQueues(run: FinishedRun): FinishedRun {
 }
 
 /** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */
-function unmeasuredLoad(
-  { protocol, clients, until, parts: declared = {} }: Scenario,
-  { parts }: RunResult,
-): CheckCoverage[] {
+function unmeasuredLoad(scenario: Scenario, { parts }: RunResult): CheckCoverage[] {
+  const { protocol, clients, until, parts: declared = {} } = scenario;
   if (parts === undefined)
     return protocol.queueLength === undefined
       ? []
@@ -61,7 +60,7 @@ function unmeasuredLoad(
       ? [
           optional(
             `slight overload of ${name}`,
-            `it has a queue, and got fewer than ${ARRIVALS_MIN} requests; raise until`,
+            `it has a queue, and got fewer than ${ARRIVALS_MIN} requests${editAdvice(scenario, '; raise until')}`,
           ),
         ]
       : []),

@@ -1,6 +1,7 @@
 import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
 import { isEndless } from '../../../engine/faults/fault.js';
 import { formatDuration, type Fault, type Micros, type RunResult } from '../../../engine/index.js';
+import { settingAdvice } from '../../schema/edit-advice.js';
 import type { Scenario } from '../../schema/scenario.js';
 import { bottleneckOf } from './bottleneck.js';
 import { unsettledQueues } from './growing-queues.js';
@@ -81,7 +82,7 @@ export function checkStability(scenario: Scenario, result: RunResult, period: Pe
   const doubt = unsure === undefined ? queues[0]?.message : textOf(unsure);
   return doubt === undefined
     ? { unjudged: null, broken: null }
-    : { unjudged: `the run is too short to tell: ${doubt}; raise until` };
+    : { unjudged: `the run is too short to tell: ${doubt}; ${settingAdvice(scenario, 'raise until')}` };
 }
 
 interface Sample extends ServiceSample {

@@ -8,6 +8,7 @@ import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files
 import { warnOfPitfalls } from './scenario-warnings.js';
 import { shippedScenario } from './shipped-scenario.js';
 import { shellWord } from '../../../report/shell-words.js';
+import { asBuiltIn } from '../../../harness/schema/edit-advice.js';
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
 const STDIN = '-';
@@ -47,7 +48,8 @@ async function loadTarget(target: string, source: string | undefined): Promise<S
   if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file));
   if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file));
   try {
-    return await withReplaceableParts(await shippedScenario(target));
+    const found = await withReplaceableParts(await shippedScenario(target));
+    return found.kind === 'scenario' ? asBuiltIn(found) : found;
   } catch (error) {
     if (!existsSync(target)) throw error;
     throw new UsageError(

@@ -77,7 +77,7 @@ const RULES: readonly WarningRule[] = [
   {
     kind: 'unchecked',
     find: findUnchecked,
-    advice: 'Wrong replies are not counted as violations until you add a `check`.',
+    advice: 'Without a `check`, wrong replies are not counted as violations.',
   },
 ];
 

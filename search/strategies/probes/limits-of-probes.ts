@@ -3,6 +3,7 @@ import type { SearchContext } from '../strategy.js';
 import { observe } from './observe.js';
 import { POINTS_MAX } from './points.js';
 import { horizonOf } from './aimed-plan.js';
+import { editAdvice } from '../../../harness/schema/edit-advice.js';
 
 /** Returns the observed facts at which no strategy can aim. */
 export function limitsOfProbes(context: SearchContext): NotChecked[] {
@@ -10,8 +11,9 @@ export function limitsOfProbes(context: SearchContext): NotChecked[] {
   const limits: NotChecked[] = [];
   const outageMax = horizonOf(context.scenario) - settled;
   const delay = timers.find((timer) => timer > outageMax);
+  const advice = editAdvice(context.scenario, '; raise "until"');
   if (delay !== undefined)
-    limits.push({ check: 'long outages', reason: `none outlasts a timer of ${formatDuration(delay)}; raise "until"` });
+    limits.push({ check: 'long outages', reason: `none outlasts a timer of ${formatDuration(delay)}${advice}` });
   if (points.length >= POINTS_MAX)
     limits.push({ check: 'faults at every label', reason: `they are aimed at only ${POINTS_MAX} labels and marks` });
   return limits;

@@ -7,6 +7,7 @@ import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import type { Scenario } from '../../../harness/index.js';
 import { withLimits } from '../../../harness/judge/judge-plan.js';
 import { clientsOf } from '../../../harness/run/run.js';
+import { editAdvice } from '../../../harness/schema/edit-advice.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { allowedInPart } from '../../../harness/swarm/allowed-faults.js';
 import { byzantineLimits, type ByzantineLimit } from '../../../harness/swarm/byzantine-limits.js';
@@ -24,10 +25,7 @@ const LIMIT = {
   check: 'forged or malformed messages',
   reason: 'twins send only what the protocol itself can; test these with lie',
 };
-const SAME_INPUTS = {
-  check: 'twins with other inputs',
-  reason: 'there are no requests, and each twin has the options of its original; set swarm.twinOptions',
-};
+const SAME_INPUTS = 'there are no requests, and each twin has the options of its original';
 
 /**
  * Twins (Bano et al., OPODIS 2021): some nodes get twins, and each round divides the other nodes and the clients between
@@ -40,8 +38,11 @@ export const twins = {
   search: ({ scenario, seed, judge }) => withLimits(judge(twinsPlan(scenario, seed)), limitsOf(scenario)),
 } satisfies Strategy;
 
-function limitsOf({ clients, script, swarm }: Scenario): NotChecked[] {
-  return (clients ?? script ?? swarm?.twinOptions) === undefined ? [LIMIT, SAME_INPUTS] : [LIMIT];
+function limitsOf(scenario: Scenario): NotChecked[] {
+  const { clients, script, swarm } = scenario;
+  if ((clients ?? script ?? swarm?.twinOptions) !== undefined) return [LIMIT];
+  const reason = SAME_INPUTS + editAdvice(scenario, '; set swarm.twinOptions');
+  return [LIMIT, { check: 'twins with other inputs', reason }];
 }
 
 function clustersOf(scenario: Scenario): ByzantineLimit[] {

@@ -88,9 +88,9 @@ function endingCheck(ending: string): string {
 
 function sparedNodes(context: SearchContext): NotChecked[] {
   const needed = descriptionOf(context.scenario).hasEndings ? neededNodes(context) : [];
-  return needed.length === 0
-    ? []
-    : [{ check: NO_OUTAGES, reason: untriedOutages(needed, 'because no other node took over in a profiling run') }];
+  if (needed.length === 0) return [];
+  const reason = untriedOutages(context.scenario, needed, 'because no other node took over in a profiling run');
+  return [{ check: NO_OUTAGES, reason }];
 }
 
 function conclusionOf(context: SearchContext, made: readonly WalkResult[]): Conclusion {

@@ -5,12 +5,13 @@ import type { Fault, Micros, NodeId, NodeSelector, NotChecked, OpeningPhase } fr
 import { isLivenessViolation } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import { descriptionOf } from '../description/system-description.js';
-import { PARTIAL_OUTAGES, SERVICE_CAUSES } from '../liveness/liveness-report.js';
+import { partialOutages, SERVICE_CAUSES } from '../liveness/liveness-report.js';
 import { changesMembers } from '../liveness/membership-requests.js';
 import { patienceOf } from '../liveness/recovery-period.js';
 import type { Added } from '../run/added.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, lengthFor, recoveryTimeOf } from '../swarm/plan-frame.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
@@ -62,18 +63,18 @@ export const EXCUSES: readonly (Excuse & Notice)[] = [
   {
     applies: (facts) => hasUnclaimedOutage(facts) && hasLostSoleServer(facts),
     milder: withoutOutage,
-    notChecked: ({ soleServer }) => ({
+    notChecked: ({ scenario, soleServer }) => ({
       check: `service while ${soleServer()} stays down`,
       reason:
-        `only ${soleServer()} serves requests, and the other nodes use no timer or clock to notice that it is down; ` +
-        'to require a failover, set swarm.permanent: true',
+        `only ${soleServer()} serves requests, and the other nodes use no timer or clock to notice that it is down` +
+        editAdvice(scenario, '; to require a failover, set swarm.permanent: true'),
     }),
   },
   {
     // Service was late while the clients waited for something that the outage took away, such as a shard.
     applies: (facts) => hasUnclaimedOutage(facts) && hasCause(facts, SERVICE_CAUSES.partialOutage),
     milder: withoutOutage,
-    notChecked: () => PARTIAL_OUTAGES,
+    notChecked: ({ scenario }) => partialOutages(scenario),
   },
   {
     // The limit does not allow for the backlog that another load leaves.
@@ -97,9 +98,9 @@ export const EXCUSES: readonly (Excuse & Notice)[] = [
     // The limits were chosen for shorter runs, and an exponential back-off can last as long again as the outage.
     applies: (facts) => mayRecoverLater(facts) && faultsEndOf(facts) > faultPeriodOf(facts.scenario).last,
     milder: withTwiceTheTime,
-    notChecked: ({ run }) => ({
+    notChecked: ({ scenario, run }) => ({
       check: `the time limit of ${run.violations[0]!.property} after long outages`,
-      reason: 'a run that outlasted "until" recovered late; raise "until" to enforce the limit',
+      reason: `a run that outlasted "until" recovered late${editAdvice(scenario, '; raise "until" to enforce the limit')}`,
     }),
     isLastChance: true,
   },

@@ -44,7 +44,10 @@ export function excuseRequests(
     if (stuck === undefined) return result;
     const needed = dependencies.get(stuck);
     if (needed !== undefined) return asDependent(run, result, needed);
-    const advised = { ...result, exemptionLine: exemptionLine(scenario, stuck.request, stuck.failures) };
+    const advised =
+      scenario.isBuiltIn === true
+        ? result
+        : { ...result, exemptionLine: exemptionLine(scenario, stuck.request, stuck.failures) };
     return blocking.includes(stuck) ? asBlocking(advised) : advised;
   });
 }

@@ -6,6 +6,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { optional, type CheckCoverage } from '../check/coverage.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import { asExpected, type JudgedRun, type ScenarioRun } from '../run/scenario-run.js';
+import { editAdvice } from '../schema/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { FEW_NODES } from '../swarm/plan-frame.js';
 import { STUCK, type Warning } from '../warnings/warning.js';
@@ -17,10 +18,11 @@ import type { SubjectResult } from './suspect.js';
 
 /** The causes of a violation of `progress`, unless a hang or a part explains it. */
 export const SERVICE_CAUSES = { late: 'late', stuck: 'stuck', partialOutage: 'partial outage' } as const;
-export const PARTIAL_OUTAGES: NotChecked = {
-  check: 'partial outages',
-  reason: 'while a fault lasts, any request satisfies progress; to require all, set swarm.permanent: true',
-};
+
+export function partialOutages(scenario: Scenario): NotChecked {
+  const advice = editAdvice(scenario, '; to require all, set swarm.permanent: true');
+  return { check: 'partial outages', reason: `while a fault lasts, any request satisfies progress${advice}` };
+}
 
 const CUT_SHORT = 'the continuation could not tell late from stuck';
 const EXEMPTION_ADVICE = 'if that is intended, add this to the scenario:';
@@ -113,7 +115,8 @@ export function livenessLimits(run: JudgedRun, { subjects }: Liveness): CheckCov
     // Nodes without roles are more often a register than a log, so reports rank this name as a minor gap.
     const check = scenario.protocol.role === undefined ? 'positions of replicas' : 'stuck replicas';
     if (whyUnchecked !== null) limits.set(check, whyUnchecked);
-    if (allowsPartialOutage(scenario, result)) limits.set(PARTIAL_OUTAGES.check, PARTIAL_OUTAGES.reason);
+    const partial = partialOutages(scenario);
+    if (allowsPartialOutage(scenario, result)) limits.set(partial.check, partial.reason);
   }
   return Array.from(limits, ([check, reason]) => optional(check, reason));
 }
@@ -130,6 +133,7 @@ function whyNoPositions(scenario: Scenario): string | null {
   if (!canHoldMessages || isComposed(protocol) || nodesOf(scenario).length < FEW_NODES) return null;
   const hasLeader = protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true;
   if (!hasLeader && historyCheckOf(scenario)?.name !== 'linearizable') return null;
+  if (scenario.isBuiltIn === true) return 'the protocol does not report how far each node has got in a log';
   const remedy = hasUserHandlers ? 'give the protocol a function "position"' : 'set "consensus"';
   return `if the nodes replicate a log, ${remedy}`;
 }

@@ -8,6 +8,7 @@ import { roughly } from '../warnings/warning-text.js';
 import { allowsPartialOutage, lastingFaultsText } from './lasting-faults.js';
 import { causeOfStall, type Stall } from './stalls.js';
 import type { Answer, Moment, SubjectResult, Suspect } from './suspect.js';
+import { editAdvice } from '../schema/edit-advice.js';
 
 /** Requests with such names keep the node that they name. Any other request may remove it. */
 const KEEPS_MEMBER = /add|join|promote|transfer|leader|elect|campaign/i;
@@ -81,7 +82,7 @@ export class ReplicaSuspect implements Suspect {
     if (this.lagsByDesign(withoutFaults)) {
       const advice =
         run.scenario.protocol.position === undefined ? '' : ', so if that is intended, let "position" return null';
-      return this.result('by design', 'is behind', `it also lags without faults${advice}`);
+      return this.result('by design', 'is behind', `it also lags without faults${editAdvice(run.scenario, advice)}`);
     }
     if (!this.hasLogGrown) return this.idleResult(sequel);
     const answer = allowsPartialOutage(run.scenario, run.result) ? 'by design' : 'stuck';

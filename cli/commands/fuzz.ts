@@ -7,7 +7,14 @@ import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../runner/tasks/defaults.js';
 import { checkOutputs, writeAtomically } from '../../runner/input/files/files.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { addedLines } from '../../report/text/added-lines.js';
-import { fewSeedsLines, foundLines, foundText, fuzzScreen, unfinishedLine } from '../../report/text/fuzz-screen.js';
+import {
+  fewSeedsLines,
+  foundLines,
+  foundText,
+  fuzzScreen,
+  largeReproLines,
+  unfinishedLine,
+} from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
 import { chosenScenario, SCENARIO_HELP } from '../chosen-scenario.js';
@@ -233,8 +240,9 @@ async function print(report: FuzzReport, flags: ReportFlags, context: CommandCon
   const { terminal } = context;
   const shown = (await printWorstFailure(report, flags, context).catch(ignoreInterrupted)) ?? 0;
   terminal.out(fuzzScreen(report, terminal, shown, flags.full));
-  if (!report.interrupted) return;
   const small = report.failures.findLast((failure) => failure.small !== undefined)?.small;
-  if (small !== undefined) terminal.out(unfinishedLine(small.repro, terminal));
+  const worst = worstFailure(report)?.small;
+  if (!report.interrupted) for (const line of worst ? largeReproLines(worst, terminal) : []) terminal.out(line);
+  else if (small !== undefined) terminal.out(unfinishedLine(small.repro, terminal));
   else terminal.out(label('resume', 'repeat the command with --resume', terminal));
 }

@@ -19,7 +19,7 @@ export function addShrink(program: Command, context: CommandContext, done: (code
     .summary('minimize a failure')
     .description(
       'Searches for the smallest run that fails with the same cause: fewer operations, faults, nodes and clients, simpler times and values, ' +
-        'and as few non-default random choices as possible. `fuzz` does this automatically.',
+        'and as few non-default random choices as possible. `fuzz` does this briefly, and this command can continue from its result.',
     )
     .argument('[repro]', 'a repro file (default: the latest failure)')
     .option('-o, --out <file>', 'output file (default: next to the input, with -small added to its name)')

@@ -19,6 +19,7 @@ export function confirmedDigest(scenario: Scenario, repro: Repro, host?: HostSer
   try {
     const again = executeRepro(scenario, repro, {
       ...options,
+      ...PURPOSE.observation,
       executionMode: 'recorded',
       choices: { replay: choices! },
     });

@@ -2,6 +2,7 @@ import type { Repro } from '../repro/repro.js';
 import { isOnlyInterventions, removeInterventions } from './interventions.js';
 import { restoreEndTime, restoreEndTimeOfSlowSearch } from './passes/end-time.js';
 import { trimExperiment } from './passes/experiment.js';
+import { removeUnlikelyEntries } from './passes/remove-entries.js';
 import { removeWithPinnedChoices, startAgain } from './passes/remove-most.js';
 import {
   lowerCountsAndRemove,
@@ -44,6 +45,11 @@ const PASSES: readonly Pass[] = [
     run: startAgain,
     when: ({ isThorough, outcome, best, size }) =>
       isThorough && (outcome.isLiveness || size > (best.others === DEFAULT ? FRAGILE_MAX : FEW)),
+  },
+  // The later passes try several seeds for each change, which is slow while a stall has many faults.
+  {
+    run: removeUnlikelyEntries,
+    when: ({ isFrugal, outcome, size }) => !isFrugal && outcome.isLiveness && size > SEVERAL,
   },
   { run: lowerCountsAndRemove, when: ({ size }) => size > FEW },
   {

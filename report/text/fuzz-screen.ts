@@ -28,6 +28,10 @@ import { hasExtraViolation } from '../../search/invariants/doubted-invariant.js'
 
 type Summary = Omit<FuzzReport, 'campaign'> & Partial<Pick<MergeReport, 'missing'>>;
 
+type SmallRepro = NonNullable<FuzzReport['failures'][number]['small']>;
+
+/** A longer search seldom removes more than one of this many faults and operations. */
+const SMALL_ENTRIES_MAX = 5;
 const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
 const MESSAGE_MAX = 160;
@@ -304,6 +308,12 @@ export function foundText({ seed, property, repro }: Found): string {
 export function foundLines(failure: Found, terminal: Terminal): string {
   const message = legible(shorten(failure.message ?? '', MESSAGE_MAX));
   return [legible(foundText(failure)), ...dimParagraph(message, 4, terminal)].join('\n');
+}
+
+/** Formats the advice that follows a large repro, because a campaign shrinks it only briefly. */
+export function largeReproLines({ repro, faults, operations }: SmallRepro, terminal: Terminal): string[] {
+  if (faults + operations <= SMALL_ENTRIES_MAX) return [];
+  return [label('shrink more', `npx splitbrain shrink ${shellWord(repro)}`, terminal)];
 }
 
 /** Formats the advice that follows a repro whose shrinking was interrupted. */

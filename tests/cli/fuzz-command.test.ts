@@ -32,6 +32,11 @@ describe('fuzz', () => {
     const { status, stdout } = await place.run(['fuzz', file]);
     expect([status, stdout]).toEqual([1, expect.stringMatching(/key steps.*\n +note .* set swarm.permanent: false/s)]);
   });
+  it('gives a rate only for a search that is long enough to have one', async () => {
+    const headline = async (runs) => (await place.run(['fuzz', 'lcr/random-placement', '--runs', runs])).stdout;
+    expect(await headline('7')).toMatch(/ 7 runs in [\d.]+ s {3}0 failures/);
+    expect(await headline('30')).toMatch(/ 30 runs in [\d.]+ s \([\d.]+ runs\/s\) {3}0 failures/);
+  });
   it('is undecided if the time runs out before the first run', async () => {
     const { status, stdout } = await place.run('fuzz raft/leader-crash --time 1us --junit none.xml'.split(' '));
     expect([status, stdout]).toEqual([3, expect.stringMatching(/^\? .* 0 runs .*undecided: no run finished/)]);

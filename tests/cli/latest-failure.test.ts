@@ -37,6 +37,14 @@ it('fuzz and shrink each update the latest failure, regardless of --out', async 
   expect(await place.refusal(['replay'])).toContain(`the latest failure, ${found}-small.json, no longer exists`);
 });
 
+it('shrink continues from a minimized repro, and keeps that file', async () => {
+  await place.run(['fuzz', 'lcr/random-placement', '--bug', 'relays-smaller', '--no-shrink']);
+  const brief = JSON.parse((await place.run(['shrink', '--runs', '3', '--json'])).stdout);
+  const further = await place.run(['shrink', '--runs', '50', '--json']);
+  expect(further.status).toBe(0);
+  expect(JSON.parse(further.stdout)).toMatchObject({ of: brief.repro, repro: brief.repro.replace('.json', '-2.json') });
+});
+
 it('a run reports its failure as usual if the repro cannot be saved', async () => {
   place.write('.splitbrain', 'a file, not a folder');
   expect(await place.run(['run', STALE_READ])).toMatchObject({ status: 1, stderr: '' });

@@ -56,7 +56,8 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     const wanted = options.out ?? shrunkName(file, options.yaml === true ? '.yaml' : undefined);
     // If the repro is already minimized, skip shrinking and only write the test file.
     const isMinimized = test !== undefined && wanted === file;
-    checkOutputs([isMinimized ? undefined : wanted, test], [file]);
+    // Without `out`, a name that is taken gets a number, as when shrinking continues from an earlier result.
+    checkOutputs([isMinimized || (wanted === file && options.out === undefined) ? undefined : wanted, test], [file]);
     if (test !== undefined) checkTestName(test);
     const before = await readReproFile(file);
     const small = await shrinkOnWorkers(before, { runsMax: isMinimized ? 1 : runsMax }, task);

@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest';
+import { shrink, tryRepro, writtenOut } from '../../diagnosis/index.js';
+import { WorkBudget, workOf } from '../../diagnosis/shrink/work-budget.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { fuzzSeed } from '../../search/index.js';
+
+const runOf = (work) => ({ events: work - workOf({ events: 0 }) });
+const SHORT = runOf(1_000);
+
+/** Returns the number of runs until the pass must end. `sizeAfter` gives the repro that a run has found, if any. */
+function runsOfPass(budget, entries, sizeAfter = () => undefined, run = SHORT) {
+  let runs = 0;
+  while (!budget.isSpent(entries)) {
+    budget.count(run);
+    const size = sizeAfter(++runs);
+    if (size !== undefined) budget.noteAccepted({ entries, overrides: 0, events: 500, ...size });
+  }
+  return runs;
+}
+
+const alwaysGaining = (run) => ({ entries: 10_000 - run });
+
+describe('a pass', () => {
+  it('ends without a gain, but later for a larger plan', () => {
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3)).toBe(225);
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 10)).toBe(600);
+  });
+
+  it('continues while it gains, up to the budget', () => {
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, alwaysGaining)).toBe(1_500);
+  });
+
+  it('does not gain by a few choices less', () => {
+    const firstRepro = 1;
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, (run) => ({ overrides: 1_000 - run }))).toBe(firstRepro + 225);
+  });
+
+  it('pays for the continuation of a stall', () => {
+    const stall = { ...SHORT, laterEvents: 9_000 };
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, alwaysGaining, stall)).toBe(150);
+  });
+
+  it('gets 40 runs of a long failure', () => {
+    const long = runOf(1_000_000);
+    expect(runsOfPass(new WorkBudget(long, 1), 3, alwaysGaining, long)).toBe(40);
+  });
+
+  it('runs after the end of the budget only if it is a closing one', () => {
+    const budget = new WorkBudget(SHORT, 1);
+    runsOfPass(budget, 3, alwaysGaining);
+    budget.beginPass(false);
+    expect(runsOfPass(budget, 3, alwaysGaining)).toBe(0);
+    budget.beginPass(true);
+    expect(runsOfPass(budget, 3, alwaysGaining)).toBe(300);
+  });
+});
+
+it('a quick search ends early with a failure of the original length, on any number of workers', async () => {
+  const scenario = scenarioNamed('raft/leader-crash');
+  const { repro } = fuzzSeed(scenario, '7', { settings: {}, bug: 'counts-votes-not-voters' });
+  const shrunk = (isQuick, workers) => {
+    // Each candidate claims a long continuation, so the budget ends after a few.
+    const run = (repros) =>
+      Promise.resolve(repros.map((one) => ({ ...tryRepro(scenario, one), laterEvents: 100_000 })));
+    const host = { run, writeOut: (one) => Promise.resolve(writtenOut(scenario, one)), stopped: () => false, workers };
+    return shrink(repro, host, { runsMax: 100, isQuick });
+  };
+  const quick = await shrunk(true, 1);
+  expect(quick.runs).toBeLessThan((await shrunk(false, 1)).runs / 2);
+  expect(tryRepro(scenario, quick.repro).cause).toBe(tryRepro(scenario, repro).cause);
+  expect(quick.repro.plan.until).toBe(writtenOut(scenario, repro).plan.until);
+  expect(await shrunk(true, 3)).toEqual(quick);
+});

@@ -62,14 +62,14 @@ function screen(written: FollowReport, terminal: Terminal): string {
   const opening = [heading(report, terminal), ...assumedFaults(report), ...inferredLines(inferred)];
   const coverage = checked.length + notChecked.length === 0 ? [] : coverageLines(checked, notChecked, terminal);
   if (departure === null) return [...opening, ...coverage].join('\n');
-  const { did, differences, limit, aftermath = [] } = departure;
+  const { did, differences, because = [], aftermath = [] } = departure;
   const isReproduced = report.answer === 'reproduced';
   return [
     ...opening,
     ...under('did', did),
     ...under('then', aftermath),
     ...under(isReproduced ? 'found' : 'but', differences),
-    ...under('because', limit === undefined ? [] : limit.split(/(?<=\.) /)),
+    ...under('because', because),
     ...(isReproduced ? coverage : under('note', report.isCounterexample ? NOT_REPRODUCED : [])),
   ].join('\n');
 }

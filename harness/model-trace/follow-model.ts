@@ -30,6 +30,8 @@ export interface Departure {
   readonly differences: readonly string[];
   /** The known deviation of the protocol from a built-in mapping's specification that applies to this step. */
   readonly limit?: string;
+  /** The sentences of `limit`. */
+  readonly because?: readonly string[];
   /** The script lines after the model's counterexample that led to the violation. */
   readonly aftermath?: readonly string[];
 }
@@ -97,13 +99,13 @@ function performStep(replay: Replay, index: number, number: number, isLast: bool
   const isJudged = run.simulation.ending !== null || (isLast && run.hasFinalChecks);
   if (isJudged) violations.push(...run.judge().filter((line) => line.startsWith('BROKEN')));
   if (isMatch && violations.length === 0) return null;
-  const limit = isMatch || violations.length > 0 ? undefined : step.limit?.();
+  const because = isMatch || violations.length > 0 ? undefined : step.limit?.();
   const departure = {
     step: number,
     action: step.action,
     did,
     differences: [...mismatches, ...violations],
-    ...(limit !== undefined && { limit }),
+    ...(because !== undefined && { limit: because.join(' '), because }),
     ...(aftermath.length > 0 && { aftermath }),
   };
   return { departure, isMatch };

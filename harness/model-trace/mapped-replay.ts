@@ -19,8 +19,9 @@ export function mappedReplay(trace: ModelTrace, mapping: Mapping, options: Pick<
   const start = (): StillRun => new StillRun(scenario, { seed, ...(bug !== undefined && { bug }), ...options });
   const isMapped = (action: string): boolean => mapping.actions.has(action);
   const compared = [...mapping.state.keys()];
-  const named = withShortNames(trace, compared.map(variableOf));
-  const recorded = withRecordedActions(named, isMapped, mapping.action, compared);
+  const shortNames = compared.map(variableOf).map((name) => [name, name] as const);
+  const renamed = trace.steps.map((step) => ({ ...step, state: step.state && withShortNames(step.state, shortNames) }));
+  const recorded = withRecordedActions({ ...trace, steps: renamed }, isMapped, mapping.action, compared);
   const { steps, inferred, unmatched, gaveUp } = inferSteps(recorded.steps, mapping, start);
   const run = start();
   const names = new ModelNames(run.nodes, mapping.names);

@@ -82,17 +82,21 @@ function itfTrace(text: string, file: string): ModelTrace {
   return { file, steps, leftOut: [], isPassing: status === 'ok', ...(status === 'violation' && { violated: UNNAMED }) };
 }
 
-/** Renames a variable such as Quint's `main::lock::phase` to one of the `wanted` names, if no other ends in that name. */
-export function withShortNames(trace: ModelTrace, wanted: readonly string[]): ModelTrace {
-  const variables = Object.keys(trace.steps[0]?.state ?? {});
+/**
+ * Renames a variable such as Quint's `main::lock::phase`, if no other variable has the same ending.
+ *
+ * @param names pairs of an ending, such as `phase` or `lock::phase`, and the new name. The last match wins.
+ */
+export function withShortNames(state: Named, names: readonly (readonly [ending: string, name: string])[]): Named {
+  const variables = Object.keys(state);
+  const endings = names.map(([ending]) => ending);
   const shortNames = new Map<string, string>();
-  for (const name of wanted.filter((short) => !variables.includes(short))) {
-    const [match, ...others] = variables.filter((variable) => variable.endsWith(`::${name}`));
-    if (match !== undefined && others.length === 0 && !wanted.includes(match)) shortNames.set(match, name);
+  for (const [ending, name] of names) {
+    const [match, ...others] = variables.filter((variable) => variable.endsWith(`::${ending}`));
+    if (variables.includes(ending)) shortNames.set(ending, name);
+    else if (match !== undefined && others.length === 0 && !endings.includes(match)) shortNames.set(match, name);
   }
-  const renamed = (state: Named): Named =>
-    Object.fromEntries(Object.entries(state).map(([name, value]) => [shortNames.get(name) ?? name, value]));
-  return { ...trace, steps: trace.steps.map((step) => ({ ...step, state: step.state && renamed(step.state) })) };
+  return Object.fromEntries(Object.entries(state).map(([name, value]) => [shortNames.get(name) ?? name, value]));
 }
 
 /** Names the arguments of an action 1, 2, … */

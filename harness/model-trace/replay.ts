@@ -27,8 +27,8 @@ export interface ReplayStep {
   differences(): readonly string[];
   /** Checks the model's own invariants on the protocol, where the protocol has no equivalent. */
   violations?(): readonly string[];
-  /** Returns the behaviour of the specification that this step needs, if the protocol is known not to have it. */
-  limit?(): string | undefined;
+  /** Returns sentences on a behaviour of the specification that this step needs, and the protocol is known to lack. */
+  limit?(): readonly string[] | undefined;
 }
 
 export interface ReplayAccount {

@@ -27,6 +27,7 @@ export const followShape = z.object({
         .string()
         .optional()
         .describe('With a built-in mapping: the known deviation from the specification that applies to this step'),
+      because: strings.optional().describe('The sentences of limit'),
       aftermath: strings
         .optional()
         .describe(

@@ -34,9 +34,9 @@ interface Proposal {
 const NO_BALLOT = -1;
 
 const LIMITS = {
-  proposers: 'Each node leads one ballot at a time, and here every node still has to propose in a lower ballot.',
-  value: 'A node keeps the first value that it was asked to propose, and every free node has another one.',
-  quorum: 'Quorums are majorities.',
+  proposers: ['Each node leads one ballot at a time, and here every node still has to propose in a lower ballot.'],
+  value: ['A node keeps the first value that it was asked to propose, and every free node has another one.'],
+  quorum: ['Quorums are majorities.'],
 };
 
 /** Lamport's Paxos.tla. */

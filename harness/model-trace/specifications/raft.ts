@@ -22,12 +22,16 @@ type Translated = Omit<Move, 'action'>;
 const TERM_OFFSET = 1;
 
 const LIMITS = {
-  ownVote: 'A candidate votes for itself at once, so it cannot vote for another server in that term.',
-  noOp: 'A new leader appends a no-op at once. In the model it appended nothing in its term, so the logs now differ.',
-  truncation: 'A follower removes conflicting entries and appends the new one in a single step.',
-  backOff:
+  ownVote: ['A candidate votes for itself at once, so it cannot vote for another server in that term.'],
+  noOp: [
+    'A new leader appends a no-op at once.',
+    'In the model it appended nothing in its term, so the logs now differ.',
+  ],
+  truncation: ['A follower removes conflicting entries and appends the new one in a single step.'],
+  backOff: [
     'A leader skips back by whole terms after a rejection, and sent no such request before it lost its leadership.',
-  matchIndex: "A leader's matchIndex never decreases, so a stale response cannot delay a commit.",
+  ],
+  matchIndex: ["A leader's matchIndex never decreases, so a stale response cannot delay a commit."],
 };
 
 /** Ongaro's raft.tla. */

@@ -6,7 +6,7 @@ import { StillRun } from '../../script/scripted-run.js';
 import { fieldsText, valueText } from '../../script/value-text.js';
 import type { InferredStep } from '../infer-steps.js';
 import { functionEntries } from '../model-names.js';
-import type { ModelStep, ModelTrace, Named } from '../model-steps.js';
+import { withShortNames, type ModelStep, type ModelTrace } from '../model-steps.js';
 import { PICKS, withRecordedActions } from '../recorded-actions.js';
 import type { Replay, ReplayAccount, ReplayStep } from '../replay.js';
 import { actionText, type ScriptLine } from '../step-lines.js';
@@ -34,7 +34,11 @@ export class SpecificationReplay implements Replay {
     options: Pick<RunOptions, 'bug' | 'host'>,
   ) {
     const { steps, recorder = '' } = withRecordedActions(trace, (action) => specification.actions.includes(action));
-    const parsed = parseTrace(steps, trace.file, specification);
+    const written = Object.keys(steps[0]?.state ?? {});
+    const plainNames = written.map((name) => name.split('::').at(-1)!).map((name) => [name, name] as const);
+    const shortNames = [...plainNames, ...Object.entries(specification.aliases ?? {})];
+    const renamed = steps.map((step) => ({ ...step, state: step.state && withShortNames(step.state, shortNames) }));
+    const parsed = parseTrace(renamed, trace.file, specification);
     const settings = Object.entries(specification.settings(parsed)).map(([key, value]) => fieldsText({ [key]: value }));
     this.mapping = `the mapping ${specification.name}`;
     const { scenario, seed } = readScript(settings.join('\n'), this.mapping);
@@ -44,7 +48,7 @@ export class SpecificationReplay implements Replay {
     this.length = (this.translation.violation?.index ?? steps.length - 1) + 1;
     const aboutActions = [PICKS, recorder.split('.')[0]];
     const variables = Object.entries(steps[0]!.state!).filter(([name]) => !aboutActions.includes(name));
-    this.variables = Object.keys(withPlainNames(Object.fromEntries(variables), specification));
+    this.variables = Object.keys(withShortNames(Object.fromEntries(variables), shortNames));
   }
 
   step(index: number): ReplayStep {
@@ -125,7 +129,7 @@ function parseTrace<State>(
       'for another model, write a mapping file and pass it to --map',
     );
   if (steps.length === 0 || steps.some(({ state }) => state === null)) throw refusal('it has no states');
-  const written = steps.map(({ state }) => withPlainNames(state!, specification));
+  const written = steps.map(({ state }) => state!);
   const servers = (functionEntries(written[0]![specification.servers]) ?? []).map(([server]) => nodeName(server));
   if (servers.length === 0) throw refusal(`it has no variable ${specification.servers} with a value for each server`);
   const schema = specification.state(new ModelShapes(servers));
@@ -139,11 +143,4 @@ function parseTrace<State>(
     action !== null && specification.actions.includes(action) ? { name: action, args: Object.values(picks) } : null,
   );
   return { file, servers, states, actions };
-}
-
-/** Removes the modules that Quint puts before the name of a variable, and resolves aliases. */
-function withPlainNames(state: Named, { aliases = {} }: Pick<Specification, 'aliases'>): Named {
-  const plainName = (name: string): string =>
-    Object.entries(aliases).find(([alias]) => `::${name}`.endsWith(`::${alias}`))?.[1] ?? name.split('::').at(-1)!;
-  return Object.fromEntries(Object.entries(state).map(([name, value]) => [plainName(name), value]));
 }

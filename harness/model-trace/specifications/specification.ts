@@ -63,8 +63,8 @@ export interface Move {
   compared?(): Iterable<Compared>;
   /** Checks the model's own invariants on the protocol, where the protocol has no equivalent. */
   violations?(): readonly string[];
-  /** Returns the behaviour of the specification that the step needs, if the protocol is known not to have it. */
-  limit?(): string | undefined;
+  /** Returns sentences on a behaviour of the specification that the step needs, and the protocol is known to lack. */
+  limit?(): readonly string[] | undefined;
 }
 
 /** A value of the model, and the protocol's value in the model's terms. */

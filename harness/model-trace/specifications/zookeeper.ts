@@ -24,15 +24,20 @@ const ROUNDS_MAX = 10;
 const DEPENDS_ON_ZXIDS = /Election|Sync|NEWLEADER|ACKLD/;
 
 const LIMITS = {
-  staleZxid:
-    'In the model, a server reports the last transaction that it has applied, and not the last in its log (ZOOKEEPER-2845). ' +
+  staleZxid: [
+    'In the model, a server reports the last transaction that it has applied, and not the last in its log (ZOOKEEPER-2845).',
     'The bug keeps-uncommitted does that in votes and ACK-E, but a leader still synchronizes from its whole log.',
-  unlogged:
-    'In the model, a follower acknowledges NEWLEADER before it logs the DIFF (ZOOKEEPER-3911). The protocol logs it first.',
-  epochFirst:
-    'In the model, a follower writes its epoch before the DIFF (ZOOKEEPER-4643). Only the bug updates-epoch-first does that.',
-  earlyCommit: "A late follower's ACK-LD also acknowledges the open proposals, so the leader commits them earlier.",
-  snap: 'Across an epoch boundary the leader sends SNAP, where the model sends TRUNC.',
+  ],
+  unlogged: [
+    'In the model, a follower acknowledges NEWLEADER before it logs the DIFF (ZOOKEEPER-3911).',
+    'The protocol logs it first.',
+  ],
+  epochFirst: [
+    'In the model, a follower writes its epoch before the DIFF (ZOOKEEPER-4643).',
+    'Only the bug updates-epoch-first does that.',
+  ],
+  earlyCommit: ["A late follower's ACK-LD also acknowledges the open proposals, so the leader commits them earlier."],
+  snap: ['Across an epoch boundary the leader sends SNAP, where the model sends TRUNC.'],
 };
 
 /** ZooKeeper's mixed-grained specifications, in which election and discovery are a single step. */
@@ -268,7 +273,7 @@ class ZooKeeperTranslation implements Translation {
     return from !== null && this.run.messages({ from, to: follower, type: 'SNAP' }).length > 0;
   }
 
-  private limitOf(before: ZooKeeperState, after: ZooKeeperState): string | undefined {
+  private limitOf(before: ZooKeeperState, after: ZooKeeperState): readonly string[] | undefined {
     const { name, servers } = after.recorder.pc;
     const leaving = this.trace.servers.filter((s) => before.state[s] === 'FOLLOWING' && after.state[s] === 'LOOKING');
     const losesDiff = leaving.some((server) => receivedBy(server, before).length > after.history[server]!.length);

@@ -134,7 +134,9 @@ it('reproduces a DIFF with a transaction that the follower has logged', () => {
 });
 
 it('names the limit if a follower loses an acknowledged DIFF', () => {
-  expect(follow([...S3_GETS_NEWLEADER, crash('s3')]).departure!.limit).toContain('ZOOKEEPER-3911');
+  const { limit, because } = follow([...S3_GETS_NEWLEADER, crash('s3')]).departure!;
+  expect(because).toEqual([expect.stringContaining('ZOOKEEPER-3911'), 'The protocol logs it first.']);
+  expect(limit).toBe(because!.join(' '));
 });
 
 it('follows a crash between the two steps of NEWLEADER only with the bug that writes the epoch first', () => {

@@ -20,6 +20,12 @@ it.each([
   expect(await outputOf(...args)).toContain(REASON);
 });
 
+it('no other note says that the bug is enabled', async () => {
+  const output = await outputOf('run', 'zab/bug-kept-uncommitted', '--set', 'options.synchronization=paper');
+  expect(output).toContain('use --bug none');
+  expect(output).not.toContain('enables');
+});
+
 it('a script says so too', async () => {
   place.write('zab.txt', 'protocol: zab\nbug: keeps-uncommitted\n\nshow n1.role\n    n1 role: looking\n');
   expect(await outputOf('script', 'zab.txt')).toContain(REASON);

@@ -27,7 +27,7 @@ describe('a scenario that shows a planted bug', () => {
     expect(status).toBe(1);
     expect(stdout).toMatch(/^✗ raft\/bug-stale-read {3}seed 1 {3}bug reads-local {3}violation: not linearizable/);
     expect(stdout.replace(/\s+/g, ' ')).toContain(
-      'enables the planted bug reads-local; use --bug none to run without it',
+      'includes the planted bug reads-local; use --bug none to run without it',
     );
     const digest = /digest (\w+)/.exec(stdout)![1]!;
     expect((await place.run(suggestedCommand(stdout, 'reproduce'))).stdout).toContain(digest);

@@ -24,7 +24,7 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
   if (asked !== undefined || !isBugScenario(target)) return flags;
   const bug = await bugShownBy(target);
   if (bug === undefined) return flags;
-  const bugNote = `this scenario enables the planted bug ${bug}; use --bug ${NO_BUG} to run without it`;
+  const bugNote = `this scenario includes the planted bug ${bug}; use --bug ${NO_BUG} to run without it`;
   return { ...flags, bug, bugNote };
 }
 

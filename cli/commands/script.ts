@@ -3,8 +3,8 @@ import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../engine/errors.js';
 import { readText, writeAtomically } from '../../runner/input/files/files.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
-import { coverageLines } from '../../report/text/coverage-lines.js';
-import { counted } from '../../report/text/layout.js';
+import { uncheckedLines } from '../../report/text/coverage-lines.js';
+import { counted, prose } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { ACTIONS, MESSAGES } from '../../harness/script/actions.js';
@@ -55,7 +55,7 @@ async function runScripts(
     });
     const isNew = update && report.text !== readText(file);
     if (isNew) writeAtomically(file, [report.text]);
-    if (!json) terminal.out(update ? updateLine(file, isNew, terminal) : screen(report, terminal));
+    if (!json) terminal.out(update ? updateScreen(report, isNew, terminal) : screen(report, terminal));
     scripts.push(report);
   }
   if (json) terminal.out(JSON.stringify({ scripts }, null, 2));
@@ -89,19 +89,28 @@ function actions(): string {
   ].join('\n');
 }
 
-function updateLine(file: string, isNew: boolean, terminal: Terminal): string {
-  return `${terminal.paint('green', '✓')} ${legible(file)}   ${isNew ? 'updated' : 'unchanged'}`;
+function updateScreen(report: ScriptReport, isNew: boolean, terminal: Terminal): string {
+  const heading = `${terminal.paint('green', '✓')} ${legible(report.file)}   ${isNew ? 'updated' : 'unchanged'}`;
+  return [heading, ...violationLines(report, terminal)].join('\n');
 }
 
-function screen({ file, difference, undecided, notChecked, actions: count }: ScriptReport, terminal: Terminal): string {
+/** A script that expects a violation passes, so the tick alone would suggest that the protocol is correct. */
+function violationLines({ violations = [] }: ScriptReport, terminal: Terminal): string[] {
+  return violations.flatMap(({ property, message }) =>
+    prose('records', legible(`BROKEN ${property}: ${message}`), terminal),
+  );
+}
+
+function screen(report: ScriptReport, terminal: Terminal): string {
+  const { file, difference, undecided, notChecked, actions: count } = report;
   const name = terminal.paint('bold', legible(file));
   if (difference === null) {
     const heading =
       undecided === null
         ? `${terminal.paint('green', '✓')} ${name}   ${counted(count, 'action')}, all output as expected`
         : `${terminal.paint('magenta', '?')} ${name}   ${terminal.paint('magenta', `undecided: ${legible(undecided)}`)}`;
-    // Drop the "checked" line, because the heading already says what was checked.
-    return [heading, ...coverageLines([], legibleReport(notChecked), terminal).slice(1)].join('\n');
+    const unchecked = uncheckedLines(legibleReport(notChecked), terminal);
+    return [heading, ...violationLines(report, terminal), ...unchecked].join('\n');
   }
   const { line, action, written, came } = difference;
   const before = commonPrefixLength(written, came);

@@ -55,4 +55,6 @@ export interface Result {
    * protocol behaves.
    */
   readonly unmatched?: string;
+  /** If a part of the action had no effect, the reason why. The action's output still counts. */
+  readonly ineffective?: string;
 }

@@ -1,3 +1,4 @@
+import { counted } from '../../checkers/values.js';
 import { outputLines } from '../../engine/trace/console-output.js';
 import type { AnyProtocol, Plain, Role, TraceEvent } from '../../engine/index.js';
 import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
@@ -54,10 +55,10 @@ export class Answers {
       case 'start':
         if (why === 'twin') return [{ text: `${node} starts as a copy` }];
         return why === 'first' ? [] : [{ text: `${node} starts again` }];
-      case 'crash':
-        return [
-          { text: `${node} crashes${body === undefined ? '' : `, and its disk loses ${valueText(body)} writes`}` },
-        ];
+      case 'crash': {
+        const loss = body === undefined ? '' : `, and its disk loses ${counted(body as number, 'write')}`;
+        return [{ text: `${node} crashes${loss}` }];
+      }
       case 'halt':
         return [{ text: `${node} stops${why === 'stopped' ? '' : `: ${why}`}`, matters: true }];
       case 'send':

@@ -113,13 +113,22 @@ function readCrash(line: ActionLine): Command {
   if (line.isAtEnd) return injecting(targeted({ do: 'crash', target }));
   if (!line.takes('unsynced:')) throw line.problem(`expected unsynced: lost or unsynced: kept, got ${line.next}`);
   const unsynced = line.name('value of unsynced', ['lost', 'kept']) as UnsyncedWrites;
-  return silent((run) => {
+  return (run) => {
     // Programs always have files, whose writes are unsynced until they call fsync.
     const syncsAtOnce = run.scenario.disk === undefined && run.simulation.system.os === null;
     if (unsynced === 'lost' && syncsAtOnce)
       throw line.before('no write is ever unsynced without a disk; add a setting such as disk: { syncLatency: 10ms }');
+    const synced = selected(run, target).filter((node) => isKnownToBeSynced(run, node));
     run.do(targeted({ do: 'crash', target, unsynced }));
-  });
+    return { lines: [], ...(synced.length > 0 && { ineffective: `${synced.join(', ')} had no unsynced write` }) };
+  };
+}
+
+/** A disk's count of unsynced writes omits the files of a program, and the writes that the disk has lied about. */
+function isKnownToBeSynced({ scenario, simulation }: StillRun, node: string): boolean {
+  const hasFiles = !nodeKindOf(protocolOfSelector(scenario.protocol, node)).declaresMessages;
+  const mayLie = (scenario.disk?.lyingSync ?? 0) > 0;
+  return !hasFiles && !mayLie && (simulation.disk(node)?.unsynced ?? 0) === 0;
 }
 
 function withNodes(line: ActionLine, act: (run: StillRun, node: string) => void): Command {

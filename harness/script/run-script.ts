@@ -36,8 +36,8 @@ export interface ScriptOutcome {
    */
   readonly undecided: string | null;
   /**
-   * A disabled bug, the actions that matched nothing, and the checks that the `judge` action skipped because they had
-   * no input.
+   * A disabled bug, the actions that matched nothing or had a part without effect, and the checks that the `judge`
+   * action skipped because they had no input.
    */
   readonly notChecked: readonly NotChecked[];
   /** The number of actions. */
@@ -74,9 +74,9 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
   for (const step of steps) {
     const result = outputOf(step, run, answers, file);
     const came = result.lines.map((line) => `${INDENT}${line}`);
-    const reason = result.unmatched;
-    if (reason === undefined) compared += came.length;
-    else notChecked.push({ check: `line ${step.line}, ${step.text}`, reason });
+    if (result.unmatched === undefined) compared += came.length;
+    const reason = result.unmatched ?? result.ineffective;
+    if (reason !== undefined) notChecked.push({ check: `line ${step.line}, ${step.text}`, reason });
     written.push(...lines.slice(next, step.line), ...came);
     next = step.line + step.recorded.length;
     if (difference === null && comparable(came) !== comparable(step.recorded))
@@ -102,9 +102,12 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
  */
 const EXPLAINED = /^( {4}(?:BROKEN [^:]+|undecided|nothing happens)| {6}\S+ \S+(?: \(.*?\))?): .*/;
 
+/** Scripts that earlier releases recorded say `loses 1 writes`. */
+const FORMER_PLURAL = /(its disk loses 1 write)s$/;
+
 /** Removes the explanations, so that rewording a message does not fail stored scripts. */
 function comparable(lines: readonly string[]): string {
-  return lines.map((line) => line.trimEnd().replace(EXPLAINED, '$1')).join('\n');
+  return lines.map((line) => line.trimEnd().replace(EXPLAINED, '$1').replace(FORMER_PLURAL, '$1')).join('\n');
 }
 
 function whyChecksUndecided({ judged, hasFinalChecks, simulation }: StillRun): string | null {
@@ -134,7 +137,7 @@ export function execute({ command, line }: ScriptStep, run: StillRun, file: stri
   try {
     return command(run);
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
+    if (!(error instanceof UsageError) || error instanceof ScenarioFileError) throw error;
     if (error.code === 'no-effect')
       return { lines: [`nothing happens: ${error.message}`], unmatched: 'it had no effect' };
     const message = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;

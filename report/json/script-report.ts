@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { listOf, notChecked, strings } from './fields.js';
+import { listOf, notChecked, objects, strings } from './fields.js';
 
 /** The result of running a script, and the first difference from its expected output. */
 export const scriptReportShape = z.object({
@@ -17,6 +17,11 @@ export const scriptReportShape = z.object({
     .describe('The first action whose output differs from the expected output; null if there is none'),
   undecided: z.string().nullable().describe('Why the verdict is undecided; null for other verdicts'),
   notChecked: notChecked.describe('Script actions that had nothing to act on, and checks that had no data to examine'),
+  violations: objects({ property: z.string(), message: z.string() })
+    .optional()
+    .describe(
+      'The violations that the actual output shows as BROKEN; absent if there are none. They do not affect the verdict',
+    ),
   text: z.string().describe('The script, updated with the actual output'),
 });
 

@@ -41,6 +41,21 @@ it('is undecided if a script compares nothing, unless another script fails', asy
   expect(await place.run(['script', 'silent.txt', 'own.txt'])).toMatchObject({ status: 1 });
 });
 
+it('mentions a violation that the script records, and still passes', async () => {
+  const votes = 'deliver n1>n2\ncrash n2\nrestart n2\ndeliver n3>n2\ndeliver n2>';
+  place.write('broken.txt', `protocol: raft\nbug: forgets-vote\n\ntick n1 n3 until candidate\n${votes}\njudge\n`);
+  const mentioned = {
+    status: 0,
+    stdout: expect.stringMatching(/\n {2}records +BROKEN Election Safety: /) as string,
+  };
+  expect(await place.run(['script', '-u', 'broken.txt'])).toMatchObject(mentioned);
+  expect(await place.run(['script', 'broken.txt'])).toMatchObject(mentioned);
+  const { stdout } = await place.run(['script', 'broken.txt', '--json']);
+  expect(JSON.parse(stdout)).toMatchObject({
+    scripts: [{ verdict: 'ok', violations: [{ property: 'Election Safety' }] }],
+  });
+});
+
 it("runs a user's protocol from a scenario file next to the script", async () => {
   const { status, stdout } = await place.run(['script', 'own.txt', '--json']);
   expect(status).toBe(1);

@@ -20,9 +20,20 @@ export async function executeScript(job: ScriptJob, load: LoadScenario, host: Ho
   const protocolNamed = await protocolOfScript(text, file, load);
   const outcome = await inMacrotask(() => runScript(text, { file: shown(file), protocolNamed, host }));
   if (job.traceFile !== undefined || job.htmlFile !== undefined) await writeRun(outcome, job, host);
-  const { text: answered, difference, undecided, notChecked, steps } = outcome;
+  const { text: answered, difference, undecided, notChecked, steps, run } = outcome;
+  const found = run.judged?.violations ?? run.simulation.violations;
+  const violations = found.map(({ property, message }) => ({ property, message }));
   const verdict = difference !== null ? 'violation' : undecided !== null ? 'undecided' : 'ok';
-  return { file, verdict, actions: steps, difference, undecided, notChecked, text: answered };
+  return {
+    file,
+    verdict,
+    actions: steps,
+    difference,
+    undecided,
+    notChecked,
+    ...(violations.length > 0 && { violations }),
+    text: answered,
+  };
 }
 
 /** Runs the script again with recording enabled, in order to write the trace and the HTML output. */

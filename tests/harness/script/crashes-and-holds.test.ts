@@ -34,6 +34,34 @@ describe('a crash', () => {
     expect(termsAfter('wait 10ms\ncrash n1 unsynced: lost')).toEqual(['1']);
   });
 
+  it('reports the nodes that had no unsynced write, without changing the output or the verdict', () => {
+    const notes = (crash: string, disk = 'disk: { syncLatency: 10ms }') => {
+      const { text } = runScript(`protocol: raft\n${disk}\nquietly tick n1 until candidate\n${crash}`);
+      return runScript(text).notChecked.map(({ check, reason }) => `${check}: ${reason}`);
+    };
+    expect(notes('crash n1 unsynced: lost')).toEqual([]);
+    expect(notes('crash n1 unsynced: kept')).toEqual([]);
+    expect(notes('crash n1 n2 unsynced: lost')).toEqual([
+      'line 5, crash n1 n2 unsynced: lost: n2 had no unsynced write',
+    ]);
+    expect(notes('crash n1 unsynced: kept', '')).toEqual(['line 5, crash n1 unsynced: kept: n1 had no unsynced write']);
+    expect(notes('wait 10ms\ncrash n1 unsynced: lost', 'disk: { syncLatency: 10ms, lyingSync: 1 }')).toEqual([]);
+    const onlyCrash = runScript('protocol: raft\n\ncrash n1 unsynced: kept\n    n1 crashes');
+    expect(onlyCrash).toMatchObject({ difference: null, undecided: null });
+  });
+
+  it('loses 1 write, and still matches the 1 writes of a stored script', () => {
+    const script = 'protocol: raft\ndisk: { syncLatency: 10ms }\n\ntick n1 until candidate\ncrash n1 unsynced: lost';
+    const { text } = runScript(script);
+    expect(text).toMatch(/its disk loses 1 write$/);
+    expect(runScript(text.replace(/1 write$/, '1 writes')).difference).toBeNull();
+    expect(runScript(text.replace(/1 write$/, '11 writes')).difference).not.toBeNull();
+  });
+
+  it('states the location of an error once', () => {
+    expect(() => runScript('protocol: raft\n\ncrash n1 unsynced: lost')).toThrow(/^script:3:20: no write is ever/);
+  });
+
   it('depends on the quotes of a seed, as it does in stored scripts', () => {
     const termsWith = (quote: string): string[] =>
       SEEDS.slice(0, 6).map((seed) => termAfter('crash n1', `${quote}${seed}${quote}`).at(-1)!);
@@ -82,6 +110,7 @@ describe("a node's messages to itself", () => {
   });
 
   it('arrive at release, and at once from then on', () => {
+    expect(promiseAfter('')).toEqual(['n1 acceptor.maxBal.number: null']);
     expect(promiseAfter('release')).toEqual(['n1 acceptor.maxBal.number: 1']);
     expect(promiseAfter('release n1\ntick n1 until retry')).toEqual(['n1 acceptor.maxBal.number: 2']);
   });
@@ -102,7 +131,9 @@ describe("a node's messages to itself", () => {
   it('are held in the same way when the interventions are replayed', () => {
     const { run } = runScript(`${PROPOSAL}\ndeliver n1>n2\nlose n1>n1`);
     const { scenario, interventions } = run.recorded();
-    const replayed = runScenario(scenario, { seed: '1', interventions });
+    const replayed = runScenario(scenario, { seed: '1', interventions, trace: 'events' });
+    const drops = [...replayed.result.trace!.events()].filter(({ kind }) => kind === 'drop');
+    expect(drops).toMatchObject([{ node: 'n1', peer: 'n1', name: 'Phase1a' }]);
     expect(replayed.result.events).toBe(run.simulation.trace!.length);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/index.js';
-import { runScenario, type ScenarioRun } from '../../../harness/index.js';
+import { runScenario, runScript, type ScenarioRun } from '../../../harness/index.js';
 import { printed, scenarioOf, type Setup } from '../programs.js';
 
 /** Runs a program with seeds 1, 2, 3 and so on. */
@@ -70,6 +70,33 @@ const writeThenRename = ({ fsync = true, directorySync = true } = {}): string =>
       console.log('acknowledged', count);
     }
   })();`;
+
+test.each([
+  ['lost', 'disk: { loseUnsynced: false, torn: 1 }', 'log: synced'],
+  ['kept', 'disk: { torn: 1 }', 'log new: synced unsynced'],
+])('a script decides that unsynced writes and file names are %s, despite %s', async (unsynced, disk, found) => {
+  const program = `
+    const fs = require('fs');
+    process.chdir('/data');
+    if (fs.existsSync('log')) console.log(fs.readdirSync('.').join(' ') + ': ' + fs.readFileSync('log', 'utf8'));
+    const log = fs.openSync('log', 'a');
+    fs.writeSync(log, 'synced');
+    fs.fsyncSync(log);
+    fs.fsyncSync(fs.openSync('.', 'r'));
+    fs.writeSync(log, ' unsynced');
+    fs.openSync('new', 'a');
+    setInterval(() => {}, 1000);`;
+  const { protocol } = scenarioOf({ 'main.js': program });
+  for (let seed = 1; seed <= 8; seed++) {
+    const script = `protocol: main\nnodes: 1\nseed: ${seed}\n${disk}\ncrash n1 unsynced: ${unsynced}\nrestart n1`;
+    const { text, notChecked, run } = await inMacrotask(() => runScript(script, { protocolNamed: () => protocol }));
+    expect(text).toContain(`n1 prints "${found}"`);
+    expect(notChecked).toEqual([]);
+    // Only the loss of the machine explains a loss of writes.
+    const crash = [...run.simulation.trace!.events()].find(({ kind }) => kind === 'crash');
+    if (unsynced === 'lost') expect(crash?.why).toBe('machine lost');
+  }
+});
 
 // Each letter stands for a page, and 0 for a page of zeros. Only S is written with O_DSYNC.
 test.each([

@@ -32,8 +32,9 @@ function problemsOf(subject: Subject, bug: string): string[] {
   return switches.flatMap(([option, value]) => {
     const setting = `${option}=${String(value)}`;
     const witness = witnesses.find(({ settings }) => settings.includes(setting));
-    const input = { ...written.input, ...witness?.changes?.(written.input) };
-    const scenario = makeScenario({ ...input, options: { ...input.options, [option]: value } }, written);
+    const changes = witness?.changes?.(written.input);
+    const base = changes === undefined ? written : makeScenario({ ...written.input, ...changes }, written);
+    const scenario = { ...base, options: { ...base.options, [option]: value } };
     const run = (given: { readonly bug?: string }): ScenarioRun =>
       runScenario(scenario, { seed: witness?.seed ?? '1', requireChecks: false, ...given });
     const { verdict, violations } = run({ bug });

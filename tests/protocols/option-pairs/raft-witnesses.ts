@@ -190,13 +190,13 @@ export const RAFT_WITNESSES: readonly Witness[] = [
   },
   { bugs: ['keeps-old-vote'], settings: ['readMode=local'], changes: () => ONE_WRITER },
   {
-    // The leader loses power as it appends C_new, whose majority needs both voters.
+    // The leader loses power as it appends C_new, whose majority needs both voters. The bug's own scenario takes seconds.
     bugs: ['cuts-log-with-snapshot'],
-    settings: ['readMode=local'],
+    settings: [...PROTECTED_LEADER, 'readMode=local', 'readMode=log', 'refillsWipedFollowers=true'],
     seed: '18',
     changes: () => ({
       ...ONE_WRITER,
-      nodeOptions: standingAfter(3, { n1: 150 }),
+      ...withPatientVoters({ nodeOptions: standingAfter(3, { n1: 150 }) }),
       until: '4s',
       script: [administer('500ms', 'changeMembers', { voters: ['n1', 'n2'] })],
       faults: [

@@ -8,7 +8,7 @@ import type { Scenario } from '../../harness/index.js';
 import { loadScenario } from '../../runner/input/loading/load.js';
 import { loadOnce } from '../../runner/input/loading/loaded-scenarios.js';
 import { scenarioNamed } from '../../scenarios/index.js';
-import { HELD_OUT_DRAFTS } from '../first-drafts/drafts.js';
+import { DRAFT_SETS } from '../first-drafts/drafts.js';
 import { progress } from '../terminal/command-line.js';
 
 export interface PlantedBug {
@@ -36,7 +36,8 @@ export function groupOf({ protocol, bug }: Pick<PlantedBug, 'protocol' | 'bug'>)
 export function groupOfDraft({ scenarios }: PlantedBug): (typeof GROUPS)[number] | undefined {
   const folder = dirname(scenarios[0]?.file ?? '');
   if (basename(dirname(folder)) !== 'first-drafts') return undefined;
-  return HELD_OUT_DRAFTS.includes(basename(folder)) ? 'held-out' : 'tuning';
+  const [set = ''] = Object.entries(DRAFT_SETS).find(([, drafts]) => drafts.includes(basename(folder))) ?? [];
+  return GROUPS.find((group) => set.endsWith(group));
 }
 
 /** @param target `catalogue`, one of its protocols, or a folder of scenario files */
@@ -60,9 +61,9 @@ export async function plantedBugsIn(target: string): Promise<PlantedBug[]> {
 
 async function scenariosIn(folder: string): Promise<Scenario[]> {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.includes('node_modules'))
+    .filter((name) => !name.includes('node_modules'))
     .map((name) => resolve(folder, name))
-    .filter((file) => readFileSync(file, 'utf8').includes('export const scenario'))
+    .filter(isScenarioFile)
     .sort();
   const scenarios: Scenario[] = [];
   for (const file of files) {
@@ -74,4 +75,10 @@ async function scenariosIn(folder: string): Promise<Scenario[]> {
     }
   }
   return scenarios;
+}
+
+function isScenarioFile(file: string): boolean {
+  if (basename(file) === 'scenario.yaml') return true;
+  const isModule = file.endsWith('.ts') && !file.endsWith('.test.ts');
+  return isModule && readFileSync(file, 'utf8').includes('export const scenario');
 }

@@ -50,7 +50,6 @@ export const DRAFT_SETS: Readonly<Record<string, readonly string[]>> = {
   'membership-tuning': MEMBERSHIP_TUNING_DRAFTS,
 };
 
-/** The benchmark `explanations` takes every TypeScript scenario in this folder, so it leaves out these drafts. */
 const YAML_DRAFTS: readonly string[] = [
   ...SHAPES_TUNING_DRAFTS,
   ...SHAPES_HELD_OUT_DRAFTS,

@@ -105,7 +105,7 @@ function factsOf(record: RunRecord, period: SteadyPeriod | undefined): ProvenFac
   const found = (isOfStoppedCode: boolean): ProvenFact[] =>
     finders.filter((find) => OF_STOPPED_CODE.has(find) === isOfStoppedCode).flatMap((find) => find(record));
   const steady = steadyFacts(period);
-  const isBlocked = lacksService(record) && steady.some(({ suspect }) => suspect !== undefined);
+  const isBlocked = lacksService(record) && steady.some((fact) => fact.steady?.aspect === 'because');
   return [...found(true), ...steady, ...(isBlocked ? found(false).map(asGuess) : found(false))];
 }
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { falseClaimsIn } from '../../bench/explanations/claims.js';
 import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
+import { withoutGuesses } from '../../diagnosis/explain/suspect.js';
 import { makeRepro } from '../../diagnosis/index.js';
 import { defineProtocol, ms } from '../../engine/index.js';
 import { runScenario, withSettings } from '../../harness/index.js';
@@ -22,6 +23,11 @@ function explained(scenario) {
     const text = located.steadyState.facts.map(({ aspect, says }) => `${aspect}: ${says}`).join('\n');
     return { report, located, failure, text };
   });
+}
+
+function refutationsOf({ steadyState }, failure, right: RegExp, wrong: string): string[] {
+  const facts = steadyState.facts.map((fact) => ({ ...fact, says: fact.says.replace(right, wrong) }));
+  return falseClaimsIn({ steadyState: { ...steadyState, facts }, keySteps: [], suspects: [] }, failure);
 }
 
 const witnesses = new Map();
@@ -116,6 +122,64 @@ describe('the steady state of handlers', () => {
     expect(text).toContain('no timer: n1 has had no timer since 1.300 s, when n1 restarts');
   });
 
+  it('follows a request that lacks a quorum to the peer that gets nothing', async () => {
+    const scenario = await loadScenario('bench/first-drafts/small-raft/witnesses/leaks-window.yaml');
+    const faults = [...scenario.faults, { do: 'crash', target: 'n2', at: ms(2100) }];
+    const { text, report, failure } = await explained({ ...scenario, faults, strict: [], until: ms(5000) });
+    expect(text).toMatch(/request: .* reaches n1, .*; n3 is up, but gets no Append from n1\n/);
+    expect(text).toContain('to n3 while followers.n3.inflight is 8');
+    expect(refutationsOf(report, failure, /no Append from/, 'no Heartbeat from')).not.toEqual([]);
+  });
+
+  it('names the line that calls a getter, and does not suspect a normal value', async () => {
+    const { located } = await witness('changing-raft', 'removed-never-campaigns');
+    const refusal = located.steadyState.facts.find(({ says }) => says.includes('sends no Vote'));
+    expect(refusal.position.code).toBe('const own = last(durable);');
+    expect(withoutGuesses(located.suspects)).toEqual([]);
+  });
+
+  it('shows the queue that drains if service is only late', async () => {
+    const onStart = (node) => {
+      if (node.durable.starts++ > 0) node.volatile.queue = Array.from({ length: 150 }, () => null);
+      node.setTimer('flush', ms(20));
+    };
+    const flush = (node) => {
+      for (const ref of node.volatile.queue.splice(0, 1)) if (ref !== null) node.reply(ref, null);
+      node.setTimer('flush', ms(20));
+    };
+    const setup = { nodes: 1, clients: { count: 1, operations: [{ request: 'write' }] }, faults: [restartOf('n1')] };
+    const protocol = defineProtocol({ ...batcher, onStart, onTimer: { flush } });
+    const { text, report, failure } = await explained(scenarioOf(protocol, setup));
+    expect(text).toMatch(/because: queue drains from \d+ to \d+ items, one per 2[\d.]+ ms; .* n1 runs the timer flush$/);
+    expect(refutationsOf(report, failure, /from \d+ to/, 'from 999 to')).not.toEqual([]);
+  });
+
+  it('does not blame an outbox that is usually empty', async () => {
+    const protocol = defineProtocol({
+      name: 'outbox',
+      durable: () => ({ starts: 0, outbox: [] }),
+      onStart(node) {
+        node.durable.starts++;
+        node.setTimer('retry', ms(5));
+      },
+      onTimer: {
+        retry(node) {
+          for (const ref of node.durable.outbox) node.broadcast({ type: 'Store', ref });
+          node.setTimer('retry', ms(5));
+        },
+      },
+      onRequest: { write: (node, { ref }) => void (node.durable.starts === 1 && node.durable.outbox.push(ref)) },
+      onMessage: {
+        Store: (node, _, from) => node.send(from, { type: 'Stored' }),
+        Stored: (node) => node.durable.outbox.splice(0).forEach((ref) => node.reply(ref, null)),
+      },
+    });
+    const clients = { count: 1, think: '100ms', operations: [{ request: 'write' }] };
+    const { text } = await explained(scenarioOf(protocol, { nodes: 2, clients, faults: [restartOf('all')] }));
+    expect(text).toContain('which drops it');
+    expect(text).not.toContain('outbox');
+  });
+
   it('names a timer that a crash has ended, although another one still runs', async () => {
     const onTimer = { ...batcher.onTimer, tick: (node) => node.setTimer('tick', ms(50)) };
     const onStart = (node) => {
@@ -139,9 +203,7 @@ describe('the steady state of handlers', () => {
     [/role is pre-candidate/, 'role is leader'],
   ])('is refuted if %s is altered', async (right, wrong) => {
     const { report, failure } = await witness('small-raft', 'remembers-leader');
-    const facts = report.steadyState.facts.map((fact) => ({ ...fact, says: fact.says.replace(right, wrong) }));
-    const altered = { steadyState: { ...report.steadyState, facts }, keySteps: [], suspects: [] };
-    expect(falseClaimsIn(altered, failure)).not.toEqual([]);
+    expect(refutationsOf(report, failure, right, wrong)).not.toEqual([]);
   });
 });
 

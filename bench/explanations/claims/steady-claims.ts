@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { lossInWords } from '../../../diagnosis/explain/narrator.js';
 import { messageKind } from '../../../diagnosis/explain/stall/behaviour.js';
-import { shownValue } from '../../../diagnosis/explain/stall/state-fields.js';
+import { shownValue, sizeOf } from '../../../diagnosis/explain/stall/state-fields.js';
 import type { SteadyFact, SteadyState } from '../../../diagnosis/index.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import type { TraceEvent } from '../../../engine/index.js';
@@ -19,7 +19,7 @@ export function falseSteadyClaims(state: SteadyState, reader: TraceReader): stri
     const claims = [...CLAIMS[fact.aspect](state), ...OF_REACTIONS, quotedCode(fact)];
     const refuted = [
       ...refutedParts(claims, says, event, reader),
-      ...refutedParts(OF_OCCASIONS, says.replace(/^.*? s, when /, ''), event, reader),
+      ...refutedParts(OF_OCCASIONS, says.replace(/^.*?(?: s,| leaves) when /, ''), event, reader),
     ];
     const isChecked = claims.some(({ pattern }) => says.search(pattern) >= 0);
     return isChecked ? refuted.map((text) => `"${text}" in "${says}"`) : [`nothing checks "${says}"`];
@@ -36,6 +36,7 @@ const CLAIMS: Readonly<Record<SteadyFact['aspect'], (state: SteadyState) => read
       pattern: /, whereas (\S+) is (.*)$/g,
       holds: (reader, step, field, value) => shownValue(reader.before(step, field)) === value,
     },
+    { pattern: /^(\S+) drains from (\d+) to (\d+) items, one per ([^;]+);/g, holds: drainsIn(state) },
   ],
   stays: (state) => [
     { pattern: /^at (\S+),/g, holds: (_, step, node) => step.node === node },
@@ -76,8 +77,16 @@ const OF_REACTIONS: readonly Claim[] = [
   { pattern: /but does not change (\S+)/g, holds: (reader, step, field) => !reader.changes(step, field) },
 ];
 
-function ofRequest(): Claim[] {
+function ofRequest({ from, to }: SteadyState): Claim[] {
   return [
+    {
+      pattern: /; (\S+) is up, but gets no (\S+) from (\S+)$/g,
+      holds: (reader, _, peer, type, node) =>
+        !reader.stepsOf(node).some((step) => {
+          const isInPeriod = step.time >= from && step.time <= to;
+          return isInPeriod && sendsOf(step, reader).some((send) => send.peer === peer && hasType(send, type));
+        }),
+    },
     {
       pattern: /^(\S+)'s ([\w-]+).*? reaches (\S+), which/g,
       holds: (_, step, client, request, node) => step.peer === client && hasType(step, request) && step.node === node,
@@ -95,7 +104,7 @@ function ofRequest(): Claim[] {
     },
     { pattern: /which drops it/g, holds: (reader, step) => sendsOf(step, reader).length === 0 && !step.changes },
     {
-      pattern: /; (\S+) to (\S+) is (lost.*)$/g,
+      pattern: /; (\S+) to (\S+) is (lost[^;]*)/g,
       holds: (reader, step, type, to, loss) =>
         consequencesOf(step, reader).some(
           (send) => hasType(send, type) && send.peer === to && isLost(send, loss, reader),
@@ -213,6 +222,18 @@ function isConstantIn({ from, to }: SteadyState): Claim['holds'] {
     const steps = reader.stepsOf(node).filter(({ time }) => time <= to);
     const isChanged = steps.some((step) => step.time >= from && reader.changes(step, field));
     return !isChanged && shownValue(reader.after(steps.at(-1)!, field)) === value;
+  };
+}
+
+function drainsIn({ from, to }: SteadyState): Claim['holds'] {
+  return (reader, removal, field, first, last, interval) => {
+    const steps = reader.stepsOf(removal.node).filter(({ time }) => time >= from && time <= to);
+    return (
+      sizeOf(reader.before(steps[0]!, field)) === Number(first) &&
+      sizeOf(reader.after(steps.at(-1)!, field)) === Number(last) &&
+      roughly(Math.round((to - from) / (Number(first) - Number(last)))) === interval &&
+      sizeOf(reader.after(removal, field)) < sizeOf(reader.before(removal, field))
+    );
   };
 }
 

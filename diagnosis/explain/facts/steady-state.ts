@@ -2,6 +2,7 @@ import { outcomeOf } from '../../shrink/outcome.js';
 import type { RunRecord } from '../record/run-record.js';
 import { blockingConditions } from '../stall/blocking-conditions.js';
 import { blockingFieldFacts, blockingFields } from '../stall/blocking-fields.js';
+import { drainingQueue } from '../stall/draining-queue.js';
 import { keptValues } from '../stall/kept-values.js';
 import { loops } from '../stall/loops.js';
 import { missingTimers } from '../stall/missing-timers.js';
@@ -22,14 +23,18 @@ export function steadyPeriodOf(record: RunRecord): SteadyPeriod | undefined {
 export function steadyFacts(period: SteadyPeriod): ProvenFact[] {
   const request = stuckRequest(period);
   const trail = request?.trail ?? [];
+  if (request?.neglectedPeer !== undefined) period.subject = { node: request.neglectedPeer };
   const { execute } = period.record.stalls!;
-  const symptoms = [...(request ? [request.fact] : []), ...loops(period), ...missingTimers(period)];
+  const observed = [...(request ? [request.fact] : []), ...loops(period), ...missingTimers(period)];
+  const symptoms = observed.map((steady) => ({ witnesses: [], steady }));
+  const queue = drainingQueue(period);
+  if (queue !== undefined) return [...symptoms, queue];
   const fields = execute === undefined ? [] : blockingFields(period, trail, execute);
   const blocks =
     execute === undefined
       ? blockingConditions(period, trail)
-      : fields.flatMap((field) => blockingFieldFacts(field, period));
+      : fields.flatMap((field) => blockingFieldFacts(field, period, execute));
   const paths = fields.map(({ path }) => path);
   const hasWrite = blocks.some(({ steady }) => steady?.aspect === 'since');
-  return [...symptoms.map((steady) => ({ witnesses: [], steady })), ...blocks, ...keptValues(period, paths, !hasWrite)];
+  return [...symptoms, ...blocks, ...keptValues(period, paths, !hasWrite)];
 }

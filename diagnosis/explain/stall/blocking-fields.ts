@@ -1,6 +1,7 @@
 import { isObject } from '../../../collections/objects.js';
 import { applyChanges, plainEquals, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
+import { decidingLine } from '../data-flow/call-site.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { occasionOf, type ProvenFact } from '../facts/proven-fact.js';
 import type { Execute, Step } from '../record/run-record.js';
@@ -92,7 +93,8 @@ function fieldsOf(step: Step, weight: number, period: SteadyPeriod, execute: Exe
     const value = valueAt(before, path);
     const writer = period.settledBy(step.event.node, path);
     const isUsual = healthy.keeps(path, value) || (value === null && writer?.event.why === 'first');
-    if (writer === undefined || writer.event.id >= step.event.id || (isUsual && isRoutine)) return [];
+    if (writer === undefined || writer.event.id >= step.event.id) return [];
+    if ((isUsual && isRoutine) || healthy.keepsExactly(path, value)) return [];
     const base = weight + (isUsual ? 0 : WEIGHT.unusualValue) + weightOfField(path, value, writer, period);
     const isOutOfOrder = !isRoutine && (!isUsual || isIdle(step));
     return otherValues(step, path, period).flatMap((instead) => {
@@ -167,7 +169,7 @@ function neighbourOf(state: Plain, path: Path, period: SteadyPeriod): Path | und
 }
 
 /** Says what a field blocks, and since when. */
-export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod): ProvenFact[] {
+export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod, execute: Execute): ProvenFact[] {
   const { step, path, writer, instead, omission } = field;
   const { event, state } = step;
   const valueText = (place: Path): string => `${fieldName(place)} is ${shownValue(valueAt(state.before, place))}`;
@@ -175,8 +177,12 @@ export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod): 
   const contrast = neighbour === undefined ? '' : `, whereas ${valueText(neighbour)}`;
   const says = `${occasionOf(event)}, but ${omission.text} while ${valueText(path)}${contrast}`;
   const evidence = `${event.node} reads ${fieldName(path)}, and would act differently if it were ${shownValue(instead)}`;
-  const position = period.record.lineOf(event.id, { reads: path });
-  const suspect = position && { ...position, says: evidence, event: event.id };
+  const edited = withValue(state.before, path, instead);
+  const position = decidingLine(execute(step, state.before, true), execute(step, edited, true), path);
+  // A log or a term rightly makes a node refuse, and a redirect only shows that there is no leader.
+  const value = valueAt(state.before, path);
+  const isWeak = redirects(step) || (period.healthy.keeps(path, value) && !period.stopped.includes(value));
+  const suspect = position && { ...position, says: evidence, event: event.id, ...(isWeak && { isWeak }) };
   return [
     { witnesses: [], suspect, steady: steadyFact('because', event, says, position) },
     sinceFact(fieldWrite(writer, path, period), period),

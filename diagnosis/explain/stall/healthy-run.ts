@@ -1,15 +1,17 @@
 import { countEach, groupBy } from '../../../collections/maps.js';
-import { UsageError, type Plain } from '../../../engine/index.js';
+import { UsageError, type Micros, type Plain } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import { PURPOSE } from '../../../harness/run/purpose.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import type { Path } from '../data-flow/state-reads.js';
 import { handlerKey, type RunRecord, type Step } from '../record/run-record.js';
-import { messageKind, stepKind } from './behaviour.js';
-import { changesField, fieldsIn, isBlank } from './state-fields.js';
+import { isReply, messageKind, stepKind } from './behaviour.js';
+import { changesField, fieldsIn, isBlank, sizeOf } from './state-fields.js';
 
 /** Something happens often if it has more than this fraction of the count that it is compared with. */
 const OFTEN = 0.1;
+/** Stands for a key or a value that differs from run to run. */
+const ANY = '*';
 
 /**
  * The same run without its faults. It shows which steps and values are normal, such as a follower that redirects every
@@ -18,6 +20,8 @@ const OFTEN = 0.1;
 export class HealthyRun {
   /** Empty if the system is also stuck without faults. */
   readonly steps: readonly Step[];
+  /** The second half of the steps, in which the system has started up. */
+  private readonly late: readonly Step[];
   private readonly nodes: readonly string[];
   private readonly sent: ReadonlySet<string>;
   private readonly sentLate: ReadonlyMap<string, number>;
@@ -29,6 +33,7 @@ export class HealthyRun {
     this.nodes = nodesOf(record.failed.scenario);
     this.steps = stepsWithoutFaults(record);
     const late = this.steps.filter(({ event }) => event.time >= this.steps.at(-1)!.event.time / 2);
+    this.late = late;
     this.sent = new Set(this.steps.flatMap(({ sends }) => sends.map(messageKind)));
     this.sentLate = countEach(late.flatMap(({ sends }) => sends.map(messageKind)));
     this.kinds = countEach(late.map(stepKind));
@@ -46,14 +51,31 @@ export class HealthyRun {
     return (this.sentLate.get(kind) ?? 0) > OFTEN * Math.max(0, ...this.sentLate.values());
   }
 
+  /** True if the everyday work includes sending a kind of message to several nodes at once, as to a quorum. */
+  broadcasts(kind: string): boolean {
+    const receiversOf = ({ sends }: Step): Set<unknown> =>
+      new Set(sends.filter((send) => !isReply(send) && messageKind(send) === kind).map(({ peer }) => peer));
+    return this.sendsOften(kind) && this.late.some((step) => receiversOf(step).size > 1);
+  }
+
   /** Returns the fraction of its handler's calls in which a step is like this one, once the system has started up. */
   fractionLike(step: Step): number {
     return (this.kinds.get(stepKind(step)) ?? 0) / (this.triggers.get(handlerKey(step)) ?? 1);
   }
 
-  /** True if some node has such a value all the time, or a flag unset for most of it. A busy lock does not count. */
+  /** True if some node has such a value all the time, or the field blank for most of it. A busy lock does not count. */
   keeps(path: Path, value: Plain): boolean {
     return this.lasting.has(this.fieldKey(path, value));
+  }
+
+  /** Like `keeps`, but not for a value that is only of the same kind, or for a number, which may be behind its peers. */
+  keepsExactly(path: Path, value: Plain): boolean {
+    return typeof value !== 'number' && this.valueKind(value) !== ANY && this.keeps(path, value);
+  }
+
+  /** True if a collection has at least this size at some node, at the time `from` or later. */
+  reaches(path: Path, size: number, from: Micros): boolean {
+    return this.steps.some(({ event, state }) => event.time >= from && sizeOf(valueAt(state.after, path)) >= size);
   }
 
   /** Returns the steps that change a field, at any node. */
@@ -71,19 +93,19 @@ export class HealthyRun {
     const states = [...new Set(steps.map(({ state }) => state.after))];
     for (const path of fieldsIn(states[0])) {
       const first = valueAt(states[0], path);
-      if (typeof first === 'boolean' && isMostlyFalse(path, steps)) this.lasting.add(this.fieldKey(path, false));
+      if (isMostlyBlank(path, steps)) this.lasting.add(this.fieldKey(path, undefined));
       const isAlike = (value: Plain): boolean => value === first || this.valueKind(value) === this.valueKind(first);
       if (states.every((state) => isAlike(valueAt(state, path)))) this.lasting.add(this.fieldKey(path, first));
     }
   }
 
   private fieldKey(path: Path, value: Plain): string {
-    return [...path.map((part) => (this.isWord(part) ? part : '*')), this.valueKind(value)].join();
+    return [...path.map((part) => (this.isWord(part) ? part : ANY)), this.valueKind(value)].join();
   }
 
   private valueKind(value: Plain): string {
     if (isBlank(value)) return '';
-    return this.isWord(value) ? value : '*';
+    return this.isWord(value) ? value : ANY;
   }
 
   /** True for a string such as `leader`, but not for a name or an id that differs from run to run. */
@@ -92,10 +114,10 @@ export class HealthyRun {
   }
 }
 
-function isMostlyFalse(path: Path, steps: readonly Step[]): boolean {
+function isMostlyBlank(path: Path, steps: readonly Step[]): boolean {
   const durations = steps
     .slice(1)
-    .map(({ event, state }, i) => (valueAt(state.before, path) === false ? event.time - steps[i]!.event.time : 0));
+    .map(({ event, state }, i) => (isBlank(valueAt(state.before, path)) ? event.time - steps[i]!.event.time : 0));
   return 2 * durations.reduce((sum, duration) => sum + duration, 0) >= steps.at(-1)!.event.time - steps[0]!.event.time;
 }
 

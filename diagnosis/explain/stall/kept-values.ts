@@ -3,7 +3,6 @@ import { hasFields } from '../../../engine/content/plain.js';
 import type { Plain } from '../../../engine/index.js';
 import { RECENTLY_APPLIED } from '../../../engine/programs/applied-commands.js';
 import { valueAt } from '../../../engine/trace/changes.js';
-import { nodesOf } from '../../../harness/schema/scenario.js';
 import type { Path } from '../data-flow/state-reads.js';
 import type { ProvenFact } from '../facts/proven-fact.js';
 import type { Step } from '../record/run-record.js';
@@ -51,12 +50,9 @@ export function keptValues(period: SteadyPeriod, blocking: readonly Path[], isOn
 }
 
 function valuesKeptBy(node: string, period: SteadyPeriod): KeptValue[] {
-  const { healthy, subject } = period;
+  const { healthy, subject, stopped } = period;
   const state = period.changesAt(node).at(-1)?.state.after;
   const name = subject.node ?? subject.key;
-  const stopped: readonly unknown[] = nodesOf(period.record.failed.scenario).filter(
-    (other) => !period.running.includes(other),
-  );
   const isWanted = (path: Path): boolean =>
     path[1] !== RECENTLY_APPLIED &&
     !isTimestamp(path) &&

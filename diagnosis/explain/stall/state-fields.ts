@@ -57,6 +57,11 @@ export function changesField({ state }: Step, path: Path): boolean {
 
 /** True for the values that a field has while nothing is pending: unset, false, 0 and an empty collection. */
 export function isBlank(value: Plain): boolean {
-  if (value instanceof Set || value instanceof Map) return value.size === 0;
-  return isObject(value) ? keysOf(value).length === 0 : !value;
+  return isObject(value) ? sizeOf(value) === 0 : !value;
+}
+
+/** Returns the number of items in a collection, and 0 for any other value. */
+export function sizeOf(value: Plain): number {
+  if (value instanceof Set || value instanceof Map) return value.size;
+  return Array.isArray(value) ? value.length : keysOf(value).length;
 }

@@ -15,16 +15,17 @@ const FOLLOWED_MAX = 40;
 
 /** The last period of a stall. Its first third is left out, because the system may still be settling then. */
 export class SteadyPeriod {
-  /** Without any field, the whole service or a property is stuck. */
-  readonly subject: Omit<Stall, 'message'>;
+  /** Without any field, the whole service or a property is stuck. A request may lead to another subject, its peer. */
+  subject: Omit<Stall, 'message'>;
   /** The start of the stall: that of the recovery period, or the last time that the subject was served. */
   readonly onset: Micros;
   readonly from: Micros;
   readonly to: Micros;
   /** The nodes' steps within the period. */
   readonly steps: readonly Step[];
-  /** The nodes that are up at its end. */
+  /** The nodes that are up at its end, and the others. */
   readonly running: readonly string[];
+  readonly stopped: readonly unknown[];
   readonly healthy: HealthyRun;
   private readonly byNode: ReadonlyMap<string | null, readonly Step[]>;
   private readonly changes: ReadonlyMap<string | null, readonly Step[]>;
@@ -57,6 +58,7 @@ export class SteadyPeriod {
     this.drops = groupBy(trace.events(['drop']), ({ cause }) => cause);
     const lives = [...trace.events(['start', 'crash', 'halt'])].filter(({ time }) => time < this.to);
     this.running = nodes.filter((name) => lives.findLast(({ node }) => node === name)?.kind === 'start');
+    this.stopped = nodes.filter((name) => !this.running.includes(name));
     this.healthy = new HealthyRun(record);
   }
 

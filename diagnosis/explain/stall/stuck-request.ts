@@ -16,6 +16,8 @@ export interface StuckRequest {
   /** The step that received it, and the steps that its messages led to. */
   readonly trail: readonly Step[];
   readonly fact: SteadyFact;
+  /** The running peer to which the request's node no longer sends its work, if there is exactly one. */
+  readonly neglectedPeer: string | undefined;
 }
 
 /** Follows a request to the handler that refuses, drops or queues it. A redirect counts only if no node takes any. */
@@ -29,11 +31,27 @@ export function stuckRequest(period: SteadyPeriod): StuckRequest | undefined {
   const sends = period.consequencesOf(first);
   const { text, focus } = reactionOf(first, period);
   const opening = `${event.peer}'s ${requestInWords(event.name!, received!.body)} reaches ${event.node}, which ${text}`;
-  const says = [opening, ...deadEndOf(sends, period)].join('; ');
+  const ends = endsOf(sends, period);
+  // Some peers have answered as usual and others are down, or else no peer has got anything.
+  const mayLackQuorum = ends.every((end) => period.isRoutine(end)) && (ends.length === 0 || period.stopped.length > 0);
+  const neglected = mayLackQuorum && !first.sends.some(isRefusal) ? neglectedPeers(event.node!, period) : [];
+  const silences = neglected.map(({ peer, name }) => `${peer} is up, but gets no ${name} from ${event.node}`);
+  const says = [opening, ...deadEndOf(sends, ends, period), ...silences.slice(0, 1)].join('; ');
   return {
     trail: [first, ...sends.flatMap((send) => period.receiverOf(send) ?? [])],
     fact: steadyFact('request', event, says, period.record.lineOf(event.id, { ...focus, isGuard: true })),
+    neglectedPeer: neglected.length === 1 ? neglected[0]!.peer! : undefined,
   };
+}
+
+/** For each running peer, returns a message that a node used to send to it, and no longer does in the period. */
+function neglectedPeers(node: string, period: SteadyPeriod): TraceEvent[] {
+  const sends = period.historyOf(node).flatMap((step) => step.sends);
+  const latest = new Map(sends.map((send) => [`${send.peer} ${send.name}`, send]));
+  const ceased = [...latest.values()].filter(
+    (send) => send.time < period.from && period.healthy.broadcasts(messageKind(send)),
+  );
+  return period.running.flatMap((other) => ceased.find(({ peer }) => peer === other && peer !== node) ?? []);
 }
 
 function unservedArrivals(period: SteadyPeriod): Step[] {
@@ -72,11 +90,15 @@ function refusalText({ name, body }: TraceEvent): string {
   return typeof detail === 'string' ? `redirects it to ${detail}` : 'redirects it, and names no other node';
 }
 
-/** Describes the message at which a request's consequences end, preferably one at which they would not usually. */
-function deadEndOf(sends: readonly TraceEvent[], period: SteadyPeriod): string[] {
-  const ends = sends
+/** Returns the steps at which a request's consequences end. */
+function endsOf(sends: readonly TraceEvent[], period: SteadyPeriod): Step[] {
+  return sends
     .flatMap((send) => (isReply(send) ? [] : (period.receiverOf(send) ?? [])))
     .filter((step) => step.sends.every(isRefusal));
+}
+
+/** Describes one end of a request's consequences, preferably one at which they would not usually end. */
+function deadEndOf(sends: readonly TraceEvent[], ends: readonly Step[], period: SteadyPeriod): string[] {
   const unusual = ends.find((step) => !period.isRoutine(step));
   const drop = sends.map((send) => period.dropOf(send)).findLast((found) => found !== undefined);
   if (unusual === undefined && drop !== undefined) {

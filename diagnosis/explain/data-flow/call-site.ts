@@ -4,7 +4,7 @@ import type { Fact } from './fact.js';
 import type { ChainLink } from '../narrator.js';
 import { stackOfWatchedCall, watchCall, type Access, type Execution, type RunFacts } from './watched-call.js';
 import type { Focus, SourcePosition } from './source-position.js';
-import { overlaps, startsWith } from './state-reads.js';
+import { overlaps, startsWith, type Path } from './state-reads.js';
 import { watcherStack } from './watcher.js';
 
 let enginePrefixes: readonly string[] | undefined;
@@ -42,15 +42,40 @@ function filesOfHelpers(): string[] {
 }
 
 /** Returns the first line of an execution with stacks that a focus selects, or else that of its last write or access. */
-export function lineIn({ accesses }: Execution, { writes, reads, sends }: Focus): SourcePosition | undefined {
+export function lineIn({ accesses }: Execution, { writes, sends }: Focus): SourcePosition | undefined {
   const isSelected = (access: Access): boolean => {
     if (access.kind === 'write') return writes !== undefined && overlaps(access.path, writes);
-    if (access.kind === 'read') return reads !== undefined && startsWith(access.path, reads);
     return access.kind === 'effect' && access.effect.name === sends;
   };
   const access = accesses.find(isSelected) ?? accesses.findLast(({ kind }) => kind === 'write') ?? accesses.at(-1);
   const frame = access && handlerFrames(access).at(-1);
   return frame && positionOf(frame);
+}
+
+/**
+ * Returns the line that reads a field, in the function which acts differently in another execution. If a handler calls
+ * `lastIndex(log)` and then refuses a vote, that is the call, and not the line inside the getter.
+ */
+export function decidingLine(actual: Execution, other: Execution, field: Path): SourcePosition | undefined {
+  const actionsOf = ({ accesses }: Execution): StackFrame[][] =>
+    accesses.filter(({ kind }) => kind === 'write' || kind === 'effect').map(handlerFrames);
+  const taken = actionsOf(actual);
+  const others = actionsOf(other);
+  // Both executions may run the same lines, such as one that sends a vote or a refusal.
+  const omitted = others.find((frames, i) => sharedDepth(frames, taken[i]) < frames.length) ?? others.at(-1);
+  const reads = actual.accesses
+    .filter((access) => access.kind === 'read' && startsWith(access.path, field))
+    .map(handlerFrames)
+    .sort((a, b) => sharedDepth(b, omitted) - sharedDepth(a, omitted));
+  const [frames = []] = reads;
+  const frame = (omitted && frames[sharedDepth(frames, omitted)]) ?? frames.at(-1);
+  return frame && positionOf(frame);
+}
+
+/** Returns the number of calls with which two stacks both begin. */
+function sharedDepth(frames: readonly StackFrame[], others: readonly StackFrame[] = []): number {
+  const depth = frames.findIndex(({ file, line }, i) => file !== others[i]?.file || line !== others[i].line);
+  return depth < 0 ? frames.length : depth;
 }
 
 /** True if the access is the write or the effect that a fact consists of. */

@@ -24,7 +24,6 @@ export interface StepSource extends SourcePosition {
 /** The part of a step whose line is wanted. Without any field, it is the line that best stands for the step. */
 export interface Focus {
   readonly writes?: Path;
-  readonly reads?: Path;
   /** The type of a message. */
   readonly sends?: string;
   /** True if the step has picked one of several values. */

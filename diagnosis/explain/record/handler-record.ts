@@ -88,7 +88,8 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
     stalls: {
       steps: () => steps,
       rerun,
-      execute: ({ event }, state) => watchCall({ ...history.stepAt(event.id)!, before: state as NodeState }, runFacts),
+      execute: ({ event }, state, withStacks) =>
+        watchCall({ ...history.stepAt(event.id)!, before: state as NodeState }, runFacts, withStacks),
     },
   };
 }

@@ -41,7 +41,7 @@ export type Rerun = (
 ) => { readonly run: ScenarioRun; readonly steps: readonly Step[] };
 
 /** Runs a step's handler again, on any state. */
-export type Execute = (step: Step, state: Plain) => Execution;
+export type Execute = (step: Step, state: Plain, withStacks?: boolean) => Execution;
 
 /** The means to examine a stall. A library's steps include the completions of their file calls here. */
 export interface StallSupport {

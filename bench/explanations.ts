@@ -1,6 +1,8 @@
-// Counts how often the default report shows the step and the handler of a planted bug: `npm run bench -- explanations`.
+// Counts how often the default report shows the step of a planted bug, and suspects its handler or field:
+// `npm run bench -- explanations`.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { groupBy } from '../collections/maps.js';
 import { decisiveBugStep } from '../diagnosis/explain/mistake.js';
 import { scenarioOf } from '../diagnosis/repro/run-repro.js';
 import { loadScenario } from '../runner/input/loading/load.js';
@@ -9,7 +11,7 @@ import { inMacrotask } from '../runtime/index.js';
 import { exitWithUsage, positiveOption, print, progress, settingsOrUsage } from './terminal/command-line.js';
 import { decisiveEditStep, editedLibrary, libraryBugsIn, type LibraryBug } from './explanations/library-bugs.js';
 import { groupOf, groupOfDraft, groupsNamed, plantedBugsIn, type PlantedBug } from './explanations/planted-bugs.js';
-import { scoreOf, type Score } from './explanations/score.js';
+import { scoreOf, type Score, type ScoredSuspect } from './explanations/score.js';
 import { shrunkRepro } from './explanations/shrunk-repro.js';
 import { witnessRepro } from './explanations/witness-repro.js';
 
@@ -75,17 +77,40 @@ async function measureLibrary(planted: LibraryBug, stem: string): Promise<Measur
   return { step, ...(step !== null && (await inMacrotask(() => scoreOf(scenario, repro, step)))) };
 }
 
-function fraction(rows: readonly Row[], key: keyof Score): string {
-  const { length } = rows.filter((row) => row[key] === true);
-  return `${length} (${Math.round((100 * length) / Math.max(1, rows.length))} %)`;
+function fraction<Item>(items: readonly Item[], isCounted: (item: Item) => boolean | undefined): string {
+  const { length } = items.filter(isCounted);
+  return `${length} (${Math.round((100 * length) / Math.max(1, items.length))} %)`;
 }
 
-function summaryOf(group: string, all: readonly Row[]): string {
+function printRow(...cells: readonly (string | number)[]): void {
+  print(`| ${cells.join(' | ')} |`);
+}
+
+function printHeader(...cells: readonly string[]): void {
+  printRow(...cells);
+  printRow(...cells.map(() => '---'));
+}
+
+function verdictsOf(suspects: readonly ScoredSuspect[]): string[] {
+  return [fraction(suspects, ({ isRight }) => isRight), fraction(suspects, ({ isInHandler }) => isInHandler)];
+}
+
+function printSummary(group: string, all: readonly Row[]): void {
   const own = all.filter((row) => row.group === group);
   const failed = own.filter(({ step }) => step !== null);
-  const withSuspect = failed.filter(({ hasSuspect }) => hasSuspect);
-  const fractions = [fraction(failed, 'hasStep'), fraction(failed, 'hasSuspect'), fraction(withSuspect, 'isInHandler')];
-  return `| ${[group, own.length, failed.length, ...fractions].join(' | ')} |`;
+  const firsts = failed.flatMap(({ suspects = [] }) => suspects.find(({ isWeak }) => !isWeak) ?? []);
+  const withStep = fraction(failed, ({ hasStep }) => hasStep);
+  const withSuspect = fraction(failed, ({ suspects }) => suspects?.some(({ isWeak }) => !isWeak));
+  printRow(group, own.length, failed.length, withStep, withSuspect, ...verdictsOf(firsts));
+}
+
+/** A report counts once for each kind, with its first suspect of that kind. */
+function printKinds(group: string, all: readonly Row[]): void {
+  const firsts = all
+    .filter((row) => row.group === group)
+    .flatMap(({ suspects = [] }) => Array.from(groupBy(suspects, ({ kind }) => kind).values(), ([first]) => first!));
+  const kinds = [...groupBy(firsts, ({ kind }) => kind)].sort(([, a], [, b]) => b.length - a.length);
+  for (const [kind, suspects] of kinds) printRow(group, kind, suspects.length, ...verdictsOf(suspects));
 }
 
 const rows: Row[] = [];
@@ -102,8 +127,10 @@ const refuted = rows.flatMap(({ name, falseClaims = [] }) => falseClaims.map((cl
 if (refuted.length > 0) process.exitCode = 1;
 if (options.json) print(JSON.stringify(rows));
 else {
-  print('| Group | Bugs | Failures | Step in the report | With a suspect | Of those, first in the faulty handler |');
-  print('| --- | --- | --- | --- | --- | --- |');
-  for (const group of options.groups) print(summaryOf(group, rows));
+  printHeader('Group', 'Bugs', 'Failures', 'Step in the report', 'With a suspect', 'First is right', 'In the handler');
+  for (const group of options.groups) printSummary(group, rows);
+  print('');
+  printHeader('Group', 'Kind of suspect', 'Reports', 'Right', 'In the handler');
+  for (const group of options.groups) printKinds(group, rows);
   for (const line of refuted) print(line);
 }

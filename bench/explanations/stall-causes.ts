@@ -35,6 +35,11 @@ const CAUSES: Readonly<Record<string, StallCause>> = {
   'prepares-once': { field: 'phase' },
 };
 
+/** Returns undefined unless the bug is in one of the `liveness` sets. */
+export function stalledFieldOf(bug = ''): string | undefined {
+  return CAUSES[bug]?.field;
+}
+
 export interface NamedCause {
   readonly namesField: boolean;
   /** True only if every type of the loop is named. */

@@ -33,7 +33,7 @@ async function measure(planted: PlantedBug, group: string): Promise<void> {
   const repro = found ?? (await witnessRepro(planted));
   if (repro === null) throw new Error(`${name} has no witness`);
   const scenario = await loadOnce(repro.file ?? repro.scenario, {}, loadScenario);
-  const report = keyFindingsOf(scenario, repro, {}, { contrasts: false });
+  const report = keyFindingsOf(scenario, repro, {});
   const { namesField, namesLoop } = namedCause(planted.bug, report.steadyState);
   const { bug: _, ...corrected } = repro;
   const passes = found === null ? 'a witness' : runRepro(scenario, corrected).verdict === 'ok';

@@ -1,12 +1,10 @@
 // Checks the sentences of a report as a reader would: from their text and the trace, without the explainer's records.
 import type { KeyFindings } from '../../diagnosis/explain/explainer.js';
-import type { CampaignFailure } from '../../diagnosis/explain/record/other-runs.js';
 import { WITH_STATES } from '../../diagnosis/explain/narrator.js';
 import { runRepro, type ChainLink, type Suspect } from '../../diagnosis/index.js';
 import { formatSeconds } from '../../engine/time.js';
 import type { ScenarioRun } from '../../harness/index.js';
-import { refutedParts, type Claim } from './claims/claim.js';
-import { areCountsTrue } from './claims/contrast-counts.js';
+import { refutedParts, type Claim, type Failure } from './claims/claim.js';
 import { OF_PROGRAM_STEPS, OF_PROGRAM_SUSPECTS } from './claims/program-claims.js';
 import { falseSteadyClaims } from './claims/steady-claims.js';
 import { OF_STEPS } from './claims/step-claims.js';
@@ -17,7 +15,7 @@ import { TraceReader } from './trace-reader.js';
 const OF_FACTS = [...OF_SUSPECTS, ...OF_PROGRAM_SUSPECTS];
 
 /** Returns the claims of a report that its run refutes, and the facts for which there is no check. */
-export function falseClaimsIn({ steadyState, keySteps, suspects }: KeyFindings, failure: CampaignFailure): string[] {
+export function falseClaimsIn({ steadyState, keySteps, suspects }: KeyFindings, failure: Failure): string[] {
   const run = runRepro(failure.scenario, failure.repro, WITH_STATES);
   const reader = new TraceReader(run.result.trace!);
   const refuted = (claims: readonly Claim[], says: string, id: number): string[] =>
@@ -30,7 +28,6 @@ export function falseClaimsIn({ steadyState, keySteps, suspects }: KeyFindings, 
       ...refuted([...OF_OCCASIONS, ...OF_FACTS], says, event),
       ...(isChecked ? [] : [`nothing checks "${says}"`]),
       ...(areFieldsUnread(suspect, failure) ? [] : [`the fields of "${says}"`]),
-      ...(areCountsTrue(suspect, failure) ? [] : [`the counts of "${says}"`]),
     ];
   };
   return [

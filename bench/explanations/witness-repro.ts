@@ -13,7 +13,7 @@ export async function witnessRepro({ scenarios: [scenario], bug }: PlantedBug): 
   if (scenario?.file === undefined) return null;
   const witness = await readWitness(join(dirname(scenario.file), 'witnesses', bug));
   if (witness === null) return null;
-  // A repro from a campaign would refer to the plain scenario, whose seeds supply the passing runs.
+  // A repro from a campaign would refer to the plain scenario.
   const plan = witness.plan ?? writtenOut(await loadOnce(witness.file!, {}, loadScenario), witness).plan;
   const plain = { ...witness, file: scenario.file, plan };
   return tryRepro(scenario, plain).cause === null ? witness : plain;

@@ -156,7 +156,7 @@ function signatureOf(repro: Repro, examiner: Examiner): Signature {
 
 /** The guesses for a shrunk run are lines on which its failure depends. In a long run, they have merely run. */
 function distinguishingLines(repro: Repro, { scenario, host }: Examiner): readonly Suspect[] {
-  const { suspects } = keyFindingsOf(scenario, repro, { host }, { contrasts: false });
+  const { suspects } = keyFindingsOf(scenario, repro, { host });
   return isCostly(scenario) ? withoutGuesses(suspects) : suspects;
 }
 

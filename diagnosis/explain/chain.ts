@@ -58,7 +58,7 @@ export async function traceFailure(
 ): Promise<CausalChain> {
   const recording = recordFailure(scenario, repro, options);
   const { failing, last } = recording;
-  const findings = explainRecording(recording, { scenario, repro });
+  const findings = explainRecording(recording);
   return {
     events: last,
     links: await recording.chain(isBrief && findings.keySteps.length > 0),
@@ -68,18 +68,13 @@ export async function traceFailure(
   };
 }
 
-/** Returns only the key steps and suspects of `chainOf`. Without `contrasts`, they take no runs of other seeds. */
-export function keyFindingsOf(
-  scenario: Scenario,
-  repro: Repro,
-  options: Pick<RunOptions, 'host'>,
-  { contrasts = true } = {},
-): KeyFindings {
-  return explainRecording(recordFailure(scenario, repro, options), contrasts ? { scenario, repro } : undefined);
+/** Returns only the key steps and suspects of `chainOf`. */
+export function keyFindingsOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): KeyFindings {
+  return explainRecording(recordFailure(scenario, repro, options));
 }
 
 /** Runs a repro, and records what its kind of node can see. */
-export function recordFailure(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): Recording {
+function recordFailure(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): Recording {
   const planned = scenarioOf(scenario, repro);
   // The scenario now has the repro's plan, which must not be applied again on every run.
   const { plan: _, ...rest } = repro;

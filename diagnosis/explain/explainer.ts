@@ -3,7 +3,6 @@ import { isInTestHarness } from '../../engine/programs/test-properties.js';
 import { isAboutService } from '../../harness/check/liveness.js';
 import { brokenInvariants } from './facts/broken-invariant.js';
 import { brokenRules } from './facts/broken-rules.js';
-import { contrasts } from './facts/contrast.js';
 import { countedNodes } from './facts/counted-nodes.js';
 import { exceptions } from './facts/exception.js';
 import { lostCommands } from './facts/lost-command.js';
@@ -20,7 +19,6 @@ import { steadyFacts, steadyPeriodOf } from './facts/steady-state.js';
 import { unconfirmedReplies } from './facts/unconfirmed-reply.js';
 import { unreadFields } from './facts/unread-field.js';
 import type { ChainLink } from './narrator.js';
-import { otherRunsOf, type CampaignFailure } from './record/other-runs.js';
 import type { Recording, RunRecord } from './record/run-record.js';
 import type { SteadyState } from './stall/steady-fact.js';
 import type { SteadyPeriod } from './stall/steady-period.js';
@@ -33,7 +31,10 @@ export interface KeyFindings {
   readonly suspects: readonly Suspect[];
 }
 
-/** The kinds of fact, in the order of their suspects. */
+/**
+ * The kinds of fact, in the order of their suspects. A kind that the benchmark `explanations` finds right in less than
+ * two thirds of its tuning cases must mark its suspects as weak.
+ */
 const FINDERS: readonly FactFinder[] = [
   exceptions,
   brokenRules,
@@ -51,7 +52,6 @@ const FINDERS: readonly FactFinder[] = [
   lostValues,
   outdatedMessages,
   unreadFields,
-  contrasts,
   brokenInvariants,
   missingMessages,
   membershipChanges,
@@ -61,17 +61,9 @@ const OF_LOST_VALUES: ReadonlySet<FactFinder> = new Set([lostUpdates, lostComman
 /** These facts name the very line at which a node has stopped, and so come before those of a steady state. */
 const OF_STOPPED_CODE: ReadonlySet<FactFinder> = new Set([exceptions, hangs, stuckGoroutines]);
 
-/**
- * Finds the facts in a recorded failure, and tells them as key steps and suspects. Guesses fill the list of suspects.
- *
- * @param origin the source of the runs to contrast the failure with. Without it, no other seeds run.
- */
-export function explainRecording(
-  { record: own, summary }: Recording,
-  origin: CampaignFailure | undefined,
-): KeyFindings {
-  if (own === undefined) return { keySteps: summary ?? [], suspects: [] };
-  const record = { ...own, otherRuns: origin && otherRunsOf(origin, own) };
+/** Finds the facts in a recorded failure, and tells them as key steps and suspects. Guesses fill the list of suspects. */
+export function explainRecording({ record, summary }: Recording): KeyFindings {
+  if (record === undefined) return { keySteps: summary ?? [], suspects: [] };
   const period = summary === undefined ? steadyPeriodOf(record) : undefined;
   const facts = factsOf(record, period);
   const lines = [...facts.flatMap(({ suspect }) => suspect ?? []), ...guesses(record)];

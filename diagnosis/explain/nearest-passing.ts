@@ -129,7 +129,7 @@ function skippedCheck(run: ScenarioRun, failed: ScenarioRun): NotChecked | undef
 }
 
 /** A variation may be invalid, or lead a program to something that cannot be simulated. */
-export function unlessRefused<Result>(run: () => Result): Result | null {
+function unlessRefused<Result>(run: () => Result): Result | null {
   try {
     return run();
   } catch (error) {
@@ -197,7 +197,7 @@ function withDefaultOption(scenario: Scenario): Variation[] {
 }
 
 /** Swaps two consecutive steps of an explored path. */
-export function reordered({ interventions: all = [] }: Repro): Variation[] {
+function reordered({ interventions: all = [] }: Repro): Variation[] {
   return all
     .flatMap((second, i): Variation[] => {
       const first = all[i - 1];

@@ -23,9 +23,9 @@ function storedRepro(file: string): Repro {
 }
 
 /** Explains a repro, and checks the report's claims against the trace. */
-function checkedReport(scenario: Scenario, repro: Repro, contrasts = false) {
+function checkedReport(scenario: Scenario, repro: Repro) {
   return inMacrotask(() => {
-    const report = keyFindingsOf(scenario, repro, {}, { contrasts });
+    const report = keyFindingsOf(scenario, repro, {});
     const failure = { scenario, repro };
     expect(falseClaimsIn(report, failure)).toEqual([]);
     const story = report.keySteps.map(({ says }) => says).join('\n');
@@ -39,9 +39,9 @@ function reportOfMinimum(file: string) {
   return checkedReport(scenarioNamed(repro.scenario) as Scenario, repro);
 }
 
-async function reportOfDraft(protocol: string, name: string, contrasts = false) {
+async function reportOfDraft(protocol: string, name: string) {
   const planted = (await plantedBugsIn(`bench/first-drafts/${protocol}`)).find(({ bug }) => bug === name)!;
-  return checkedReport(planted.scenarios[0]!, (await witnessRepro(planted))!, contrasts);
+  return checkedReport(planted.scenarios[0]!, (await witnessRepro(planted))!);
 }
 
 describe('the claims of a report', () => {
@@ -72,17 +72,6 @@ describe('the report of handlers', () => {
     expect(story).toContain('shadow: false → true');
     expect(steady).toMatch(/gets Copy .* while shadow is true/);
     expect(steady).toMatch(/which redirects it/);
-  });
-
-  it('contrasts failing with passing runs', async () => {
-    const { suspects, failure } = await reportOfDraft('chain', 'caught-up-ignores-epoch', true);
-    expect(suspects[0]!.says).toMatch(
-      /CaughtUp .* epoch is below its own config.epoch; .* all 4 failing runs and in [0-3] of \d\d /,
-    );
-    const miscounted = { ...suspects[0]!, says: suspects[0]!.says.replace(/in \d of \d+/, 'in 1 of 1') };
-    expect(falseClaimsIn({ keySteps: [], suspects: [miscounted] }, failure)).toEqual([
-      expect.stringMatching(/^the counts/),
-    ]);
   });
 
   it('names an answer to an earlier incarnation', async () => {

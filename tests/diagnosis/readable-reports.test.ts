@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { falseClaimsIn } from '../../bench/explanations/claims.js';
-import { keyFindingsOf, recordFailure } from '../../diagnosis/explain/chain.js';
-import { actionsOf, exampleOf } from '../../diagnosis/explain/facts/traits.js';
+import { keyFindingsOf } from '../../diagnosis/explain/chain.js';
 import { makeRepro, neededParts, tryRepro, type Repro } from '../../diagnosis/index.js';
 import { defineProtocol, invariant, ms, type RequestRef } from '../../engine/index.js';
 import { defineScenario, runScenario, StillRun, type Scenario, type ScenarioInput } from '../../harness/index.js';
@@ -87,13 +86,6 @@ it.each([
 ])('says who reaches whom in a ring of %i nodes', (nodes, sentence) => {
   const faults = [{ do: 'partition', shape: { ring: 'majorities' }, at: 0 }] as const;
   expect(storyOf(failureOf({ nodes, faults }))).toContain(sentence);
-});
-
-it('names the nested value that a contrast is about', () => {
-  const { scenario, repro } = failureOf({});
-  const step = recordFailure(scenario, repro, {}).record!.steps.at(-1)!;
-  const actions = [...actionsOf(step).keys()].map((action) => action + exampleOf(action, step));
-  expect(actions).toContain('raises a value in layout (here layout.epoch: 0 → 1)');
 });
 
 it('does not attribute an intervention to a person', () => {

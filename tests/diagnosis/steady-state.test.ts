@@ -16,7 +16,7 @@ import { scenarioOf as programScenario } from '../runtime/programs.js';
 function explained(scenario) {
   return inMacrotask(() => {
     const repro = makeRepro(runScenario(scenario, { seed: '1', failsIfStuck: true }), {});
-    const report = keyFindingsOf(scenario, repro, {}, { contrasts: false });
+    const report = keyFindingsOf(scenario, repro, {});
     const failure = { scenario, repro };
     expect(falseClaimsIn(report, failure)).toEqual([]);
     const located = locatedFindings(report);
@@ -150,7 +150,9 @@ describe('the steady state of handlers', () => {
     const setup = { nodes: 1, clients: { count: 1, operations: [{ request: 'write' }] }, faults: [restartOf('n1')] };
     const protocol = defineProtocol({ ...batcher, onStart, onTimer: { flush } });
     const { text, report, failure } = await explained(scenarioOf(protocol, setup));
-    expect(text).toMatch(/because: queue drains from \d+ to \d+ items, one per 2[\d.]+ ms; .* n1 runs the timer flush$/);
+    expect(text).toMatch(
+      /because: queue drains from \d+ to \d+ items, one per 2[\d.]+ ms; .* n1 runs the timer flush$/,
+    );
     expect(refutationsOf(report, failure, /from \d+ to/, 'from 999 to')).not.toEqual([]);
   });
 

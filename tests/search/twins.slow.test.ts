@@ -77,7 +77,7 @@ it('explains a failure through the twin, and shrinks it without removing nodes',
   const scenario = named('pbft/two-traitors');
   const repro = makeRepro(runScenario(scenario, { seed: '1' }), {});
   expect(
-    keyFindingsOf(scenario, repro, {}, { contrasts: false })
+    keyFindingsOf(scenario, repro, {})
       .keySteps.map(({ says }) => says)
       .join('\n'),
   ).toContain("n1' → n4  PrePrepare");

@@ -296,7 +296,7 @@ export class LiveEngine {
 
   /** Returns the key steps of a failing run. The engine is minified, so they have no source lines. */
   keySteps(text: string): PageStory {
-    const { steadyState, keySteps } = keyFindingsOf(...this.readUnchanged(text), {}, { contrasts: false });
+    const { steadyState, keySteps } = keyFindingsOf(...this.readUnchanged(text), {});
     const facts = steadyState?.facts.map(({ position: _, ...fact }) => fact) ?? [];
     return {
       ...(steadyState && { steadyState: { ...steadyState, facts } }),

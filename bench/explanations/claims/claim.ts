@@ -1,5 +1,12 @@
+import type { Repro } from '../../../diagnosis/index.js';
 import type { TraceEvent } from '../../../engine/index.js';
+import type { Scenario } from '../../../harness/index.js';
 import type { TraceReader } from '../trace-reader.js';
+
+export interface Failure {
+  readonly scenario: Scenario;
+  readonly repro: Repro;
+}
 
 /** A kind of claim about an event. `holds` gets the groups of its pattern. */
 export interface Claim {

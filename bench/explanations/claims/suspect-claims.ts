@@ -25,17 +25,7 @@ export const OF_SUSPECTS: readonly Claim[] = [
     pattern: /acknowledged by (\S+) at ([\d.]+ s)/g,
     holds: (reader, _, node, time) => reader.stepsAt(node, time).some((step) => reader.sends(step, 'reply:ok')),
   },
-  {
-    pattern: /and (?:changes|sets|clears|raises|lowers) (?:a value in )?(\w+)/g,
-    holds: (reader, step, field) => reader.changes(step, field),
-  },
-  { pattern: / \(here (\S+): /g, holds: (reader, step, field) => reader.changes(step, field) },
-  {
-    pattern: / \(here (\S+): (\d+) → (\d+)\)/g,
-    holds: (reader, step, field, was, is) =>
-      reader.before(step, field) === Number(was) && reader.after(step, field) === Number(is),
-  },
-  { pattern: /and sends ([\w:-]+)/g, holds: (reader, step, type) => reader.sends(step, type) },
+  { pattern: /and changes (\w+)/g, holds: (reader, step, field) => reader.changes(step, field) },
   {
     pattern: /changes (\w+), as it did for the same message at ([\d.]+ s)/g,
     holds: (reader, step, field, time) =>
@@ -61,22 +51,6 @@ export const OF_SUSPECTS: readonly Claim[] = [
       reader
         .stepsAt(step.node, time)
         .some(({ kind, id }) => kind === 'start' && reader.causeOf(reader.causeOf(step)).cause < id),
-  },
-  {
-    pattern: /the message's (\S+) is below its own ([^\s;]+)/g,
-    holds: (reader, step, carried, own) => Number(reader.carried(step, carried)) < Number(reader.before(step, own)),
-  },
-  {
-    pattern: /, although its (\w+) is (\w+), as after a restart/g,
-    holds: (reader, step, field, value) => JSON.stringify(reader.before(step, field)) === value,
-  },
-  {
-    pattern: /and ignores it/g,
-    holds: (reader, step) => step.changes === undefined && reader.caused(step, 'send').length === 0,
-  },
-  {
-    pattern: /and refuses it/g,
-    holds: (reader, step) => reader.sends(step, 'reply:redirect') || reader.sends(step, 'reply:fail'),
   },
   {
     pattern: /^(\S+) reads (\S+), and would act differently/g,

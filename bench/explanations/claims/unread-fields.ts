@@ -1,12 +1,12 @@
 import { recordSteps } from '../../../diagnosis/explain/data-flow/recorded-steps.js';
 import { fingerprint, watchCall } from '../../../diagnosis/explain/data-flow/watched-call.js';
-import type { CampaignFailure } from '../../../diagnosis/explain/record/other-runs.js';
 import type { Suspect } from '../../../diagnosis/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { scenarioOf } from '../../../diagnosis/repro/run-repro.js';
+import type { Failure } from './claim.js';
 
 /** A trace does not show reads. If a handler has not read a field, it does the same when reading that field throws. */
-export function areFieldsUnread({ says, event }: Suspect, { scenario, repro }: CampaignFailure): boolean {
+export function areFieldsUnread({ says, event }: Suspect, { scenario, repro }: Failure): boolean {
   const [, fields] = /without reading the message's (.*)/.exec(says) ?? [];
   if (fields === undefined) return true;
   const planned = scenarioOf(scenario, repro);

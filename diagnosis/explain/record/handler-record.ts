@@ -82,7 +82,6 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
     steps,
     causes,
     candidates: (witnesses) => handlerCandidates(withCausesOf(witnesses, traced, dependencies), witnesses),
-    rerun,
     unreadBy: ({ event }) => unreadFieldsOf(history.stepAt(event.id)!, runFacts),
     lineOf: (event, focus = {}) => lineIn(watchCall(history.stepAt(event)!, runFacts, true), focus),
     stalls: {
@@ -115,9 +114,9 @@ const rerun: Rerun = (scenario, repro, options) => {
 function stepsOfCalls(calls: readonly RecordedStep[], trace: TraceLog): Step[] {
   const stepOf = stepReader(trace);
   const latest = new Map<string, RecordedStep['after']>();
-  return calls.map(({ event, node, before, after, clock }) => {
+  return calls.map(({ event, node, before, after }) => {
     const replaced = event.kind === 'start' ? (latest.get(node.id) ?? before) : before;
     latest.set(node.id, after);
-    return { ...stepOf(event), state: { before: replaced, after }, clock };
+    return { ...stepOf(event), state: { before: replaced, after } };
   });
 }

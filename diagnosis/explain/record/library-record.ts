@@ -76,19 +76,15 @@ export function recordLibrary(record: RunRecord, stops: readonly ChainLink[]): R
     ];
   };
   const stalls = { steps: () => lines.fold(steps), rerun: rerunWithProbes };
-  return { ...record, log, lineOf, causes, candidates, rerun, stalls };
+  return { ...record, log, lineOf, causes, candidates, stalls };
 }
-
-const rerun: Rerun = (scenario, repro, options) => {
-  const run = executeRepro(scenario, repro, { ...options, ...WITH_STATES, ...PURPOSE.comparison });
-  return { run, steps: stepsIn(run.result.trace!) };
-};
 
 const rerunWithProbes: Rerun = (scenario, repro, options) => {
   const probed = new ProbedLines();
-  const { run, steps } = rerun(scenario, repro, { ...options, host: { ...options.host, onLine: probed.onLine } });
+  const host = { ...options.host, onLine: probed.onLine };
+  const run = executeRepro(scenario, repro, { ...options, host, ...WITH_STATES, ...PURPOSE.comparison });
   const trace = run.result.trace!;
-  return { run, steps: new LibraryLines(probed, new LibrarySteps(trace, trace.length)).fold(steps) };
+  return { run, steps: new LibraryLines(probed, new LibrarySteps(trace, trace.length)).fold(stepsIn(trace)) };
 };
 
 function changedPaths({ changes = [] }: TraceEvent): Path[] {

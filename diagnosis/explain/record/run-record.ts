@@ -22,16 +22,8 @@ export interface Step {
   readonly sends: readonly TraceEvent[];
   /** For a restart, `before` is the state before the crash. */
   readonly state: { readonly before: Plain; readonly after: Plain };
-  /** The step's reading of its monotonic clock, if it is known. */
-  readonly clock?: number | undefined;
   /** The conditions and assignments that a library has run, in order. Only a `StallSupport` has them. */
   readonly lines?: readonly ProbedLine[];
-}
-
-/** The steps of other runs of the same code. Each run is made on demand. */
-export interface OtherRuns {
-  readonly failing: Iterable<readonly Step[]>;
-  readonly passing: Iterable<readonly Step[]>;
 }
 
 export type Rerun = (
@@ -84,9 +76,6 @@ export interface RunRecord extends FailingRepro {
   readonly unreadBy?: (step: Step) => readonly string[];
   /** If an invariant is broken, the nodes whose state it has read or remembered. */
   readonly judgedNodes?: readonly string[] | undefined;
-  /** Records another run of the same code. */
-  readonly rerun?: Rerun;
-  readonly otherRuns?: OtherRuns | undefined;
   /** The elections and commits of a replicated log. */
   readonly log?: LibrarySteps | undefined;
   /** The documents of replicas that have failed a check of convergence. */

@@ -33,9 +33,7 @@ export async function executeReproJob(
     case 'write-out':
       return simulate(repro, (scenario) => writtenOut(scenario, repro, { host }));
     case 'key-steps':
-      return locatedFindings(
-        await simulate(repro, (scenario) => keyFindingsOf(scenario, repro, { host }, { contrasts: false })),
-      );
+      return locatedFindings(await simulate(repro, (scenario) => keyFindingsOf(scenario, repro, { host })));
     case 'chain': {
       const chain = await simulate(repro, (scenario) => traceFailure(scenario, repro, { host }, job.isBrief === true));
       return { ...chain, links: withSourceFiles(chain.links), ...locatedFindings(chain) };

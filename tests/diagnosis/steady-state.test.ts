@@ -176,7 +176,7 @@ describe('the steady state of handlers', () => {
         Stored: (node) => node.durable.outbox.splice(0).forEach((ref) => node.reply(ref, null)),
       },
     });
-    const clients = { count: 1, think: '100ms', operations: [{ request: 'write' }] };
+    const clients = { count: 1, think: '100ms', target: 'random', operations: [{ request: 'write' }] };
     const { text } = await explained(scenarioOf(protocol, { nodes: 2, clients, faults: [restartOf('all')] }));
     expect(text).toContain('which drops it');
     expect(text).not.toContain('outbox');

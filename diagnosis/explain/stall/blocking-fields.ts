@@ -188,7 +188,12 @@ export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod, e
   const evidence = `${event.node} reads ${fieldName(path)}, and would act differently if it were ${shownValue(instead)}`;
   const edited = withValue(state.before, path, instead);
   const position = decidingLine(execute(step, state.before, true), execute(step, edited, true), path);
-  const suspect = position && { ...position, says: evidence, event: event.id, ...(isGuess(field, period) && { isWeak: true }) };
+  const suspect = position && {
+    ...position,
+    says: evidence,
+    event: event.id,
+    ...(isGuess(field, period) && { isWeak: true }),
+  };
   return [
     { witnesses: [], suspect, steady: steadyFact('because', event, says, position) },
     sinceFact(fieldWrite(writer, path, period), period),

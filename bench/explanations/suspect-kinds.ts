@@ -6,7 +6,6 @@ const KINDS: Readonly<Record<string, RegExp>> = {
   'A duplicate counts twice': /as it did for the same message/,
   'An outdated message takes effect': /although (it answers|a newer message)/,
   'A field of a message is never read': /without reading/,
-  'A step breaks an invariant of its node': /its own state then violates/,
   'A field blocks a step': /would act differently/,
   'A condition blocks a step': /tests this condition/,
   'A crash interrupts a write': /^(begins a write|changes a file)/,

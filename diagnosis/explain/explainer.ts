@@ -1,7 +1,6 @@
 import { groupBy } from '../../collections/maps.js';
 import { isInTestHarness } from '../../engine/programs/test-properties.js';
 import { isAboutService } from '../../harness/check/liveness.js';
-import { brokenInvariants } from './facts/broken-invariant.js';
 import { brokenRules } from './facts/broken-rules.js';
 import { countedNodes } from './facts/counted-nodes.js';
 import { exceptions } from './facts/exception.js';
@@ -52,7 +51,6 @@ const FINDERS: readonly FactFinder[] = [
   lostValues,
   outdatedMessages,
   unreadFields,
-  brokenInvariants,
   missingMessages,
   membershipChanges,
 ];

@@ -137,7 +137,6 @@ it.each([
   'begins a write that n1 loses in a crash',
   'other goroutines of n1 run while one is at this line',
   'throws at n2',
-  'n1 acts, and its own state then violates "Another Rule"',
   'n1 acts, and drops write x 1, which n2 has reported',
   'n1 acts, which then replaces its write x 1',
   'runs when n1 runs the timer ping',

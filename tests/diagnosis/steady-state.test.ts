@@ -131,7 +131,7 @@ describe('the steady state of handlers', () => {
     expect(refutationsOf(report, failure, /no Append from/, 'no Heartbeat from')).not.toEqual([]);
   });
 
-  it('names the line that calls a getter, and does not suspect a normal value', async () => {
+  it('names the line that calls a getter, and only as a guess', async () => {
     const { located } = await witness('changing-raft', 'removed-never-campaigns');
     const refusal = located.steadyState.facts.find(({ says }) => says.includes('sends no Vote'));
     expect(refusal.position.code).toBe('const own = last(durable);');

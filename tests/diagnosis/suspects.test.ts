@@ -70,7 +70,7 @@ describe('the suspects of handlers', () => {
     });
   });
 
-  it('include the step that breaks an invariant of its own node', async () => {
+  it('begin with the step that breaks an invariant, as a guess', async () => {
     const atMostTwo = invariant<Copy, null>({
       name: 'Two Updates',
       says: 'A node counts at most two updates.',
@@ -81,7 +81,8 @@ describe('the suspects of handlers', () => {
     const protocol = { ...counting.protocol, invariants: [atMostTwo] };
     const [first] = await suspectsOf({ ...counting, protocol, faults: [] } as Scenario);
     expect(first).toMatchObject({
-      says: 'n2 gets Update from n1, and its own state then violates "Two Updates"',
+      says: 'runs when n2 gets Update from n1',
+      isWeak: true,
       code: expect.stringContaining('node.volatile.updates++') as string,
     });
   });

@@ -58,11 +58,6 @@ export const OF_SUSPECTS: readonly Claim[] = [
   },
   { pattern: /^(\S+) tests this condition during the stall/g, holds: (_, step, node) => step.node === node },
   {
-    pattern: /, and its own state then violates "(.*)"/g,
-    holds: (reader, step, property) =>
-      reader.caused(step, 'violation').some(({ name, node }) => name === property && (node ?? step.node) === step.node),
-  },
-  {
     pattern: /without reading the message's (.*)/g,
     holds: (reader, step, fields) => fields.split(' and ').every((field) => reader.carried(step, field) !== undefined),
   },

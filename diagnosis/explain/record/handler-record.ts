@@ -56,9 +56,8 @@ export function recordHandlers(given: Omit<FailingRepro, 'failed'>): Recording {
   if (summary !== undefined) return { failing, last, chain, summary };
   const symptoms = symptomsOf(failed, history, reads?.failed ?? []);
   const dependencies = new Dependencies(history, runFacts);
-  const judgedNodes = reads?.failed.flatMap((read) => ('path' in read ? read : read.sources)).map(({ node }) => node);
   const traced = { symptoms, leads: searchBackwards(symptoms, dependencies, history), history, runFacts, last };
-  return { failing, last, chain, record: { ...failing, ...recordOf(traced, dependencies), judgedNodes } };
+  return { failing, last, chain, record: { ...failing, ...recordOf(traced, dependencies) } };
 }
 
 /** A handler can be executed again, so its reads, its writes and their lines are exact. */

@@ -74,8 +74,6 @@ export interface RunRecord extends FailingRepro {
   readonly stalls?: StallSupport;
   /** Returns the fields of a step's message that its handler has neither read nor passed on. */
   readonly unreadBy?: (step: Step) => readonly string[];
-  /** If an invariant is broken, the nodes whose state it has read or remembered. */
-  readonly judgedNodes?: readonly string[] | undefined;
   /** The elections and commits of a replicated log. */
   readonly log?: LibrarySteps | undefined;
   /** The documents of replicas that have failed a check of convergence. */

@@ -106,17 +106,14 @@ function fieldsOf(step: Step, weight: number, period: SteadyPeriod, execute: Exe
 }
 
 function weightOfField(path: Path, value: Plain, { event, received }: Step, { subject, onset }: SteadyPeriod): number {
-  const isArgument = isInList(path) && isRequest(event) && !isObject(value) && carries(received!, String(value));
+  const isInList = path.some((part) => /^\d+$/.test(String(part)));
+  const isArgument = isInList && isRequest(event) && !isObject(value) && carries(received!, String(value));
   return (
     (path.map(String).includes(subject.node ?? subject.key ?? '') ? WEIGHT.ofSubject : 0) +
-    (isInList(path) ? WEIGHT.listItem : path.length * WEIGHT.depth) +
+    (isInList ? WEIGHT.listItem : path.length * WEIGHT.depth) +
     (event.time > onset ? WEIGHT.lateWrite : 0) +
     (isArgument ? WEIGHT.argument : 0)
   );
-}
-
-function isInList(path: Path): boolean {
-  return path.some((part) => /^\d+$/.test(String(part)));
 }
 
 function weightOfValue(value: Plain): number {
@@ -171,13 +168,7 @@ function neighbourOf(state: Plain, path: Path, period: SteadyPeriod): Path | und
     .find((other) => !plainEquals(valueAt(state, other), valueAt(state, path)));
 }
 
-/** A term or an entry of a log rightly makes a node refuse, and a redirect only shows that there is no leader. */
-function isGuess({ step, path }: BlockingField, { healthy, stopped }: SteadyPeriod): boolean {
-  const value = valueAt(step.state.before, path);
-  return redirects(step) || isInList(path) || (healthy.keeps(path, value) && !stopped.includes(value));
-}
-
-/** Says what a field blocks, and since when. */
+/** Says what a field blocks, and since when. Its line is a guess, because the mistake is usually a missing write. */
 export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod, execute: Execute): ProvenFact[] {
   const { step, path, writer, instead, omission } = field;
   const { event, state } = step;
@@ -188,12 +179,7 @@ export function blockingFieldFacts(field: BlockingField, period: SteadyPeriod, e
   const evidence = `${event.node} reads ${fieldName(path)}, and would act differently if it were ${shownValue(instead)}`;
   const edited = withValue(state.before, path, instead);
   const position = decidingLine(execute(step, state.before, true), execute(step, edited, true), path);
-  const suspect = position && {
-    ...position,
-    says: evidence,
-    event: event.id,
-    ...(isGuess(field, period) && { isWeak: true }),
-  };
+  const suspect = position && { ...position, says: evidence, event: event.id, isWeak: true };
   return [
     { witnesses: [], suspect, steady: steadyFact('because', event, says, position) },
     sinceFact(fieldWrite(writer, path, period), period),

@@ -56,9 +56,8 @@ export function recordHandlers(given: Omit<FailingRepro, 'failed'>): Recording {
   if (summary !== undefined) return { failing, last, chain, summary };
   const symptoms = symptomsOf(failed, history, reads?.failed ?? []);
   const dependencies = new Dependencies(history, runFacts);
-  const judgedNodes = reads?.failed.flatMap((read) => ('path' in read ? read : read.sources)).map(({ node }) => node);
   const traced = { symptoms, leads: searchBackwards(symptoms, dependencies, history), history, runFacts, last };
-  return { failing, last, chain, record: { ...failing, ...recordOf(traced, dependencies), judgedNodes } };
+  return { failing, last, chain, record: { ...failing, ...recordOf(traced, dependencies) } };
 }
 
 /** A handler can be executed again, so its reads, its writes and their lines are exact. */
@@ -82,13 +81,13 @@ function recordOf(traced: TracedFailure, dependencies: Dependencies): Omit<RunRe
     steps,
     causes,
     candidates: (witnesses) => handlerCandidates(withCausesOf(witnesses, traced, dependencies), witnesses),
-    rerun,
     unreadBy: ({ event }) => unreadFieldsOf(history.stepAt(event.id)!, runFacts),
     lineOf: (event, focus = {}) => lineIn(watchCall(history.stepAt(event)!, runFacts, true), focus),
     stalls: {
       steps: () => steps,
       rerun,
-      execute: ({ event }, state) => watchCall({ ...history.stepAt(event.id)!, before: state as NodeState }, runFacts),
+      execute: ({ event }, state, withStacks) =>
+        watchCall({ ...history.stepAt(event.id)!, before: state as NodeState }, runFacts, withStacks),
     },
   };
 }
@@ -114,9 +113,9 @@ const rerun: Rerun = (scenario, repro, options) => {
 function stepsOfCalls(calls: readonly RecordedStep[], trace: TraceLog): Step[] {
   const stepOf = stepReader(trace);
   const latest = new Map<string, RecordedStep['after']>();
-  return calls.map(({ event, node, before, after, clock }) => {
+  return calls.map(({ event, node, before, after }) => {
     const replaced = event.kind === 'start' ? (latest.get(node.id) ?? before) : before;
     latest.set(node.id, after);
-    return { ...stepOf(event), state: { before: replaced, after }, clock };
+    return { ...stepOf(event), state: { before: replaced, after } };
   });
 }

@@ -25,6 +25,7 @@ interface Failure {
 }
 
 interface Measurement {
+  /** The CPU time beyond that of finding the failure. */
   readonly seconds: number;
   /** The faults and operations of the minimized repro. */
   readonly entries: number;
@@ -67,9 +68,11 @@ function measure({ draft, bug, seed }: Failure, checkout: string): Measurement {
   return stored(folder, () => {
     progress(`${basename(checkout)}: ${draft} ${bug}`);
     const seedFlags = ['--seed', seed, '--runs', '1', '--set', `swarm.planner=${options.planner}`];
-    const words = ['fuzz', scenarioFileOf(draft), '--bug', bug, ...seedFlags, '--workers', '1', '--out', folder];
-    const { seconds, stdout } = timedCommand(checkout, checkout, words);
-    writeFileSync(join(folder, 'report.txt'), stdout);
+    const words = [scenarioFileOf(draft), '--bug', bug, ...seedFlags, '--workers', '1', '--out', folder];
+    const search = timedCommand(checkout, checkout, ['fuzz', '--no-shrink', '--json', ...words]);
+    const whole = timedCommand(checkout, checkout, ['fuzz', ...words]);
+    const seconds = whole.seconds - search.seconds;
+    writeFileSync(join(folder, 'report.txt'), whole.stdout);
     const name = readdirSync(folder).find((file) => file.endsWith('-small.json'));
     if (name === undefined) return { seconds, entries: NaN, overrides: NaN };
     const repro = readRepro(readFileSync(join(folder, name), 'utf8'), name);

@@ -1,4 +1,4 @@
-# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Untested code).
+# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Mutation testing).
 
 - file: broker.ts
   code: "partition < options.partitions"

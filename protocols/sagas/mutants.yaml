@@ -1,4 +1,4 @@
-# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Untested code).
+# Surviving mutants that break no guarantee, with the reason for each (docs/reference/command.md, Mutation testing).
 
 - file: event-log.ts
   code: log.events.length <= node.options.logLength

@@ -15,6 +15,11 @@ export const FRAGILE_MAX = 5;
 export const TIMING_DEPENDENT = 8;
 /** A plan with at most this many entries is easy to read. */
 export const FEW = 12;
+/**
+ * The maximum number of overridden choices in a readable repro. A repro with more overrides is no easier to understand
+ * than a repro that has only a seed.
+ */
+export const OVERRIDES_MAX = 40;
 
 export function planEntries({ faults = [], script = [] }: RunPlan): PlanEntry[] {
   return [...faults, ...script];

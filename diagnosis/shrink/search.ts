@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
-import { entryCount, interventionCounts, SEVERAL } from './plan-entries.js';
+import { entryCount, interventionCounts, OVERRIDES_MAX, SEVERAL } from './plan-entries.js';
 import { NO_FAILURE } from './no-failure.js';
 import type { ShrinkOutcome } from './outcome.js';
 import { latestRecoveryStart, recoveryStartOf, withRecoveryStart } from './recovery-period.js';
@@ -9,7 +9,7 @@ import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.
 import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 import { DriftGuard, withoutBug } from './drift-guard.js';
-import { SETUP_EVENTS, WorkBudget } from './work-budget.js';
+import { SETUP_EVENTS, WorkBudget, type ReproSize } from './work-budget.js';
 import { DEFAULT } from '../../engine/random/choice-override.js';
 
 /** Options for `shrink`. */
@@ -46,11 +46,6 @@ export interface ShrinkState {
  * takes without having to read a clock.
  */
 const EVENTS_MAX = 1_100;
-/**
- * The maximum number of overridden choices in a readable repro. A repro with more overrides is no easier to understand
- * than a repro that has only a seed.
- */
-export const OVERRIDES_MAX = 40;
 /**
  * The maximum number of overridden choices for which the shrinker still tries to identify each choice by its index in
  * its random stream. If there are more, a change to the plan is almost certain to shift some of the indices.
@@ -201,7 +196,13 @@ export class ShrinkSearch {
 
   /** True if the current pass of a quick search must end. */
   get isPassOver(): boolean {
-    return this.workBudget?.isSpent(this.best.plan === undefined ? Infinity : this.size) === true;
+    return this.workBudget?.isSpent(this.measures) === true;
+  }
+
+  /** Without a plan, the faults and operations are still random. */
+  private get measures(): ReproSize {
+    const entries = this.best.plan === undefined ? Infinity : this.size;
+    return { entries, overrides: overrideCount(this.best), events: this.outcome.events };
   }
 
   state(): ShrinkState {
@@ -324,7 +325,7 @@ export class ShrinkSearch {
       (this.checks === 'last' || (await this.guard.passesControl(repro)));
     if (isTaken) {
       this.restore({ best: repro, outcome });
-      this.workBudget?.noteAccepted({ entries: this.size, overrides: overrideCount(repro), events: outcome.events });
+      this.workBudget?.noteAccepted({ ...this.measures, entries: this.size });
       if (this.shortest === null || linesOf(repro) <= linesOf(this.shortest.best)) this.shortest = this.checkpoint();
     } else {
       this.rejected.set(this.keyOf(candidate), endOf(candidate));

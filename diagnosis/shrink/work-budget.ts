@@ -1,18 +1,21 @@
 import type { ShrinkOutcome } from './outcome.js';
+import { FEW, OVERRIDES_MAX } from './plan-entries.js';
 
 /** The cost of setting up a run, expressed as an equivalent number of events. */
 export const SETUP_EVENTS = 500;
 
-/** The work of a quick search, in events of handlers. A long failure still gets as much as `RUNS_MIN` of its runs take. */
-const WORK_MAX = 1_500_000;
+/** The budget of a quick search, in events of handlers. A long failure gets as much as `RUNS_MIN` of its runs take. */
+const BUDGET_EVENTS = 1_200_000;
 const RUNS_MIN = 40;
-/** Each closing pass gets at least this fraction of the budget, even if the earlier passes have used all of it. */
-const RESERVE_FRACTION = 0.2;
+/** A search that is still gaining may use this multiple of its budget. */
+const OVERTIME_FACTOR = 2;
 /**
- * A pass ends when it has gained nothing for this fraction of the budget per fault and operation, because a large plan
- * has more to gain. The values come from the benchmark `reports`.
+ * A pass ends when it has gained nothing for a fraction of the budget. That fraction grows with the number of faults and
+ * operations, because a large plan has more to gain. The values come from the benchmark `reports`.
  */
-const PATIENCE_FRACTION = { perEntry: 0.04, min: 0.15, max: 0.6 };
+const PATIENCE = { perEntry: 0.05, min: 0.2, max: 0.75, inOvertime: 0.05 };
+/** A report of a larger plan helps nobody, so its search keeps its patience in overtime. */
+const READABLE_ENTRIES_MAX = 2 * FEW;
 /** Random choices and the length of a run vary by accident, so they gain only by falling below this fraction. */
 const GAIN_FRACTION = 0.75;
 
@@ -37,19 +40,20 @@ export function workOf({ events, laterEvents = 0 }: ShrinkOutcome): number {
 export class WorkBudget {
   private readonly total: number;
   private work = 0;
-  private passEnd: number;
+  private passStart = 0;
+  private isClosing = false;
   private lastGain = 0;
   private smallest = UNKNOWN;
 
   /** @param eventCost the time of an event, relative to one of handlers */
   constructor(failure: ShrinkOutcome, eventCost: number) {
-    this.total = Math.max(WORK_MAX / eventCost, RUNS_MIN * workOf(failure));
-    this.passEnd = this.total;
+    this.total = Math.max(BUDGET_EVENTS / eventCost, RUNS_MIN * workOf(failure));
   }
 
-  /** @param isClosing true if the pass makes the result readable, and so may exceed the budget */
+  /** @param isClosing true if the pass makes the result readable, and so runs even after the overtime */
   beginPass(isClosing: boolean): void {
-    this.passEnd = isClosing ? Math.max(this.total, this.work + RESERVE_FRACTION * this.total) : this.total;
+    this.isClosing = isClosing;
+    this.passStart = this.work;
     this.renewPatience();
   }
 
@@ -75,9 +79,17 @@ export class WorkBudget {
   }
 
   /** True if the current pass must end. */
-  isSpent(entries: number): boolean {
-    const { perEntry, min, max } = PATIENCE_FRACTION;
-    const patience = this.total * Math.min(max, Math.max(min, perEntry * entries));
-    return this.work >= Math.min(this.passEnd, this.lastGain + patience);
+  isSpent(size: ReproSize): boolean {
+    const { total, work } = this;
+    const reserveEnd = this.isClosing ? this.passStart + PATIENCE.min * total : 0;
+    const end = Math.min(OVERTIME_FACTOR * total, this.lastGain + this.patienceFor(size) * total);
+    return work >= Math.max(end, reserveEnd);
+  }
+
+  private patienceFor({ entries, overrides }: ReproSize): number {
+    // The earlier passes pin hundreds of choices on purpose.
+    const isReadable = entries <= READABLE_ENTRIES_MAX && (!this.isClosing || overrides <= OVERRIDES_MAX);
+    if (isReadable && this.work >= this.total) return PATIENCE.inOvertime;
+    return Math.min(PATIENCE.max, Math.max(PATIENCE.min, PATIENCE.perEntry * entries));
   }
 }

@@ -10,7 +10,7 @@ const SHORT = runOf(1_000);
 /** Returns the number of runs until the pass must end. `sizeAfter` gives the repro that a run has found, if any. */
 function runsOfPass(budget, entries, sizeAfter = () => undefined, run = SHORT) {
   let runs = 0;
-  while (!budget.isSpent(entries)) {
+  while (!budget.isSpent({ entries, overrides: 0 })) {
     budget.count(run);
     const size = sizeAfter(++runs);
     if (size !== undefined) budget.noteAccepted({ entries, overrides: 0, events: 500, ...size });
@@ -19,45 +19,51 @@ function runsOfPass(budget, entries, sizeAfter = () => undefined, run = SHORT) {
 }
 
 const alwaysGaining = (run) => ({ entries: 10_000 - run });
+const gainingUntil = (last) => (run) => (run <= last ? alwaysGaining(run) : undefined);
 
-describe('a pass', () => {
+describe('with a budget of 1,200 short runs, a pass', () => {
   it('ends without a gain, but later for a larger plan', () => {
-    expect(runsOfPass(new WorkBudget(SHORT, 1), 3)).toBe(225);
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3)).toBe(240);
     expect(runsOfPass(new WorkBudget(SHORT, 1), 10)).toBe(600);
   });
 
-  it('continues while it gains, up to the budget', () => {
-    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, alwaysGaining)).toBe(1_500);
+  it('continues while it gains, up to twice the budget', () => {
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, alwaysGaining)).toBe(2_400);
+  });
+
+  it('has little patience in overtime, unless the plan is too large to read', () => {
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 20, gainingUntil(1_300))).toBe(1_300 + 60);
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 80, gainingUntil(1_300))).toBe(1_300 + 900);
   });
 
   it('does not gain by a few choices less', () => {
     const firstRepro = 1;
-    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, (run) => ({ overrides: 1_000 - run }))).toBe(firstRepro + 225);
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, (run) => ({ overrides: 1_000 - run }))).toBe(firstRepro + 240);
   });
 
   it('pays for the continuation of a stall', () => {
     const stall = { ...SHORT, laterEvents: 9_000 };
-    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, alwaysGaining, stall)).toBe(150);
+    expect(runsOfPass(new WorkBudget(SHORT, 1), 3, alwaysGaining, stall)).toBe(240);
   });
 
-  it('gets 40 runs of a long failure', () => {
+  it('gets more for a long failure', () => {
     const long = runOf(1_000_000);
-    expect(runsOfPass(new WorkBudget(long, 1), 3, alwaysGaining, long)).toBe(40);
+    expect(runsOfPass(new WorkBudget(long, 1), 3, alwaysGaining, long)).toBe(80);
   });
 
-  it('runs after the end of the budget only if it is a closing one', () => {
+  it('runs after the overtime only if it is a closing one', () => {
     const budget = new WorkBudget(SHORT, 1);
     runsOfPass(budget, 3, alwaysGaining);
     budget.beginPass(false);
     expect(runsOfPass(budget, 3, alwaysGaining)).toBe(0);
     budget.beginPass(true);
-    expect(runsOfPass(budget, 3, alwaysGaining)).toBe(300);
+    expect(runsOfPass(budget, 3, alwaysGaining)).toBe(240);
   });
 });
 
 it('a quick search ends early with a failure of the original length, on any number of workers', async () => {
-  const scenario = scenarioNamed('raft/leader-crash');
-  const { repro } = fuzzSeed(scenario, '7', { settings: {}, bug: 'counts-votes-not-voters' });
+  const scenario = scenarioNamed('raft/bug-duplicated-vote');
+  const { repro } = fuzzSeed(scenario, '1', { settings: {}, bug: 'counts-votes-not-voters' });
   const shrunk = (isQuick, workers) => {
     // Each candidate claims a long continuation, so the budget ends after a few.
     const run = (repros) =>

@@ -2,9 +2,9 @@ import { groupBy } from '../../../collections/maps.js';
 import { ddmin } from '../ddmin.js';
 import { edit } from '../edit.js';
 import { likelySubset } from '../likely-subset.js';
-import { hasRandomWorkload } from '../plan-entries.js';
+import { hasRandomWorkload, OVERRIDES_MAX } from '../plan-entries.js';
 import { simultaneousOperations } from '../round-times.js';
-import { OVERRIDES_MAX, overrideCount, type ShrinkSearch } from '../search.js';
+import { overrideCount, type ShrinkSearch } from '../search.js';
 import {
   defaultsExcept,
   nonDefaultChoices,

@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
-import { entryCount, planEntries, SEVERAL, withEntries, withEntriesUntil } from '../plan-entries.js';
-import { OVERRIDES_MAX, overrideCount, type ShrinkSearch } from '../search.js';
+import { entryCount, OVERRIDES_MAX, planEntries, SEVERAL, withEntries, withEntriesUntil } from '../plan-entries.js';
+import { overrideCount, type ShrinkSearch } from '../search.js';
 import { DEFAULT } from '../../../engine/random/choice-override.js';
 
 const LIKELY_SEEDS = 10;

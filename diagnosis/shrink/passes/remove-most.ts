@@ -1,8 +1,8 @@
 import type { WrittenOut } from '../explicit-plan.js';
 import { withoutIdleTimes } from '../idle-times.js';
 import { removeInterventions } from '../interventions.js';
-import { entryCount, FEW, hasRandomWorkload, SEVERAL } from '../plan-entries.js';
-import { OVERRIDES_MAX, overrideCount, type Checkpoint, type ShrinkSearch } from '../search.js';
+import { entryCount, FEW, hasRandomWorkload, OVERRIDES_MAX, SEVERAL } from '../plan-entries.js';
+import { overrideCount, type Checkpoint, type ShrinkSearch } from '../search.js';
 import { oneKey } from '../simplify-arguments.js';
 import { COARSE_SIMPLIFICATIONS, firstOccurrences, withDurations } from '../simplify-plan.js';
 import { endSooner } from './end-time.js';

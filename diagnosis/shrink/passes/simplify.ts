@@ -5,9 +5,9 @@ import { asNetworkSetting, mergedLinks, withoutTypeFilter } from '../merged-link
 import { mergedStops, oneLongFault } from '../merged-stops.js';
 import { fewerNodes } from '../node-names.js';
 import { pauseInsteadOfWork } from '../pause-instead-of-work.js';
-import { hasRandomWorkload, SEVERAL, TIMING_DEPENDENT, withOption } from '../plan-entries.js';
+import { hasRandomWorkload, OVERRIDES_MAX, SEVERAL, TIMING_DEPENDENT, withOption } from '../plan-entries.js';
 import { withRoundTimes } from '../round-times.js';
-import { OVERRIDES_MAX, overrideCount, type ChoiceSource, type ShrinkSearch } from '../search.js';
+import { overrideCount, type ChoiceSource, type ShrinkSearch } from '../search.js';
 import { sequentialPlans } from '../sequential-plans.js';
 import { simpleKeys, smallValues } from '../simplify-arguments.js';
 import {

@@ -64,6 +64,14 @@ it('counts the repeated messages of one sender, and a duplicate once', () => {
   expect(Math.max(...counts)).toBeLessThanOrEqual(20);
 });
 
+it('does not count the first start among the restarts', () => {
+  const faults = ['50ms', '80ms', '110ms'].map((at) => ({ at, do: 'crash', target: 'n1', for: '5ms' }) as const);
+  const { report } = failureOf(() => {}, { afterStep: () => null, atEnd: () => 'nothing happens' }, { faults });
+  expect(report.keySteps.map(({ says }) => says)).toContainEqual(
+    expect.stringMatching(/restarts.*\(×3 since 0.055 s\)/),
+  );
+});
+
 it('gives a merged step the time of its first node', () => {
   const { failure } = storing();
   const trace = runRepro(failure.scenario, failure.repro, { trace: 'events' }).result.trace!;

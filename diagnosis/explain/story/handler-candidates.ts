@@ -115,7 +115,8 @@ function durableSender(send: TraceEvent, history: StepHistory): RecordedStep | u
 function withRepetitions(link: ChainLink, step: RecordedStep, history: StepHistory): ChainLink {
   const isAlike = (other: RecordedStep): boolean =>
     other.event.peer === step.event.peer && history.behaviourOf(other) === history.behaviourOf(step);
-  const alike = history.stepsOf(step.node.id).filter(isAlike);
+  // A node's first start is no restart.
+  const alike = history.stepsOf(step.node.id).filter((other) => other.event.why !== 'first' && isAlike(other));
   const events = alike.map(({ event }) => event.id);
   const count = countOf(events, history.trace);
   if (count < REPETITIONS_MIN || alike.at(-1) !== step) return link;

@@ -7,7 +7,15 @@ import { capScreen } from '../../report/text/cap-screen.js';
 import { chosenProtocolOrScenario } from '../chosen-scenario.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { capSeedsOption, seedOption, settingOption, varyOption, workersOption } from '../options.js';
+import {
+  capSeedsOption,
+  COMMON_OPTIONS,
+  MORE_OPTIONS,
+  seedOption,
+  settingOption,
+  varyOption,
+  workersOption,
+} from '../options.js';
 
 interface CapFlags extends CapSettings {
   readonly workers: number;
@@ -28,14 +36,16 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
       'Partitions each store in several ways, sends requests to every node on both sides, checks the histories, and classifies the store as AP, CP or neither. See docs/guides/cap.md for the method.',
     )
     .argument('[store...]', 'built-in stores, such as raft (default: all), or scenarios')
+    .optionsGroup(COMMON_OPTIONS)
     .option('--set <key=value>', 'override a field of every scenario (repeatable)', settingOption)
     .option('--vary <key=a,b>', 'compare these values of a field (repeatable)', varyOption)
-    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-n, --seeds <n>', 'seeds per partition', capSeedsOption, SEEDS)
-    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--html <file>', 'write an HTML report with a diagram of each partition')
     .option('--full', "also print the legend, and each store's partitions and counterexample")
     .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .addHelpText(
       'after',
       '\nExamples:\n  splitbrain cap\n  splitbrain cap abd --seeds 10\n  splitbrain cap my-store.yaml raft --html cap.html',

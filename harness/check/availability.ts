@@ -1,7 +1,7 @@
 import { formatDuration, type History, type Violation } from '../../engine/index.js';
 import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { counted } from '../../checkers/values.js';
-import { settingAdvice } from '../schema/edit-advice.js';
+import { settingAdvice } from './edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { cutOffFrom, sampleOf } from './service-sample.js';
 

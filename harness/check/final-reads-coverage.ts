@@ -2,7 +2,7 @@ import { counted } from '../../checkers/values.js';
 import { NOT_IMPLEMENTED } from '../../engine/clients/final-reads-config.js';
 import type { RunResult } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from './edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { backloggedPart, lacksQuietReads } from './history/run-history.js';

@@ -1,7 +1,7 @@
 import type { RunResult } from '../../engine/index.js';
 import { CONFIGURATION_RULES } from '../../engine/membership/configuration-rules.js';
 import { MEMBERSHIP_MARKS } from '../../engine/membership/membership-config.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from './edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { requestCheck } from './request-coverage.js';
 

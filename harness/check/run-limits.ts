@@ -2,7 +2,7 @@ import type { Judgement } from '../../checkers/index.js';
 import type { NotChecked, RunResult } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from './edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import { historyLimits, type CheckLimit } from './history/history-limits.js';

@@ -1,6 +1,6 @@
 import type { ClientsConfig } from '../../engine/index.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from '../swarm/allowed-faults.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';

@@ -11,7 +11,7 @@ import { patienceOf } from '../liveness/recovery-period.js';
 import type { Added } from '../run/added.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, lengthFor, recoveryTimeOf } from '../swarm/plan-frame.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';

@@ -5,7 +5,7 @@ import { descriptionOf } from '../description/system-description.js';
 import { nameList } from '../reach/gaps.js';
 import type { Added } from '../run/added.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { Warning } from '../warnings/warning.js';
 

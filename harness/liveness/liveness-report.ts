@@ -6,7 +6,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { optional, type CheckCoverage } from '../check/coverage.js';
 import { historyCheckOf } from '../check/history/history-checks.js';
 import { asExpected, type JudgedRun, type ScenarioRun } from '../run/scenario-run.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { FEW_NODES } from '../swarm/plan-frame.js';
 import { STUCK, type Warning } from '../warnings/warning.js';

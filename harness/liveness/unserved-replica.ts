@@ -8,7 +8,7 @@ import { roughly } from '../warnings/warning-text.js';
 import { allowsPartialOutage, lastingFaultsText } from './lasting-faults.js';
 import { causeOfStall, type Stall } from './stalls.js';
 import type { Answer, Moment, SubjectResult, UnservedSubject } from './unserved-subject.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 
 /** Requests with such names keep the node that they name. Any other request may remove it. */
 const KEEPS_MEMBER = /add|join|promote|transfer|leader|elect|campaign/i;

@@ -1,7 +1,7 @@
 import { isFaultKind, kindOf } from '../../engine/faults/fault.js';
 import type { NotChecked } from '../../engine/index.js';
 import { SCALE_METRICS, type Reach, type ReachDimension, type ScaleMetric } from './reach.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 
 const NAMES_SHOWN_MAX = 12;
 

@@ -2,7 +2,7 @@ import { isPermanentCrash } from '../../engine/faults/fault.js';
 import { followsRecovery, isLivenessViolation } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import type { ScenarioRun } from './scenario-run.js';
-import { editAdvice } from '../schema/edit-advice.js';
+import { editAdvice } from '../check/edit-advice.js';
 
 const PERMANENT_OUTAGE = 'a node stayed down for good';
 const OUTAGE_ADVICE = '; if the system is not meant to fail over, set swarm.permanent: false';

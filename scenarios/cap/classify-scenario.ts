@@ -1,5 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
-import { editAdvice } from '../../harness/schema/edit-advice.js';
+import { editAdvice } from '../../harness/check/edit-advice.js';
 import { nodesOf, type Scenario } from '../../harness/schema/scenario.js';
 import { availability, isTotal, percentAnswered, type Availability } from './availability.js';
 import { allNodes, cutReport, duringCut, type CapReport, type CutRun } from './cap.js';

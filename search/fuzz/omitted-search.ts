@@ -8,7 +8,7 @@ import { nameList } from '../../harness/reach/gaps.js';
 import { victimsOf } from '../../harness/swarm/permanent-outage.js';
 import { FEW_NODES } from '../../harness/swarm/plan-frame.js';
 import { plannerRulesOf } from '../../harness/swarm/planner-version.js';
-import { editAdvice } from '../../harness/schema/edit-advice.js';
+import { editAdvice } from '../../harness/check/edit-advice.js';
 
 const NO_WALK = 'overlapping faults (the walk)';
 export const NO_OUTAGES = 'permanent outages';

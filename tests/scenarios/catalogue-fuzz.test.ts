@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { groupBy } from '../../collections/maps.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 import { runScenario, type Scenario } from '../../harness/index.js';
-import { asBuiltIn } from '../../harness/schema/edit-advice.js';
+import { asBuiltIn } from '../../harness/check/edit-advice.js';
 import { mainGaps } from '../../report/main-gaps.js';
 import { catalogue } from '../../scenarios/index.js';
 import { campaignGaps } from '../../search/fuzz/campaign-gaps.js';
@@ -11,7 +11,7 @@ import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
 import { strategyOf } from '../../search/strategies/portfolio.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
-import { editAdviceIn } from './edit-advice.js';
+import { editAdviceIn } from '../../harness/check/edit-advice.js';
 
 /** Returns the first failing seed, counting from 1. */
 function firstFound(scenario: Scenario, bug: string, seedsMax: number): number | null {

@@ -60,7 +60,7 @@ import type { TextNode } from '../../teaching/reader/rich-text.js';
 import { startsTwins } from '../../engine/byzantine/twin-names.js';
 import { fieldSettings, hasModulesPerNode } from '../../harness/instances/modules-setting.js';
 import { ReloadedProtocols, type Evaluation } from '../../harness/instances/reloaded-protocols.js';
-import { asBuiltIn } from '../../harness/schema/edit-advice.js';
+import { asBuiltIn } from '../../harness/check/edit-advice.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {

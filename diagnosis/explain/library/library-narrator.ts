@@ -70,13 +70,17 @@ export class LibraryNarrator {
 
   private appliedInWords(step: TraceEvent): Wordings {
     const own = [...this.steps.applications].flatMap(([index, commits]) =>
-      commits.flatMap((commit) => (commit.step === step ? { index, command: withoutBase64(commit.command) } : [])),
+      commits
+        .filter((commit) => commit.step === step)
+        .map(({ time, command }) => ({ index, time, command: withoutBase64(command) })),
     );
     const last = own.at(-1);
     if (last === undefined) return [];
-    if (own.length === 1) return [inWords('applied', last), `applied (index ${last.index})`];
-    const range = `applied (index ${own[0]!.index} to ${last.index}`;
-    return [`${range}, commands ${wholeValue(own.map(({ command }) => command))})`, `${range})`];
+    const { index, command, time } = last;
+    const when = formatSeconds(time) === formatSeconds(step.time) ? '' : ` at ${formatSeconds(time)}`;
+    if (own.length === 1) return [inWords('applied', { index, command }) + when, `applied (index ${index})${when}`];
+    const range = `applied (index ${own[0]!.index} to ${index}`;
+    return [`${range}, commands ${wholeValue(own.map((commit) => commit.command))})${when}`, `${range})${when}`];
   }
 
   private electorateOf(step: TraceEvent): string[] {

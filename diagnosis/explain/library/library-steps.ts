@@ -1,7 +1,7 @@
 import { append, groupBy } from '../../../collections/maps.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { plainEquals } from '../../../engine/content/plain.js';
-import type { Plain, Role, TraceEvent, TraceLog } from '../../../engine/index.js';
+import type { Micros, Plain, Role, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { APPLIED_MARK, type AppliedCommand } from '../../../engine/programs/applied-commands.js';
 
 /** The timers that continue an earlier step: after a file call, an immediate, or the preemption of a goroutine. */
@@ -20,6 +20,8 @@ export interface Election {
 /** The application of a command by one node. */
 export interface Commit {
   readonly step: TraceEvent;
+  /** Later than the step if a file call or a preemption came in between. */
+  readonly time: Micros;
   readonly command: Plain;
 }
 
@@ -52,11 +54,11 @@ export class LibrarySteps {
     this.all = steps.filter((step) => !isCompletion(step));
     this.sends = groupBy([...trace.events(['send'])], ({ cause }) => cause);
     this.findElections(steps);
-    for (const { name, body, cause } of trace.events(['mark'])) {
+    for (const { name, body, cause, time } of trace.events(['mark'])) {
       if (name !== APPLIED_MARK) this.marking.add(this.ownerOf(cause).id);
       if (name !== APPLIED_MARK || cause > last) continue;
       const { index = 0, command } = (body ?? {}) as Partial<AppliedCommand>;
-      append(this.applications, index, { step: this.ownerOf(cause), command });
+      append(this.applications, index, { step: this.ownerOf(cause), time, command });
     }
   }
 

@@ -1,7 +1,7 @@
 import type { RunResult } from '../../../engine/index.js';
 import { withFields } from '../../../engine/run-result.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
-import { editAdvice } from '../../schema/edit-advice.js';
+import { editAdvice } from '../edit-advice.js';
 import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { withNothingServed } from '../corruptions.js';

@@ -1,7 +1,7 @@
 import { DEFAULT_TIMEOUT } from '../../../engine/clients/client-phase.js';
 import { isEndless } from '../../../engine/faults/fault.js';
 import { formatDuration, type Fault, type Micros, type RunResult } from '../../../engine/index.js';
-import { settingAdvice } from '../../schema/edit-advice.js';
+import { settingAdvice } from '../edit-advice.js';
 import type { Scenario } from '../../schema/scenario.js';
 import { bottleneckOf } from './bottleneck.js';
 import { unsettledQueues } from './growing-queues.js';

@@ -7,7 +7,7 @@ import { protocolOfNode } from '../../../engine/parts/parts-of.js';
 import type { Scenario } from '../../../harness/index.js';
 import { withLimits } from '../../../harness/judge/judge-plan.js';
 import { clientsOf } from '../../../harness/run/run.js';
-import { editAdvice } from '../../../harness/schema/edit-advice.js';
+import { editAdvice } from '../../../harness/check/edit-advice.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { allowedInPart } from '../../../harness/swarm/allowed-faults.js';
 import { byzantineLimits, type ByzantineLimit } from '../../../harness/swarm/byzantine-limits.js';

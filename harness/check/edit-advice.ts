@@ -1,4 +1,4 @@
-import type { Scenario } from './scenario.js';
+import type { Scenario } from '../schema/scenario.js';
 
 type Origin = Pick<Scenario, 'isBuiltIn'>;
 

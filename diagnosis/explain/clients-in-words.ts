@@ -1,8 +1,7 @@
 import { counted } from '../../checkers/values.js';
 import type { OpeningPhase } from '../../engine/clients/clients-config.js';
 import { formatDuration } from '../../engine/index.js';
-import { durationsInWords } from './durations-in-words.js';
-import { selectorInWords } from './plan-in-words.js';
+import { durationsInWords, selectorInWords } from './plan-in-words.js';
 
 type ClientSettings = Omit<OpeningPhase, 'until'>;
 

@@ -2,7 +2,7 @@ import type { FaultNote, LinkRule, TraceEvent } from '../../engine/index.js';
 import { ringReach } from '../../engine/network/partition.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { UNRECORDED } from '../../engine/trace/old-fault-sentences.js';
-import { durationsInWords } from './durations-in-words.js';
+import { rangeInWords } from './range-in-words.js';
 
 type Groups = readonly (readonly string[])[];
 
@@ -86,6 +86,6 @@ export function faultEventInWords(event: TraceEvent): string {
 }
 
 function withLatency(sentence: string, { latency }: LinkRule): string {
-  if (latency === undefined || latency === UNRECORDED) return sentence;
-  return sentence.replace('other latency', `latency ${durationsInWords(latency)}`);
+  const range = latency === undefined || latency === UNRECORDED ? undefined : rangeInWords(latency);
+  return range === undefined ? sentence : sentence.replace('other latency', `latency ${range}`);
 }

@@ -17,13 +17,14 @@ import type {
   NodeSelector,
 } from '../../engine/index.js';
 import { ANY_SYSTEM_CALL } from '../../engine/programs/system-calls.js';
+import { meanOf } from '../../engine/random/distribution-mean.js';
 import type { DiskConfig } from '../../engine/nodes/disk.js';
 import type { NetworkConfig } from '../../engine/config.js';
 import type { RunPlan } from '../../harness/index.js';
 import { formatDuration, formatLongDuration } from '../../engine/time.js';
 import { ordinal } from '../repro/choice-meaning.js';
-import { durationsInWords } from './durations-in-words.js';
 import { groupsInWords } from './partition-in-words.js';
+import { rangeInWords } from './range-in-words.js';
 import { argumentsInWords, inWords, valueInWords } from './words.js';
 
 /** Describes a fault in a plan: `RequestVote from n5: latency 100 ms, at 1.2 s`. */
@@ -123,6 +124,14 @@ export function diskInWords({ syncLatency, torn, lyingSync, ...rest }: DiskConfi
       : [`${shareInWords(lyingSync)} of syncs falsely report success`]),
   ];
   return inWords(`disks: ${parts.join(', ')}`, rest);
+}
+
+/** Describes a distribution by its range, or by its mean if it is unbounded. */
+export function durationsInWords(durations: Distribution): string {
+  const range = rangeInWords(durations);
+  if (range !== undefined) return range;
+  const mean = meanOf(durations);
+  return mean === null ? 'a random time' : `${formatDuration(Math.round(mean))} on average`;
 }
 
 function shareInWords(share: number): string {

@@ -1,13 +1,10 @@
 import type { Distribution, Micros } from '../../engine/index.js';
-import { meanOf } from '../../engine/random/distribution-mean.js';
 import { formatDuration } from '../../engine/time.js';
 
-/** Describes a distribution by its range (`1 ms to 10 ms`), or by its mean if it is unbounded. */
-export function durationsInWords(durations: Distribution): string {
+/** Describes the range of a distribution, as in `1 ms to 10 ms`. Returns undefined if it is unbounded. */
+export function rangeInWords(durations: Distribution): string | undefined {
   const range = rangeOf(durations);
-  if (range !== null) return [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
-  const mean = meanOf(durations);
-  return mean === null ? 'a random time' : `${formatDuration(Math.round(mean))} on average`;
+  return range === null ? undefined : [...new Set(range)].map((end) => formatDuration(end)).join(' to ');
 }
 
 function rangeOf(durations: Distribution): readonly [Micros, Micros] | null {

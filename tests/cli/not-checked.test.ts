@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
-import { EDIT_ADVICE } from '../../harness/check/edit-advice.js';
+import { EDIT_ADVICE } from '../scenarios/edit-advice.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();

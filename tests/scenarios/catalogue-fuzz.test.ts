@@ -11,7 +11,7 @@ import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
 import { strategyOf } from '../../search/strategies/portfolio.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
-import { editAdviceIn } from '../../harness/check/edit-advice.js';
+import { editAdviceIn } from './edit-advice.js';
 
 /** Returns the first failing seed, counting from 1. */
 function firstFound(scenario: Scenario, bug: string, seedsMax: number): number | null {

@@ -14,7 +14,7 @@ import { mainGaps } from '../../report/main-gaps.js';
 import { catalogue } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 import { named, runs, SEEDS } from './catalogue-runs.js';
-import { editAdviceIn } from '../../harness/check/edit-advice.js';
+import { editAdviceIn } from './edit-advice.js';
 
 const scenarios = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario');
 const bugScenarios = new Set(protocols.flatMap(({ bugs }) => Object.values(bugs).map(({ scenario }) => scenario)));

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { readRepro } from '../diagnosis/index.js';
 import { entryCount } from '../diagnosis/shrink/plan-entries.js';
 import { overrideCount } from '../diagnosis/shrink/search.js';
-import { median } from '../harness/statistics.js';
+import { mean, median } from '../harness/statistics.js';
 import { ROOT } from './contestants.js';
 import { CAMPAIGN_FLAGS, campaignOptionsOf } from './first-drafts/campaign-options.js';
 import { runCampaigns, subjectsOfDraft } from './first-drafts/campaign.js';
@@ -83,7 +83,6 @@ function measure({ draft, bug, seed }: Failure, checkout: string): Measurement {
 function summaryOf(measurements: readonly Measurement[]): Readonly<Record<string, string>> {
   const times = measurements.map(({ seconds }) => seconds).sort((a, b) => b - a);
   const slowest = times.slice(0, Math.ceil(SLOWEST_FRACTION * times.length));
-  const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
   const entries = measurements.map((measurement) => measurement.entries);
   return {
     'median time': `${median(times).toFixed(1)} s`,

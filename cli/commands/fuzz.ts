@@ -240,9 +240,12 @@ async function print(report: FuzzReport, flags: ReportFlags, context: CommandCon
   const { terminal } = context;
   const shown = (await printWorstFailure(report, flags, context).catch(ignoreInterrupted)) ?? 0;
   terminal.out(fuzzScreen(report, terminal, shown, flags.full));
+  if (!report.interrupted) {
+    const worst = worstFailure(report)?.small;
+    if (worst !== undefined) for (const line of largeReproLines(worst, terminal)) terminal.out(line);
+    return;
+  }
   const small = report.failures.findLast((failure) => failure.small !== undefined)?.small;
-  const worst = worstFailure(report)?.small;
-  if (!report.interrupted) for (const line of worst ? largeReproLines(worst, terminal) : []) terminal.out(line);
-  else if (small !== undefined) terminal.out(unfinishedLine(small.repro, terminal));
+  if (small !== undefined) terminal.out(unfinishedLine(small.repro, terminal));
   else terminal.out(label('resume', 'repeat the command with --resume', terminal));
 }

@@ -231,4 +231,27 @@ describe('the steady state of a library', () => {
     expect(text).toMatch(/since: 1.0\d+ s, .* executes `link.isBusy = true`; .* n1 → n2 Store is lost/);
     expect(report.suspects.map(({ line }) => line)).toContain(3);
   });
+
+  it('decodes base64 in a message that repeats', async () => {
+    const node = `const Leader = Buffer.from(splitbrain.id).toString('base64');
+      let hasSession = false;
+      let finish;
+      if (splitbrain.id === 'n1') splitbrain.send('n2', { type: 'Open' });
+      splitbrain.onMessage(({ type }, from) => {
+        if (type === 'Open') hasSession = true;
+        if (type === 'Store') splitbrain.send(from, { type: hasSession ? 'Stored' : 'Refused' });
+        if (type === 'Stored') finish(null);
+      });
+      splitbrain.serve({
+        write() {
+          splitbrain.send('n2', { type: 'Store', Leader });
+          return new Promise((done) => (finish = done));
+        },
+      });`;
+    const clients = { count: 1, target: 'pinned', timeout: '200ms', operations: [{ request: 'write' }] };
+    const define = { library: true, requests: ['write'] };
+    const setup = { nodes: 2, define, clients, faults: [restartOf('n2')], until: '3s', progress: '1s' };
+    const { text } = await explained(programScenario({ 'node.js': node }, setup));
+    expect(text).toContain('repeats: n1 → n2 Store (Leader n1)');
+  });
 });

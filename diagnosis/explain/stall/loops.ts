@@ -3,6 +3,7 @@ import { hasFields } from '../../../engine/content/plain.js';
 import { plainEquals, type TraceEvent } from '../../../engine/index.js';
 import { valueAt } from '../../../engine/trace/changes.js';
 import { roughly } from '../../../harness/warnings/warning-text.js';
+import { textWithoutBase64 } from '../library/base64.js';
 import { lossInWords } from '../narrator.js';
 import { abridge, RANK, type Leaf } from '../story/abridge.js';
 import { informativeFields } from '../words.js';
@@ -140,7 +141,8 @@ function commonContent(sends: readonly TraceEvent[], period: SteadyPeriod): stri
     },
   });
   const others = varying.length === 0 || varying.length > VARYING_MAX ? '' : `changing ${varying.join(' and ')}`;
-  const text = [values, others].filter((part) => part !== '').join(', ');
+  const readable = period.record.log === undefined ? values : textWithoutBase64(values);
+  const text = [readable, others].filter((part) => part !== '').join(', ');
   const type = isReply(first) ? 'an error' : name.replace(/^request:/, '');
   return text === '' ? type : `${type} (${text})`;
 }

@@ -41,12 +41,14 @@ export function mistakeTexts({ withBug, withoutBug }: Mistake): string[] {
   ];
 }
 
-export function neededText({ faults, operations, untested }: Omit<Needed, 'settings'>): string {
+export function neededText({ faults, operations, untested = 0 }: Omit<Needed, 'settings'>): string {
   const all = [...faults, ...operations];
   const what = partsText(faults.length, operations.length);
   if (all.length === 0) return what;
   const spare = all.filter(({ needed }) => !needed).length;
-  if (untested !== undefined) return `${what}; ${spare} can be removed, and ${untested} were not tried in time`;
+  // The count includes settings, but those are tried first.
+  if (untested >= all.length) return `${what}; no removal was tried in time`;
+  if (untested > 0) return `${what}; ${spare} can be removed, and ${untested} were not tried in time`;
   if (spare > 0) return `${what}; ${spare} can be removed`;
   return `${what}; removing ${all.length === 1 ? 'it' : 'any one of them'} makes the failure disappear`;
 }

@@ -12,3 +12,13 @@ it('summarizes what a failure needs, omitting zero counts', () => {
   );
   expect(neededText({ faults: [], operations: [part(true), part(false)] })).toBe('2 operations; 1 can be removed');
 });
+
+it('counts only faults and operations as untried, although the settings are untried too', () => {
+  const faults = [part(false), part(true), part(true)];
+  expect(neededText({ faults, operations: [], untested: 2 })).toBe(
+    '3 faults; 1 can be removed, and 2 were not tried in time',
+  );
+  expect(neededText({ faults: faults.slice(1), operations: [], untested: 6 })).toBe(
+    '2 faults; no removal was tried in time',
+  );
+});

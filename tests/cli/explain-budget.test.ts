@@ -1,6 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { neededParts, sufficientSets, type Repro } from '../../diagnosis/index.js';
 import { NO_FAILURE } from '../../diagnosis/shrink/no-failure.js';
+import { SLOW } from '../../diagnosis/shrink/search.js';
 import { FurtherSearches } from '../../runner/tasks/campaign/further-searches.js';
 import { ReportBudget } from '../../runner/tasks/campaign/report-budget.js';
 import type { Task } from '../../runner/tasks/task.js';
@@ -33,14 +34,14 @@ const faults = Array.from({ length: 40 }, (_, at) => ({ do: 'crash', target: 'n1
 const repro = { seed: '1', plan: { until: 100, faults, clocks: { offsetMax: 0, driftPpmMax: 0 } } } as unknown as Repro;
 
 /** Returns searches in which every run is short, but has a long continuation. Only the whole plan fails. */
-function searchesOn(workers: number): FurtherSearches {
+function searchesOn(workers: number, limits = { time: new ReportBudget(), hasPrograms: false }): FurtherSearches {
   const submit = async ({ repros }: { readonly repros: readonly Repro[] }) =>
     repros.map(({ plan }) => {
       const cause = plan?.faults?.length === faults.length ? 'stuck' : null;
       return { ...NO_FAILURE, cause, events: 100, laterEvents: 100_000 };
     });
   const task = { executor: { submit }, workers, signal: new AbortController().signal, progress() {} };
-  return new FurtherSearches(task as unknown as Task, { time: new ReportBudget(), hasPrograms: false });
+  return new FurtherSearches(task as unknown as Task, limits);
 }
 
 it.each([1, 3])('counts continuations, and stops at the same run with %i workers', async (workers) => {
@@ -55,4 +56,13 @@ it('reports no set of faults that the budget has left unminimized', async () => 
   const searches = searchesOn(1);
   expect(await sufficientSets(repro, 'stuck', searches.hostFor('sufficient', 100))).toEqual([]);
   expect([...searches.unfinished]).toEqual(['sufficient']);
+});
+
+it('begins no other search once slow programs have used up the time, but still traces the chain', async () => {
+  const time = Object.assign(new ReportBudget(), { isSpent: () => true });
+  const searches = searchesOn(1, { time, hasPrograms: true });
+  await neededParts(repro, 'stuck', searches.hostFor('needed', SLOW.events + 1));
+  expect(await searches.attempt('sufficient', async () => 'a result')).toBeUndefined();
+  expect(await searches.attempt('chain', async () => 'a result')).toBe('a result');
+  expect([...searches.unfinished]).toEqual(['needed', 'sufficient']);
 });

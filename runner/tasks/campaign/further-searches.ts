@@ -32,6 +32,7 @@ export function reportStep({ progress }: Task, step: keyof typeof STEPS, runs?: 
 export class FurtherSearches {
   /** The searches that a limit or Ctrl-C has prevented or cut short. */
   readonly unfinished = new Set<FurtherSearch>();
+  private isOutOfTime = false;
 
   /** @param limits undefined to let every search finish. `time` applies only to slow runs of programs. */
   constructor(
@@ -39,9 +40,10 @@ export class FurtherSearches {
     private readonly limits?: { readonly time: ReportBudget; readonly hasPrograms: boolean },
   ) {}
 
-  /** Returns undefined if Ctrl-C leaves the search without a result. */
+  /** Returns undefined if Ctrl-C leaves the search without a result, or if an earlier search has used up its time. */
   async attempt<Result>(name: FurtherSearch, search: () => Promise<Result>): Promise<Result | undefined> {
-    const result = this.task.signal.aborted ? undefined : await search().catch(ignoreInterrupted);
+    const isPrevented = this.task.signal.aborted || (this.isOutOfTime && name in EVENTS_MAX);
+    const result = isPrevented ? undefined : await search().catch(ignoreInterrupted);
     if (result === undefined) this.unfinished.add(name);
     return result;
   }
@@ -59,7 +61,8 @@ export class FurtherSearches {
     const spent = { runs: 0, events: 0 };
     const isSpent = (): boolean => {
       if (limits === undefined) return false;
-      return spent.events >= EVENTS_MAX[name] || (isSlow && limits.time.isSpent('explaining'));
+      this.isOutOfTime ||= isSlow && limits.time.isSpent('explaining');
+      return this.isOutOfTime || spent.events >= EVENTS_MAX[name];
     };
     reportStep(task, name);
     return {

@@ -210,6 +210,10 @@ describe('the steady state of handlers', () => {
 });
 
 describe('the steady state of a library', () => {
+  const clients = { count: 1, target: 'pinned', timeout: '200ms', operations: [{ request: 'write' }] };
+  const define = { library: true, requests: ['write'] };
+  const setup = { nodes: 2, define, clients, faults: [restartOf('n2')], until: '3s', progress: '1s' };
+
   it('quotes the part of a condition that blocks, and its last assignment', async () => {
     const node = `const link = { isBusy: false, queue: [] };
       setInterval(() => {
@@ -223,9 +227,6 @@ describe('the steady state of a library', () => {
         link.queue.shift()(null);
       });
       splitbrain.serve({ write: () => new Promise((done) => link.queue.push(done)) });`;
-    const clients = { count: 1, target: 'pinned', timeout: '200ms', operations: [{ request: 'write' }] };
-    const define = { library: true, requests: ['write'] };
-    const setup = { nodes: 2, define, clients, faults: [restartOf('n2')], until: '3s', progress: '1s' };
     const { text, report } = await explained(programScenario({ 'node.js': node }, setup));
     expect(text).toMatch(/because: n1 .* finds `link.isBusy` true, and sends nothing/);
     expect(text).toMatch(/since: 1.0\d+ s, .* executes `link.isBusy = true`; .* n1 → n2 Store is lost/);
@@ -248,9 +249,6 @@ describe('the steady state of a library', () => {
           return new Promise((done) => (finish = done));
         },
       });`;
-    const clients = { count: 1, target: 'pinned', timeout: '200ms', operations: [{ request: 'write' }] };
-    const define = { library: true, requests: ['write'] };
-    const setup = { nodes: 2, define, clients, faults: [restartOf('n2')], until: '3s', progress: '1s' };
     const { text } = await explained(programScenario({ 'node.js': node }, setup));
     expect(text).toContain('repeats: n1 → n2 Store (Leader n1)');
   });

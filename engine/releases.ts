@@ -1,8 +1,8 @@
 /** A version of the planner. */
-export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10;
+export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11;
 
 /** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
-export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
+export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10;
 
 /** The default rules of a release. */
 interface Release {
@@ -23,6 +23,7 @@ export const RELEASES = {
   '1.4.0': { planner: 8, runtimeVersion: 8 },
   '1.5.0': { planner: 9, runtimeVersion: 9 },
   '1.6.0': { planner: 10, runtimeVersion: 9 },
+  '1.7.0': { planner: 11, runtimeVersion: 10 },
 } as const satisfies Record<string, Release>;
 
 export const LATEST_RELEASE: Release = Object.values(RELEASES).at(-1)!;

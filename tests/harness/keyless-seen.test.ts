@@ -25,7 +25,7 @@ describe('$seen without a key', () => {
 
   it('is the last value that the client saw', () => {
     const run = runScenario(scenario, { seed: '1' });
-    expect([outcomes(run), run.runtimeVersion]).toEqual([['ok', 'ok', 'ok'], 9]);
+    expect([outcomes(run), run.runtimeVersion]).toEqual([['ok', 'ok', 'ok'], 10]);
   });
 
   it('stays null in a stored run of an earlier version', () => {

@@ -65,7 +65,7 @@ describe('a campaign from before planner 2', () => {
     const merged = async (set: Record<string, string>) =>
       mergeCampaigns([(await campaign(SWARM, 'b', { ...shard(2), set })).campaign, first], { out: place.path('b') });
     await expect(merged({})).rejects.toMatchObject({
-      message: expect.stringContaining('it ran with planner 10, not planner 1') as string,
+      message: expect.stringContaining('it ran with planner 11, not planner 1') as string,
       hint: 'run shard 2/2 again with --set swarm.planner=1',
     });
     expect(await merged(PLANNER_1)).toMatchObject({ missing: [], verdict: 'ok' });

@@ -1,4 +1,5 @@
 export { loadScenario } from './input/loading/load.js';
+export { loadScriptScenario } from './input/files/script-file.js';
 
 export { fuzz, type FuzzFailure, type FuzzOptions, type FuzzResult } from './tasks/campaign/fuzz.js';
 export { explore, type ExploreOptions } from './tasks/explore/explore.js';

@@ -9,7 +9,7 @@ import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../..
 import { warningKindOf } from '../../harness/warnings/warning.js';
 
 /** One run of a scenario, in the format of a repro: a seed and, optionally, an explicit plan and overridden choices. */
-export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'settings' | 'digest'>;
+export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'base' | 'settings' | 'digest'>;
 
 /** A run that violated `property`, with the `--set` values that its scenario had. */
 export type SavedRun = OneRun & Pick<ReproInput, 'settings'> & { readonly property: string };

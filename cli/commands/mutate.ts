@@ -23,7 +23,10 @@ export function addMutate(program: Command, context: CommandContext, done: (code
     .description(
       "Makes one small change at a time to a protocol's code, and fuzzes each mutant. A mutant that survives points to a line that no scenario tests, or whose bug needs more seeds.",
     )
-    .argument('<protocol...>', 'files that export scenarios, or a catalogue protocol (needs a checkout of splitbrain)')
+    .argument(
+      '<protocol...>',
+      'scenario files or folders; or catalogue protocols or scenarios, which need a checkout of splitbrain',
+    )
     .option('--only <file[:line]>', 'mutate only this file or line (repeatable)', locationOption)
     .option('--kinds <names>', `apply only these kinds of mutation: ${Object.keys(KINDS).join(',')}`, kindsOption)
     .option(

@@ -22,8 +22,8 @@ const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interve
  */
 // oxfmt-ignore
 const FIRST: readonly string[] = [
-  'format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'stuck', 'online', 'explored',
-  'fuzzed', 'digest', 'runtimeVersion', 'recordedWith', 'origin', 'at',
+  'format', 'version', 'scenario', 'file', 'base', 'seed', 'bug', 'settings', 'property', 'stuck', 'online',
+  'explored', 'fuzzed', 'digest', 'runtimeVersion', 'recordedWith', 'origin', 'at',
 ];
 const LAST: readonly string[] = ['others', 'overrides', 'for'];
 

@@ -32,6 +32,7 @@ function overrideLines(overrides: Overrides, indent: string): string[] {
 }
 
 function commentOn(field: string, value: unknown): string {
+  if (field === 'base') return ' # the folder to which `file` is relative';
   if (field === 'origin') return ' # how the failure was found';
   if (field === 'fuzzed') return ' # a lack of service is judged as in a campaign';
   if (field === 'plan') return ' # the complete setup: nodes, operations and faults';

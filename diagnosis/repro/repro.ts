@@ -19,6 +19,8 @@ export interface Repro extends Added {
   readonly scenario: string;
   /** The scenario's file, if it is not in the catalogue. */
   readonly file?: string;
+  /** In a saved repro, the folder to which `file` is relative, as a path from the repro's own folder. */
+  readonly base?: string;
   readonly seed: string;
   readonly bug?: string;
   readonly settings?: Settings;

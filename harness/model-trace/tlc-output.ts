@@ -128,13 +128,10 @@ export function readTraceModule(text: string, file: string): TlcOutput | null {
   if (!records.every((record) => record?.constructor === Object))
     throw new UsageError('trace', `${file}:${line}: expected a sequence of records, one for each state`);
   const states = (records as TlcState['variables'][]).map((variables) => ({ action: null, line, variables }));
-  return { states, laterTraces: 0, loops: text.includes('_TTraceLassoStart'), failure: failureOfModule(text) };
-}
-
-/** A trace module restates the error as `_prop` for an infinite behaviour, and otherwise as `_inv`. */
-function failureOfModule(text: string): ModelFailure | undefined {
-  if (/^_prop ==/m.test(text)) return { kind: 'temporal property' };
-  return /^_inv ==/m.test(text) ? { kind: 'error' } : undefined;
+  const loops = text.includes('_TTraceLassoStart');
+  // TLC writes such a module only for a counterexample. It may restate the error, as `_prop` if the behaviour is infinite.
+  const isInfinite = loops || /^_prop ==/m.test(text);
+  return { states, laterTraces: 0, loops, failure: { kind: isInfinite ? 'temporal property' : 'error' } };
 }
 
 function read<T>(written: string, file: string, linesBefore: number, parse: (reader: TlaReader) => T): T {

@@ -27,6 +27,7 @@ export const reproSchema = z.strictObject({
   version: z.literal(REPRO_VERSION).describe('The version of the repro format'),
   scenario: name.describe('The name of a catalogue scenario, or of the scenario in `file`'),
   file: name.optional().describe("The scenario's file, if it is not in the catalogue"),
+  base: name.optional().describe("The folder to which `file` is relative, as a path from the repro's own folder"),
   seed: z.string().min(1).max(SEED_MAX).describe('The seed for all random choices that are not overridden'),
   bug: name.optional().describe('The planted bug to enable'),
   runtimeVersion: runtimeVersion.describe(

@@ -38,12 +38,6 @@ test("raft/calm, seed it's: no failure", () => {
 `);
 });
 
-it('loads a YAML scenario by a path relative to the test', async () => {
-  const text = await testFileOf({ ...repro, file: 'worlds/calm.yaml' }, 'tests/calm.test.ts');
-  expect(text).toContain(`import { readYamlScenario, withSettings } from 'splitbrain/scenarios';`);
-  expect(text).toContain(`readYamlScenario(readFileSync(new URL('../worlds/calm.yaml', import.meta.url), 'utf8')`);
-});
-
 it('writes plain JavaScript into a .js file', async () => {
   checkTestName('calm.test.js');
   const text = await testFileOf(repro, 'calm.test.js');

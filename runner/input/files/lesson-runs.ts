@@ -10,10 +10,11 @@ import { continuedScript } from '../../../harness/script/continued-script.js';
 import { runScript } from '../../../harness/script/run-script.js';
 import type { Lesson } from '../../../teaching/reader/lesson.js';
 import { loadScenario } from '../loading/load.js';
-import { loadOnce } from '../loading/loaded-scenarios.js';
+import { loadOnce, loadScenarioOf } from '../loading/loaded-scenarios.js';
 import { ownProgram } from '../loading/own-program.js';
 import { isScript, readText, shown, storedPath } from './files.js';
 import { isReplayed } from './is-replayed.js';
+import { withLocatedScenario } from './scenario-location.js';
 import { protocolOfScript } from './script-file.js';
 
 /** The runs of the user's files that a lesson names. */
@@ -68,7 +69,8 @@ async function runOf(file: string): Promise<{ readonly repro: string; readonly s
     return { repro: reproText(makeRepro(continued, {})), source: file };
   }
   if (await isReplayed(file)) {
-    const repro = readRepro(text, shown(file));
+    const repro = withLocatedScenario(readRepro(text, shown(file)), file);
+    if (repro.file !== undefined) await loadScenarioOf(repro, loadScenario);
     return { repro: reproText(repro), source: repro.file === undefined ? undefined : storedPath(repro.file) };
   }
   const { name: scenario, runtimeVersion = RUNTIME_VERSION } = await loadOnce(file, {}, loadScenario);

@@ -1,27 +1,55 @@
 import { dirname, resolve } from 'node:path';
 import type { AnyProtocol, NotChecked } from '../../../engine/index.js';
 import { definedFields } from '../../../collections/maps.js';
+import { isRecord } from '../../../collections/objects.js';
+import type { Experiment } from '../../../harness/index.js';
 import { NOT_IN_SCRIPT } from '../../../harness/check/finding-kinds.js';
 import { makeScenario, type Scenario } from '../../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../../harness/schema/schema.js';
 import { readScript, scenarioText } from '../../../harness/script/read-script.js';
-import { readText, shown } from './files.js';
-import type { LoadScenario } from '../loading/load.js';
+import { LocatedDocument } from '../../../harness/schema/located-document.js';
+import { isCodeFile, isYaml, readText, shown } from './files.js';
+import { checkArgument, rules } from '../../tasks/check-options.js';
+import { loadScenario, type LoadScenario } from '../loading/load.js';
 import { yamlProtocols } from '../loading/yaml-protocols.js';
 
-/** A script refers to a user's protocol through a scenario file: `protocol: ./my-register/scenario.ts`. */
-const OWN = /^protocol:\s*(?<quote>["']?)(?<path>\S+\.(?:ts|mts|js|mjs|ya?ml))\k<quote>\s*(?:#.*)?$/m;
+type ProtocolNamed = (name: string) => AnyProtocol;
+
+/** The protocols that the settings of a script or a mapping name. */
+interface NamedProtocols {
+  readonly protocolNamed: ProtocolNamed;
+  /** The scenario from which the protocol comes, as with `protocol: ./my-register/scenario.ts`. */
+  readonly source?: { readonly path: string; readonly scenario: Scenario | Experiment };
+}
 
 /** Finds the protocol that a script names, or those of its parts. */
-export async function protocolOfScript(
-  text: string,
-  file: string,
-  load: LoadScenario,
-): Promise<(name: string) => AnyProtocol> {
-  const own = OWN.exec(text)?.groups?.['path'];
-  if (own === undefined) return yamlProtocols(scenarioText(text, shown(file)), file);
-  const { protocol } = await load(resolve(dirname(file), own));
-  return () => protocol;
+export async function protocolOfScript(text: string, file: string, load: LoadScenario): Promise<ProtocolNamed> {
+  return (await protocolsOfSettings(scenarioText(text, shown(file)), file, load)).protocolNamed;
+}
+
+/** Finds the protocols that some YAML names. Unlike in a scenario, `protocol` may also be the path of a scenario. */
+export async function protocolsOfSettings(yaml: string, file: string, load: LoadScenario): Promise<NamedProtocols> {
+  const path = protocolPathIn(yaml);
+  const scenario = path === undefined ? undefined : await scenarioIfExported(resolve(dirname(file), path), load);
+  if (path === undefined || scenario === undefined) return { protocolNamed: await yamlProtocols(yaml, file) };
+  return { protocolNamed: () => scenario.protocol, source: { path, scenario } };
+}
+
+/** Returns the field `protocol`, if it names a file. */
+function protocolPathIn(yaml: string): string | undefined {
+  const document = new LocatedDocument(yaml);
+  const content = document.errors.length > 0 ? null : document.content;
+  const protocol = isRecord(content) ? content['protocol'] : undefined;
+  return typeof protocol === 'string' && (isYaml(protocol) || isCodeFile(protocol)) ? protocol : undefined;
+}
+
+async function scenarioIfExported(file: string, load: LoadScenario): Promise<Scenario | Experiment | undefined> {
+  try {
+    return await load(file);
+  } catch (error) {
+    if (error instanceof (await import('../loading/load-code.js')).NoScenarioExport) return undefined;
+    throw error;
+  }
 }
 
 /**
@@ -30,19 +58,31 @@ export async function protocolOfScript(
  */
 export async function scenarioOfScript(file: string, load: LoadScenario): Promise<Scenario> {
   const text = readText(file);
-  const protocolNamed = await protocolOfScript(text, file, load);
+  const { protocolNamed, source } = await protocolsOfSettings(scenarioText(text, shown(file)), file, load);
   const { scenario, bug } = readScript(text, shown(file), protocolNamed);
-  const own = OWN.exec(text)?.groups?.['path'];
-  const source = own === undefined ? undefined : await load(resolve(dirname(file), own));
-  const { clients, swarm = {}, survivable } = source?.kind === 'scenario' ? source.input : scenario.input;
+  const {
+    clients,
+    swarm = {},
+    survivable,
+  } = source?.scenario.kind === 'scenario' ? source.scenario.input : scenario.input;
   const input = {
     ...scenario.input,
     ...definedFields({ bug, survivable }),
     ...(clients?.operations?.length && { clients: definedFields(clients, ['count', 'operations']) }),
     swarm: { ...definedFields(swarm, ['families', 'duplicates', 'late', 'requests']), strategies: 'phases' },
   };
-  const omitted = source?.kind === 'scenario' ? omittedFields(source, scenario, own!) : [];
+  const omitted = source?.scenario.kind === 'scenario' ? omittedFields(source.scenario, scenario, source.path) : [];
   return { ...makeScenario(input as ScenarioInput, scenario), prefix: { text, protocolNamed, omitted } };
+}
+
+/**
+ * Loads the scenario that the settings of a script define. The repro of a search that continued the script needs it.
+ *
+ * @throws UsageError if the script is invalid
+ */
+export async function loadScriptScenario(file: string): Promise<Scenario> {
+  checkArgument('file', file, rules.string);
+  return scenarioOfScript(file, loadScenario);
 }
 
 /** A script takes only the protocol from a scenario file, because its expected output depends on everything else. */
@@ -61,6 +101,6 @@ function omittedFields(source: Scenario, script: Scenario, file: string): NotChe
 
 /** Returns a script's scenario as YAML, for the visualizer. Returns undefined if the protocol comes from a file. */
 export function yamlOfScript(file: string): string | undefined {
-  const text = readText(file);
-  return OWN.test(text) ? undefined : scenarioText(text, shown(file));
+  const yaml = scenarioText(readText(file), shown(file));
+  return protocolPathIn(yaml) === undefined ? yaml : undefined;
 }

@@ -1,13 +1,15 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { UsageError } from '../../../engine/errors.js';
+import { isComposed } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import { fromCatalogue, testCode, type ScenarioCode } from '../../../diagnosis/repro/test-code.js';
 import { quoted } from '../../../diagnosis/repro/typescript-text.js';
+import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { loadScenario } from '../loading/load.js';
-import { mayHavePrograms } from '../loading/program-files.js';
-import { extensionOf, isYaml, readText, writeAtomically, storedPath } from './files.js';
+import { loadScenarioOf } from '../loading/loaded-scenarios.js';
+import { extensionOf, isCodeFile, isScript, readText, writeAtomically, storedPath } from './files.js';
 import { relativePath } from '../../../runtime/javascript/fs/native-paths.js';
 
 /** @throws UsageError if vitest would not recognize the file name as a test */
@@ -39,35 +41,38 @@ export async function testFileOf(repro: Repro, file: string): Promise<string> {
     repro,
     repro.file === undefined
       ? fromCatalogue(repro.scenario, isTyped)
-      : await fromFile(storedPath(repro.file), file, isTyped),
+      : await fromFile(repro, storedPath(repro.file), file, isTyped),
   );
 }
 
-async function fromFile(source: string, file: string, isTyped: boolean): Promise<ScenarioCode> {
+/** A scenario in code is imported, so that the test runner watches its files and applies mocks to them. */
+async function fromFile(repro: Repro, source: string, file: string, isTyped: boolean): Promise<ScenarioCode> {
   const fromTest = relativePath(dirname(resolve(file)), resolve(source));
-  const path = fromTest.startsWith('.') ? fromTest : `./${fromTest}`;
-  if (isYaml(source) && mayHavePrograms(source) && nodeKindOf((await loadScenario(source)).protocol).needsMacrotask) {
-    const loaded = `await loadScenario(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))`;
-    return {
-      named: isTyped ? ['type Scenario'] : [],
-      local: [`import { fileURLToPath } from 'node:url';`, `import { loadScenario } from 'splitbrain/node';`],
-      before: `\nconst scenario = ${isTyped ? `(${loaded}) as Scenario` : loaded};\n`,
-      needsMacrotask: true,
-    };
-  }
-  if (isYaml(source)) {
-    const text = `readFileSync(new URL(${quoted(path)}, import.meta.url), 'utf8')`;
-    return {
-      named: ['readYamlScenario'],
-      local: [`import { readFileSync } from 'node:fs';`],
-      before: `\nconst scenario = readYamlScenario(${text}, ${quoted(path)});\n`,
-    };
-  }
-  const { exportedScenario } = await import('../loading/load-code.js');
-  const [exported, { protocol }] = await exportedScenario(source);
+  const path = fromTest.startsWith('../') ? fromTest : `./${fromTest}`;
+  const scenario = await loadScenarioOf(repro, loadScenario);
+  const { needsMacrotask } = nodeKindOf(scenario.protocol);
+  const exported = isCodeFile(source) ? await plainExport(source) : undefined;
+  if (exported === undefined) return { ...loadingCode(path, isTyped), needsMacrotask };
   const imported = exported === 'scenario' ? exported : `${exported} as scenario`;
   // TypeScript files import each other by their compiled names.
   const module = isTyped ? `${path.slice(0, -extensionOf(path).length)}${extensionOf(path).replace('ts', 'js')}` : path;
-  const local = [`import { ${imported} } from ${quoted(module)};`];
-  return { named: [], local, before: '', needsMacrotask: nodeKindOf(protocol).needsMacrotask };
+  return { named: [], local: [`import { ${imported} } from ${quoted(module)};`], before: '', needsMacrotask };
+}
+
+/** Returns the name under which a file exports its scenario, unless that scenario needs more from the loader. */
+async function plainExport(source: string): Promise<string | undefined> {
+  const { exportedScenario } = await import('../loading/load-code.js');
+  const [name, scenario, exported] = await exportedScenario(source);
+  return isComposed(scenario.protocol) || ANSWER_EXPORT in exported ? undefined : name;
+}
+
+function loadingCode(path: string, isTyped: boolean): ScenarioCode {
+  const load = isScript(path) ? 'loadScriptScenario' : 'loadScenario';
+  const loaded = `await ${load}(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))`;
+  const needsCast = isTyped && !isScript(path);
+  return {
+    named: needsCast ? ['type Scenario'] : [],
+    local: [`import { fileURLToPath } from 'node:url';`, `import { ${load} } from 'splitbrain/node';`],
+    before: `\nconst scenario = ${needsCast ? `(${loaded}) as Scenario` : loaded};\n`,
+  };
 }

@@ -18,7 +18,11 @@ import { utf16In } from '../files/text-decoding.js';
 import { PACKAGE_URL } from '../package-root.js';
 import type { PowerOperator } from '../../../runtime/javascript/loader/rewrite-powers.js';
 
-type LoadExports = (path: string) => unknown;
+/** Returns the exports of the file at an absolute path. */
+export type LoadExports = (path: string) => unknown;
+
+/** Thrown for a file that has loaded, but exports no scenario. It may export a protocol instead. */
+export class NoScenarioExport extends UsageError {}
 
 const { version: COMPILER_VERSION } = createRequire(import.meta.url)('jiti/package.json') as { version: string };
 /** Stands for the part of `splitbrain/scenarios` that defines scenarios. Its equal length keeps source maps valid. */
@@ -61,7 +65,7 @@ export async function exportedScenario(
   if (found.length === 0) {
     const names = Object.keys(exported).join(', ') || 'nothing';
     const hint = `expected export const mine = defineScenario({ … }), got ${names}`;
-    throw new UsageError('scenario-code', `${shown(file)} exports no scenario`, hint);
+    throw new NoScenarioExport('scenario-code', `${shown(file)} exports no scenario`, hint);
   }
   if (found.length > 1) {
     const names = found.map(([, { name }]) => name).join(', ');

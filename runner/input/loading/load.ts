@@ -9,6 +9,7 @@ import { warnOfPitfalls } from './scenario-warnings.js';
 import { shippedScenario } from './shipped-scenario.js';
 import { shellWord } from '../../../report/shell-words.js';
 import { asBuiltIn } from '../../../harness/check/edit-advice.js';
+import type { LoadExports } from './load-code.js';
 
 const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
 const STDIN = '-';
@@ -42,11 +43,16 @@ export async function loadScenario(target: string, source?: string): Promise<Sce
   return found;
 }
 
-async function loadTarget(target: string, source: string | undefined): Promise<Scenario | Experiment> {
+/**
+ * Loads a target as `loadScenario` does, without its warnings.
+ *
+ * @param load replaces the usual way to evaluate the files of scenarios and protocols
+ */
+export async function loadTarget(target: string, source?: string, load?: LoadExports): Promise<Scenario | Experiment> {
   if (target === STDIN) return loadYaml(source ?? '', 'standard input');
   const file = storedPath(target);
-  if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file));
-  if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file));
+  if (isYaml(target)) return loadYaml(source ?? readText(file), shown(file), load);
+  if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(file, load));
   try {
     const found = await withReplaceableParts(await shippedScenario(target));
     return found.kind === 'scenario' ? asBuiltIn(found) : found;
@@ -71,9 +77,9 @@ async function withReplaceableParts(found: Scenario | Experiment): Promise<Scena
 }
 
 /** @param file the name to use in messages. The paths of programs and protocols are relative to it. */
-async function loadYaml(text: string, file: string): Promise<Scenario> {
+async function loadYaml(text: string, file: string, load?: LoadExports): Promise<Scenario> {
   const { readYamlWith } = await import('../../../harness/schema/yaml.js');
-  const protocolNamed = await (await import('./yaml-protocols.js')).yamlProtocols(text, file);
+  const protocolNamed = await (await import('./yaml-protocols.js')).yamlProtocols(text, file, load);
   const sources = { protocolNamed, ...(text.includes('series') && (await seriesSource(file))) };
   // Other scenarios do not pay for loading the runtime.
   if (!text.includes('programs')) return readYamlWith(text, file, sources);

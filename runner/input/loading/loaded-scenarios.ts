@@ -1,5 +1,6 @@
 import { UsageError } from '../../../engine/errors.js';
 import type { Scenario, Settings } from '../../../harness/index.js';
+import type { Repro } from '../../../diagnosis/index.js';
 import type { LoadScenario } from './load.js';
 import { isScript } from '../files/files.js';
 import { applySettings } from './apply-settings.js';
@@ -31,4 +32,33 @@ export async function loadOnce(target: string, settings: Settings, load: LoadSce
   const scenario = found.prefix === undefined ? changed : { ...changed, prefix: found.prefix };
   loaded.set(key, scenario);
   return scenario;
+}
+
+/**
+ * Loads the scenario of a repro with its settings, caching the result.
+ *
+ * @throws UsageError if the scenario is invalid, or is not the one that the repro names
+ */
+export async function loadScenarioOf(
+  repro: Repro,
+  load: LoadScenario,
+  settings = repro.settings ?? {},
+): Promise<Scenario> {
+  const scenario = await loadOnce(repro.file ?? repro.scenario, settings, load);
+  requireNamedScenario(repro, scenario);
+  return scenario;
+}
+
+/**
+ * A run of another scenario would say nothing about a stored failure.
+ *
+ * @throws UsageError if the file that a repro or a trace names holds a scenario of another name
+ */
+export function requireNamedScenario({ scenario, file }: Pick<Repro, 'scenario' | 'file'>, { name }: Scenario): void {
+  if (file === undefined || name === scenario) return;
+  throw new UsageError(
+    'other-scenario',
+    `the run was saved for the scenario ${JSON.stringify(scenario)}, but ${file} holds ${JSON.stringify(name)}`,
+    `run the command in the folder of ${scenario}; if you have renamed it, change "scenario" in the repro too`,
+  );
 }

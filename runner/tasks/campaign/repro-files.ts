@@ -8,6 +8,7 @@ import type { CampaignFailure } from '../../../search/fuzz/causes.js';
 import { reproText } from '../../../diagnosis/repro/repro-text.js';
 import { reproYaml } from '../../../diagnosis/repro/repro-yaml.js';
 import { isScript, isYaml, readText, textIfReadable, writeAtomically, writeNew } from '../../input/files/files.js';
+import { withBase, withLocatedScenario } from '../../input/files/scenario-location.js';
 import { urlMask } from '../../workers/passwords.js';
 import type { FuzzReport } from '../../../report/json/campaign-reports.js';
 import type { CampaignFolder } from './campaign-folder.js';
@@ -99,7 +100,7 @@ export async function readReproFile(file: string): Promise<Repro> {
       'pass the script or the repro that it was made from',
     );
   refuseHistory(file, text);
-  return readRepro(text, file);
+  return withLocatedScenario(readRepro(text, file), file);
 }
 
 /** Like `readReproFile`, but also turns a script into the repro of its run. */
@@ -114,7 +115,8 @@ export function writeRepro(file: string, repro: Repro): void {
 }
 
 function fileText(repro: Repro, file: string): string {
-  return isYaml(file) ? reproYaml(repro, schemaFrom(dirname(file))) : reproText(repro);
+  const saved = withBase(repro, file);
+  return isYaml(file) ? reproYaml(saved, schemaFrom(dirname(file))) : reproText(saved);
 }
 
 /**

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createJiti, type JitiOptions, type TransformOptions } from 'jiti';
 import { UsageError, type AnyProtocol } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { protocols, type Scenario } from '../../../harness/index.js';
@@ -9,15 +8,11 @@ import { catalogue } from '../../../scenarios/index.js';
 import { nearest } from '../../../harness/nearest.js';
 import type { PartProtocols } from '../../../harness/schema/parts.js';
 import { makeSystemScenario } from '../../../harness/schema/scenario.js';
-import { alter } from '../../../search/mutate/alter.js';
 import type { Mutant } from '../../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../../search/mutate/switches.js';
-import type { SyntaxNode } from '../../../search/mutate/syntax.js';
-import { isYaml, shown } from '../../input/files/files.js';
 import { codeProblem } from '../../input/loading/code-problem.js';
-import { loadCode } from '../../input/loading/load-code.js';
-import { isCode, loadScenario } from '../../input/loading/load.js';
-import { packageModules } from '../../input/loading/package-modules.js';
+import { loadTarget } from '../../input/loading/load.js';
+import { InstrumentingLoaders, ourModules } from './instrumenting-loaders.js';
 
 /** An instrumented protocol with its mutants, and the scenarios to test them with. */
 export interface Mutable {
@@ -37,24 +32,33 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   const switches = new Switches();
   Object.assign(globalThis, { [SWITCHES]: switches });
   const mutants: Mutant[] = [];
-  const load = await instrumentingLoader(targets, mutants);
+  const loaders = new InstrumentingLoaders(await ourModules(), mutants);
   const scenarios: Scenario[] = [];
-  for (const target of targets) {
-    if (isYaml(target)) requireUserHandlers(target, await loadScenario(target));
-    if (!isCode(target)) scenarios.push(...shippedScenarios(target, load));
-    else {
-      const found = await loadCode(target, load);
-      if (found.kind === 'experiment')
-        throw new UsageError('mutate', `${target} is an experiment, but mutate needs a scenario`);
-      requireUserHandlers(target, found);
-      scenarios.push(found);
-    }
-  }
+  for (const target of targets) scenarios.push(...(await scenariosOf(target, loaders)));
   return {
     scenarios: scenarios.map((scenario) => ({ ...scenario, protocol: switched(scenario.protocol, switches) })),
     mutants,
     switches,
   };
+}
+
+/** A built-in protocol stands for all its scenarios that should pass. Any other target is loaded as `run` loads it. */
+async function scenariosOf(target: string, loaders: InstrumentingLoaders): Promise<readonly Scenario[]> {
+  const names = protocols.map(({ name }) => name);
+  if (names.includes(target)) {
+    const passing = catalogue.filter((found) => found.kind === 'scenario' && (found.expects ?? 'ok') === 'ok');
+    return withSourceOf(target, passing as Scenario[], loaders);
+  }
+  const isProtocolName = /^[\w-]*$/.test(target);
+  if (isProtocolName) {
+    const hint = nearest(target, names) ?? 'expected a catalogue protocol or scenario, or a scenario file';
+    throw new UsageError('unknown-protocol', `unknown protocol ${JSON.stringify(target)}`, hint);
+  }
+  const found = await loadTarget(target, undefined, loaders.own);
+  if (found.kind === 'experiment')
+    throw new UsageError('mutate', `${target} is an experiment, but mutate needs a scenario`);
+  requireUserHandlers(target, found);
+  return protocols.includes(found.protocol) ? withSourceOf(found.protocol.name, [found], loaders) : [found];
 }
 
 function requireUserHandlers(target: string, { protocol }: Pick<Scenario, 'protocol'>): void {
@@ -67,13 +71,8 @@ function requireUserHandlers(target: string, { protocol }: Pick<Scenario, 'proto
   );
 }
 
-/** Returns the catalogue scenarios that the protocol should pass, with the protocol loaded from its source files. */
-function shippedScenarios(name: string, load: (path: string) => unknown): readonly Scenario[] {
-  const names = protocols.map((protocol) => protocol.name);
-  if (!names.includes(name)) {
-    const hint = nearest(name, names) ?? 'expected a catalogue protocol, or a TypeScript or JavaScript scenario file';
-    throw new UsageError('unknown-protocol', `unknown protocol ${JSON.stringify(name)}`, hint);
-  }
+/** Returns the scenarios that run a built-in protocol, with that protocol loaded from its source files. */
+function withSourceOf(name: string, scenarios: readonly Scenario[], loaders: InstrumentingLoaders): Scenario[] {
   const file = sourceOf(name);
   if (!existsSync(file))
     throw new UsageError(
@@ -83,12 +82,11 @@ function shippedScenarios(name: string, load: (path: string) => unknown): readon
     );
   let exported: readonly AnyProtocol[];
   try {
-    exported = Object.values(load(file) as object) as AnyProtocol[];
+    exported = Object.values(loaders.builtIn(dirname(file))(file) as object) as AnyProtocol[];
   } catch (error) {
     throw codeProblem(file, error);
   }
-  return catalogue.flatMap((scenario) => {
-    if (scenario.kind !== 'scenario' || (scenario.expects ?? 'ok') !== 'ok') return [];
+  return scenarios.flatMap((scenario) => {
     const protocol = exported.find((one) => one.name === scenario.protocol.name);
     return protocol === undefined ? [] : [withProtocol(scenario, protocol)];
   });
@@ -104,61 +102,4 @@ function withProtocol(scenario: Scenario, protocol: AnyProtocol): Scenario {
 
 function sourceOf(protocol: string): string {
   return fileURLToPath(new URL(`../protocols/${protocol}/protocol.ts`, dist));
-}
-
-/** Creates a loader that instruments the protocol's own files with mutation switches. */
-async function instrumentingLoader(targets: readonly string[], mutants: Mutant[]): Promise<(path: string) => unknown> {
-  const shipped = targets.filter((target) => !isCode(target)).map((target) => dirname(sourceOf(target)));
-  const belongs = (file: string): boolean =>
-    shipped.length > 0 ? shipped.includes(dirname(file)) : !/[\\/]node_modules[\\/]/.test(file);
-  const options: JitiOptions = {
-    moduleCache: false,
-    fsCache: false,
-    virtualModules: await ourModules(shipped.length > 0),
-  };
-  const plain = createJiti(import.meta.url, options);
-  // Each scenario file loads the protocol again. Cache the transformed code, so that each mutant keeps the same number
-  // across these loads.
-  const known = new Map<string, string>();
-  const transform = (given: TransformOptions): { code: string } => {
-    const { filename = '', source } = given;
-    let code = known.get(filename);
-    if (code === undefined) {
-      const plugins = belongs(filename) ? [instrumentingPlugin(source, shown(filename), mutants)] : [];
-      code = plain.transform({ ...given, babel: { ...given.babel, plugins } });
-      known.set(filename, code);
-    }
-    return { code };
-  };
-  // Callers must use the synchronous loader, because `import` would pass JavaScript files to Node without transforming
-  // them.
-  return createJiti(import.meta.url, { ...options, transform });
-}
-
-type Parse = (code: string, options: unknown) => SyntaxNode;
-
-/** Returns a Babel plugin that instruments the syntax tree as it is parsed. */
-function instrumentingPlugin(source: string, file: string, mutants: Mutant[]): object {
-  return {
-    parserOverride(code: string, options: unknown, parse: Parse): SyntaxNode {
-      const tree = parse(code, options);
-      alter(tree, source, file, (mutant) => mutants.push(mutant) - 1);
-      return tree;
-    },
-  };
-}
-
-/**
- * Maps `splitbrain` imports to this copy of the package.
- *
- * @param relatively also map the relative path by which built-in protocols import the engine
- */
-async function ourModules(relatively: boolean): Promise<Record<string, unknown>> {
-  const modules: Record<string, unknown> = {};
-  for (const [name, { href }] of Object.entries(packageModules)) {
-    // These two import optional peer dependencies, which may not be installed.
-    if (name !== 'splitbrain/vitest' && name !== 'splitbrain/fast-check') modules[name] = await import(href);
-  }
-  if (relatively) modules['../../engine/index.js'] = modules['splitbrain'];
-  return modules;
 }

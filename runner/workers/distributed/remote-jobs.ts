@@ -115,11 +115,16 @@ export function isScenarioFile(target: string): boolean {
   return isYaml(target) || isCode(target);
 }
 
+/** The name of a catalogue scenario has a slash. */
+function isProtocolName(target: string): boolean {
+  return !isScenarioFile(target) && !target.includes('/');
+}
+
 export function subjectOf(job: RemoteJob): JobSources {
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
   return {
     files: targets.filter(isScenarioFile),
-    protocols: job.kind === 'trials' ? targets.filter((target) => !isScenarioFile(target)) : [],
+    protocols: job.kind === 'trials' ? targets.filter(isProtocolName) : [],
   };
 }
 

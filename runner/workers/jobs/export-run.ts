@@ -15,6 +15,7 @@ import { checkOutputs, isCodeFile, readText, shown, writeAtomically } from '../.
 import { isLesson } from '../../input/files/page-for.js';
 import { pngOf } from '../../input/files/png.js';
 import { checkTestName, testFileOf, writeTest } from '../../input/files/test-file.js';
+import { withBase, withLocatedScenario } from '../../input/files/scenario-location.js';
 import { linesOf, TextPieces } from '../../input/files/text-pieces.js';
 import type { Executor } from '../pool/executor.js';
 import { looksLikeRepro } from './replay-job.js';
@@ -62,7 +63,7 @@ export async function exportRun(
   };
   if (isLesson(file) || isCodeFile(file)) write(await teachingPage(file, to, onNote));
   else if (to === 'html') await writePage(file, out!, executor);
-  else if (to === 'repro') write(reproText(await reproIn(file, executor)));
+  else if (to === 'repro') write(reproTextFor(await reproIn(file, executor), out));
   else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
   else if (to === 'test') write(await testFileOf(await reproIn(file, executor), 'failure.test.ts'));
   else if (BITMAPS.has(to))
@@ -99,6 +100,10 @@ async function teachingPage(file: string, to: string, onNote: (note: string) => 
     );
   if (to !== 'html') throw new UsageError('option', `--to: expected html for a lesson or an exercise, got ${to}`);
   return html;
+}
+
+function reproTextFor(repro: Repro, out: string | undefined): string {
+  return reproText(out === undefined ? repro : withBase(repro, out));
 }
 
 function isRepro(file: string): boolean {
@@ -177,15 +182,15 @@ function partNamed({ parts }: RunModel, name: string): MeasuredPart {
  * its seed alone does not reproduce the run, the repro overrides every choice.
  */
 async function reproIn(file: string, executor: Executor): Promise<Repro> {
-  if (isRepro(file)) return readRepro(readText(file), file);
+  if (isRepro(file)) return withLocatedScenario(readRepro(readText(file), file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
   // If an older release wrote a trace of a failing run, the trace can replay identically and still have a different
   // digest. Prefer the digest computed by the replay.
   const replayed = await executor.submit({ ...QUIET_REPLAY, file });
   const digest = (replayed.same ? replayed.digest : null) ?? trace.footer.digest;
-  const drawn = { ...reproOfTrace(trace), digest };
+  const drawn = { ...withLocatedScenario(reproOfTrace(trace), file), digest };
   const isSame = async (repro: Repro): Promise<boolean> =>
-    (await executor.submit({ ...QUIET_REPLAY, file, source: [reproText(repro)] })).digest === digest;
+    (await executor.submit({ ...QUIET_REPLAY, file, source: [reproText(withBase(repro, file))] })).digest === digest;
   if (await isSame(drawn)) return drawn;
   const chosen = trace.choices && { ...drawn, overrides: choicesByKey(trace.choices) };
   if (chosen !== null && (await isSame(chosen))) return chosen;

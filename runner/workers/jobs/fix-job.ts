@@ -3,7 +3,7 @@ import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import { fixPlanOf } from '../../../search/fixes/fix-plan.js';
 import { tryVariation } from '../../../search/fixes/try-variation.js';
 import type { LoadScenario } from '../../input/loading/load.js';
-import { loadOnce } from '../../input/loading/loaded-scenarios.js';
+import { loadScenarioOf } from '../../input/loading/loaded-scenarios.js';
 import type { Job, JobResults } from '../pool/jobs.js';
 
 type FixJob = Extract<Job, { kind: 'fix-plan' | 'variation' }>;
@@ -14,7 +14,7 @@ export async function executeFixJob(
   load: LoadScenario,
   host: HostServices,
 ): Promise<JobResults[FixJob['kind']]> {
-  const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);
+  const scenario = await loadScenarioOf(repro, load);
   return inMacrotask(() =>
     kind === 'fix-plan' ? fixPlanOf(scenario, repro, host) : tryVariation(scenario, repro, host),
   );

@@ -8,7 +8,7 @@ import { readText, shown } from '../../input/files/files.js';
 import type { FollowReport } from '../../../report/json/follow-report.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
-import { protocolOfScript } from '../../input/files/script-file.js';
+import { protocolsOfSettings } from '../../input/files/script-file.js';
 
 const VERDICTS = { reproduced: 'violation', diverges: 'violation', conforms: 'ok', undecided: 'undecided' } as const;
 
@@ -44,9 +44,9 @@ function builtInMapping(name: string): Specification | undefined {
 }
 
 async function handlersOf(text: string, file: string, load: LoadScenario): Promise<(name: string) => AnyProtocol> {
-  const named = await protocolOfScript(text, file, load);
+  const { protocolNamed } = await protocolsOfSettings(text, file, load);
   return (name) => {
-    const protocol = named(name);
+    const protocol = protocolNamed(name);
     const kind = nodeKindOf(protocol);
     if (kind.canCopyState) return protocol;
     throw new UsageError('follow', `${name} runs ${kind.name}, but follow can drive only the handlers of a protocol`);

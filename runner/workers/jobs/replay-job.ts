@@ -50,6 +50,8 @@ import { unusedChoiceNotes } from '../../../harness/run/notes.js';
 import { changedOptions, replacedSettingsNotes } from '../../../diagnosis/repro/replaced-settings.js';
 import { runEvidence } from '../../../search/fixes/run-evidence.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
+import { requireNamedScenario } from '../../input/loading/loaded-scenarios.js';
+import { withLocatedScenario } from '../../input/files/scenario-location.js';
 import { fieldSettings } from '../../../harness/instances/modules-setting.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
@@ -124,7 +126,7 @@ async function replayTrace(
   const trace = inFile(name, () => readTraceEvents(linesOf(text), collectMessage));
   const { header, footer } = trace;
   refuseRealTime(trace, job.file);
-  const known = await scenarioNamedIn(name, header, load);
+  const known = await scenarioNamedIn(name, withLocatedScenario(header, job.file), load);
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
   const common = {
     seed: header.seed,
@@ -244,7 +246,7 @@ export async function loadRepro(
   maySearch = false,
 ): Promise<LoadedRepro> {
   const name = nameOf(file);
-  const stored = readRepro(text, name);
+  const stored = withLocatedScenario(readRepro(text, name), file);
   const given = settings === undefined ? stored : withMoreSettings(stored, settings);
   const known = await scenarioNamedIn(name, given, load);
   const isLenient = maySearch && given.property !== undefined;
@@ -363,13 +365,16 @@ function outputLevel({ htmlFile, traceLevel }: Outputs): { trace: 'events' | 'st
 
 async function scenarioNamedIn(
   name: string,
-  { scenario, file: target = scenario, settings = {} }: Pick<Repro, 'scenario' | 'file' | 'settings'>,
+  saved: Pick<Repro, 'scenario' | 'file' | 'settings'>,
   load: LoadScenario,
 ): Promise<Scenario> {
+  const target = saved.file ?? saved.scenario;
   try {
     const loaded = isScript(target) ? await scenarioOfScript(storedPath(target), load) : await load(target);
     if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
-    return await applySettings(loaded, settings);
+    const scenario = await applySettings(loaded, saved.settings ?? {});
+    requireNamedScenario(saved, scenario);
+    return scenario;
   } catch (error) {
     throw locatedInFile(error, name, null);
   }

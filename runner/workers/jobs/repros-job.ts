@@ -6,7 +6,7 @@ import { keyFindingsOf, traceFailure } from '../../../diagnosis/explain/chain.js
 import { confirmedDigest } from '../../../diagnosis/shrink/confirmed-digest.js';
 import type { Scenario } from '../../../harness/index.js';
 import type { LoadScenario } from '../../input/loading/load.js';
-import { loadOnce } from '../../input/loading/loaded-scenarios.js';
+import { loadScenarioOf } from '../../input/loading/loaded-scenarios.js';
 import type { Job, JobResults } from '../pool/jobs.js';
 import { locatedFindings, locatedSuspects, withSourceFiles } from './step-sources.js';
 import { lookPast } from '../../../diagnosis/shallow-bugs/look-past.js';
@@ -23,7 +23,7 @@ export async function executeReproJob(
   host: HostServices,
 ): Promise<JobResults[ReproJob['kind']]> {
   const simulate = async <T>(repro: Repro, run: (scenario: Scenario) => T | Promise<T>): Promise<T> => {
-    const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);
+    const scenario = await loadScenarioOf(repro, load);
     return inMacrotask(() => run(scenario));
   };
   if (job.kind === 'repros') {
@@ -38,7 +38,7 @@ export async function executeReproJob(
       return simulate(repro, (scenario) => writtenOut(scenario, repro, { host }));
     case 'look-past':
       return lookPast(repro, {
-        load: (settings) => loadOnce(repro.file ?? repro.scenario, settings, load),
+        load: (settings) => loadScenarioOf(repro, load, settings),
         simulate: inMacrotask,
         host,
       });
@@ -49,7 +49,7 @@ export async function executeReproJob(
       return { ...chain, links: withSourceFiles(chain.links), ...locatedFindings(chain) };
     }
     case 'causes': {
-      const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);
+      const scenario = await loadScenarioOf(repro, load);
       return failuresInRun(repro, { scenario, host, simulate: inMacrotask, locate: locatedSuspects }, job);
     }
     case 'event':

@@ -64,6 +64,12 @@ describe('an error trace of TLC is a counterexample', () => {
     expectCounterexample(follow(`CONSTANTS _TTraceLassoStart\n_prop ==\n  ~(TRUE)\n${states}`), TEMPORAL, LOOP);
   });
 
+  it('in a trace module that does not restate the error', () => {
+    const module = '---- MODULE M_TETrace ----\ntrace ==\n<<([term |-> <<0, 0, 0>>]), ([term |-> <<0, 1, 0>>])>>\n----';
+    expectCounterexample(follow(module), "the model's error");
+    expectCounterexample(follow(`CONSTANTS _TTraceLassoStart\n${module}`), TEMPORAL, LOOP);
+  });
+
   it('unlike a file of the simulator', () => {
     expectOrdinaryTrace(follow('STATE_1 ==\nterm = <<0, 0, 0>>\n\nSTATE_2 ==\nterm = <<0, 1, 0>>\n'));
   });

@@ -15,6 +15,11 @@ export interface CustomOptionRule {
   /** The valid values as a noun phrase, such as `a list of node names`, for error messages and `splitbrain list`. */
   readonly expected: string;
   accepts(value: unknown): boolean;
+  /**
+   * Returns the names of the nodes in a value that `accepts` has passed. If the scenario has no such node, the result
+   * lists the option as not checked, and gets no ✓.
+   */
+  nodesIn?(value: unknown): readonly string[];
 }
 
 /** The valid values of one option, given as a list, a numeric range or a predicate. */

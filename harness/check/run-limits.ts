@@ -7,6 +7,7 @@ import type { Scenario } from '../schema/scenario.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import { historyLimits, type CheckLimit } from './history/history-limits.js';
 import { historyCheckOf } from './history/history-checks.js';
+import { unknownOptionNodes } from './option-nodes.js';
 import { declaredLimits } from './to-do.js';
 
 export interface RunResults {
@@ -25,7 +26,7 @@ export function runLimits(scenario: Scenario, { result, judgement, boundaries }:
       limits.push({ check: `some copies of ${part}`, reason: own.open! });
   if (isComposed(scenario.protocol) && (scenario.network?.duplicate ?? 0) > 0)
     limits.push({ check: 'duplicated calls', reason: 'the network never duplicates a call between parts' });
-  limits.push(...declaredLimits(scenario));
+  limits.push(...unknownOptionNodes(scenario), ...declaredLimits(scenario));
   return [...limits, ...(judgement?.verdict === 'violation' ? [] : crashLimits(scenario, result))];
 }
 

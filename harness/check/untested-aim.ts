@@ -2,6 +2,7 @@ import type { NotChecked } from '../../engine/index.js';
 import type { GapSubject } from '../reach/gaps.js';
 import { isDisabledBug } from '../run/disabled-bug.js';
 import { isUnchangedMembership } from './membership-coverage.js';
+import { isUnknownOptionNode } from './option-nodes.js';
 import { isToDo } from './to-do.js';
 
 /** Something that a user sets out to test. */
@@ -13,6 +14,7 @@ interface Aim {
 
 const AIMS: readonly Aim[] = [
   { isMissedIn: isDisabledBug, says: 'the planted bug is disabled' },
+  { isMissedIn: isUnknownOptionNode, says: 'an option names an unknown node' },
   { isMissedIn: isToDo, says: 'the scenario has a "to do"' },
   { isMissedIn: isUnchangedMembership, says: 'the members never changed' },
 ];

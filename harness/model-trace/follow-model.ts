@@ -1,4 +1,5 @@
 import type { AnyProtocol, HostServices, NotChecked } from '../../engine/index.js';
+import { unknownOptionNodes } from '../check/option-nodes.js';
 import { openToDos } from '../check/to-do.js';
 import { disabledBug } from '../run/disabled-bug.js';
 import type { InferredStep } from './infer-steps.js';
@@ -129,7 +130,11 @@ function resultOf(trace: ModelTrace, replay: Replay, steps: number, end: Stop | 
   const account = replay.account();
   const { checked, inferred } = account;
   const { scenario, simulation } = replay.run;
-  const aims = [...disabledBug(scenario, simulation.system.config.bug), ...openToDos(scenario)];
+  const aims = [
+    ...disabledBug(scenario, simulation.system.config.bug),
+    ...unknownOptionNodes(scenario),
+    ...openToDos(scenario),
+  ];
   const notChecked = [...aims, ...account.notChecked, ...trace.leftOut];
   const common = {
     checked,

@@ -1,5 +1,6 @@
 import { UsageError, type AnyProtocol, type HostServices, type NotChecked } from '../../engine/index.js';
 import { notCheckedIn } from '../check/coverage.js';
+import { unknownOptionNodes } from '../check/option-nodes.js';
 import { disabledBug } from '../run/disabled-bug.js';
 import { ScenarioFileError } from '../schema/yaml.js';
 import type { Result } from './actions.js';
@@ -69,7 +70,7 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
   const written: string[] = [];
   let difference: ScriptDifference | null = null;
   let next = 0;
-  const notChecked = disabledBug(scenario, bug);
+  const notChecked = [...disabledBug(scenario, bug), ...unknownOptionNodes(scenario)];
   let compared = 0;
   for (const step of steps) {
     const result = outputOf(step, run, answers, file);

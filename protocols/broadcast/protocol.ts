@@ -63,7 +63,11 @@ export const broadcast = defineProtocol<Broadcast>({
   },
   validOptions: {
     order: ['best-effort', 'reliable', 'fifo', 'causal', 'total'],
-    chat: { expected: 'a list of posts, each with an author, atMs and a text of its own', accepts: isChat },
+    chat: {
+      expected: 'a list of posts, each with an author, atMs and a text of its own',
+      accepts: isChat,
+      nodesIn: (chat) => (chat as readonly { author: string }[]).map(({ author }) => author),
+    },
   },
   durable: () => ({ sent: 0, delivered: [], held: [], positions: new Map() }),
   onStart(node, { reason }) {

@@ -15,11 +15,19 @@ export const NON_EMPTY_STRING: CustomRule = {
   accepts: (value) => typeof value === 'string' && value !== '',
 };
 
-export const NODE_NAME: CustomRule = { ...NON_EMPTY_STRING, expected: 'a node name' };
+export const NODE_NAME: CustomRule = {
+  ...NON_EMPTY_STRING,
+  expected: 'a node name',
+  nodesIn: (name) => [name as string],
+};
 
-export const NODE_NAMES = distinctList('a list of distinct node names', (item) => NODE_NAME.accepts(item));
+export const NODE_NAMES: CustomRule = {
+  ...distinctList('a list of distinct node names', (item) => NODE_NAME.accepts(item)),
+  nodesIn: (names) => names as readonly string[],
+};
 
 export const SOME_NODE_NAMES: CustomRule = {
+  ...NODE_NAMES,
   expected: 'a non-empty list of distinct node names',
   accepts: (value) => NODE_NAMES.accepts(value) && (value as readonly string[]).length > 0,
 };
@@ -44,7 +52,12 @@ export function wholeNumberOrNull(min: number): CustomRule {
 }
 
 export function orNull(rule: CustomRule): CustomRule {
-  return { expected: `${rule.expected}, or null`, accepts: (value) => value === null || rule.accepts(value) };
+  const { expected, accepts, nodesIn } = rule;
+  return {
+    expected: `${expected}, or null`,
+    accepts: (value) => value === null || accepts(value),
+    ...(nodesIn && { nodesIn: (value) => (value === null ? [] : nodesIn(value)) }),
+  };
 }
 
 export function distinctList(expected: string, acceptsItem: (item: unknown) => boolean): CustomRule {

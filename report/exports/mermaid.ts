@@ -1,3 +1,4 @@
+import { counted } from '../../checkers/values.js';
 import { mermaidOf, type DiagramLink } from '../../diagnosis/explain/mermaid.js';
 import { isSocketPacket, packetInWords } from '../../diagnosis/explain/programs/packet-in-words.js';
 import { inWords } from '../../diagnosis/explain/words.js';
@@ -32,10 +33,13 @@ export function mermaidText(
     .map(({ place, link }): DiagramLink => ({ time: timeOf(place), ...link }))
     .filter(({ time }) => time >= from && time <= until);
   const more = links.length - LINKS_MAX;
-  const ending: DiagramLink = {
-    time: links[LINKS_MAX]?.time ?? until,
-    at: [],
-    did: `${more} more events omitted; export a shorter time range`,
-  };
-  return `${mermaidOf({ links: more > 0 ? [...links.slice(0, LINKS_MAX), ending] : links })}\n`;
+  const time = links[LINKS_MAX]?.time ?? until;
+  const heartbeats = messages.legs.filter(
+    (leg) => background.has(leg) && timeOf(leg.endedAt) >= from && timeOf(leg.endedAt) <= until,
+  ).length;
+  const omissions = [
+    ...(heartbeats > 0 ? [`${counted(heartbeats, 'heartbeat')} omitted`] : []),
+    ...(more > 0 ? [`${more} more events omitted; export a shorter time range`] : []),
+  ].map((did): DiagramLink => ({ time, at: [], did }));
+  return `${mermaidOf({ links: [...links.slice(0, LINKS_MAX), ...omissions] })}\n`;
 }

@@ -3,11 +3,11 @@ import { counted } from '../../checkers/values.js';
 import { formatDuration } from '../../engine/time.js';
 import type { Stretch } from '../exports/stretch.js';
 import type { FaultBand } from '../model/faults.js';
-import type { MessageLeg } from '../model/messages.js';
 import { laneOrder } from '../model/parts.js';
 import type { RunModel } from '../model/run-model.js';
 import { describeFault } from '../model/sentences.js';
 import { arrowLabels, type TakenLine } from './arrow-labels.js';
+import { drawnMessages } from './drawn-messages.js';
 import {
   arrowOf,
   drawArrow,
@@ -38,10 +38,7 @@ const SAMPLE = 32;
 const TOP = 64;
 const LEADER_FONT_SIZE = 10.5;
 const LEGEND_ROW = 18;
-/**
- * The maximum number of messages to draw, since more would make the diagram unreadable. Heartbeats are omitted first.
- */
-const MESSAGES_MAX = 400;
+const OMITTED_LABEL = 'messages omitted';
 
 interface Layout {
   readonly model: RunModel;
@@ -59,7 +56,7 @@ interface Layout {
 export function runPicture(model: RunModel, stretch: Stretch): string {
   const { from, until } = stretch;
   const names = laneOrder(model);
-  const legs = legsIn(model, stretch);
+  const { legs, omissions, cutAt } = drawnMessages(model, stretch);
   const isLabelled = legs.length <= LABELLED_MAX;
   const roomy = Math.min(LABELLED_LANE, Math.floor(LABELLED_HEIGHT_MAX / names.length));
   const lane = isLabelled ? Math.max(LANE, roomy) : LANE;
@@ -94,6 +91,7 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
   const { labels, unlabelled } = arrowLabels(model, isLabelled ? arrows : [], frame);
   const legend = legendLayout([
     ...legendOf(pens, arrows, unlabelled),
+    ...omissions.map((name) => ({ name })),
     ...(faultLabels.note ? [{ name: faultLabels.note }] : []),
   ]);
   return pictureText(
@@ -103,6 +101,7 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
       </Label>
       {copyBands(places)}
       <TimeAxis from={from} until={until} x={ofTime} top={top} y={bottom + 8} />
+      {cutAt !== undefined && omittedBand(places, ofTime(cutAt))}
       {faults.map((fault) => faultOf(places, fault))}
       {drawFaultLabels(faultLabels, top - 24)}
       {names.map((name) => laneOf(places, name))}
@@ -145,6 +144,28 @@ function faultOf({ x, top, bottom }: Layout, { beginsAt, endsAt }: FaultBand): J
   );
 }
 
+/** Shades the time in which messages are omitted, so that the nodes do not seem to be silent. */
+function omittedBand({ top, bottom }: Layout, left: number): JSX.Element {
+  const fitsLabel = RIGHT - left > textWidth(OMITTED_LABEL, LEADER_FONT_SIZE) + 12;
+  return (
+    <>
+      <rect
+        x={left}
+        y={top - 6}
+        width={tenths(RIGHT - left)}
+        height={bottom - top}
+        fill={INK.line}
+        fill-opacity="0.25"
+      />
+      {fitsLabel && (
+        <Label x={left + 6} y={bottom - 10} size={LEADER_FONT_SIZE}>
+          {OMITTED_LABEL}
+        </Label>
+      )}
+    </>
+  );
+}
+
 function laneOf(places: Layout, name: string): JSX.Element {
   const { model, x, y } = places;
   const { roles = [], statuses = [] } = model.lanes.get(name) ?? {};
@@ -184,18 +205,6 @@ function leadersOf(places: Layout, name: string): (TakenLine & { readonly text: 
   return labels;
 }
 
-function legsIn({ messages, background, lastAt, timeOf }: RunModel, { from, until }: Stretch): readonly MessageLeg[] {
-  const legs: MessageLeg[] = [];
-  messages.overlapping(lastAt(from - 1), lastAt(until), (leg) => {
-    const sent = timeOf(leg.sentAt);
-    const ended = timeOf(leg.endedAt);
-    // A message that a node delivers to itself at once would be an arrowhead without a line.
-    const isPoint = leg.from === leg.to && sent === ended;
-    if (sent < until && (ended > from || sent >= from) && !isPoint) legs.push(leg);
-  });
-  return (legs.length > MESSAGES_MAX ? legs.filter((leg) => !background.has(leg)) : legs).slice(0, MESSAGES_MAX);
-}
-
 /** An entry of the legend. `sample` draws its symbol from a point on. */
 interface LegendItem {
   readonly name: string;
@@ -217,7 +226,8 @@ function legendOf(pens: readonly MessagePen[], arrows: readonly MessageArrow[], 
       sample: ({ x, y }) => drawEnding(state, { x: x + SAMPLE - 4, y }, 0, INK.text),
     }));
   const note = { name: `(no room to label ${counted(unlabelled, 'message')})` };
-  return [...types, ...endings, ...(unlabelled > 0 ? [note] : [])];
+  const moreTypes = { name: `(and ${counted(pens.length - types.length, 'more type')})` };
+  return [...types, ...(pens.length > types.length ? [moreTypes] : []), ...endings, ...(unlabelled > 0 ? [note] : [])];
 }
 
 /** Arranges the legend in rows. One row is not enough for labels such as `200 POST /orders/:id`. */

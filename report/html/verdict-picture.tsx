@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { EvidenceBand } from '../../checkers/report/bands.js';
 import type { EvidenceArrow, EvidenceBar, EvidenceData, EvidenceFinding } from '../../checkers/report/evidence-data.js';
+import { counted } from '../../checkers/values.js';
 import { linesOf } from '../text/layout.js';
 import { arrowBetween, type BarPlace } from './arrow.js';
 import { INK, Picture, TimeAxis, Label } from './picture.js';
@@ -49,7 +50,9 @@ export function VerdictPicture({ data }: { readonly data: EvidenceData }): JSX.E
 
 function everything({ bars }: EvidenceData): EvidenceFinding {
   const operations = bars.slice(0, BARS_MAX).map(({ id }) => id);
-  return { title: '', says: '', operations, fitsNowhere: -1, orders: [], steps: [], arrows: [] };
+  const says =
+    bars.length > BARS_MAX ? `Only the first ${BARS_MAX} of ${counted(bars.length, 'operation')} are drawn.` : '';
+  return { title: '', says, operations, fitsNowhere: -1, orders: [], steps: [], arrows: [] };
 }
 
 interface Drawn {

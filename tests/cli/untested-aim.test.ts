@@ -17,7 +17,8 @@ place.write(
    };
    export const protocol = defineProtocol({
      name: 'registry',
-     options: { isFrozen: false, hasCache: true },
+     options: { isFrozen: false, hasCache: true, observer: 'n2' },
+     validOptions: { observer: { expected: 'a name', accepts: () => true, nodesIn: (name) => [name] } },
      bugs: { harmless: { summary: 'x', property: 'progress', disabled: ({ hasCache }) => (hasCache ? null : 'there is no cache') } },
      durable: () => ({ index: 0, voters: ['n1'] }),
      position: ({ durable: { index, voters } }) => ({ index, voters }),
@@ -91,6 +92,13 @@ describe.each([
     commands: [...RUNS, ...SEARCHES, EXPLORE],
   },
   {
+    name: 'misspelled',
+    fields: { options: { observer: 'N2' } },
+    says: 'an option names an unknown node',
+    gap: 'there is no node "N2"',
+    commands: [...RUNS, ...SEARCHES, EXPLORE],
+  },
+  {
     name: 'frozen',
     fields: { ...MEMBERSHIP, options: { isFrozen: true } },
     says: 'the members never changed',
@@ -135,4 +143,14 @@ it('a script and a model trace get no ✓ with a disabled bug', async () => {
   place.write('steps.txt', 'Stop\n');
   for (const command of ['script zab.txt', 'follow steps.txt --map map.yaml'])
     expect(await outputOf(command), command).toMatch(/^! .*the planted bug is disabled\n/);
+});
+
+it('a script and a model trace get no ✓ if an option names an unknown node', async () => {
+  const header = 'protocol: paxos\noptions: { acceptors: [n1, n2, N3] }\n';
+  place.write('paxos.txt', `${header}\nshow n1.acceptor\n`);
+  await outputOf('script paxos.txt --update');
+  place.write('paxos-map.yaml', `${header}actions: { Stop: crash n1 }\n`);
+  place.write('steps.txt', 'Stop\n');
+  for (const command of ['script paxos.txt', 'follow steps.txt --map paxos-map.yaml'])
+    expect(await outputOf(command), command).toMatch(/^! .*an option names an unknown node\n/);
 });

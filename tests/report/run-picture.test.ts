@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { ms } from '../../engine/index.js';
+import { evidenceData, kv } from '../../checkers/index.js';
+import { ms, type HistoryEvent } from '../../engine/index.js';
+import { mermaidText } from '../../report/exports/mermaid.js';
+import { evidenceSvg } from '../../report/html/evidence-svg.js';
 import { runPicture } from '../../report/html/run-picture.js';
 import { runModelOf } from './run-model-of.js';
 
@@ -30,4 +33,43 @@ it('slants the messages that are lost as they are sent, and puts each cross betw
   expect(lanes.length).toBeGreaterThanOrEqual(5);
   expect(crosses.filter(([, , y]) => lanes.includes(Number(y)))).toEqual([]);
   expect(picture).not.toMatch(/d="M([\d.]+) [\d.]+L\1 /);
+});
+
+it.each([
+  { scenario: 'raft/leader-crash', untilMs: 10_000, notes: ['heartbeats', 'messages'] },
+  { scenario: 'raft/leader-crash', untilMs: 300, notes: [] },
+])('accounts for every message of $scenario until $untilMs ms', ({ scenario, untilMs, notes }) => {
+  const model = runModelOf(scenario);
+  const picture = runPicture(model, { from: 0, until: ms(untilMs) });
+  const sent = model.messages.legs.filter(({ from, to, sentAt }) => from !== to && model.timeOf(sentAt) < ms(untilMs));
+  const drawn = picture.match(/<path d="M[^>]*><title>/g)!.length;
+  const omitted = [...picture.matchAll(/omitted: ([\d,]+) (\w+)/g)];
+  expect(omitted.map(([, , what]) => what)).toEqual(notes);
+  expect(omitted.reduce((sum, [, count]) => sum + Number(count!.replaceAll(',', '')), drawn)).toBe(sent.length);
+  expect(picture.includes('>messages omitted<')).toBe(notes.includes('messages'));
+});
+
+it('counts the heartbeats that a sequence diagram omits', () => {
+  const diagramOf = (scenario: string): string => mermaidText(runModelOf(scenario), { from: 0, until: ms(1_000) });
+  expect(diagramOf('raft/intro')).toMatch(/\d+ heartbeats omitted/);
+  expect(diagramOf('two-phase-commit/intro')).not.toContain('heartbeat');
+});
+
+it('says that the picture of a long history has only its first operations', () => {
+  const pictureOfWrites = (length: number): string => {
+    const history = Array.from({ length: 2 * length }, (_, index): HistoryEvent => {
+      return {
+        index,
+        time: index,
+        process: 0,
+        type: index % 2 === 0 ? 'invoke' : 'ok',
+        f: 'write',
+        key: 'x',
+        value: 1,
+      };
+    });
+    return evidenceSvg(evidenceData({ history, model: kv }));
+  };
+  expect(pictureOfWrites(201)).toContain('Only the first 200 of 201 operations');
+  expect(pictureOfWrites(200)).not.toContain('Only the first');
 });

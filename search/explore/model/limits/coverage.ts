@@ -1,3 +1,4 @@
+import { unknownOptionNodes } from '../../../../harness/check/option-nodes.js';
 import { openToDos } from '../../../../harness/check/to-do.js';
 import { disabledBug } from '../../../../harness/run/disabled-bug.js';
 import { compareText } from '../../../../checkers/values.js';
@@ -59,6 +60,7 @@ export function modelCoverageOf(model: ExploredModel, scenario: Scenario, reache
     goalsNeverRegained: goalsIn(model.setup, reached.goals.neverRegained),
     notChecked: [
       ...disabledBug({ ...model.setup.config, faults: [] }, model.setup.config.bug),
+      ...unknownOptionNodes(scenario),
       ...openToDos(scenario),
       ...invariants.notChecked,
       ...(scenario.prefix?.omitted ?? []),

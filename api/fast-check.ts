@@ -108,7 +108,7 @@ export function workloads(scenario: Scenario, bounds: Bounds = {}): fc.Arbitrary
           const filled = filledIn(args, (variable) => (variable === '$key' && key > 0 ? keyName(key) : variable));
           return {
             at,
-            client: `c${client}`,
+            client: kind.by?.[client % kind.by.length] ?? `c${client}`,
             request,
             args: filled,
             ...(keep === undefined ? {} : { keep }),

@@ -12,8 +12,10 @@ export { OnlineLinearizability, type OnlineAnswer, type OnlineOptions } from './
 export { certificateFault } from './linearizability/certificate.js';
 
 // Built-in and custom models.
+export { defineModel, type StepsDefinition } from './models/define-model.js';
+export type { MachineDefinition } from './models/machine.js';
+export { historyFor } from './models/history-for.js';
 export {
-  defineModel,
   modelWith,
   ModelOptionError,
   type AnyModel,

@@ -1,5 +1,6 @@
 import { isRecord } from '../collections/objects.js';
 import type { Value } from '../engine/history.js';
+import { hexOf } from './history/plain-values.js';
 import { legible } from './report/legible.js';
 
 /** The encoding of EDN sets, and of EDN maps with non-string keys. Both are unordered. */
@@ -17,8 +18,8 @@ export function elementsOf(value: Value | undefined): readonly Value[] | undefin
 
 /**
  * Returns a canonical string for use as a map key: two values have the same string if and only if they are equal. The
- * order of object keys and set elements is ignored, and `1`, `1n` and `'1'` are distinct. Maps and Sets are supported
- * because a model's state may use them.
+ * order of object keys and set elements is ignored, and `1`, `1n` and `'1'` are distinct. Maps, sets and bytes are
+ * supported because a model's state may use them.
  *
  * @throws TypeError for functions, symbols and class instances, which cannot be compared by content.
  */
@@ -47,6 +48,7 @@ function canonicalObject(value: object): string {
     return `Map{${pairs.sort(compareText).join()}}`;
   }
   if (value instanceof Set) return `Set{${[...value].map(canonical).sort(compareText).join()}}`;
+  if (ArrayBuffer.isView(value)) return `0x${hexOf(value as Uint8Array)}`;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     throw new TypeError(

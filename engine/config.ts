@@ -18,6 +18,7 @@ import type { HostEnvironment, TraceEvent, TraceLevel } from './trace/record.js'
 import type { SystemCall } from './programs/system-calls.js';
 import type { GivenState } from './protocol/given-state.js';
 import type { DeniedHazards, MetHazard } from './programs/hazard.js';
+import type { Plain } from './protocol/shape.js';
 
 /**
  * Network behaviour: a default rule for all links, and exceptions in `links`. If several exceptions match, the last one
@@ -261,6 +262,18 @@ export interface SimulationConfig {
   readonly until: Micros;
   /** @internal */
   readonly finalPhase?: FinalPhaseConfig;
+  /**
+   * True if a refusal is an answer that the specification requires, so that the request counts as served.
+   *
+   * @internal
+   */
+  readonly isAnswer?: ((request: string, args: Plain, error: string) => boolean) | undefined;
+  /**
+   * Records which requests reached a node, and the replies that were sent.
+   *
+   * @internal
+   */
+  readonly recordsFates?: boolean | undefined;
   readonly budget?: Budget;
   /** Default `direct`. */
   readonly executionMode?: ExecutionMode;

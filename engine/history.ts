@@ -1,3 +1,4 @@
+import type { Plain } from './protocol/shape.js';
 import type { Micros } from './time.js';
 
 /** A value that a client sent or received. Imported histories use `bigint` for integers that do not fit in a double. */
@@ -21,12 +22,31 @@ export interface HistoryEvent {
   readonly f: string;
   /** The key of the object that the operation accesses, if there are several objects. */
   readonly key?: Value;
-  /** The argument (in `invoke`) or the result (in `ok`). */
+  /**
+   * The argument (in `invoke`) or the result (in `ok`), in Jepsen's form. For example, a `write` has only the written
+   * value, and its `ok` repeats that value.
+   */
   readonly value: Value;
   /** The reason for a `fail` or an `info`. */
   readonly error?: string;
   /** The node that received or answered the request, if known. */
   readonly node?: string;
+  /** In the `invoke` entries of a run: all arguments of the request, as the node got them. */
+  readonly args?: Plain;
+  /** In the completions of a run: the value with which the node replied, if it did. `undefined` is recorded as null. */
+  readonly reply?: Plain;
+  /**
+   * In the first event of a run's history file: the settings and facts with which the run was checked.
+   *
+   * @internal
+   */
+  readonly run?: Value;
+  /**
+   * Set on a `fail` whose error the scenario's model specifies, such as a lock's `taken`.
+   *
+   * @internal
+   */
+  readonly isAnswer?: true;
 }
 
 /** A complete history, ordered by `index`. */

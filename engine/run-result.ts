@@ -19,6 +19,7 @@ import type { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
 import type { Ending, HostEnvironment, NotChecked, Violation } from './trace/record.js';
+import type { RunFates } from './clients/request-fates.js';
 
 /** The result of a run. */
 export interface RunResult {
@@ -133,6 +134,8 @@ export interface Activity {
   /** The requests that a client sent again after an attempt with an unknown outcome. */
   readonly retriedRequests: readonly string[];
   readonly retries: readonly Retry[];
+  /** Present if `recordsFates` is set, and the nodes are handlers. */
+  readonly fates?: RunFates;
   readonly lastSuccessAt: Micros;
   /** The functions of the clients' program. */
   readonly offeredRequests: readonly string[];
@@ -142,7 +145,7 @@ export interface Activity {
   readonly storageFaults?: readonly StorageFault[];
 }
 
-export function activityOf({ nodes, clients, os, lifecycle }: System): Activity {
+export function activityOf({ nodes, clients, os, lifecycle, kernel: { fates } }: System): Activity {
   const { retried, retries, offered, lastSuccessAt } = clients.seen.ledger;
   // An incarnation ends with a crash, so a node that is down has one more than it has restarts.
   const hasRestarted = (node: number): boolean => nodes.incarnation[node]! > (nodes.isUp(node) ? 0 : 1);
@@ -150,6 +153,7 @@ export function activityOf({ nodes, clients, os, lifecycle }: System): Activity 
     restartedNodes: nodes.ids.filter((_, node) => hasRestarted(node)),
     retriedRequests: [...retried],
     retries: [...retries],
+    ...(fates !== null && { fates: { byInvocation: fates.byInvocation, positions: fates.positions } }),
     lastSuccessAt,
     offeredRequests: [...offered],
     storageFaults: [

@@ -2,6 +2,7 @@
 export type { Warning, WarningKind } from './warnings/warning.js';
 export type { Stall } from './liveness/stalls.js';
 export type { BoundaryJudgement } from './check/boundaries.js';
+export type { ClientOperation, HistoryFunction } from './check/history/function-check.js';
 export {
   defineScenario,
   ScenarioError,

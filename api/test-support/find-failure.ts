@@ -1,11 +1,12 @@
 import { shrink, tryRepro, writtenOut, type Repro, type ShrinkHost, type ShrinkState } from '../../diagnosis/index.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
-import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
+import { addedTotals, areFewUndecided, totalsOfRun, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../diagnosis/shrink/confirmed-digest.js';
 import { rethrowWithSeed } from '../../runner/workers/jobs/rethrow-with-seed.js';
 import type { Added, Scenario, Settings } from '../../harness/index.js';
 import { simulate, simulateFailure } from './simulate.js';
 import type { OutsideState } from '../../harness/instances/outside-state.js';
+import { counted } from '../../checkers/values.js';
 
 export interface SeedRun {
   readonly seed: string;
@@ -37,8 +38,8 @@ const SHRINK_MS = 10_000;
 /**
  * Runs seeds in this thread until one fails.
  *
- * @returns the first failing seed or, if none fails, the first undecided seed. If all seeds pass, returns the coverage
- *   of each check, and the runs that had warnings.
+ * @returns the first failing seed or, if none fails, the first undecided seed, unless those are few. Otherwise,
+ *   returns the coverage of each check, and the runs that had warnings.
  */
 export async function findFailure(
   runs: readonly SeedRun[],
@@ -46,7 +47,7 @@ export async function findFailure(
 ): Promise<FoundFailure | { readonly checks: readonly CheckTotal[]; readonly warned: readonly SeedOutcome[] }> {
   const warned: SeedOutcome[] = [];
   let checks: readonly CheckTotal[] = [];
-  let undecided: FoundFailure | null = null;
+  const undecided: FoundFailure[] = [];
   for (const run of runs) {
     const { seed, scenario, settings, stored } = run;
     let added: Added | undefined;
@@ -57,11 +58,16 @@ export async function findFailure(
     );
     if (outcome.verdict === 'violation' && !isExpected(scenario, outcome.property))
       return { run, outcome, small: await shrunk(scenario, outcome.repro!) };
-    if (outcome.verdict === 'undecided') undecided ??= { run, outcome, small: null, added };
+    if (outcome.verdict === 'undecided') undecided.push({ run, outcome, small: null, added });
     if (outcome.warnings !== undefined) warned.push(outcome);
     checks = addedTotals(checks, outcome.checks ?? []);
   }
-  return undecided ?? { checks, warned };
+  const [first] = undecided;
+  if (first === undefined) return { checks, warned };
+  const needsEveryRun = undecided.some(({ run }) => run.scenario.strict === true || run.stored !== undefined);
+  if (needsEveryRun || !areFewUndecided(undecided.length, runs.length)) return first;
+  const gap = { check: counted(undecided.length, 'undecided run'), reason: first.outcome.message, isRequired: false };
+  return { checks: addedTotals(checks, totalsOfRun([gap])), warned };
 }
 
 function isExpected({ expects }: Scenario, property: string | null): boolean {

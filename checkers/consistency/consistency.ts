@@ -27,6 +27,8 @@ import { RepeatedValues } from './registers/repeated-values.js';
 import { measureElementStaleness } from './collections/stale-elements.js';
 import type { LongestOrder } from './sequential/sequential-search.js';
 import { measureStaleness, type Staleness } from './registers/staleness.js';
+import { historyForMachine } from '../models/history-for.js';
+import { withRealOperations } from '../models/own-steps.js';
 
 /** The verdict for one consistency level. */
 export interface LevelVerdict {
@@ -105,6 +107,10 @@ export interface ConsistencyResult extends Spent {
  * ```
  */
 export function consistency(history: History, model: AnyModel, options: ConsistencyOptions = {}): ConsistencyResult {
+  return withRealOperations(model, (watched) => checkLevels(historyForMachine(model, history), watched, options));
+}
+
+function checkLevels(history: History, model: AnyModel, options: ConsistencyOptions): ConsistencyResult {
   const asked = options.levels ?? CONSISTENCY_LEVELS;
   const levels = [...new Set(asked.map((name) => currentName(consistencyNamed(name))))];
   const operations = operationsOf(history);

@@ -27,6 +27,7 @@ import type { LongestOrder } from './sequential/sequential-search.js';
 import { checkStrictly } from './strict/strict-linearizability.js';
 import { sessionGuarantee } from './registers/session-guarantees.js';
 import { boundedStaleness, regular, safe } from './registers/staleness.js';
+import { orderOfLists } from './sequential/list-order.js';
 
 /** These levels check each read separately against real time. */
 const PER_READ_LEVELS: ReadonlySet<WeakLevel> = new Set(['regular', 'safe', 'bounded-staleness']);
@@ -124,7 +125,10 @@ export class LevelChecker {
 
   private searched(meter: BudgetMeter): LevelOutcome {
     if (this.isLinearizable(meter)) return 'ok';
-    const outcome = sequentialOrder(this.model, this.operations, { meter });
+    const outcome = sequentialOrder(this.model, this.operations, {
+      meter,
+      after: orderOfLists(this.model, this.operations),
+    });
     if (outcome.verdict === 'violation') return { explain: () => minimiseUnorderable(this.model, outcome.part, meter) };
     return outcome.verdict === 'ok' ? 'ok' : { unjudged: outcome.exhausted, longest: outcome.longest };
   }

@@ -3,7 +3,19 @@ import { isList, nearestName } from '../values.js';
 
 /** The event types and field names shared by all event-based formats. */
 export const TYPES: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
-const FIELDS: readonly string[] = ['index', 'time', 'type', 'process', 'f', 'key', 'value', 'error', 'node'];
+const FIELDS: readonly string[] = [
+  'index',
+  'time',
+  'type',
+  'process',
+  'f',
+  'key',
+  'value',
+  'error',
+  'node',
+  'args',
+  'reply',
+];
 
 /** A placeholder for a missing process, replaced by `withProcesses` once all events have been read. */
 export const NO_PROCESS = -1;

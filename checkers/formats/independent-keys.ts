@@ -38,9 +38,10 @@ export function withKeys(history: History): HistoryEvent[] {
   return history.map((event) => {
     if (event.process === 'nemesis') return event;
     const [key, value] = event.value as unknown as readonly [Value, Value];
-    const { index, time, type, process, f, error, node } = event;
+    const { index, time, type, process, f, error, node, args, reply } = event;
     // Most events have no other fields, and listing the fields is twice as fast as a spread.
-    if (error === undefined && node === undefined) return { index, time, type, process, f, key, value };
+    if ((error ?? node) === undefined && args === undefined && reply === undefined)
+      return { index, time, type, process, f, key, value };
     return { ...event, key, value };
   });
 }

@@ -3,6 +3,7 @@ import { nameOf, plain, writeEdn } from './edn-value.js';
 import { EdnReader, type Edn, type EdnEntry, type EdnLimits } from './edn.js';
 import { isNemesis, isTransaction, misspelling, NO_PROCESS, typeNamed, type LocatedEvent } from './event-shape.js';
 import type { Text } from './text-window.js';
+import { decodePlain } from '../history/plain-values.js';
 
 export const NS_PER_US = 1_000;
 const HINT = 'An event is a map such as {:index 0 :time 3291485317 :type :invoke :process 0 :f :read :value nil}.';
@@ -75,6 +76,9 @@ class EventMap {
       value,
       ...(error !== undefined && error !== null && { error: typeof error === 'string' ? error : writeEdn(error) }),
       ...(typeof node === 'string' && { node }),
+      ...(this.fields.has('args') && { args: decodePlain(this.value('args')) }),
+      ...(this.fields.has('reply') && { reply: decodePlain(this.value('reply')) }),
+      ...(this.position === 0 && this.has('run') && { run: this.value('run')! }),
     };
   }
 

@@ -1,4 +1,5 @@
 import type { HistoryEvent, Value } from '../../engine/history.js';
+import { decodePlain } from '../history/plain-values.js';
 import { isValueRecord, showValue } from '../values.js';
 import { writeEdn } from './edn-value.js';
 import { isNemesis, isTransaction, misspelling, NO_PROCESS, typeNamed, TYPES } from './event-shape.js';
@@ -98,6 +99,16 @@ class EventFields {
       value: plain,
       ...(isPresent(error) && { error: isText(error) ? error : writeEdn(this.value('error')) }),
       ...(isPresent(node) && { node: isText(node) ? node : this.wrong('node', 'a node name') }),
+      ...this.fieldsOfRun(position),
+    };
+  }
+
+  /** Returns the fields that only the history of a run has. */
+  private fieldsOfRun(position: number): Pick<HistoryEvent, 'args' | 'reply' | 'run'> {
+    return {
+      ...(this.has('args') && { args: decodePlain(this.value('args')) }),
+      ...(this.has('reply') && { reply: decodePlain(this.value('reply')) }),
+      ...(position === 0 && this.has('run') && { run: this.value('run') }),
     };
   }
 

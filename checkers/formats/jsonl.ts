@@ -1,4 +1,5 @@
 import type { History, HistoryEvent } from '../../engine/history.js';
+import { encodePlain } from '../history/plain-values.js';
 import type { LocatedEvent } from './event-shape.js';
 import { JsonEvents } from './json-event.js';
 import { valueToJson } from './json-value.js';
@@ -34,8 +35,10 @@ export class JsonlReader {
 /** Serializes one event as a JSON line, without the newline. */
 export function jsonlLine(event: HistoryEvent): string {
   const { index, time, type, process, f, error, node } = event;
-  const key = event.key === undefined ? undefined : valueToJson(event.key);
-  return JSON.stringify({ index, time, type, process, f, key, value: valueToJson(event.value), error, node });
+  const [key, value, args, reply, run] = [event.key, event.value, event.args, event.reply, event.run].map((field) =>
+    field === undefined ? undefined : valueToJson(encodePlain(field)),
+  );
+  return JSON.stringify({ index, time, type, process, f, key, value, error, node, args, reply, run });
 }
 
 /** Serializes a history in splitbrain's own format, with one JSON event per line. */

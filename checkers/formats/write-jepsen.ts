@@ -1,4 +1,5 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
+import { encodePlain } from '../history/plain-values.js';
 import { isList } from '../values.js';
 import { writeEdn } from './edn-value.js';
 import { writesKeysAsPairs } from './independent-keys.js';
@@ -19,8 +20,8 @@ const STEPS: ReadonlyMap<string, string> = new Map([
  * Formats an event's value. Micro-operation names become keywords, as Elle expects: `[[:append "x" 1] [:r "x" nil]]`.
  */
 function valueOf({ f, value }: HistoryEvent): string {
-  if (f !== 'txn' || !isList(value)) return writeEdn(value);
-  const steps = value.map((step) => {
+  if (f !== 'txn' || !isList(value)) return writeEdn(encodePlain(value));
+  const steps = value.map(encodePlain).map((step) => {
     if (!isList(step) || typeof step[0] !== 'string') return writeEdn(step);
     return `[${[keyword(STEPS.get(step[0]) ?? step[0]), ...step.slice(1).map(writeEdn)].join(' ')}]`;
   });
@@ -39,6 +40,9 @@ export function jepsenLine(event: HistoryEvent, independent = false): string {
     ...commonFields(event, independent),
     ...(event.error === undefined ? [] : [`:error ${writeEdn(event.error)}`]),
     ...(event.node === undefined ? [] : [`:node ${writeEdn(event.node)}`]),
+    ...(event.args === undefined ? [] : [`:args ${writeEdn(encodePlain(event.args))}`]),
+    ...(event.reply === undefined ? [] : [`:reply ${writeEdn(encodePlain(event.reply))}`]),
+    ...(event.run === undefined ? [] : [`:run ${writeEdn(event.run)}`]),
   ];
   return `{${fields.join(', ')}}`;
 }

@@ -1,4 +1,5 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
+import type { Plain } from '../../engine/protocol/shape.js';
 import type { Micros } from '../../engine/time.js';
 import { paired, UNENDED, type EndVisitor, type Pairing } from './pairing.js';
 import { assertWellFormed } from './well-formed.js';
@@ -13,6 +14,8 @@ export interface Operation {
   readonly key: Value | undefined;
   /** The value of the invocation. */
   readonly input: Value;
+  /** All arguments of the request, as the node got them. Absent in a history from another tool. */
+  readonly args?: Plain;
   /** The value of the completion. Undefined unless `outcome` is `ok`. */
   readonly output: Value | undefined;
   /**
@@ -96,6 +99,7 @@ function operationAt(event: HistoryEvent, call: number, end: HistoryEvent | unde
     f: event.f,
     key: event.key,
     input: event.value,
+    args: event.args,
     output: end?.type === 'ok' ? end.value : undefined,
     outcome: outcomeOf(end),
     error: end?.error,

@@ -2,7 +2,7 @@ import type { History } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { counts, type AnyModel } from '../models/model.js';
 import { withOnly, type Claimed } from '../models/omittable.js';
-import { after, afterAny, eachKind, foreseen, stepsOf, stepwise } from '../models/steps.js';
+import { after, afterAny, foreseen, nextSteps, stepsOf, stepwise } from '../models/steps.js';
 import { canonical, sameValue } from '../values.js';
 import type { KeyVerdict, LinearizabilityResult } from './verdict.js';
 import { partsOf } from './parts.js';
@@ -48,7 +48,7 @@ export function partFault(model: AnyModel, own: readonly Operation[], { evidence
     if (places.some(({ left }) => (left[0]?.return ?? Infinity) > evidence.cut)) return 'the evidence is linearizable';
     const reached = new Map<string, (typeof places)[0]>();
     for (const { left, state } of places)
-      for (const one of eachKind(left.filter(({ call }) => call < left[0]!.return)))
+      for (const one of nextSteps(model, left))
         for (const next of after(rules, state, one).filter(mayBe)) {
           const rest = left.filter((other) => other !== one);
           reached.set(canonical([rest.map(({ id }) => id), next]), { left: rest, state: next });

@@ -2,6 +2,8 @@ import type { History } from '../../engine/history.js';
 import { merged } from '../history/merged.js';
 import { operationsFrom, operationsOf, pairingOf, type Operation } from '../history/operation.js';
 import { assertKnownOperations, counts, type AnyModel } from '../models/model.js';
+import { historyForMachine } from '../models/history-for.js';
+import { withRealOperations } from '../models/own-steps.js';
 import { registerMonitor } from '../monitors/register.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted } from '../budget.js';
 import { checkByMonitor } from './by-monitor.js';
@@ -54,6 +56,10 @@ export interface CheckOptions {
  * ```
  */
 export function linearizable(history: History, model: AnyModel, options: CheckOptions = {}): LinearizabilityResult {
+  return withRealOperations(model, (watched) => checkKeys(historyForMachine(model, history), watched, options));
+}
+
+function checkKeys(history: History, model: AnyModel, options: CheckOptions): LinearizabilityResult {
   const check = (operations: readonly Operation[]): LinearizabilityResult => {
     assertKnownOperations(model, operations);
     return new Check(model, operations, options).run();

@@ -65,7 +65,7 @@ export function problemOf(model: AnyModel, operations: readonly Operation[], cut
     possible = operations.filter((operation) => !mustHappen(operation));
   }
   const required = stepsOf(model, whole);
-  const kinds = new Kinds(operations.length);
+  const kinds = new Kinds(operations.length, model.tellsOperationsApart === true);
   const n = required.length;
   const kind = new Int32Array(n);
   const pure = new Uint8Array(n);
@@ -138,12 +138,16 @@ class Kinds {
   private last: Operation | undefined;
   private lastCalled = 0;
 
-  constructor(operations: number) {
+  constructor(
+    operations: number,
+    private readonly areAllDistinct: boolean,
+  ) {
     this.asked = new PairTable(operations);
     this.answered = new PairTable(operations);
   }
 
   of(operation: Operation): number {
+    if (this.areAllDistinct) return this.samples.push(operation) - 1;
     const { f, outcome, error, input, output } = operation;
     const { last } = this;
     if (last === undefined || f !== last.f || outcome !== last.outcome || error !== last.error) {

@@ -3,18 +3,25 @@ import type { Operation } from '../history/operation.js';
 import { appendMonitor } from '../monitors/append-list.js';
 import { canonical } from '../values.js';
 import type { Gathered } from './gathered.js';
-import { defineModel } from './model.js';
+import { modelFrom } from './model.js';
 import { readOfList } from './read-of-list.js';
+import { READ, UPDATE } from '../history/signature.js';
 
 /** A list that supports appending a value and reading the whole list. An absent list reads as empty or as null. */
-export const appendList = defineModel<readonly Value[]>({
+export const appendList = modelFrom<readonly Value[]>({
   name: 'append-list',
   summary: 'a list with append and read',
   init: () => [],
   operations: {
-    append: { blind: true, step: (state, operation) => [[...state, operation.input]], about: ({ input }) => input },
+    append: {
+      signature: UPDATE,
+      blind: true,
+      step: (state, operation) => [[...state, operation.input]],
+      about: ({ input }) => input,
+    },
     read: {
       also: ['get', 'r'],
+      signature: READ,
       pure: true,
       step: (state, { output }) => (output === undefined || same(output ?? [], state) ? [state] : []),
       reads: ({ output }) => (output === undefined ? undefined : (output ?? [])),

@@ -1,13 +1,14 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import type { ItemEffect, RoleOf } from '../monitors/items.js';
-import { defineModel, type Monitor, type Model, type OperationRule } from './model.js';
+import { modelFrom, type Monitor, type Model, type OperationRule } from './model.js';
 import { priorityQueueMonitor } from '../monitors/priority-queue.js';
 import { queueMonitor } from '../monitors/queue.js';
 import { stackMonitor } from '../monitors/stack.js';
 import { ValueMap } from '../value-map.js';
 import { compareText, canonical, sameValue } from '../values.js';
 import { failedWith } from './refusal.js';
+import { READ, UPDATE } from '../history/signature.js';
 
 type Contents = readonly Value[];
 
@@ -39,6 +40,7 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
   const without = (contents: Contents, at: number): Contents => contents.filter((_, i) => i !== at);
   const putRule: OperationRule<Contents> = {
     also: put.also,
+    signature: UPDATE,
     blind: true,
     moves: ({ input }) => [input, 1],
     step: (contents, { input }) => [insert(contents, input)],
@@ -47,6 +49,7 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
   };
   const takeRule: OperationRule<Contents> = {
     also: take.also,
+    signature: READ,
     step(contents, operation) {
       if (foundNothing(operation)) return contents.length === 0 ? [contents] : [];
       // An indeterminate removal has no result, so it is legal in any state.
@@ -65,7 +68,7 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
     if (foundNothing(operation)) return 'found-nothing';
     return operation.output === undefined ? undefined : { took: operation.output };
   };
-  return defineModel<Contents>({
+  return modelFrom<Contents>({
     name,
     summary,
     init: () => [],

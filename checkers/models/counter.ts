@@ -2,14 +2,15 @@ import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { counterMonitor, type CounterRole } from '../monitors/counter.js';
 import { showValue } from '../values.js';
-import { defineModel, initially, ModelOptionError, type ModelOptions, type Model } from './model.js';
+import { modelFrom, initially, ModelOptionError, type ModelOptions, type Model } from './model.js';
+import { READ, UPDATE } from '../history/signature.js';
 
 const ADD_NAMES: readonly string[] = ['increment', 'inc'];
 const READ_NAMES: readonly string[] = ['get', 'r'];
 
 function counterGiven(known: ModelOptions): Model<number> {
   const initial = initially(known, 0);
-  return defineModel<number>({
+  return modelFrom<number>({
     name: 'counter',
     summary: 'a counter that starts at 0, with add (increment, decrement) and read',
     init(key) {
@@ -22,10 +23,23 @@ function counterGiven(known: ModelOptions): Model<number> {
     },
     given: (more) => counterGiven({ ...known, ...more }),
     operations: {
-      add: { also: ADD_NAMES, blind: true, step: (state, { input }) => [state + amount(input)], badInput },
-      decrement: { also: ['dec'], blind: true, step: (state, { input }) => [state - amount(input)], badInput },
+      add: {
+        also: ADD_NAMES,
+        signature: UPDATE,
+        blind: true,
+        step: (state, { input }) => [state + amount(input)],
+        badInput,
+      },
+      decrement: {
+        also: ['dec'],
+        signature: UPDATE,
+        blind: true,
+        step: (state, { input }) => [state - amount(input)],
+        badInput,
+      },
       read: {
         also: READ_NAMES,
+        signature: READ,
         pure: true,
         step: (state, { output }) => (output === undefined || (output ?? 0) === state ? [state] : []),
         reads: ({ output }) => countIn(output),

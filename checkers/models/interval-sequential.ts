@@ -1,19 +1,21 @@
 import type { Value } from '../../engine/history.js';
 import { canonical, sameValue } from '../values.js';
-import { defineModel } from './model.js';
+import { modelFrom } from './model.js';
 import { holds } from './set.js';
+import { QUERY } from '../history/signature.js';
 
 /**
  * Write-snapshot: each operation adds a value and returns all values present when it ends. Two overlapping operations
  * may each see the other's value, which no order of atomic operations explains. This task motivated interval-sequential
  * objects (Castañeda, Rajsbaum and Raynal, "Unifying concurrent objects and distributed tasks", JACM 2018).
  */
-export const writeSnapshot = defineModel<ReadonlySet<string>>({
+export const writeSnapshot = modelFrom<ReadonlySet<string>>({
   name: 'write-snapshot',
   summary: 'an operation that adds a value and then returns all values; other operations may run in between',
   init: () => new Set(),
   operations: {
     'write-snapshot': {
+      signature: QUERY,
       begin: (values, { input }) => [new Set([...values, canonical(input)])],
       step: (values, { output }) => (output === undefined || holds(values, output) ? [values] : []),
     },
@@ -38,12 +40,13 @@ const leave = (offers: readonly Offer[], id: number): readonly Offer[] => offers
  * An exchanger: two overlapping `exchange` operations swap their inputs. An operation that finds no partner returns
  * null.
  */
-export const exchanger = defineModel<ExchangerState>({
+export const exchanger = modelFrom<ExchangerState>({
   name: 'exchanger',
   summary: 'two concurrent operations swap their values; an operation that finds no partner returns null',
   init: () => ({ waiting: [], given: [] }),
   operations: {
     exchange: {
+      signature: QUERY,
       begin: ({ waiting, given }, { id, input }) => [
         { waiting: [...waiting, [id, input]], given },
         ...waiting.map(([other, value]) => ({

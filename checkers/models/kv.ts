@@ -4,9 +4,10 @@ import { appendMonitor } from '../monitors/append-list.js';
 import { appendedTextMonitor, type TextRole } from '../monitors/appended-text.js';
 import { canonical, isList, showValue } from '../values.js';
 import type { Gathered } from './gathered.js';
-import { defineModel, initially, type AnyModel, type ModelOptions, type Model, type OperationRule } from './model.js';
+import { modelFrom, initially, type AnyModel, type ModelOptions, type Model, type OperationRule } from './model.js';
 import { casRule, readNames, readRule, writeNames, writeRule } from './register.js';
 import { TextFragments } from './text-fragments.js';
+import { UPDATE } from '../history/signature.js';
 
 /**
  * Appends to a string or a list. Any other state is treated as absent: appending 2 to a key that holds the number 1
@@ -19,6 +20,7 @@ function appended(state: Value, value: Value): Value {
 }
 
 const appendRule: OperationRule<Value> = {
+  signature: UPDATE,
   step: (state, operation) => [appended(state, operation.input)],
   blind: true,
   adds: (operation) => operation.input,
@@ -127,7 +129,7 @@ function gathers(model: AnyModel, operation: Operation): Gathered | undefined {
 /** @param absent the result of reading a key that was never written. */
 function keyValue(modelName: string, summary: string, absent: Value, known: ModelOptions): Model<Value> {
   const initial = initially(known, absent);
-  const model: Model<Value> = defineModel<Value>({
+  const model: Model<Value> = modelFrom<Value>({
     name: modelName,
     summary,
     init: initial,

@@ -3,8 +3,9 @@ import type { Operation } from '../history/operation.js';
 import { leaseMonitor, type LeaseRole } from '../monitors/lease.js';
 import { mutexMonitor } from '../monitors/mutex.js';
 import { canonical, sameValue, showValue } from '../values.js';
-import { defineModel, EVERYTHING, type Model, type OperationRule } from './model.js';
+import { modelFrom, EVERYTHING, type Model, type OperationRule } from './model.js';
 import { failedWith } from './refusal.js';
+import { READ } from '../history/signature.js';
 
 // An attempt to acquire a lock that is already held either returns false or fails with one of these errors.
 const failedAsTaken = failedWith(['taken', 'held', 'busy', 'locked']);
@@ -31,13 +32,14 @@ type Holder = readonly Value[];
  * A lock. The input of `acquire` and `release` is the client's name (null if unknown), and only the holder may release
  * the lock. An acquire that returns `false`, or fails with the error `taken`, means that the lock was already held.
  */
-export const mutex = defineModel<Holder>({
+export const mutex = modelFrom<Holder>({
   name: 'mutex',
   summary: 'a lock with acquire and release; each operation takes the name of the client as its input',
   init: () => [],
   operations: {
     acquire: {
       also: ['lock', 'try-acquire', 'try-lock'],
+      signature: { takes: 'name', replies: 'result' },
       step(holder, operation) {
         if (refused(operation)) return holder.length > 0 ? [holder] : [];
         return holder.length === 0 ? [[operation.input]] : [];
@@ -50,6 +52,7 @@ export const mutex = defineModel<Holder>({
     },
     release: {
       also: RELEASE_NAMES,
+      signature: { takes: 'name', replies: 'success' },
       describe: byName,
       step: (holder, { input }) => (sameValue(holder, [input]) ? [[]] : []),
       moves: ({ input }) => [input, -1],
@@ -82,6 +85,7 @@ export function semaphoreOf(permits: number): Model<number> {
       : 'a number of permits, or null for 1';
   const acquire: OperationRule<number> = {
     also: ['try-acquire'],
+    signature: { takes: 'name', replies: 'result' },
     step(free, operation) {
       const fits = asked(operation.input) <= free;
       if (refused(operation)) return fits ? [] : [free];
@@ -91,13 +95,14 @@ export function semaphoreOf(permits: number): Model<number> {
     observed: refused,
     badInput,
   };
-  return defineModel<number>({
+  return modelFrom<number>({
     name: permits === SEMAPHORE_PERMITS ? 'semaphore' : `semaphore:${permits}`,
     summary: `a semaphore with ${permits} permits that supports acquire and release (use semaphore:N for N permits)`,
     init: () => permits,
     operations: {
       acquire,
       release: {
+        signature: { takes: 'name', replies: 'success' },
         step: (free, { input }) => (free + asked(input) <= permits ? [free + asked(input)] : []),
         badInput,
       },
@@ -125,12 +130,13 @@ const isStale = ({ output }: Operation): boolean => output === false;
  * succeeds and returns a token higher than all earlier ones. `write` takes `[token, value]`. It returns `false` if the
  * store has seen a higher token, and otherwise stores the value.
  */
-export const lease = defineModel<Fenced>({
+export const lease = modelFrom<Fenced>({
   name: 'lease',
   summary: 'a lease with acquire (returns a fencing token), write [token, value] (rejects stale tokens) and read',
   init: () => ({ given: 0, seen: 0, value: null }),
   operations: {
     acquire: {
+      signature: READ,
       // An indeterminate acquire leaves the state unchanged: its token is unknown, and no other operation depends on
       // it.
       step: (state, { output }) => {
@@ -139,8 +145,15 @@ export const lease = defineModel<Fenced>({
       },
       about: ({ output }) => (output === undefined ? undefined : ['token', output]),
     },
-    release: { pure: true, blind: true, step: (state) => [state], about: () => undefined },
+    release: {
+      signature: { takes: 'nothing', replies: 'nothing' },
+      pure: true,
+      blind: true,
+      step: (state) => [state],
+      about: () => undefined,
+    },
     write: {
+      signature: { takes: ['token', 'value'], replies: 'result' },
       step(state, operation) {
         const [token, value] = operation.input as unknown as readonly [number, Value];
         if (isStale(operation)) return token < state.seen ? [state] : [];
@@ -158,6 +171,7 @@ export const lease = defineModel<Fenced>({
     },
     read: {
       also: ['get', 'r'],
+      signature: READ,
       pure: true,
       step: (state, { output }) => (output === undefined || sameValue(output, state.value) ? [state] : []),
       about: ({ output }) => (output === undefined ? undefined : ['value', output]),

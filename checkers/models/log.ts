@@ -1,7 +1,8 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { canonical, sameValue } from '../values.js';
-import { defineModel } from './model.js';
+import { modelFrom } from './model.js';
+import { QUERY, READ } from '../history/signature.js';
 
 type Entries = readonly Value[];
 
@@ -9,17 +10,19 @@ type Entries = readonly Value[];
  * A log with offsets starting at 0. `append` returns the offset of the new entry. `read` takes an offset and returns
  * its entry, or null beyond the end. `length` returns the first free offset.
  */
-export const log = defineModel<Entries>({
+export const log = modelFrom<Entries>({
   name: 'log',
   summary: 'a log with append (returns the offset), read (takes an offset; null beyond the end) and length',
   init: () => [],
   operations: {
     append: {
       also: ['send'],
+      signature: QUERY,
       step: (state, { input, output }) => (output === undefined || output === state.length ? [[...state, input]] : []),
     },
     read: {
       also: ['get', 'r', 'poll'],
+      signature: QUERY,
       pure: true,
       step: (state, { input, output }) => {
         return output === undefined || sameValue(output, state[input as number] ?? null) ? [state] : [];
@@ -28,6 +31,7 @@ export const log = defineModel<Entries>({
     },
     length: {
       also: ['size'],
+      signature: READ,
       pure: true,
       step: (state, { output }) => (output === undefined || (output ?? 0) === state.length ? [state] : []),
     },

@@ -1,6 +1,8 @@
+import { isRecord } from '../../collections/objects.js';
 import { CheckError } from '../check-error.js';
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
+import { OWN_REQUEST, type RequestSignature, type Signature } from '../history/signature.js';
 import { HistoryError, type HistoryProblem } from '../history/well-formed.js';
 import { canonical, nearestName, showValue } from '../values.js';
 import type { Gathered } from './gathered.js';
@@ -24,6 +26,12 @@ export interface Access {
 export interface OperationRule<State> {
   /** Alternative names that histories may use for the operation. */
   readonly also?: readonly string[];
+  /**
+   * The arguments and the reply that the rule reads. Default: all of them.
+   *
+   * @internal
+   */
+  readonly signature?: RequestSignature;
   /**
    * Returns the possible next states if the operation takes effect in `state`, or an empty list if the operation could
    * not have produced its result in that state. It is called for `ok` operations, for indeterminate operations, and for
@@ -186,6 +194,18 @@ export interface ModelDefinition<State> {
 export interface Model<State = unknown> extends ModelDefinition<State> {
   /** Returns the rule for an operation name or alias. */
   rule(f: string): OperationRule<State> | undefined;
+  /**
+   * The form in which a user has defined the model. Absent for a built-in model.
+   *
+   * @internal
+   */
+  readonly definedBy?: 'operations' | 'requests';
+  /**
+   * True if a `step` depends on more than an operation's name, input and result, so that no two are interchangeable.
+   *
+   * @internal
+   */
+  readonly tellsOperationsApart?: boolean | undefined;
 }
 
 /** A model with any state type. */
@@ -223,30 +243,11 @@ export type MonitorVerdict =
   | { readonly verdict: 'violation'; readonly part: readonly Operation[] };
 
 /**
- * Defines a model from its sequential specification.
+ * Completes the definition of a built-in model. A user's model needs the safeguards of `defineModel`.
  *
  * @throws TypeError if two operations have the same name or alias.
- * @example
- * ```ts
- * import { defineModel, linearizable } from 'splitbrain/checkers';
- *
- * const counter = defineModel<number>({
- *   name: 'counter',
- *   summary: 'a number that starts at 0',
- *   init: () => 0,
- *   operations: {
- *     add: { step: (state, op) => [state + Number(op.input)] },
- *     read: { pure: true, step: (state, op) => (op.output === state ? [state] : []) },
- *   },
- * });
- * const history = [
- *   { index: 0, time: 0, type: 'invoke', process: 0, f: 'read', value: null },
- *   { index: 1, time: 1, type: 'ok', process: 0, f: 'read', value: 5 },
- * ] as const;
- * linearizable(history, counter).verdict; // => "violation"
- * ```
  */
-export function defineModel<State>(definition: ModelDefinition<State>): Model<State> {
+export function modelFrom<State>(definition: Omit<Model<State>, 'rule'>): Model<State> {
   const rules = new Map<string, OperationRule<State>>();
   for (const [name, rule] of Object.entries(definition.operations)) {
     for (const called of [name, ...(rule.also ?? [])]) {
@@ -297,6 +298,22 @@ export function modelWith<State>(model: Model<State>, known: ModelOptions): Mode
     `model ${model.name} has ${what}`,
     'Only registers, key-value stores and counters support this option.',
   );
+}
+
+/** Recognizes a model, for example among the exports of a user's file. */
+export function isModel(value: unknown): value is AnyModel {
+  return isRecord(value) && typeof value['rule'] === 'function' && typeof value['init'] === 'function';
+}
+
+/** Returns the requests that a model reads. */
+export function signatureOfModel(model: AnyModel): Signature {
+  return {
+    of(request) {
+      const rule = model.rule(request);
+      return rule && (rule.signature ?? OWN_REQUEST);
+    },
+    names: Object.keys(model.operations),
+  };
 }
 
 /** True if the model declares the operation read-only. */

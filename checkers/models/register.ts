@@ -1,8 +1,9 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { sameValue, showExactly, showValue } from '../values.js';
-import { defineModel, initially, type ModelOptions, type Model, type OperationRule } from './model.js';
+import { modelFrom, initially, type ModelOptions, type Model, type OperationRule } from './model.js';
 import { failedWith } from './refusal.js';
+import { READ } from '../history/signature.js';
 
 /**
  * Formats the key for a description such as `read x`, with a leading space. Returns an empty string if there is no key.
@@ -33,6 +34,7 @@ export function readRule(absent: Value, { nil }: ModelOptions): OperationRule<Va
   const isSilent = ({ output }: Operation): boolean => output === null && nil === 'unknown';
   return {
     also: READ_SYNONYMS,
+    signature: READ,
     pure: true,
     step(state, operation) {
       const value = seen(operation);
@@ -52,6 +54,7 @@ export function readRule(absent: Value, { nil }: ModelOptions): OperationRule<Va
 export function writeRule(absent: Value): OperationRule<Value> {
   return {
     also: WRITE_SYNONYMS,
+    signature: { takes: 'value', replies: 'unclear' },
     blind: true,
     step: (_state, operation) => [operation.input ?? absent],
     writes: (operation) => operation.input ?? absent,
@@ -75,6 +78,7 @@ export function casRule(absent: Value): OperationRule<Value> {
   };
   return {
     also: ['compare-and-set', 'compare-and-swap'],
+    signature: { takes: ['from', 'to'], replies: 'success' },
     step(state, operation) {
       const [from, to] = pair(operation) as readonly [Value, Value];
       if (isMissingKey(operation)) return sameValue(state, absent) ? [state] : [];
@@ -101,7 +105,7 @@ export function casRule(absent: Value): OperationRule<Value> {
 
 function registerGiven(known: ModelOptions): Model<Value> {
   const initial = initially(known, null);
-  return defineModel<Value>({
+  return modelFrom<Value>({
     name: 'register',
     summary: 'a single value that supports read and write; it is null before the first write',
     init: initial,
@@ -116,7 +120,7 @@ export const register = registerGiven({});
 
 function casRegisterGiven(known: ModelOptions): Model<Value> {
   const initial = initially(known, null);
-  return defineModel<Value>({
+  return modelFrom<Value>({
     name: 'cas-register',
     summary: 'a register with compare-and-set [from, to]',
     init: initial,

@@ -4,7 +4,8 @@ import { addRemoveSetMonitor, type MemberRole } from '../monitors/add-remove-set
 import { growOnlySetMonitor, type SetRole } from '../monitors/grow-only-set.js';
 import { canonical, elementsOf } from '../values.js';
 import type { Gathered } from './gathered.js';
-import { defineModel, type OperationRule } from './model.js';
+import { modelFrom, type OperationRule } from './model.js';
+import { QUERY, READ, SET_UPDATE } from '../history/signature.js';
 
 // The members, as canonical strings.
 type Members = ReadonlySet<string>;
@@ -13,20 +14,27 @@ const element = ({ input }: Operation): Value => input;
 
 const contains: OperationRule<Members> = {
   also: ['member', 'has'],
+  signature: QUERY,
   pure: true,
   step: (state, { input, output }) => (output === undefined || output === state.has(canonical(input)) ? [state] : []),
   about: element,
 };
 
 /** A set with `add`, `remove`, `contains` (true or false) and `read` (all members, in any order). */
-export const set = defineModel<Members>({
+export const set = modelFrom<Members>({
   name: 'set',
   summary: 'a set that supports add, remove, contains, and reading all of its members',
   init: () => new Set(),
   operations: {
-    add: { blind: true, step: (state, { input }) => [new Set([...state, canonical(input)])], about: element },
+    add: {
+      signature: SET_UPDATE,
+      blind: true,
+      step: (state, { input }) => [new Set([...state, canonical(input)])],
+      about: element,
+    },
     remove: {
       also: ['delete'],
+      signature: SET_UPDATE,
       blind: true,
       step: (state, { input }) => [new Set([...state].filter((member) => member !== canonical(input)))],
       about: element,
@@ -34,6 +42,7 @@ export const set = defineModel<Members>({
     contains,
     read: {
       also: ['get', 'r'],
+      signature: READ,
       pure: true,
       step: (state, { output }) => (output === undefined || holds(state, output) ? [state] : []),
       project: (operation, isThere) => {

@@ -2,7 +2,7 @@ import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { canonical, isValueRecord, sameValue } from '../values.js';
 import {
-  defineModel,
+  modelFrom,
   initially,
   type InitialValues,
   type ModelOptions,
@@ -10,6 +10,7 @@ import {
   type OperationRule,
 } from './model.js';
 import { readNames, READ_SYNONYMS, WRITE_SYNONYMS } from './register.js';
+import { TRANSACTION } from '../history/signature.js';
 
 // The written values, keyed by the canonical string of the register name.
 type Registers = { readonly [name: string]: Value };
@@ -42,7 +43,7 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
   const initial = initially(known, null);
   const at = heldFrom(initial);
   const observed = observedWith(known);
-  return defineModel<Registers>({
+  return modelFrom<Registers>({
     name: 'multi-register',
     summary: 'several registers written and read atomically: write {x: 1, y: 2}, read [x, y]',
     init: () => ({}),
@@ -51,6 +52,7 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
     operations: {
       write: {
         also: WRITE_SYNONYMS,
+        signature: { takes: 'record', replies: 'unclear' },
         blind: true,
         step: (state, { input }) => [written(state, Object.entries(input as Registers))],
         accesses: ({ input }) => Object.entries(input as Registers).map(([name, value]) => ({ name, writes: value })),
@@ -58,6 +60,7 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
       },
       read: {
         also: READ_SYNONYMS,
+        signature: { takes: 'list', replies: 'result' },
         pure: true,
         blind: ({ input, output }) =>
           isValueRecord(output) &&
@@ -102,6 +105,7 @@ function transactionRule(known: ModelOptions): OperationRule<Registers> {
   const stepsOf = ({ input, output }: Operation): readonly Micro[] => (output ?? input) as unknown as readonly Micro[];
   return {
     also: ['transaction'],
+    signature: TRANSACTION,
     step(state, operation) {
       const { key, output } = operation;
       let now = state;
@@ -125,7 +129,7 @@ function transactionRule(known: ModelOptions): OperationRule<Registers> {
 }
 
 function transactionalRegisterGiven(known: ModelOptions): Model<Registers> {
-  return defineModel<Registers>({
+  return modelFrom<Registers>({
     name: 'transactional-register',
     summary: 'registers with transactions such as [["r", x, null], ["w", y, 1]]; checks strict serializability',
     init: () => ({}),

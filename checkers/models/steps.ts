@@ -1,7 +1,7 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { sameValue, showValue } from '../values.js';
-import { defineModel, type AnyModel, type OperationRule } from './model.js';
+import { modelFrom, type AnyModel, type OperationRule } from './model.js';
 
 /** The object's state, and the sorted ids of the operations that have begun but not ended. */
 interface Underway {
@@ -68,11 +68,12 @@ export function stepwise(model: AnyModel): AnyModel {
       },
     };
   }
-  return defineModel<Underway>({
+  return modelFrom<Underway>({
     name: model.name,
     summary: model.summary,
     init: (key) => ({ begun: [], state: model.init(key) as unknown }),
     operations,
+    tellsOperationsApart: model.tellsOperationsApart,
     show: ({ state }) => model.show?.(state) ?? showValue(state),
   });
 }
@@ -88,8 +89,14 @@ export function afterAny(model: AnyModel, states: readonly unknown[], step: Oper
   return next.filter((state, i) => next.findIndex((other) => sameValue(state, other)) === i);
 }
 
-/** Keeps the first of each group of identical steps, since they are interchangeable. */
-export function eachKind(steps: readonly Operation[]): readonly Operation[] {
+/**
+ * Returns the steps that real time allows next. Of identical steps only the first is kept, since they are interchangeable.
+ *
+ * @param left the remaining steps, in the order of their returns
+ */
+export function nextSteps(model: AnyModel, left: readonly Operation[]): readonly Operation[] {
+  const steps = left.filter(({ call }) => call < left[0]!.return);
+  if (model.definedBy === 'operations' && model.tellsOperationsApart !== false) return steps;
   return steps.filter((one, i) => steps.findIndex((other) => isAlike(one, other)) === i);
 }
 

@@ -1,15 +1,17 @@
 import { uniqueIdsMonitor } from '../monitors/unique-ids.js';
 import { canonical } from '../values.js';
-import { defineModel } from './model.js';
+import { modelFrom } from './model.js';
+import { READ } from '../history/signature.js';
 
 /** An id generator whose `generate` operation never returns the same id twice. */
-export const uniqueIds = defineModel<ReadonlySet<string>>({
+export const uniqueIds = modelFrom<ReadonlySet<string>>({
   name: 'unique-ids',
   summary: 'an id generator that never returns the same id twice',
   init: () => new Set(),
   operations: {
     generate: {
       also: ['next-id', 'new-id'],
+      signature: READ,
       step(state, { output }) {
         if (output === undefined) return [state];
         const id = canonical(output);

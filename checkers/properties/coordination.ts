@@ -12,7 +12,8 @@ import { checkOnline, OnlineProperty } from './online-property.js';
 /** A node became the leader of a term. */
 export interface LeadershipEvent {
   readonly node: string;
-  readonly term: number;
+  /** A string stands for a term of any other type, such as a pair of a round and a node. */
+  readonly term: number | string;
 }
 
 /** Checks Election Safety: each term has at most one leader. */
@@ -25,7 +26,7 @@ export function leaderUniqueness(
 
 /** The incremental form of `leaderUniqueness`. It stores the first leader of each term. */
 export class LeaderUniqueness extends OnlineProperty<LeadershipEvent, 'one leader a term'> {
-  private readonly first = new Map<number, { readonly node: string; readonly at: number }>();
+  private readonly first = new Map<number | string, { readonly node: string; readonly at: number }>();
 
   protected judge({ node, term }: LeadershipEvent, at: number): PropertyFinding<'one leader a term'> | undefined {
     const before = this.first.get(term);
@@ -171,6 +172,9 @@ export function conservation(
   return checkOnline('conservation', reads, new Conservation(total, options));
 }
 
+/** Fractions such as 0.1 have no exact sum in floating point. */
+const ROUNDING_MAX = 1e-6;
+
 /** The incremental form of `conservation`. It uses constant memory. */
 export class Conservation extends OnlineProperty<BalanceRead, 'conservation'> {
   private readonly total: bigint;
@@ -186,12 +190,16 @@ export class Conservation extends OnlineProperty<BalanceRead, 'conservation'> {
     const accounts = Object.entries(balances);
     this.spend(accounts.length);
     let sum = 0n;
+    let fractions = 0;
     for (const [account, balance] of accounts) {
-      sum += BigInt(balance);
+      const whole = typeof balance === 'number' ? Math.trunc(balance) : balance;
+      sum += BigInt(whole);
+      if (typeof balance === 'number') fractions += balance % 1;
       if (!this.mayOverdraw && balance < 0)
         return broken('conservation', `account ${account} has a negative balance of ${balance}`, [at]);
     }
-    if (sum === this.total) return undefined;
-    return broken('conservation', `the balances add up to ${sum}, expected ${this.total}`, [at]);
+    if (Math.abs(Number(sum - this.total) + fractions) < ROUNDING_MAX) return undefined;
+    const found = fractions === 0 ? sum : Number(sum) + fractions;
+    return broken('conservation', `the balances add up to ${found}, expected ${this.total}`, [at]);
   }
 }

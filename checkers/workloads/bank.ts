@@ -4,6 +4,7 @@ import { countEach } from '../../collections/maps.js';
 import { isValueRecord, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { badOperation, entriesOf, operationsNamed, WorkloadFindings } from './workload.js';
+import { READ, signatureOf } from '../history/signature.js';
 
 /** The options of the `bank` workload. */
 export interface BankOptions {
@@ -30,6 +31,7 @@ export const bank = eachKey<BankOptions>({
   name: 'bank',
   summary: 'clients transfer money between accounts and read all balances; the total must never change',
   reads: ['read'],
+  signature: signatureOf({ transfer: { takes: 'record', replies: 'nothing' }, read: READ }),
   anomalies: {
     'wrong-total':
       'the balances in a read do not add up to the expected total: the read saw part of a transfer, or money was lost',

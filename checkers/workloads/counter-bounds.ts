@@ -2,6 +2,7 @@ import { operationsOf, type Operation } from '../history/operation.js';
 import { showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { badOperation, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
+import { READ, signatureOf, UPDATE } from '../history/signature.js';
 
 /**
  * Jepsen's `counter` workload: clients add to and read a number that starts at 0. A read must include every add that
@@ -12,6 +13,7 @@ export const counterBounds: Workload = eachKey({
   name: 'counter-bounds',
   summary: 'clients add to a counter; each read must be between the acknowledged total and the attempted total',
   reads: ['read'],
+  signature: signatureOf({ add: UPDATE, read: READ }),
   anomalies: { 'out-of-bounds': 'a read is below the acknowledged total or above the attempted total' },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['add', 'read'], 'counter-bounds');

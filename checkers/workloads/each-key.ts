@@ -83,7 +83,10 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
   }
   const withKey = (key: Value, text: string): string => `key ${showValue(key)}: ${text}`;
   const broken = results.filter(([, { verdict }]) => verdict === 'violation');
-  const open = results.filter(([, { verdict }]) => verdict === 'undecided');
+  const idle = results.filter(([, { comparedNothing }]) => comparedNothing === true);
+  // A key with nothing to compare is a gap, unless the others have nothing either.
+  const gaps = idle.length < results.length ? idle : [];
+  const open = results.filter((entry) => entry[1].verdict === 'undecided' && !gaps.includes(entry));
   const [first] = broken.length > 0 ? [] : open;
   // Each limit is reported for one key only.
   const limits = new Map(
@@ -91,6 +94,7 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
       notChecked.map(({ check, reason }) => [check, withKey(key, reason)] as const),
     ),
   );
+  for (const [key, result] of gaps.slice(0, 1)) limits.set('some keys', withKey(key, result.open!));
   return {
     workload,
     verdict: broken.length > 0 ? 'violation' : open.length > 0 ? 'undecided' : 'ok',
@@ -104,7 +108,7 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
     steps: results.reduce((sum, [, { steps }]) => sum + steps, 0),
     memoryBytes: results.reduce((most, [, { memoryBytes }]) => Math.max(most, memoryBytes), 0),
     ...(first?.[1].open !== undefined && { open: withKey(first[0], first[1].open) }),
-    ...(results.every(([, { comparedNothing }]) => comparedNothing === true) && { comparedNothing: true }),
+    ...(idle.length === results.length && { comparedNothing: true }),
     ...(first?.[1].exhausted !== undefined && { exhausted: first[1].exhausted }),
   };
 }

@@ -1,6 +1,7 @@
 import { operationsOf } from '../history/operation.js';
 import { isValueRecord, sameValue, showValue } from '../values.js';
 import { operationsNamed, WorkloadFindings, type Workload } from './workload.js';
+import { signatureOf } from '../history/signature.js';
 
 /**
  * Maelstrom's `echo` workload. Every `echo` must succeed, and its result must be its argument, or a message that has
@@ -9,6 +10,7 @@ import { operationsNamed, WorkloadFindings, type Workload } from './workload.js'
 export const echo: Workload = {
   name: 'echo',
   summary: 'clients send a payload to a node, which must send it back',
+  signature: signatureOf({ echo: { takes: 'value', replies: 'echo' } }),
   anomalies: {
     'wrong-echo': 'the reply differs from the payload',
     'no-echo': 'a request failed or got no reply',

@@ -4,6 +4,10 @@ import { showValue } from '../values.js';
 import { KafkaHistory, tookEffect, type Exchange, type Log, type Message } from './kafka-log.js';
 import { eachKey } from './each-key.js';
 import { WorkloadFindings, type Workload } from './workload.js';
+import { signatureOf, TRANSACTION, type RequestSignature } from '../history/signature.js';
+
+/** A request that selects the logs of a consumer. */
+const SELECTION: RequestSignature = { takes: 'value', replies: 'nothing' };
 
 /**
  * The `kafka` workload of Jepsen and Maelstrom, in which clients send messages to logs and poll them. The operations
@@ -15,6 +19,17 @@ export const kafka: Workload = eachKey({
   name: 'kafka',
   summary:
     'clients send messages to logs and poll them; messages must have one order and must not be lost or duplicated',
+  signature: signatureOf({
+    send: TRANSACTION,
+    poll: TRANSACTION,
+    txn: TRANSACTION,
+    assign: SELECTION,
+    subscribe: SELECTION,
+  }),
+  finalRequests: [
+    { request: 'assign', args: { value: ['$key'] } },
+    { request: 'poll', args: [['poll']] },
+  ],
   anomalies: {
     'inconsistent-offsets': 'two messages have the same offset',
     duplicate: 'one message has two offsets',

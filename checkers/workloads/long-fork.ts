@@ -6,6 +6,7 @@ import { canonical, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { forkedPairs, overlappingReads, shareTwoKeys, type GroupRead } from './overlapping-reads.js';
 import { WorkloadFindings, type Workload } from './workload.js';
+import { signatureOf, TRANSACTION } from '../history/signature.js';
 
 /**
  * Jepsen's long fork workload. Each key is written once, as in `[["w", 3, 1]]`, and groups of keys are read together,
@@ -16,6 +17,7 @@ import { WorkloadFindings, type Workload } from './workload.js';
 export const longFork: Workload = eachKey({
   name: 'long-fork',
   summary: 'clients write each key once and read groups of keys; no two reads may see writes in opposite orders',
+  signature: signatureOf({}, TRANSACTION),
   anomalies: {
     'long-fork': 'one read saw only the first of two writes, and another saw only the second',
   },

@@ -13,6 +13,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from './workload.js';
+import { READ, signatureOf, UPDATE } from '../history/signature.js';
 
 interface PipelineOptions {
   readonly mayDuplicate?: boolean;
@@ -45,6 +46,7 @@ export const pipeline: Workload<PipelineOptions> = {
   reads: ['read'],
   divergence: 'lost',
   isEndToEnd: true,
+  signature: signatureOf({ send: UPDATE, publish: UPDATE, read: READ }),
   anomalies: {
     duplicated: 'a read contains a message twice (allowed with at-least-once)',
     lost: 'a message that was acknowledged or read is missing from a final read (allowed with at-most-once)',

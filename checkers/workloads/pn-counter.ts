@@ -3,6 +3,7 @@ import { operationsOf, type Operation } from '../history/operation.js';
 import { amountOf, numberRead, requireAdd } from './counter-bounds.js';
 import { eachKey } from './each-key.js';
 import { endOf, NO_SETTLED_READ, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
+import { READ, signatureOf, UPDATE } from '../history/signature.js';
 
 /** The estimated size in bytes of one sum in a set. */
 const SUM_BYTES = 40;
@@ -18,6 +19,7 @@ export const pnCounter: Workload = eachKey({
   summary: 'clients add to an eventually consistent counter; every final read must return the sum of the adds',
   reads: ['read'],
   divergence: 'wrong-sum',
+  signature: signatureOf({ add: UPDATE, read: READ }),
   anomalies: { 'wrong-sum': 'a final read returned the wrong sum' },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['add', 'read'], 'pn-counter');

@@ -13,6 +13,7 @@ import {
   WorkloadFindings,
   type WorkloadOptions,
 } from './workload.js';
+import { READ, SET_UPDATE, signatureOf } from '../history/signature.js';
 
 /** The options of the `setFull` workload. */
 export interface SetFullOptions {
@@ -58,6 +59,7 @@ export const setFull = eachKey<SetFullOptions>({
   summary: 'clients add (or broadcast) elements and read the whole set; acknowledged elements must never be lost',
   reads: ['read'],
   divergence: 'lost',
+  signature: signatureOf({ add: SET_UPDATE, broadcast: SET_UPDATE, read: READ }),
   anomalies: {
     lost: 'an element that existed is missing from the latest read',
     unexpected: 'a read contains an element that was never added',

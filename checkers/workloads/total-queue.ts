@@ -5,6 +5,7 @@ import { ValueMap } from '../value-map.js';
 import { showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { badOperation, endOf, itemsOf, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
+import { READ, signatureOf, UPDATE } from '../history/signature.js';
 
 /** One element, with its enqueues (acknowledged or not) and its dequeues. */
 interface Element {
@@ -23,6 +24,8 @@ export const totalQueue: Workload = eachKey({
   summary: 'clients enqueue elements, then dequeue or drain them all; no element may be lost',
   reads: ['drain', 'dequeue'],
   divergence: 'lost',
+  needsLostReplies: true,
+  signature: signatureOf({ enqueue: UPDATE, dequeue: READ, drain: READ }),
   anomalies: {
     lost: 'an acknowledged element was never dequeued, although the queue was found empty',
     unexpected: 'a dequeued element was never enqueued',

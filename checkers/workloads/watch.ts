@@ -4,6 +4,7 @@ import { partitionPoint } from '../partition-point.js';
 import { canonical, counted, sameValue, showValue } from '../values.js';
 import { identityOf, WatchHistory, type Access, type Change, type Delivery } from './watch-history.js';
 import { WorkloadFindings, type Workload } from './workload.js';
+import { signatureOf, TRANSACTION } from '../history/signature.js';
 
 /**
  * The guarantees of a store that numbers its changes and streams them to watchers, as etcd's "KV API guarantees" state
@@ -14,6 +15,7 @@ export const watch: Workload = {
   name: 'watch',
   summary: 'clients update and watch a store with revisions; each change must arrive once, in order and without gaps',
   reads: ['read', 'watch'],
+  signature: signatureOf({ watch: { takes: 'record', replies: 'result' } }, TRANSACTION),
   anomalies: {
     'watch-skip': 'a watch left out a change in the range of revisions that it covered',
     'nonmonotonic-watch': 'a watch moved backwards or repeated a change',

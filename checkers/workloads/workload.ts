@@ -1,8 +1,10 @@
+import type { FinalRead } from '../../engine/clients/final-reads-config.js';
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import type { Micros } from '../../engine/time.js';
 import type { NotChecked } from '../../engine/trace/record.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import type { Operation } from '../history/operation.js';
+import type { Signature } from '../history/signature.js';
 import { HistoryError } from '../history/well-formed.js';
 import { noWriteApplied } from '../verdict/vacuity.js';
 import { isValueRecord } from '../values.js';
@@ -14,8 +16,26 @@ export interface Workload<Options extends object = object> {
   readonly also?: readonly string[];
   /** A one-line description for listings. */
   readonly summary: string;
+  /**
+   * The requests that the workload reads in a run, with their arguments and replies.
+   *
+   * @internal
+   */
+  readonly signature?: Signature;
   /** The operations that can read everything, best first. */
   readonly reads?: readonly string[];
+  /**
+   * If no single operation reads everything: the requests that do so together, in order.
+   *
+   * @internal
+   */
+  readonly finalRequests?: readonly FinalRead[];
+  /**
+   * True if a lost reply can leave the verdict open, as that of a dequeue does.
+   *
+   * @internal
+   */
+  readonly needsLostReplies?: boolean;
   /** If reads may be stale: the anomaly that shows that the final reads were still stale. */
   readonly divergence?: string;
   /**

@@ -20,7 +20,7 @@ import { requestInWords, resultInWords, timeoutInWords } from './call-in-words.j
 import { mayEndCall, TracedCalls, type TracedCall } from './calls.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
-import { asked, completed, operation, reason } from './operation-in-words.js';
+import { asked, completed, operation, reason, withShownInput } from './operation-in-words.js';
 import { faultEventInWords } from './partition-in-words.js';
 import { isHookMessage, isSocketPacket, packetInWords, segmentKey, sendOf } from './programs/packet-in-words.js';
 import { inWords, isEmpty, repeats, valueInWords } from './words.js';
@@ -286,7 +286,9 @@ export class Narrator {
       const number = this.responses.get(id) ?? -1;
       const which = this.options.named?.has(number) === true ? ` to T${number}` : '';
       const reply = this.trace.event(cause);
-      const says = `response${which}: ${operation(body)}`;
+      const invocation = withShownInput(this.invocationOf(event));
+      const hasInput = invocation['value'] !== null && !Array.isArray(invocation['args']);
+      const says = `response${which}: ${operation(hasInput ? invocation : body)}`;
       return { from: [reply.peer ?? ''], says: says + this.missingResult(reply, says) };
     }
     if (kind === 'drop') {
@@ -320,17 +322,15 @@ export class Narrator {
 
   /**
    * Returns a suffix that states the actual result of an operation, unless the description already includes that
-   * result. Some histories record only the value in the request, so they show `propose = a` even if the node replied
-   * with `b`.
+   * result. For example, `propose = a` may have returned `b`.
    */
   private missingResult({ kind, cause }: TraceEvent, text: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };
     return isEmpty(result) || result === true || repeats(text, result) ? '' : `, returned ${valueInWords(result)}`;
   }
 
-  /** Returns the invocation of an operation that a program has completed, which has its argument. */
+  /** Returns the invocation of an operation that has ended, which has its arguments. */
   private invocationOf({ id, node, body }: TraceEvent): Plain {
-    if (this.options.ownCode === undefined) return body;
     const { process } = body as { readonly process: number };
     const isOwn = (one: TraceEvent): boolean =>
       one.id < id && one.node === node && (one.body as { readonly process: number }).process === process;
@@ -347,7 +347,7 @@ export class Narrator {
     const call = kind === 'timer' ? this.callOf(event) : undefined;
     if (call !== undefined) return timeoutInWords(call);
     if (kind === 'info' && cause > 0 && this.trace.event(cause).name === 'reply:unknown')
-      return `is told that ${asked(body)} may or may not have taken effect${reason(body)}`;
+      return `is told that ${asked(this.invocationOf(event))} may or may not have taken effect${reason(body)}`;
     switch (kind) {
       case 'timer':
         return programTimerInWords(name, body) ?? inWords(`timer ${name} fires`, body);
@@ -362,7 +362,7 @@ export class Narrator {
       case 'fail':
         return `${asked(this.invocationOf(event))} fails${reason(body)}`;
       case 'info':
-        return `no response to ${asked(body)}${(body as { readonly error?: string }).error === 'timed out' ? '' : reason(body)}`;
+        return `no response to ${asked(this.invocationOf(event))}${(body as { readonly error?: string }).error === 'timed out' ? '' : reason(body)}`;
       case 'start':
         return why === 'first' ? null : `restarts${this.restoredTerm(event)}`;
       case 'halt':

@@ -1,12 +1,13 @@
-import type { Plain } from '../../engine/index.js';
+import { shownInput } from '../../engine/clients/jepsen-form.js';
+import type { HistoryEvent, Plain } from '../../engine/index.js';
 import { swapInWords, valueInWords } from './words.js';
 
 /** Formats an operation without its result: `write x = 1`, `add 1`, `read x`. */
 export function asked(body: Plain): string {
-  const { value, ...rest } = body as Readonly<Record<string, Plain>>;
+  const { value, ...rest } = withShownInput(body);
   if (value === null) return operation(rest);
   const isAssignment = rest['f'] === 'cas' || (rest['key'] !== undefined && rest['f'] === 'write');
-  return isAssignment ? operation(body) : `${operation(rest)} ${valueInWords(value)}`;
+  return isAssignment ? operation({ ...rest, value }) : `${operation(rest)} ${valueInWords(value)}`;
 }
 
 /** Formats an operation with its result, unless that only repeats the argument: `add 1`, `read x → 1`. */
@@ -14,6 +15,11 @@ export function completed(invocation: Plain, completion: Plain): string {
   const [argument, result] = [invocation, completion].map((body) => (body as Readonly<Record<string, Plain>>)['value']);
   const isRepeated = argument !== null && valueInWords(argument) === valueInWords(result);
   return isRepeated ? asked(invocation) : `${asked(invocation)} → ${valueInWords(result)}`;
+}
+
+/** Returns an invocation whose `value` has all its arguments. */
+export function withShownInput(body: Plain): Readonly<Record<string, Plain>> {
+  return { ...(body as object), value: shownInput(body as unknown as HistoryEvent) as Plain };
 }
 
 export function reason(body: Plain): string {

@@ -1,7 +1,7 @@
 import { isBytes } from '../content/bytes.js';
 import type { Plain } from '../protocol/shape.js';
 import type { FinalRead } from './final-reads-config.js';
-import { isPlainRecord, keyOf } from './operation-value.js';
+import { isPlainRecord, keyOf, stepsIn } from './operation-value.js';
 import { filledIn, mentions } from './template.js';
 
 /** A final read with its key filled in. */
@@ -32,7 +32,7 @@ export class AccessedKeys {
   expand(read: FinalRead): KeyRead[] {
     const { args } = read;
     const keysOf = (list: readonly Plain[]): Map<Plain, Plain> =>
-      new Map(list.flatMap((one) => keysIn(one, Array.isArray(args))).map((key) => [identityOf(key), key]));
+      new Map(list.flatMap((one) => keysIn(one, args)).map((key) => [identityOf(key), key]));
     const isRequired = this.acknowledged.length > 0;
     if (!mentions(args, '$key')) return [{ ...read, isRequired }];
     const written = keysOf(this.updates);
@@ -52,14 +52,15 @@ export class AccessedKeys {
 
 /**
  * Returns the keys in the arguments of an operation: its `key`, or those in the steps of a transaction.
- * @param hasRegisters true if a write such as `{ x: 1, y: 2 }` names several registers
+ * @param read the arguments of the final read. If they are a list, a write such as `{ x: 1, y: 2 }` names registers.
  */
-function keysIn(args: Plain, hasRegisters: boolean): Plain[] {
-  if (Array.isArray(args))
-    return args.flatMap((step: Plain) => (Array.isArray(step) ? step.slice(1, 2) : []) as Plain[]);
+function keysIn(args: Plain, read: Plain): Plain[] {
+  const steps = Array.isArray(args) ? (args as readonly Plain[]) : stepsIn(read) && stepsIn(args);
+  if (steps !== undefined)
+    return steps.flatMap((step: Plain) => (Array.isArray(step) ? step.slice(1, 2) : []) as Plain[]);
   const key = keyOf(args) as Plain;
   if (key !== undefined) return [key];
-  if (!hasRegisters || !isPlainRecord(args)) return [];
+  if (!Array.isArray(read) || !isPlainRecord(args)) return [];
   return Object.keys(isPlainRecord(args['value']) ? args['value'] : args);
 }
 

@@ -8,13 +8,16 @@ import type { HistoryEvent, Value } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import { copiesOf } from '../parts/parts-of.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Plain, Writable } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { GrowingList } from '../trace/growing-list.js';
 import { NONE } from '../trace/log.js';
+import { resultOf } from './jepsen-form.js';
 import { latenciesOf, LatencyRecord, defaultWindow, type Latencies } from './latencies.js';
 import type { OpenOperation } from './open-operation.js';
 import { OperationLedger } from './operation-ledger.js';
+import { RequestFates } from './request-fates.js';
 
 /** Records the invocations and completions of client operations in the form that the checkers read. */
 export class ClientHistory {
@@ -35,6 +38,9 @@ export class ClientHistory {
     this.ledger = new OperationLedger(kernel);
     this.window = latencyWindow ?? defaultWindow(until);
     this.measured = isHistoryKept(kernel.config) ? null : new LatencyRecord(this.window);
+    // The engine cannot tell which packets of a program carry a request or its reply.
+    const seesRequests = nodeKindOf(kernel.config.protocol).client === undefined;
+    if (kernel.config.recordsFates === true && seesRequests) kernel.fates = new RequestFates();
   }
 
   toArray(): readonly HistoryEvent[] {
@@ -80,13 +86,23 @@ export class ClientHistory {
     if (key !== undefined) event.key = this.withBytesAsText(key);
     // Checkers treat `undefined` as an unknown result, which matches any state. A node that replies with `undefined`
     // means "no value", so store null.
-    event.value = this.withBytesAsText(value ?? null);
+    const reply = open.result ?? null;
+    event.value = this.withBytesAsText((type === 'ok' ? resultOf(request, value, reply) : value) ?? null);
     if (error !== undefined) event.error = error;
     if (key === undefined && type !== 'invoke' && Array.isArray(open.value)) askedLists.set(event, open.value);
     if (from !== NONE) event.node = kernel.endpointName(from);
+    if (type === 'invoke') event.args = open.args;
+    else if (type === 'ok' || reply === false) event.reply = reply;
+    else if (type === 'fail' && this.isAnswer(open, error)) event.isAnswer = true;
+    kernel.fates?.noted(event, kernel.clientNames[open.client]!, open.sequence);
     if (this.measured === null) this.noted.push(event);
     else this.measured.note(event);
     return kernel.recorder.recordOperation(kernel.nodes.count + open.client, from, cause, event);
+  }
+
+  /** True if the scenario's model specifies this refusal. */
+  isAnswer({ operation, args }: OpenOperation, error: string | undefined): boolean {
+    return error !== undefined && this.kernel.config.isAnswer?.(operation.request, args, error) === true;
   }
 
   /** Notes the attempt whose reply is about to complete an operation. Only the time of the latest attempt is known. */

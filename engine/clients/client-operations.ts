@@ -11,7 +11,8 @@ import type { ClientHistory } from './client-history.js';
 import type { ClientPool } from './client-pool.js';
 import type { Client, Completion, OpenOperation } from './open-operation.js';
 import { NOT_TAKEN, TIMED_OUT } from './is-served.js';
-import { completionOf, isPlainRecord, keyOf, valueOf } from './operation-value.js';
+import { completionOf, valueOf } from './jepsen-form.js';
+import { isPlainRecord, keyOf } from './operation-value.js';
 import type { Route } from './script-route.js';
 import type { PlannedRequest, RequestGenerator } from './workload.js';
 import { ReplyVotes } from '../byzantine/reply-votes.js';
@@ -143,7 +144,8 @@ export class ClientOperations {
         outcomeOf(open, type, error),
         this.kernel.nodes.ids[from],
       );
-    this.onCompleted({ open, type, error, event: this.seen.note(open, type, value, from, cause, error) });
+    const isAnswer = type === 'fail' && this.seen.isAnswer(open, error);
+    this.onCompleted({ open, type, error, isAnswer, event: this.seen.note(open, type, value, from, cause, error) });
   }
 }
 

@@ -128,10 +128,21 @@ export class ClientScheduler {
     const index = isSerial ? this.anyFreeClient() : this.issued % this.config.count;
     this.isArrivalWaiting = index === undefined;
     if (index === undefined) return;
-    const client = this.pool.clients[index]!;
-    const process = client.open.size === 0 ? client.process : this.pool.newProcess();
-    this.invoke(index, process, this.workload.next(client.name, this.pool.phase)!, BY_POLICY, event);
+    this.issueFrom(index, event);
     this.planArrival(this.kernel.now, event);
+  }
+
+  /** Issues an operation of the open loop. If `by` leaves a client none, the next client takes its turn. */
+  private issueFrom(first: ClientIndex, event: EventId): void {
+    const { count } = this.config;
+    for (let turn = 0; turn < count; turn++) {
+      const index = (first + turn) % count;
+      const client = this.pool.clients[index]!;
+      const operation = this.workload.next(client.name, this.pool.phase);
+      if (operation === null) continue;
+      const process = client.open.size === 0 ? client.process : this.pool.newProcess();
+      return this.invoke(index, process, operation, BY_POLICY, event);
+    }
   }
 
   private anyFreeClient(): ClientIndex | undefined {

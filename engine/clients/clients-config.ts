@@ -22,6 +22,9 @@ export interface RequestSpec {
    * - `$seen`: the value that the client last saw for this key
    * - `$context`: the `context` field of the client's last reply for this key, or null
    * - `$node`: a random node
+   * - `$client`: the client's name
+   *
+   * A variable may also stand within a string, as in `/tasks/$key`. `{ $oneOf: [1, 2, 5] }` draws one of its values.
    *
    * `read`, `write`, `cas` and `append` have default arguments. Other requests default to whichever of `key`, `value`
    * and `context` the protocol declares in `requests`, or else to `{}`.
@@ -55,6 +58,8 @@ export interface OperationSpec extends RequestSpec {
   readonly then?: readonly NextRequest[];
   /** How many times each client completes this operation. Default: unlimited. */
   readonly times?: number;
+  /** The clients that may choose this operation, such as `c1`. Default: all. */
+  readonly by?: readonly string[];
 }
 
 /** A follow-up request within an operation. */

@@ -91,6 +91,7 @@ export class Clients {
       (name, client) => kernel.os?.variable(name, client),
       engineRules(kernel.config.runtimeVersion).keylessSeen && hasKeylessSeen(kernel.config),
       uniqueBaseOf(kernel.config.protocol, kernel.config.runtimeVersion),
+      engineRules(kernel.config.runtimeVersion).textVariables,
     ));
     const { keepsReplies = false, keepsCheckpoints = false, faults = [], protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {

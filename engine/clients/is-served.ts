@@ -7,11 +7,19 @@ export const TIMED_OUT = 'timed out';
 /** The error of an operation that was only ever redirected. */
 export const NOT_TAKEN = 'no node took it';
 
+interface Outcome {
+  readonly type: HistoryEvent['type'];
+  readonly error?: string | undefined;
+  readonly isAnswer?: boolean;
+}
+
 /**
  * True if the system served the operation. A compare-and-set that found a different value is a `fail` in a Jepsen
  * history because it had no effect. It was still answered correctly, so it counts towards progress and availability.
+ * So does a refusal that the scenario's model specifies.
  */
-export function isServed({ type, error }: Pick<HistoryEvent, 'type' | 'error'>): boolean {
+export function isServed({ type, error, isAnswer }: Outcome): boolean {
+  if (isAnswer === true) return true;
   // `precondition-failed` is Maelstrom's name for a failed compare-and-set; a protocol may pass it to `node.fail`.
   return type === 'ok' || (type === 'fail' && (error === MISMATCH || error === 'precondition-failed'));
 }

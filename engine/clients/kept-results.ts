@@ -6,8 +6,16 @@ export class KeptResults {
   /** Keyed by client and name. */
   private readonly results = new Map<string, Plain>();
 
+  /** Matches the saved results within a string, as in `/orders/$order.id`. */
+  private readonly inText: RegExp | null;
+
   /** @param names all names under which the workload or the script may save a result */
-  constructor(private readonly names: ReadonlySet<string>) {}
+  constructor(
+    private readonly names: ReadonlySet<string>,
+    fillsText = false,
+  ) {
+    this.inText = fillsText ? new RegExp(`\\$(?:${[...names].join('|')})\\b(?:\\.\\w+)*`, 'g') : null;
+  }
 
   /** True if the variable refers to a saved result or to one of its fields. */
   has(variable: string): boolean {
@@ -26,7 +34,11 @@ export class KeptResults {
   /** Returns `args` with the references to saved results replaced by their values. */
   fillIn(args: Plain, client: string): Plain {
     if (this.names.size === 0) return args;
-    return filledIn(args, (variable) => (this.has(variable) ? this.find(client, pathOf(variable)) : variable));
+    return filledIn(
+      args,
+      (variable) => (this.has(variable) ? this.find(client, pathOf(variable)) : variable),
+      this.inText,
+    );
   }
 
   private find(client: string, [name, ...fields]: readonly string[]): Plain {

@@ -49,6 +49,8 @@ export interface Completion {
   readonly open: OpenOperation;
   readonly type: 'ok' | 'fail' | 'info';
   readonly error: string | undefined;
+  /** See `HistoryEvent.isAnswer`. */
+  readonly isAnswer: boolean;
   readonly event: EventId;
 }
 

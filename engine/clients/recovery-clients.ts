@@ -45,9 +45,10 @@ export class RecoveryClients {
     for (const client of this.pool.clients.keys()) this.plan(client, 0);
   }
 
-  afterCompletion({ open: { client, operation }, type, error = '' }: Completion): void {
+  afterCompletion(completion: Completion): void {
+    const { client, operation } = completion.open;
     const { now } = this.kernel;
-    const wasServed = isServed({ type, error });
+    const wasServed = isServed(completion);
     this.completed++;
     if (wasServed && !this.servedAt.has(operation.request)) this.servedAt.set(operation.request, now);
     this.plan(client, this.pauseAfter(wasServed));

@@ -18,6 +18,8 @@ export interface OperationTemplate {
   readonly weight: number;
   /** How many times each client performs the operation. */
   readonly times: number;
+  /** The clients that may choose the operation, if not all may. */
+  readonly by: readonly string[] | undefined;
 }
 
 /** A client's progress through the requests of one operation. */
@@ -31,7 +33,7 @@ export interface Round {
 
 /** @param defaultArgs returns the default arguments for a request */
 export function compileOperation(operation: OperationSpec, defaultArgs: (request: string) => Plain): OperationTemplate {
-  const { weight = 1, times = Infinity } = operation;
+  const { weight = 1, times = Infinity, by } = operation;
   const requests = requestsOf([operation]).map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
     request,
     args: args ?? defaultArgs(request),
@@ -40,7 +42,7 @@ export function compileOperation(operation: OperationSpec, defaultArgs: (request
     ifFailed,
     ifUnknown,
   }));
-  return { requests, weight, times };
+  return { requests, weight, times, by };
 }
 
 /**
@@ -68,10 +70,11 @@ export class Rounds {
     return round;
   }
 
-  /** Returns the operations that the client may still perform, because it has not reached their `times` limit. */
+  /** Returns the operations that the client may still perform, according to their `by` and `times`. */
   left(client: string, templates: readonly OperationTemplate[]): readonly OperationTemplate[] {
-    if (this.done.size === 0) return templates;
-    return templates.filter((template) => (this.done.get(template)?.get(client) ?? 0) < template.times);
+    if (this.done.size === 0 && templates.every(({ by }) => by === undefined)) return templates;
+    const own = templates.filter(({ by }) => by?.includes(client) ?? true);
+    return own.filter((template) => (this.done.get(template)?.get(client) ?? 0) < template.times);
   }
 
   /**

@@ -48,10 +48,11 @@ export class WarmUp {
   }
 
   /** Called after every operation. */
-  completed({ open, type, error = '', event }: Completion): void {
+  completed(completion: Completion): void {
+    const { open, event } = completion;
     const share = this.shares.get(open.client);
     if (share?.open !== open.operation || this.kernel.now > this.deadline) return;
-    if (!isServed({ type, error })) return this.sendAfter(RETRY_PAUSE, open.client, event);
+    if (!isServed(completion)) return this.sendAfter(RETRY_PAUSE, open.client, event);
     this.progress.served++;
     share.step = (share.step + 1) % (this.operations.length * share.nodes.length);
     if (share.step === 0) share.key -= share.stride;

@@ -11,7 +11,7 @@ import { KeptResults } from './kept-results.js';
 import { keyOf } from './operation-value.js';
 import { ZipfKeys } from './popular-keys.js';
 import { compileOperation, isSingleRequest, Rounds, type OperationTemplate, type Round } from './rounds.js';
-import { filledIn, mentions } from './template.js';
+import { filledIn, mentions, ONE_OF, variablesOf, withChoices } from './template.js';
 
 /** A request that a client is about to issue. */
 export interface PlannedRequest {
@@ -37,6 +37,7 @@ export const ARGUMENT_VARIABLES = {
   $seen: null,
   $context: null,
   $node: 'string',
+  $client: 'string',
 } as const;
 
 /** The default arguments of the key-value requests. */
@@ -74,12 +75,14 @@ export class RequestGenerator {
    * `$seen`.
    */
   private readonly seen: Map<string, Plain> | null;
+  /** False if no request has a `$oneOf`, so that none needs to be searched for one. */
+  private readonly hasChoices: boolean;
   private readonly contexts = new Map<string, Plain>();
   /** The Zipf distribution of keys, or null if all keys are equally likely. */
   private readonly popular: ZipfKeys | null;
 
   constructor(
-    config: Pick<ClientsConfig, 'operations' | 'keys' | 'skew'>,
+    config: Pick<ClientsConfig, 'operations' | 'keys' | 'skew' | 'warmUp'>,
     private readonly nodes: Pick<NodeTable, 'ids' | 'groups'>,
     private readonly choices: Choices,
     private readonly protocol: AnyProtocol,
@@ -92,6 +95,8 @@ export class RequestGenerator {
     private readonly isKeyless: boolean,
     /** The number that precedes the next value of `$unique`. */
     private uniques: number,
+    /** True if variables are also replaced within strings. */
+    private readonly fillsText: boolean,
   ) {
     this.courses = config.operations.map((spec) =>
       compileOperation(spec, (request) => usualArguments(request, kindsOf(protocol, request))),
@@ -104,11 +109,13 @@ export class RequestGenerator {
       ...script.map((operation) => this.templateOf(operation)),
     ];
     this.seen = isOpen || templates.some((template) => mentions(template, '$seen')) ? new Map() : null;
-    this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])));
+    const warmUp = (config.warmUp?.operations ?? []).map(({ args }) => args);
+    this.hasChoices = isOpen || variablesOf([templates, warmUp]).includes(ONE_OF);
+    this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])), fillsText);
   }
 
   /**
-   * Returns the client's next operation, or null if the client has reached the `times` limit of every operation.
+   * Returns the client's next operation, or null if the client may choose none, because of `times` or `by`.
    * @param wantedKey replaces the random key, if it is one of this client's keys
    */
   next(client: string, { keys, weights }: ClientPhase, wantedKey?: string): PlannedRequest | null {
@@ -206,11 +213,14 @@ export class RequestGenerator {
   }
 
   /** Fills in the `$` variables of a template, except for references to saved results. */
-  private fill(template: Plain, client: string, key: string): Plain {
+  private fill(written: Plain, client: string, key: string): Plain {
+    const choose = (count: number): number => toInteger(this.draw('workload.oneOf', client), 0, count - 1);
+    const template = this.hasChoices ? withChoices(written, choose) : written;
     // If the arguments name their own key, `$seen` and `$context` refer to that key rather than to the drawn one.
     const named = keyOf(template);
     const own = typeof named === 'number' || (typeof named === 'string' && !named.startsWith('$')) ? `${named}` : key;
-    return filledIn(template, (variable) => this.variable(variable, client, variable === '$key' ? key : own));
+    const valueOf = (variable: string): Plain => this.variable(variable, client, variable === '$key' ? key : own);
+    return filledIn(template, valueOf, this.fillsText ? undefined : null);
   }
 
   /** Records the value that a client saw for a key, for use as `$seen`. */
@@ -238,6 +248,7 @@ export class RequestGenerator {
         return this.anyNode(client);
       default: {
         if (this.kept.has(name)) return name;
+        if (name === '$client') return client;
         const value = this.programVariable(name, client);
         if (value !== undefined) return value;
         throw new UsageError(

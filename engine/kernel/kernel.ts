@@ -25,6 +25,7 @@ import { Recorder } from './recorder.js';
 import type { Micros } from '../time.js';
 import { isDeclaredBackground } from '../trace/background.js';
 import { NONE, TraceLog } from '../trace/log.js';
+import type { RequestFates } from '../clients/request-fates.js';
 
 /** Totals for a run: handler steps, messages sent, delivered and dropped, bytes sent, and disk syncs. */
 export interface Statistics {
@@ -63,6 +64,8 @@ export class Kernel {
   readonly versions = new Map<string, string>();
   /** The refs of the unknown outcomes that handlers of messages or requests have sent, until a client gets them. */
   readonly declinedRefs = new Set<string>();
+  /** Null unless `recordsFates` is set. */
+  fates: RequestFates | null = null;
   readonly statistics: Statistics = { steps: 0, sent: 0, delivered: 0, dropped: 0, bytes: 0, syncs: 0 };
   /** True in recorded mode, in which every value that leaves a node is frozen. */
   readonly recorded: boolean;

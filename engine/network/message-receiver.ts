@@ -92,6 +92,7 @@ export class MessageReceiver {
     if (cpus !== null && this.passToCpu(entry, to)) return;
     const from = pending.peerOf(entry);
     const event = this.recordArrival(entry, from, to, type);
+    if (from >= nodes.count) this.kernel.fates?.arrived((body as unknown as AnyRequest).ref);
     this.steps.run(to, event, handler, body, from < nodes.count ? nodes.identities[from] : this.clientName(from), type);
   }
 

@@ -1,4 +1,5 @@
-import { completionOf, keyOf, valueOf } from '../clients/operation-value.js';
+import { completionOf, resultOf, valueOf } from '../clients/jepsen-form.js';
+import { keyOf } from '../clients/operation-value.js';
 import { bytesText, mapBytes } from '../content/bytes.js';
 import { toJson } from '../content/plain.js';
 import type { History, HistoryEvent, Value } from '../history.js';
@@ -28,6 +29,8 @@ export interface BoundaryEntry {
 /** How a history treats calls with the same session and content. */
 export type Retries = 'joined' | 'separate';
 
+type EventFields = Pick<HistoryEvent, 'type' | 'value' | 'error' | 'node' | 'args' | 'reply'>;
+
 /** All calls that carry one operation: the original and its retries. */
 interface Attempts {
   readonly first: BoundaryEntry;
@@ -55,7 +58,7 @@ export function boundaryHistory(entries: readonly BoundaryEntry[], retries: Retr
   for (const entry of entries) {
     const operation = operations.get(entry.call)!;
     const { caller, request, args } = operation.first.call;
-    const add = (fields: Pick<HistoryEvent, 'type' | 'value' | 'error' | 'node'>): void => {
+    const add = (fields: EventFields): void => {
       const key = keyOf(args);
       const { type, value, ...details } = fields;
       const process = processes.get(operation)!;
@@ -64,7 +67,7 @@ export function boundaryHistory(entries: readonly BoundaryEntry[], retries: Retr
     };
     if (entry === operation.first) {
       processes.set(operation, idle.get(caller)?.pop() ?? processCount++);
-      add({ type: 'invoke', value: valueOf(args) });
+      add({ type: 'invoke', value: valueOf(args), args });
     } else if (entry === operation.last && (operation.open === 0 || entry.outcome!.outcome === 'ok')) {
       const completion = completionFor(operation, entry);
       add(completion);
@@ -107,17 +110,18 @@ function operationsOf(entries: readonly BoundaryEntry[], retries: Retries): Map<
   return byCall;
 }
 
-function completionFor(
-  { first, isUncertain, isSuperseded }: Attempts,
-  { outcome, node }: BoundaryEntry,
-): Pick<HistoryEvent, 'type' | 'value' | 'error' | 'node'> {
-  const { args } = first.call;
+function completionFor({ first, isUncertain, isSuperseded }: Attempts, { outcome, node }: BoundaryEntry): EventFields {
+  const { request, args } = first.call;
   const value = valueOf(args);
   // A store ignores a request once it has seen a later one of the same session, so its reply means nothing.
   if (isSuperseded) return { type: 'info', value, error: 'its client had sent a later request' };
   const where = node === undefined ? {} : { node };
-  if (outcome!.outcome === 'ok') return { ...completionOf(args, value, outcome!.value), ...where };
-  return { type: isUncertain ? 'info' : 'fail', value, error: outcome!.reason, ...where };
+  if (outcome!.outcome !== 'ok')
+    return { type: isUncertain ? 'info' : 'fail', value, error: outcome!.reason, ...where };
+  const reply = outcome!.value ?? null;
+  const completion = completionOf(args, value, reply);
+  const result = completion.type === 'ok' ? resultOf(request, completion.value, reply) : completion.value;
+  return { ...completion, value: result, ...where, reply };
 }
 
 function withBytesAsText(value: Value): Value {

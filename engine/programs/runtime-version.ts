@@ -25,6 +25,8 @@ export const engineRules = defineRules({
   clientsSkipServices: 4,
   /** If no request has a key, `$seen` is the client's last result. Otherwise, it is always null then. */
   keylessSeen: 5,
+  /** Variables are also replaced within a string, as in `/tasks/$key`. */
+  textVariables: 10,
   /** A client forgets its presumed leader if that program refuses several requests in a row. */
   clientsLeaveRefusers: 6,
   /** A crash that undoes a step also undoes the step's marks. Otherwise, checks still count them. */

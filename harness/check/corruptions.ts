@@ -1,5 +1,5 @@
 import { HistoryError, operationsOf } from '../../checkers/index.js';
-import { UsageError, type History } from '../../engine/index.js';
+import { UsageError, type History, type HistoryEvent } from '../../engine/index.js';
 import { withFields } from '../../engine/run-result.js';
 import { addedBy } from '../run/added.js';
 import type { RunOptions } from '../run/scenario-run.js';
@@ -113,9 +113,7 @@ export function withHistory(run: FinishedRun, history: History): FinishedRun {
 
 /** Returns a copy of a run in which every operation of the workload timed out. */
 export function withNothingServed(run: FinishedRun): FinishedRun {
-  const timedOut = { type: 'info', error: 'timeout' } as const;
-  return withHistory(
-    run,
-    run.workload.history.map((event) => (event.type === 'invoke' ? event : { ...event, ...timedOut })),
-  );
+  const timedOut = ({ reply: _, isAnswer: __, ...event }: HistoryEvent): HistoryEvent =>
+    event.type === 'invoke' ? event : { ...event, type: 'info', error: 'timeout' };
+  return withHistory(run, run.workload.history.map(timedOut));
 }

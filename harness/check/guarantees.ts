@@ -1,4 +1,4 @@
-import { HistoryError, modelNamed, type Judgement } from '../../checkers/index.js';
+import { historyFor, HistoryError, modelNamed, type Judgement } from '../../checkers/index.js';
 import { checkSingleOperations } from '../../checkers/verdict/check.js';
 import { mayUpgrade } from '../../engine/faults/fault.js';
 import { plainEquals, type Guarantee, type History, type Plain, type RunResult } from '../../engine/index.js';
@@ -47,7 +47,10 @@ export function checkGuarantee(
   wantsEvidence: boolean,
 ): Judgement | null {
   const model = modelNamed(name);
-  const history = calls.filter(({ f }) => model.rule(f) !== undefined);
+  const history = historyFor(
+    model,
+    calls.filter(({ f }) => model.rule(f) !== undefined),
+  );
   if (history.length === 0) return null;
   try {
     const budget = { steps: SEARCH_STEPS.base + SEARCH_STEPS.perEvent * history.length };

@@ -5,7 +5,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { editAdvice } from './edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { BoundaryJudgement } from './boundaries.js';
-import { historyLimits, type CheckLimit } from './history/history-limits.js';
+import { checkLimits, conversionLimits, type CheckLimit } from './history/history-limits.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { unknownOptionNodes } from './option-nodes.js';
 import { declaredLimits } from './to-do.js';
@@ -18,7 +18,9 @@ export interface RunResults {
 
 /** Returns the limits that a run came near, including those of its history's check, and those that its scenario declares. */
 export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): CheckLimit[] {
-  const limits = historyLimits(judgement, result.history, historyCheckOf(scenario)?.model);
+  const limits = checkLimits(historyCheckOf(scenario), judgement, result.history);
+  for (const { part, history, judgement: own } of boundaries)
+    limits.push(...conversionLimits(historyCheckOf(scenario.parts![part]!), own, history));
   // A part counts as checked if one of its copies passed.
   const passed = new Set(boundaries.filter((one) => one.judgement?.verdict === 'ok').map(({ part }) => part));
   for (const { part, judgement: own } of boundaries)

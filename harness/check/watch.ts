@@ -1,7 +1,9 @@
+import { HistoryView } from '../../checkers/history/history-view.js';
 import type { HistoryEvent, Micros, ObservedEvent, Observer, Simulation, Violation } from '../../engine/index.js';
 import type { OnlineChecker } from './history/history-check.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
+import { groupsFor } from './properties/property-signature.js';
 import { EarlyEnd } from '../liveness/early-end.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { CountedEvents } from './properties/counted-events.js';
@@ -30,7 +32,7 @@ export class Watch {
   private readonly counted = new CountedEvents();
   readonly events: readonly ObservedEvent[] = this.counted.events;
   private readonly keeps: boolean;
-  private readonly check: { readonly level: string; readonly online: OnlineChecker } | null;
+  private readonly check: { readonly level: string; readonly online: OnlineChecker; readonly view: HistoryView } | null;
   private properties: OnlineProperties | null;
   private readonly leftOut: ReadonlySet<string>;
   private refuted: OnlineFindings['refuted'] = null;
@@ -52,8 +54,9 @@ export class Watch {
     const check = historyCheckOf(scenario);
     const checker = online ? check?.watch?.() : undefined;
     this.keeps = properties !== undefined;
-    this.check = checker === undefined ? null : { level: check!.name, online: checker };
-    this.properties = online && properties !== undefined ? new OnlineProperties(properties, nodesOf(scenario)) : null;
+    this.check =
+      checker === undefined ? null : { level: check!.name, online: checker, view: new HistoryView(check!.signature) };
+    this.properties = online && properties !== undefined ? this.newProperties() : null;
     this.leftOut = new Set(check?.leaveOut ?? []);
   }
 
@@ -107,16 +110,21 @@ export class Watch {
 
   /** Returns the name of a property that the event violates. */
   private seeProperties(event: ObservedEvent): string | undefined {
-    const { events, scenario } = this;
+    const { events } = this;
     const seenBefore = events.length;
     const changed = this.counted.add(event);
     if (this.properties === null) return undefined;
     // A checker cannot forget an event, so new ones start over if a crash has undone marks.
     const startsOver = changed < seenBefore;
-    if (startsOver) this.properties = new OnlineProperties(scenario.properties!, nodesOf(scenario));
+    if (startsOver) this.properties = this.newProperties();
     let broken: string | undefined;
     for (let i = startsOver ? 0 : changed; i < events.length; i++) broken ??= this.properties.see(events[i]!);
     return broken;
+  }
+
+  private newProperties(): OnlineProperties {
+    const { scenario } = this;
+    return new OnlineProperties(scenario.properties!, nodesOf(scenario), (property) => groupsFor(property, scenario));
   }
 
   private seeRecovery({ body, time }: ObservedEvent): 'stop' | undefined {
@@ -130,7 +138,7 @@ export class Watch {
     if (this.check === null || !HISTORY.has(event.kind)) return false;
     const seen = event.body as unknown as HistoryEvent;
     if (this.leftOut.has(seen.f)) return false;
-    const answer = this.check.online.feed(seen);
+    const answer = this.check.online.feed(this.check.view.see(seen));
     if (answer === 'gave-up') this.gaveUp = true;
     return answer === 'violation';
   }

@@ -1,5 +1,6 @@
 import type { FinalPhaseConfig, FinalRead, FinalReads } from '../../engine/clients/final-reads-config.js';
-import { isPlainRecord } from '../../engine/clients/operation-value.js';
+import { isPlainRecord, stepsIn } from '../../engine/clients/operation-value.js';
+import { variablesOf } from '../../engine/clients/template.js';
 import { requestsOf } from '../../engine/clients/requests-of.js';
 import type { Micros, Plain, RunResult } from '../../engine/index.js';
 import { defineRules, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
@@ -7,7 +8,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { withFields } from '../../engine/run-result.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { HistoryCheck } from '../check/history/history-check.js';
-import { historyCheckOf } from '../check/history/history-checks.js';
+import { checkWithReads, historyCheckOf } from '../check/history/history-checks.js';
 import { hasConverged, waitsForConvergence } from '../check/history/run-history.js';
 import { entryProtocol } from '../schema/parts.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -18,6 +19,8 @@ const readRules = defineRules({
   finalReads: 2,
   /** Convergence is judged only after a quiet period, which final reads provide by default for handlers too. */
   quietConvergence: 6,
+  /** The check of a part, and a check whose reads take several requests, have final reads too. */
+  furtherReads: 10,
 });
 
 /** Without `settle`, replicas that disagree are read again, with doubling pauses, for at least this long. */
@@ -29,7 +32,7 @@ export function finalReadsOf(
   scenario: Scenario,
   runtimeVersion: RuntimeVersion | undefined = scenario.runtimeVersion,
 ): FinalReads | undefined {
-  const check = historyCheckOf(scenario);
+  const check = readingCheckOf(scenario, runtimeVersion);
   const { finalReads = readsByDefault(scenario, runtimeVersion) } = scenario;
   if (finalReads === false) return undefined;
   const asked = (finalReads === true ? {} : finalReads) as Partial<FinalReads>;
@@ -37,9 +40,21 @@ export function finalReadsOf(
   return operations.length === 0 ? undefined : { operations, target };
 }
 
+/** A part is read through the clients' own requests, so they must include its read. */
+function readingCheckOf(scenario: Scenario, runtimeVersion = scenario.runtimeVersion): HistoryCheck | undefined {
+  const check = checkWithReads(scenario);
+  const isSent = sentRequests(scenario).some(({ request }) => check?.reads.names.includes(request));
+  return isSent && readRules(runtimeVersion).furtherReads ? check : historyCheckOf(scenario);
+}
+
+function sentRequests({ clients, script = [] }: Scenario): FinalRead[] {
+  return [...requestsOf(clients?.operations), ...script];
+}
+
 function readsByDefault(scenario: Scenario, runtimeVersion: RuntimeVersion | undefined): boolean {
-  const check = historyCheckOf(scenario);
+  const check = readingCheckOf(scenario, runtimeVersion);
   const { hasFinalReads } = nodeKindOf(scenario.protocol);
+  if (check?.reads.sequence !== undefined) return readRules(runtimeVersion).furtherReads;
   if (check?.isEndToEnd === true) return true;
   if (hasFinalReads !== undefined) return hasFinalReads && readRules(runtimeVersion).finalReads;
   const needsConvergence = check?.divergence !== undefined && needsQuietPeriod(scenario, runtimeVersion);
@@ -53,24 +68,38 @@ export function needsQuietPeriod(scenario: Scenario, runtimeVersion = scenario.r
 
 /** Returns the read of a check, if it has one, in the form in which the scenario's clients send it. */
 function readsOf(check: HistoryCheck, scenario: Scenario): FinalRead[] {
-  const { names, removals } = check.reads;
+  const { names, removals, sequence } = check.reads;
+  const sent = sentRequests(scenario).filter(({ request }) => !check.leaveOut.includes(request));
+  if (sequence !== undefined) return sequence.flatMap((usual) => asSent(usual, sent));
+  if (check.model?.definedBy !== undefined) return names.flatMap((request) => asSent({ request }, sent));
   if (names.length === 0) return [];
-  const workload = requestsOf(scenario.clients?.operations);
-  const sent: FinalRead[] = [...workload, ...(scenario.script ?? [])].filter(
-    ({ request }) => !check.leaveOut.includes(request),
-  );
   const own = names.map((name) => sent.find(({ request }) => request === name)).find((one) => one !== undefined);
-  const transaction = sent.find(({ args }) => Array.isArray(args) && Array.isArray(args[0]));
-  if (names[0] === 'txn' || (own === undefined && transaction !== undefined))
-    return [{ request: (transaction ?? own)?.request ?? 'txn', args: [['r', '$key', null]] }];
+  const hasSteps = ({ args }: FinalRead): boolean => stepsIn(args) !== undefined;
+  const transaction = (own === undefined || names[0] === 'txn' ? sent : [own]).find(hasSteps);
+  if (names[0] === 'txn' || transaction !== undefined)
+    return [{ request: (transaction ?? own)?.request ?? 'txn', args: readStepLike(transaction?.args) }];
   const served = names.find((name) => Object.hasOwn(entryProtocol(scenario, scenario.protocol).onRequest, name));
   const request = own?.request ?? served ?? names[0]!;
   if (check.reads.args !== undefined) return [{ request, args: check.reads.args }];
   // A variable may refer to the result of an earlier request, so only the constant arguments are kept.
-  const isConstant = ([, value]: [string, Plain]): boolean => typeof value !== 'string' || !value.startsWith('$');
+  const isConstant = ([, value]: [string, Plain]): boolean => variablesOf(value).length === 0;
   const constants = Object.entries(isPlainRecord(own?.args) ? own.args : {}).filter(isConstant);
   const args = { ...Object.fromEntries(constants), key: '$key' };
   return [{ request, args, ...(removals.includes(request) && { untilEmpty: true }) }];
+}
+
+/** Returns a request with the arguments that the clients give it, unless they never send it, or those vary. */
+function asSent(usual: FinalRead, sent: readonly FinalRead[]): FinalRead[] {
+  const own = sent.filter(({ request }) => request === usual.request);
+  const fixed = own.find(({ args }) => variablesOf(args).every((variable) => variable === '$key'));
+  if (fixed !== undefined) return [{ request: usual.request, args: fixed.args ?? { key: '$key' } }];
+  return own.length > 0 && usual.args !== undefined ? [usual] : [];
+}
+
+/** Returns a transaction that reads one key, under the name that the clients' transactions give their steps. */
+function readStepLike(args: Plain): Plain {
+  const steps = [['r', '$key', null]];
+  return isPlainRecord(args) ? { [Object.keys(args)[0]!]: steps } : steps;
 }
 
 /** Returns the nodes that serve clients. A script's targets decide if there is no workload. */
@@ -80,13 +109,17 @@ function targetOf({ clients, script = [] }: Scenario): FinalReads['target'] {
 }
 
 /** Returns the engine's settings for the end of a run, or undefined if neither reads nor invariants need that phase. */
-export function finalPhaseOf(scenario: Scenario, finalReads: FinalReads | undefined): FinalPhaseConfig | undefined {
+export function finalPhaseOf(
+  scenario: Scenario,
+  finalReads: FinalReads | undefined,
+  runtimeVersion?: RuntimeVersion,
+): FinalPhaseConfig | undefined {
   // After an outage, TCP may wait about as long again before it retransmits, and no outage is longer than the run.
   const patience = Math.max(CONVERGENCE_MIN, scenario.until);
   const waiting = (scenario.protocol.invariants ?? []).filter((invariant) => invariant.afterRecovery !== undefined);
   if (finalReads === undefined && waiting.length === 0) return undefined;
   const recoveryMax = Math.max(0, ...waiting.map((invariant) => invariant.recoveryMax ?? patience));
-  const check = historyCheckOf(scenario);
+  const check = readingCheckOf(scenario, runtimeVersion);
   // A transaction both reads and writes.
   const reads = (check?.reads.names ?? []).filter((name) => !/^(txn|transaction)$/.test(name));
   const rereads = check !== undefined && waitsForConvergence(check) ? doublingPauses(patience) : [];

@@ -45,7 +45,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
   const script = options.script === undefined ? scenario.script : [...(scenario.script ?? []), ...options.script];
   const finalPhase =
     options.explored === undefined
-      ? finalPhaseOf(environment, finalReadsOf(scenario, options.runtimeVersion))
+      ? finalPhaseOf(environment, finalReadsOf(scenario, options.runtimeVersion), options.runtimeVersion)
       : undefined;
   const deniedHazards = deniedHazardsOf(scenario);
   const config: SimulationConfig = {

@@ -56,6 +56,7 @@ export const clients = z.strictObject({
         times: count
           .optional()
           .describe('The number of times each client completes this operation. Default: unlimited'),
+        by: z.array(clientName).min(1).optional().describe('The clients that may choose this operation. Default: all'),
       }),
     )
     .describe('The operations that clients choose from at random'),

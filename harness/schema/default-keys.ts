@@ -29,7 +29,8 @@ export function withAgreeingKeys(
   data: ScenarioData,
   protocol: AnyProtocol,
 ): { data: ScenarioData; problems: Problem[] } {
-  const check = historyCheckOf(data);
+  const ofParts = Object.values(data.parts ?? {}).flatMap((part) => historyCheckOf(part) ?? []);
+  const check = historyCheckOf(data) ?? ofParts[0];
   const all = sentRequests(data, protocol).filter(({ asked }) => check?.leaveOut.includes(asked.request) === false);
   const isIsolated = (request: string): boolean => {
     const own = all.filter(({ asked }) => asked.request === request);
@@ -48,6 +49,8 @@ export function withAgreeingKeys(
     (keys.length <= 1 || key === '$key') &&
     argumentProblems({ ...asked, args: agreed.get(asked) }, [], server).length === 0;
   const problems = strays.filter((one) => !isPossible(one)).map((one) => disagreement(one, keys));
+  // The clients' requests need not be those that reach a part.
+  if (data.check === undefined && problems.length > 0) return { data, problems: [] };
   return { data: withArguments(data, agreed), problems };
 }
 

@@ -1,4 +1,6 @@
 import type { AnyProtocol, Plain } from '../../engine/index.js';
+import { isPlainRecord } from '../../engine/clients/operation-value.js';
+import { isVariable, ONE_OF } from '../../engine/clients/template.js';
 import { usualArguments, ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { kindsOf, type ArgumentKind, type ArgumentKinds } from '../../engine/protocol/request-kinds.js';
@@ -35,7 +37,14 @@ export function argumentProblems(
   return argumentProblems({ args: {}, ...(args as unknown as Asked) }, at, protocol, kept);
 }
 
+function choicesOf(value: Plain): readonly Plain[] | undefined {
+  const values = isPlainRecord(value) ? value[ONE_OF] : undefined;
+  return Array.isArray(values) ? values : undefined;
+}
+
 function wrongIn(args: Plain, path: Path, kinds: ArgumentKinds, request: string): Problem[] {
+  const choices = choicesOf(args);
+  if (choices !== undefined) return choices.flatMap((item, i) => wrongIn(item, [...path, ONE_OF, i], kinds, request));
   if (typeof kinds === 'string' || isOneOf(kinds) || isList(kinds)) return wrongKind(args, path, kinds);
   if (typeof args !== 'object' || args === null || Array.isArray(args))
     return [{ path, message: `expected a mapping, got ${excerpt(args)}` }];
@@ -57,6 +66,8 @@ function wrongIn(args: Plain, path: Path, kinds: ArgumentKinds, request: string)
 }
 
 function wrongKind(value: Plain, path: Path, kind: ArgumentKind): Problem[] {
+  const choices = choicesOf(value);
+  if (choices !== undefined) return choices.flatMap((item, i) => wrongKind(item, [...path, ONE_OF, i], kind));
   if (isList(kind)) {
     if (!Array.isArray(value)) return wrongKind(value, path, 'array');
     return value.flatMap((item: Plain, i) =>
@@ -72,7 +83,7 @@ function wrongKind(value: Plain, path: Path, kind: ArgumentKind): Problem[] {
 
 function isOfKind(value: Plain, kind: Exclude<ArgumentKind, readonly [readonly string[]]>): boolean {
   const type =
-    typeof value === 'string' && value.startsWith('$')
+    typeof value === 'string' && isVariable(value)
       ? (ARGUMENT_VARIABLES[value as keyof typeof ARGUMENT_VARIABLES] ?? null)
       : typeof value;
   // The type of a saved or previously seen value is known only at run time.
@@ -91,15 +102,18 @@ function isList(kind: ArgumentKinds): kind is readonly [readonly string[]] {
   return Array.isArray(kind) && Array.isArray(kind[0]);
 }
 
-/** Finds strings that start with `$` but are not known variables. */
+/** Finds strings that start with `$` but are not known variables, and malformed choices. */
 function variablesIn(value: Plain, path: Path, known: readonly string[]): Problem[] {
-  if (typeof value === 'string' && value.startsWith('$')) {
+  if (typeof value === 'string' && isVariable(value)) {
     // A variable can select a field of a saved result: `$token.number`.
     const [whole = value] = value.split('.');
-    const name = whole in ARGUMENT_VARIABLES ? value : whole;
+    const name = whole in ARGUMENT_VARIABLES && whole !== '$client' ? value : whole;
     return unknownName(name, path, { what: 'variable', owner: 'the workload', known });
   }
   if (typeof value !== 'object' || value === null) return [];
+  const isValidChoice = (choicesOf(value)?.length ?? 0) > 0 && Object.keys(value).length === 1;
+  if (ONE_OF in value && !isValidChoice)
+    return [{ path, message: `expected only ${ONE_OF}, with a list of values, got ${excerpt(value)}` }];
   return Object.entries(value).flatMap(([key, item]: [string, Plain]) =>
     variablesIn(item, [...path, Array.isArray(value) ? Number(key) : key], known),
   );

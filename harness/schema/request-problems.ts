@@ -35,7 +35,7 @@ export function requestProblems(
     const problems = steps.flatMap((step, at) =>
       inRequest(step, requestPath(path, at), namesKept(steps.slice(0, at)), entry),
     );
-    return [...problems, ...openLoopProblems(first, path, clients?.rate)];
+    return [...problems, ...senderProblems(first, path, clients!), ...openLoopProblems(first, path, clients?.rate)];
   });
   const keepers = (script ?? []).filter(({ keep }) => keep !== undefined);
   const scripted = (script ?? []).flatMap((one, i) => {
@@ -81,11 +81,19 @@ function namesKept(requests: readonly RequestWithKeep[]): string[] {
 }
 
 function takenName({ keep }: RequestWithKeep, path: Path): Problem[] {
-  if (keep === undefined || !Object.hasOwn(ARGUMENT_VARIABLES, `$${keep}`)) return [];
+  // Scenarios could already save a result as `client`, which then hides that variable.
+  if (keep === undefined || keep === 'client' || !Object.hasOwn(ARGUMENT_VARIABLES, `$${keep}`)) return [];
   return [{ path: [...path, 'keep'], message: `$${keep} is a built-in variable; choose another name` }];
 }
 
 type WorkloadEntry = NonNullable<ScenarioData['clients']>['operations'][number];
+
+function senderProblems({ by = [] }: WorkloadEntry, path: Path, { count }: { readonly count: number }): Problem[] {
+  const message = (client: string): string => `there is no client ${client}; expected one of c1 to c${count}`;
+  return by.flatMap((client, i) =>
+    Number(client.slice(1)) > count ? { path: [...path, 'by', i], message: message(client) } : [],
+  );
+}
 
 /**
  * Reports the fields of an operation that depend on a reply. They are invalid if `rate` is set, because clients then

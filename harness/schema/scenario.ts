@@ -3,7 +3,7 @@ import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { AnyModel } from '../../checkers/index.js';
 import { STORED_TARGET_KEY, withStoredKey } from '../../engine/faults/target-key.js';
-import { historyCheckOf, historyCheckProblems } from '../check/history/history-checks.js';
+import { checkWithReads, historyCheckOf, historyCheckProblems } from '../check/history/history-checks.js';
 import { unknownNames, unknownRequest } from './known-names.js';
 import { membershipProblems } from './membership-problems.js';
 import { assumptionProblems } from './assumption-problems.js';
@@ -30,6 +30,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { setupProblems, withSetupTime } from './setup-time.js';
 import { selfCheckProblems, withSelfCheck } from './self-check.js';
 import { withGivenState } from './state/expand-state.js';
+import { withCheckFiles, type CodeFiles } from '../check/history/check-files.js';
 
 /** A validated scenario: a protocol, its environment and workload, the faults to inject, and the checks to run. */
 export interface Scenario extends ScenarioData {
@@ -108,6 +109,12 @@ export interface ScenarioParts {
   readonly versions?: Readonly<Record<string, AnyProtocol>>;
   /** The source file, for error messages and repros. */
   readonly file?: string;
+  /**
+   * Loads the files that a `check` names.
+   *
+   * @internal
+   */
+  readonly codeFiles?: CodeFiles;
 }
 
 type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
@@ -213,10 +220,11 @@ export function makeScenario(
 }
 
 function checkedScenario(
-  input: ScenarioInput,
+  asGiven: ScenarioInput,
   parts: Pick<Scenario, 'protocol' | 'isBuiltIn'> & Optional<ScenarioParts>,
 ): Scenario {
-  const parsed = parseWith(scenarioSchema, input);
+  const { data: input, problems: ofFiles } = withCheckFiles(asGiven, parts.codeFiles);
+  const parsed = ofFiles.length > 0 ? { problems: ofFiles } : parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
   const given = withGivenState(withSelfCheck(withSetupTime(parsed.data as ScenarioData)), parts.protocol);
   const written = given.data;
@@ -313,9 +321,10 @@ function idleClientProblems({ clients, script = [] }: ScenarioData): Problem[] {
   return [{ path: ['clients', 'operations'], message }];
 }
 
-function finalReadsProblems({ finalReads = false, check }: ScenarioData): Problem[] {
+function finalReadsProblems({ finalReads = false, check, parts }: ScenarioData): Problem[] {
   if (finalReads === false || (finalReads !== true && finalReads.operations !== undefined)) return [];
-  if (check !== undefined && historyCheckOf({ check })!.reads.names.length > 0) return [];
+  const { names = [], sequence } = checkWithReads({ check, parts })?.reads ?? {};
+  if (names.length > 0 || sequence !== undefined) return [];
   const why = check === undefined ? 'the scenario has no check' : 'the check has no request that reads everything';
   return [{ path: ['finalReads'], message: `${why}; list the requests to send in finalReads.operations` }];
 }

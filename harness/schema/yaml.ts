@@ -14,6 +14,7 @@ import {
   type Scenario,
 } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
+import type { CodeFiles } from '../check/history/check-files.js';
 
 /** Thrown when a scenario file is invalid. `places` lists each error with its line and column, starting at 1. */
 export class ScenarioFileError extends UsageError {
@@ -43,9 +44,12 @@ export function readYamlScenario(text: string, file: string, protocolNamed = shi
   return readYamlWith(text, file, { protocolNamed });
 }
 
+/** Finds a protocol by its name or path. If it has loaded a user's files, it also finds those that a `check` names. */
+export type ProtocolFinder = ((name: string) => AnyProtocol) & { readonly codeFiles?: CodeFiles | undefined };
+
 /** The ways to obtain the protocol of a YAML scenario, and its other files. */
 export interface ProtocolSources {
-  readonly protocolNamed?: (name: string) => AnyProtocol;
+  readonly protocolNamed?: ProtocolFinder;
   readonly programSource?: ProgramSource;
   readonly readSeries?: (file: string, column: string | undefined) => readonly (readonly [number, number])[];
 }
@@ -71,7 +75,7 @@ export function readYamlWith(text: string, file: string, sources: ProtocolSource
     }
     const { protocol, input } =
       'programs' in content ? withPrograms(content, file, sources) : withProtocol(content, file, sources);
-    return makeScenario(input as ScenarioInput, { protocol, file });
+    return makeScenario(input as ScenarioInput, { protocol, file, codeFiles: sources.protocolNamed?.codeFiles });
   } catch (error) {
     throw located(problemsIn(error, 'programs' in content ? 'programs' : 'protocol'));
   }
@@ -130,7 +134,10 @@ function withParts(content: UnknownRecord, file: string, sources: ProtocolSource
   const parts = isRecord(written) ? Object.fromEntries(Object.entries(written).map(withProtocolName)) : written;
   const partProtocols: PartProtocols = (wanted, part) =>
     defined.get(part)?.name === wanted ? defined.get(part)! : protocolNamed(wanted);
-  return makeSystemScenario({ ...content, parts }, { partProtocols, file });
+  return makeSystemScenario(
+    { ...content, parts },
+    { partProtocols, file, codeFiles: sources.protocolNamed?.codeFiles },
+  );
 }
 
 /**

@@ -5,6 +5,8 @@ import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { LOST_BY_INTERVENTION } from '../../engine/trace/record.js';
 import { abridged, fieldsText, valueText } from './value-text.js';
+import { completionOf } from '../../engine/clients/jepsen-form.js';
+import type { HistoryEvent } from '../../engine/history.js';
 
 interface Line {
   readonly text: string;
@@ -26,7 +28,7 @@ export class Answers {
   private became = '';
   private readonly roles = new Map<string, string>();
   /** The value in each client's latest request; null for a read. */
-  private readonly asked = new Map<string, Plain>();
+  private readonly asked = new Map<string, HistoryEvent>();
 
   /** @param leftOut the names of fields to omit */
   constructor(
@@ -91,7 +93,7 @@ export class Answers {
       case 'sync':
         return [{ text: `the disk of ${node} has synced` }];
       case 'invoke':
-        this.asked.set(node!, (body as { readonly value: Plain }).value);
+        this.asked.set(node!, body as unknown as HistoryEvent);
         return [];
       case 'mark':
         if (name === `became-${this.became}`) return [];
@@ -104,7 +106,10 @@ export class Answers {
   }
 
   private completion({ kind, node, name, body }: TraceEvent): Line {
-    const { value, error } = body as { readonly value: Plain; readonly error?: string };
+    const { reply, error } = body as unknown as HistoryEvent;
+    const invocation = this.asked.get(node!)!;
+    // Stored transcripts have the value that the digest has.
+    const value = completionOf(invocation.args, invocation.value, reply).value as Plain;
     const text = kind === 'ok' ? `completes ${name}${this.detail(value)}` : `fails to ${name}: ${valueText(error)}`;
     return { text: `${node} ${text}`, isEffect: true, matters: true };
   }
@@ -120,7 +125,7 @@ export class Answers {
       return [{ text: `${link}#${count}${this.detail(args ?? result ?? reason ?? to)}`, isEffect: true }];
     if (name.startsWith('request:')) return [];
     const answer = (text: string): Line[] => [{ text: `${node} ${text}`, isEffect: true, matters: true }];
-    const isDone = result === null && this.asked.get(peer!) !== null;
+    const isDone = result === null && this.asked.get(peer!)?.value !== null;
     if (name === 'reply:ok') return answer(`answers ${peer}: ${isDone ? 'ok' : valueText(result)}`);
     if (name === 'reply:fail') return answer(`refuses ${peer}: ${String(reason)}`);
     if (name === 'reply:unknown') return answer(`tells ${peer} that the outcome is unknown: ${String(reason)}`);

@@ -56,6 +56,8 @@ export class RollingHistory {
   /** @param calls the operations on one key */
   private stillNeeded(calls: readonly Call[]): readonly Call[] {
     if (this.check === undefined) return calls.filter(({ completion }) => completion === undefined);
+    // Only the write of a register replaces the whole state.
+    if (this.check.signature.of('write')?.replies !== 'unclear') return calls;
     // A write that was also read leaves the final check something to examine.
     const read = valuesRead(calls);
     const anchor = calls.findLastIndex(

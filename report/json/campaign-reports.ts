@@ -25,7 +25,7 @@ export const fuzzShape = z.object({
   verdict: z
     .enum(['ok', 'violation', 'undecided'])
     .describe(
-      'The overall verdict. It is undecided if any run is undecided, or if a required check never had any data to examine',
+      'The overall verdict. It is undecided if more than 5% of the runs are (with strict, if any is), or if a required check never had any data to examine',
     ),
   runs: count,
   undecided: count,

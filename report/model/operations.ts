@@ -1,4 +1,6 @@
 import { isRecord } from '../../collections/objects.js';
+import { shownInput } from '../../engine/clients/jepsen-form.js';
+import { plainEquals } from '../../engine/content/plain.js';
 import type { HistoryEvent, ProcessId, TraceEvent } from '../../engine/index.js';
 import { firstAbove } from './interval-index.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
@@ -51,7 +53,7 @@ export function findOperations(
         client: place.client,
         f: entry.f,
         key: entry.key,
-        asked: entry.value,
+        asked: shownInput(entry),
         answered: undefined,
         outcome: 'unknown' as OperationOutcome,
         error: null,
@@ -73,7 +75,9 @@ export function findOperations(
       continue;
     }
     operation.outcome = entry.type;
-    operation.answered = entry.value;
+    // The `value` of an update repeats only a part of its arguments.
+    const isAbbreviated = isRecord(operation.asked) && !plainEquals(operation.asked, entry.value);
+    operation.answered = isAbbreviated && entry.reply !== undefined ? entry.reply : entry.value;
     operation.endsAt = place.at;
   }
   return operations;

@@ -106,3 +106,10 @@ export function whyCampaignUndecided(totals: readonly CheckTotal[] = []): string
   const idle = concludedTotals(totals).find(({ isRequired, runs }) => isRequired && runs === 0);
   return idle === undefined ? null : `${idle.check} was not checked in any run: ${idle.reason}`;
 }
+
+const UNDECIDED_FRACTION_MAX = 0.05;
+
+/** True if a campaign passes despite its undecided runs. A checker's budget can run out for any correct system. */
+export function areFewUndecided(undecided: number, runs: number): boolean {
+  return undecided <= UNDECIDED_FRACTION_MAX * runs;
+}

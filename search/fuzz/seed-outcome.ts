@@ -13,6 +13,7 @@ import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { HandlerCoverage, Missed } from './missed.js';
 import type { RequestMatrix } from './request-matrix.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
+import type { CheckCoverage } from '../../harness/check/coverage.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -108,9 +109,15 @@ export function outcomeOfAttempt({ plan, run }: Attempt, settings: Settings, not
     faults: faultOutcome(run.scenario, plan, run.result),
     marks: Object.fromEntries(run.result.marks),
     missed: notes.missed(run.scenario, run.result.marks),
-    checks: totalsOfRun([...run.coverage, ...(run.result.marks.has(KILLED_MARK) ? [KILLED] : [])]),
+    checks: totalsOfRun([...run.coverage, ...(run.result.marks.has(KILLED_MARK) ? [KILLED] : []), ...strictGaps(run)]),
     repro: run.verdict === 'violation' ? makeRepro(run, settings) : null,
   };
+}
+
+/** No other run has this check, so one undecided run leaves the campaign of a strict scenario undecided. */
+function strictGaps({ scenario, undecided }: Attempt['run']): CheckCoverage[] {
+  if (undecided === null || scenario.strict !== true) return [];
+  return [{ check: 'the undecided runs, which strict does not allow', reason: undecided, isRequired: true }];
 }
 
 /** Adds the first violation that counts as a warning to the outcome of a seed that has passed. */

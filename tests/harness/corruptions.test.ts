@@ -162,7 +162,13 @@ describe('a check of the history', () => {
         protocol: undefined,
         nodes: undefined,
         parts: { db: { protocol, check: linearizable('kv') } },
-        clients: { count: 1, operations: [{ request: 'write' }, { request: 'read', args: { key } }] },
+        clients: {
+          count: 1,
+          operations: [
+            { request: 'write', args: { key: 'x', value: '$unique' } },
+            { request: 'read', args: { key } },
+          ],
+        },
       });
     expectProven(system('x'));
     expect(outcome(system('y'))).toEqual(['undecided', `${LOST} writes use x, but reads use y`]);

@@ -129,7 +129,7 @@ describe('a property', () => {
     [{ property: 'one leader a term', leads: panicked, term: 'value' }, 'there was no mark "panicked"'],
     [{ property: 'at most once', sent: wrote, delivered: panicked, message: 'value' }, 'there was no mark "panicked"'],
     [{ property: 'at least once', sent: panicked, delivered: wrote, message: 'value' }, 'there was no mark "panicked"'],
-    [{ property: 'total order', deliver: wrote, message: 'id' }, 'no mark "wrote" has the field "id"'],
+    [{ property: 'total order', deliver: wrote, message: 'id' }, 'a mark "wrote" lacks the field "id"'],
     [{ property: 'no lost update', read: 'read' }, 'no update followed a read'],
     [{ property: 'conservation', request: 'audit', total: 1 }, 'no audit returned all balances'],
   ])('is undecided without input: %j', (property, reason) => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { OnlineLinearizability, readHistory, uniqueIds } from '../../checkers/index.js';
-import { certify, checkHistory } from '../../harness/check/history/check-history.js';
+import { checkHistory } from '../../harness/check/history/check-history.js';
+import { certify } from '../../harness/check/history/certify.js';
 
 const event = (type: string, process: number, f: string, value: string): string =>
   `{:type :${type} :process ${process} :f :${f} :value ${value}}\n`;
@@ -10,7 +11,7 @@ const done = (process: number, f: string, input: string, output = input): string
 function check(text: string, model?: string, consistency?: string): string {
   const read = readHistory(text);
   const checked = checkHistory(read, 'h.edn', { model, consistency, shouldStop: () => false });
-  certify(checked, read);
+  certify(checked);
   return checked.judgement.text().replaceAll(/\s+/g, ' ');
 }
 

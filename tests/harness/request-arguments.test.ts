@@ -55,7 +55,7 @@ describe('the arguments of a request', () => {
     ],
     [
       '{ request: read, keep: found, then: [{ request: write, args: { key: x, value: $fuond.at } }] }',
-      'args.value: unknown variable "$fuond" (the workload has: $key, $unique, $seen, $context, $node, $found); did you mean $found?',
+      'args.value: unknown variable "$fuond" (the workload has: $key, $unique, $seen, $context, $node, $client, $found); did you mean $found?',
     ],
     [
       '{ request: write, args: { key: x, value: $found }, keep: found }',

@@ -35,6 +35,7 @@ const store = defineProtocol<Store>({
             write: () => set(key, value),
             cas: () => get(key) === detail['from'] && (set(key, detail['to']) ?? true),
             add: () => (node.options.kind === 'counter' ? set(key, Number(get(key)) + Number(value)) : append()),
+            echo: () => value,
             send: append,
             enqueue: append,
             dequeue() {

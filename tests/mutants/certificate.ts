@@ -21,12 +21,7 @@ export const mutants: readonly Mutant[] = [
   mutant('lacks-a-key', 'certificate', "proved < (verdict === 'ok' ? keys.length : 1)", 'false'),
   mutant('part-fits', 'certificate', "return 'the evidence is linearizable';", 'return undefined;'),
   mutant('part-after-the-cut', 'certificate', '(left[0]?.return ?? Infinity) > evidence.cut', 'left.length === 0'),
-  mutant(
-    'part-against-time',
-    'certificate',
-    'eachKind(left.filter(({ call }) => call < left[0]!.return))',
-    'left.slice(0, 1)',
-  ),
+  mutant('part-against-time', 'certificate', 'nextSteps(model, left)', 'left.slice(0, 1)'),
   mutant('part-too-large', 'certificate', "if (reached.size > most) return 'the evidence is too large';", ''),
   model('part-of-another-history', 'omittable', 'if (kept.length !== part.length + free.length) return undefined;', ''),
   model('part-with-other-answers', 'omittable', 'sameValue(told(one), told(shown))', 'true'),

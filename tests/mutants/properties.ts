@@ -121,7 +121,12 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('lost-update-versions', 'lost-update', 'canonical([key, known])', 'canonical([key])'),
   mutant('lost-update-once-read', 'lost-update', 'this.read.delete(place);', ''),
-  mutant('conservation', 'coordination', 'if (sum === this.total) return undefined;', 'return undefined;'),
+  mutant(
+    'conservation',
+    'coordination',
+    'if (Math.abs(Number(sum - this.total) + fractions) < ROUNDING_MAX) return undefined;',
+    'return undefined;',
+  ),
   mutant('conservation-overdraft', 'coordination', 'if (!this.mayOverdraw && balance < 0)', 'if (false)'),
   mutant('conservation-may-overdraw', 'coordination', '!this.mayOverdraw && balance', 'balance'),
   mutant('incomplete-traces-cannot-tell', 'finding', "complete ? 'violation' : 'undecided'", "'violation'"),

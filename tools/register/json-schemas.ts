@@ -16,9 +16,25 @@ export function jsonSchemas(): Files {
   };
 }
 
+/** A YAML file cannot hold a model or a function, so a field that accepts one keeps only its other form. */
+function withoutCode({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseSchema }): void {
+  const [written, code] = jsonSchema.anyOf ?? [];
+  if (code === undefined || Object.keys(code).length > 0) return;
+  delete jsonSchema.anyOf;
+  Object.assign(jsonSchema, { ...written, ...jsonSchema });
+}
+
 /** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name or a file, or programs. */
 function scenarioFileSchema(): object {
-  const { properties = {}, required = [], ...rest } = z.toJSONSchema(scenarioSchema, { io: 'input' });
+  const {
+    properties = {},
+    required = [],
+    ...rest
+  } = z.toJSONSchema(scenarioSchema, {
+    io: 'input',
+    unrepresentable: 'any',
+    override: withoutCode,
+  });
   const protocol = {
     type: 'string',
     anyOf: [{ enum: protocols.map(({ name }) => name) }, { pattern: '\\.m?[jt]s$' }],

@@ -76,7 +76,7 @@ export class DroppedHistory {
   evidence(model: string, level: string): EvidenceData {
     const end = performance.now() + CHECK_MS_MAX;
     const checked = this.check(this.read, model, level, () => performance.now() > end);
-    return evidenceOf(checked, this.read.history);
+    return evidenceOf(checked);
   }
 
   private fits(model: string): boolean {

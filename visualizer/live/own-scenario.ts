@@ -12,6 +12,7 @@ import { ModuleInstance, type Exported, type OwnModule } from '../../harness/ins
 import { ANSWER_EXPORT, withOwnInstances } from '../../teaching/exercises/own-instances.js';
 import { isProtocol } from '../../harness/schema/is-protocol.js';
 import type { Evaluation } from '../../harness/instances/reloaded-protocols.js';
+import type { ProtocolFinder } from '../../harness/schema/yaml.js';
 
 /** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
@@ -37,13 +38,16 @@ export function evaluateFiles(files: readonly (readonly OwnModule[])[]): Evaluat
   return { exported: files.flatMap((modules) => Object.values(exportsOf(modules))), nodeProperties: {} };
 }
 
-/** The path by which a YAML scenario names a user's protocol, and the modules of that file. */
+/** The path by which a YAML scenario names a user's protocol or model, and the modules of that file. */
 export type ProtocolFile = readonly [path: string, modules: readonly OwnModule[]];
 
 /** Returns a function that finds the protocols of a YAML scenario, by their path or their built-in name. */
-export function protocolsIn(files: readonly ProtocolFile[]): (name: string) => engine.AnyProtocol {
-  const own = new Map(files.map(([path, modules]) => [path, Object.values(exportsOf(modules)).find(isProtocol)]));
-  return (name) => own.get(name) ?? harness.protocolNamed(name);
+export function protocolsIn(files: readonly ProtocolFile[]): ProtocolFinder {
+  const exported = new Map(files.map(([path, modules]) => [path, exportsOf(modules)]));
+  const codeFiles = (path: string): Exported => exported.get(path) ?? {};
+  const find = (name: string): engine.AnyProtocol =>
+    Object.values(codeFiles(name)).find(isProtocol) ?? harness.protocolNamed(name);
+  return Object.assign(find, { codeFiles });
 }
 
 /** Returns the scenario that the first module exports. */

@@ -47,6 +47,7 @@ function checkCounter(
   for (let n = 1; n < seen.length; n++) seen[n] = Math.max(seen[n] as number, seen[n - 1] as number);
   let told = 0;
   let isHidden = false;
+  let hasFinalRead = unit !== undefined;
   for (const read of reads) {
     const { call, invokedAt } = history.operations[read]!;
     const isDue = (i: number): boolean =>
@@ -56,7 +57,10 @@ function checkCounter(
     if (unit === undefined) {
       const fits = isPossibleSum(history, counter, read, ended.slice(0, due), meter);
       if (fits === 'no') return lostUpdates(history, read, ended.slice(0, due));
-      if (fits === 'open' || due < updates.length) isHidden = true;
+      // A read before the last acknowledged update has settled is not final, so it hides nothing.
+      const isFinal = due === ended.length;
+      hasFinalRead ||= isFinal;
+      if (isFinal && fits === 'open') isHidden = true;
       continue;
     }
     // If an earlier read counted more updates than were ever acknowledged, the excess must be indeterminate updates
@@ -64,7 +68,7 @@ function checkCounter(
     const unanswered = (seen[partitionPoint(before, isDue) - 1] ?? 0) - ended.length;
     if (history.seen(read) < due + Math.max(0, unanswered)) return lostUpdates(history, read, ended.slice(0, due));
   }
-  return told < 2 ? undefined : isHidden ? 'hidden' : 'told';
+  return told < 2 ? undefined : isHidden || !hasFinalRead ? 'hidden' : 'told';
 }
 
 function lostUpdates(history: CounterHistory, read: number, due: readonly number[]): Finding {

@@ -2,7 +2,7 @@ import type { History } from '../../../engine/history.js';
 import type { BudgetMeter, Exhausted } from '../../budget.js';
 import { pairingOf, type Operation } from '../../history/operation.js';
 import { Race, TURN_STEPS } from '../../linearizability/race.js';
-import { defineModel, isPure, type AnyModel, type OperationRule } from '../../models/model.js';
+import { modelFrom, isPure, type AnyModel, type OperationRule } from '../../models/model.js';
 import { omittableOperations } from '../../models/omittable.js';
 import { stepsOf, stepwise } from '../../models/steps.js';
 
@@ -78,6 +78,13 @@ function withAbandonedRules(model: AnyModel): AnyModel {
       },
     };
   }
-  const { name, summary, init, identity } = model;
-  return defineModel({ name, summary, init, operations, ...(identity !== undefined && { identity }) });
+  const { name, summary, init, identity, tellsOperationsApart } = model;
+  return modelFrom({
+    name,
+    summary,
+    init,
+    operations,
+    tellsOperationsApart,
+    ...(identity !== undefined && { identity }),
+  });
 }

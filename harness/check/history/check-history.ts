@@ -1,6 +1,4 @@
 import {
-  certificateFault,
-  commitOrderFault,
   DEFAULT_BUDGET,
   evidenceData,
   HistoryError,
@@ -11,6 +9,7 @@ import {
   workloadNamed,
   workloadOf,
   workloads,
+  type AnyModel,
   type Budget,
   type EvidenceData,
   type IsolationLevel,
@@ -24,15 +23,24 @@ import {
 } from '../../../checkers/index.js';
 import { LEVEL_NAMES } from '../../../checkers/consistency/levels.js';
 import { locateProblems } from '../../../checkers/formats/read-history.js';
-import { MERGED_LISTS, mergedListsAsRegisters } from '../../../checkers/transactions/merged-lists.js';
 import { checkSingleOperations, checkTransactions, checkWorkload } from '../../../checkers/verdict/check.js';
 import { countsTime, LEVELS } from '../../../checkers/transactions/levels.js';
 import { showValue } from '../../../checkers/values.js';
-import type { Micros, Value } from '../../../engine/index.js';
-import { InternalError, UsageError } from '../../../engine/errors.js';
+import type { History, Micros, NotChecked, Value } from '../../../engine/index.js';
+import { UsageError } from '../../../engine/errors.js';
 import { nearest } from '../../nearest.js';
 import { checkTransactionsWithout, checkWithout, withAssumptions, type CheckedWith } from './history-prefixes.js';
-import { historyLimits } from './history-limits.js';
+import { signatureOf, TRANSACTION, type Signature } from '../../../checkers/history/signature.js';
+import { signatureOfModel } from '../../../checkers/models/model.js';
+import { definedFields } from '../../../collections/maps.js';
+import { asServed } from './as-served.js';
+import { allowsUnknownStart, withUnknownStart } from './given-values.js';
+import { viewFor } from './history-check.js';
+import { gapsOf, historyLimits } from './history-limits.js';
+import { convergence } from './model-check.js';
+import { refuseIfDoubtful } from './run-history.js';
+import { fatesOf, runNoteOf, type RunNote } from './run-note.js';
+import { deadlineOf } from './workload-check.js';
 
 /** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
 interface Recorded<T> {
@@ -56,7 +64,8 @@ export interface RecordedSettings {
 
 /** The options for checking a history, as the user gave them. */
 export interface Asked {
-  readonly model: string | undefined;
+  /** The name of a built-in model or workload, or a user's model. */
+  readonly model: string | AnyModel | undefined;
   readonly consistency: string | undefined;
   readonly staleness?: StalenessBound | undefined;
   readonly settleUs?: Micros | undefined;
@@ -73,12 +82,23 @@ export interface Asked {
  * The result of checking a history. `model` is the model that the operations were checked against. Transactions are
  * checked without a model, so their result contains the `initial` register values instead.
  */
-export type CheckedHistory =
+export type CheckedHistory = Checked & {
+  /** The events as the check has read them. */
+  readonly history: History;
+};
+
+type Checked =
   | CheckedWith
   | { readonly judgement: Judgement; readonly model: undefined; readonly initial?: TransactionOptions['initial'] };
 
+/** The user's options, completed from the run that has written the history, if one has. */
+interface Settled extends Asked {
+  readonly run?: RunNote | undefined;
+}
+
 const KINDS: readonly TransactionKind[] = ['list-append', 'rw-register'];
-const ALL = 'all';
+/** Stands for all levels. */
+export const ALL = 'all';
 const STRONGEST_WITHOUT_TIMES = 'strong-session-serializable';
 
 /**
@@ -92,29 +112,81 @@ const STRONGEST_WITHOUT_TIMES = 'strong-session-serializable';
  * @throws UsageError if the level is unknown, the model is missing, or the history is malformed. Errors in the history
  *   include their line numbers.
  */
-export function checkHistory(read: ReadHistory, shown: string, asked: Asked): CheckedHistory {
+export function checkHistory(read: ReadHistory, shown: string, given: Asked): CheckedHistory {
+  const run = runNoteOf(read.history);
+  const asked = run === undefined ? given : asInRun(given, run);
   const { model, notes = [] } = asked.recorded ?? {};
   const recorded = asked.model === undefined && takesLevel(model?.value, asked.consistency) ? model : undefined;
-  const judged = located(read, shown, () => checkByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
+  const settled = { ...asked, model: asked.model ?? recorded?.value, run };
+  const judged = located(read, shown, () => checkWithFates(read, settled));
   const ofModel = recorded && `model ${recorded.value}, according to ${recorded.source}; --model overrides it`;
-  const limits = historyLimits(judged.judgement, read.history, judged.model);
+  const limits = [...historyLimits(judged.judgement, judged.history, judged.model), ...judged.gaps];
+  const leftOut = run?.leaveOut?.join(', ') ?? '';
   return withNotes(judged, [
     ...notes,
     ...(read.notes ?? []),
     ofModel,
+    leftOut === '' ? undefined : `left out, as in the run: ${leftOut}`,
     ...limits.filter(({ reason }) => reason !== null).map(({ check, reason }) => `not checked: ${check} (${reason})`),
   ]);
 }
 
-function checkByModel(read: ReadHistory, asked: Asked): CheckedHistory {
-  const { model, consistency = '' } = asked;
+/** Fills in the options that the user has omitted with those of the run's own check. */
+function asInRun(asked: Asked, run: RunNote): Asked {
+  const isBuiltIn = run.model !== undefined || run.isTransactional === true;
+  const takesRunLevel = asked.model === undefined ? isBuiltIn : typeof asked.model === 'object' && !isBuiltIn;
+  const startsEmpty = run.consistency !== undefined && run.given === undefined;
+  return {
+    ...asked,
+    model: asked.model ?? (takesLevel(run.model, asked.consistency) ? run.model : undefined),
+    consistency: asked.consistency ?? (takesRunLevel ? run.consistency : undefined),
+    staleness: asked.staleness ?? (run.staleness && definedFields(run.staleness)),
+    recorded: { ...asked.recorded, ...(startsEmpty && { initial: { value: null, source: 'the run' } }) },
+  };
+}
+
+type CheckedView = CheckedHistory & { readonly gaps: readonly NotChecked[] };
+
+/** As in the run, the replies that the clients never got may pass a history that is otherwise undecided. */
+function checkWithFates(read: ReadHistory, asked: Settled): CheckedView {
+  const fates = asked.run && fatesOf(asked.run, read.history);
+  const isSound = (asked.consistency ?? 'linearizable') === 'linearizable';
+  const checked = checkByModel(read, asked);
+  if (fates === undefined || !isSound || checked.judgement.verdict !== 'undecided') return checked;
+  const served = checkByModel({ ...read, history: asServed(read.history, fates).history }, asked);
+  const note = 'the replies that were lost in the run are filled in, and requests that never arrived are left out';
+  return served.judgement.verdict === 'ok' ? withNotes(served, [note]) : checked;
+}
+
+function checkByModel(read: ReadHistory, asked: Settled): CheckedView {
+  const { model, consistency = '', run } = asked;
+  const viewed = (signature: Signature, check: (view: ReadHistory) => Checked): CheckedView => {
+    const { leaveOut = [], ignoreArgs = [] } = run ?? {};
+    // In another tool's history, the fields `args` and `reply` may mean something else.
+    const isConverted = run !== undefined || typeof model === 'object';
+    const { history, doubts } = isConverted
+      ? viewFor({ leaveOut, ignoreArgs, signature }, read.history)
+      : { history: read.history, doubts: [] };
+    const checked = check({ ...read, history });
+    refuseIfDoubtful(doubts, checked.judgement);
+    return { history, ...checked, gaps: gapsOf(doubts) };
+  };
+  if (typeof model === 'object') return viewed(signatureOfModel(model), (view) => checkOperations(view, model, asked));
   const workload = model === undefined ? workloadOf(read.history) : workloadNamed(model);
-  if (workload !== undefined) return checkAsWorkload(read, workload, asked);
+  if (workload !== undefined) return viewed(workload.signature!, (view) => checkAsWorkload(view, workload, asked));
+  const hasTransactions = run?.isTransactional === true || read.history.some(({ f }) => f === 'txn');
   const ofTransactions =
     model === undefined
-      ? read.history.some(({ f }) => f === 'txn') || (isEmpty(read) && Object.hasOwn(isolationLevels, consistency))
+      ? hasTransactions || (isEmpty(read) && Object.hasOwn(isolationLevels, consistency))
       : KINDS.includes(model as TransactionKind);
-  return ofTransactions ? checkAsTransactions(read, asked) : checkOperations(read, asked);
+  if (ofTransactions) return viewed(signatureOf({}, TRANSACTION), (view) => checkAsTransactions(view, asked));
+  if (model === undefined && !isEmpty(read)) {
+    const names = [...models, ...workloads].map(({ name }) => name).join(', ');
+    const hint = `pass --model with a file that exports a model, or with one of: ${names}`;
+    throw new UsageError('model', 'no model was given for the operations', hint);
+  }
+  const plain = model === undefined ? { ...register, name: 'none' } : modelNamed(model);
+  return viewed(signatureOfModel(plain), (view) => checkOperations(view, plain, asked));
 }
 
 /**
@@ -132,7 +204,7 @@ function isEmpty({ history }: ReadHistory): boolean {
   return history.every(({ process }) => process === 'nemesis');
 }
 
-function withNotes<J extends CheckedHistory>(judged: J, notes: readonly (string | undefined)[]): J {
+function withNotes<J extends Checked>(judged: J, notes: readonly (string | undefined)[]): J {
   const assumed = notes.filter((note) => note !== undefined).map((note) => ({ says: [`  ${note}`] }));
   return { ...judged, judgement: withAssumptions(judged.judgement, assumed) };
 }
@@ -149,7 +221,7 @@ export function usualIsolationLevel(hasTimes: boolean): IsolationLevel {
 }
 
 /** Returns the data needed to draw the result. */
-export function evidenceOf({ judgement, model }: CheckedHistory, history: ReadHistory['history']): EvidenceData {
+export function evidenceOf({ judgement, model, history }: CheckedHistory): EvidenceData {
   return evidenceData({ history, judgement, model });
 }
 
@@ -164,17 +236,19 @@ export function knownModel(name: string): void {
   modelNamed(name, [...KINDS, ...workloads.map((workload) => workload.name)]);
 }
 
-function checkAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): CheckedHistory {
+function checkAsWorkload({ history }: ReadHistory, workload: Workload, asked: Settled): Checked {
   rejectUnusedOptions(asked, `${workload.name} is a workload`);
   if (asked.consistency !== undefined) {
     const hint = `omit --consistency: ${workload.name} defines its own properties`;
     throw new UsageError('consistency', `${workload.name} is a workload and has no consistency levels`, hint);
   }
-  const judgement = checkWorkload(history, workload, { budget: asked.budget ?? {}, shouldStop: asked.shouldStop });
+  const { budget = {}, shouldStop, run } = asked;
+  const settledAtUs = run && deadlineOf(run.settle, run);
+  const judgement = checkWorkload(history, workload, { budget, shouldStop, ...definedFields({ settledAtUs }) });
   return { judgement, model: undefined };
 }
 
-function checkAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): CheckedHistory {
+function checkAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): Checked {
   rejectUnusedOptions({ ...asked, initial: undefined }, 'in transactions, null always means that the key is absent');
   const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
   const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);
@@ -214,16 +288,12 @@ function checkIsolationLevel(level: string, hasTimes: boolean): void {
     );
 }
 
-function checkOperations(read: ReadHistory, asked: Asked): CheckedHistory {
-  const { history } = read;
-  if (asked.model === undefined && !isEmpty(read)) {
-    const names = [...models, ...workloads].map(({ name }) => name).join(', ');
-    throw new UsageError('model', 'no model was given for the operations', `pass --model with one of: ${names}`);
-  }
+function checkOperations({ history }: ReadHistory, plain: AnyModel, asked: Settled): Checked {
   const level = asked.consistency ?? 'linearizable';
   checkLevel(level, [...LEVEL_NAMES, ALL], 'consistency level', Object.keys(isolationLevels), 'for transactions');
-  const { staleness, settleUs, budget = {}, everyKey = false, shouldStop } = asked;
+  const { staleness, settleUs, budget = {}, everyKey = false, shouldStop, run } = asked;
   const options = {
+    ...(run !== undefined && settleUs === undefined && convergence(run.settle, run)),
     everyKey,
     shouldStop,
     ...(staleness && { staleness }),
@@ -231,7 +301,11 @@ function checkOperations(read: ReadHistory, asked: Asked): CheckedHistory {
   };
   // The check may be repeated with other initial values. All repetitions share one step budget.
   let steps = budget.steps ?? DEFAULT_BUDGET.steps;
-  const plain = asked.model === undefined ? { ...register, name: 'none' } : modelNamed(asked.model);
+  const given = allowsUnknownStart(plain) && asked.initial === undefined ? run?.given : undefined;
+  if (given !== undefined) {
+    const start = withUnknownStart(history, plain, new Set(given));
+    return { ...start, judgement: checkSingleOperations(start.history, start.model, level, { ...options, budget }) };
+  }
   const recorded = asked.initial === undefined && plain.initial !== undefined ? asked.recorded?.initial : undefined;
   // The model defines the value of an empty register: null or the empty string.
   const initial = recorded === undefined ? asked.initial : (recorded.value ?? plain.initial);
@@ -241,44 +315,6 @@ function checkOperations(read: ReadHistory, asked: Asked): CheckedHistory {
     return judgement;
   });
   return withNotes(judged, [recorded && initialNote(recorded)]);
-}
-
-/**
- * Verifies a verdict against its certificate. A certificate exists for every decided linearizability result and for
- * every isolation level that holds.
- *
- * @returns false if the result has no certificate.
- * @throws InternalError if the certificate is invalid.
- */
-export function certify(judged: CheckedHistory, { history }: ReadHistory): boolean {
-  const fault = certified(judged, history);
-  if (typeof fault === 'boolean') return fault;
-  throw new InternalError(`the certificate for the verdict ${judged.judgement.verdict} is invalid: ${fault}`);
-}
-
-/**
- * @returns true if the certificate is valid, false if there is no certificate, or a string that says why the
- *   certificate is invalid.
- */
-function certified(judged: CheckedHistory, history: ReadHistory['history']): boolean | string {
-  const { judgement, model } = judged;
-  if (judgement.verdict === 'undecided') return false;
-  if (judgement.kind === 'linearizability' && model !== undefined)
-    return certificateFault(history, model, judgement.result) ?? true;
-  if (judgement.kind !== 'transactions' || judgement.verdict === 'violation') return false;
-  const { levels, consistency, kind, assumptions, certificate: order } = judgement.result;
-  if (assumptions.includes(MERGED_LISTS))
-    return commitOrderFault(mergedListsAsRegisters(history)!, 'causal', order!, { kind: 'rw-register' }) ?? true;
-  const initial = 'initial' in judged ? judged.initial : undefined;
-  const asked = levels.filter(({ level }) => consistency === ALL || level === consistency);
-  for (const { level, certificate } of asked) {
-    const fault =
-      certificate === undefined
-        ? 'the commit order is missing'
-        : commitOrderFault(history, level, certificate, { kind, initial });
-    if (fault !== undefined) return `${level}: ${fault}`;
-  }
-  return true;
 }
 
 /** Rejects `--initial` and `--nil` where they would have no effect. */
@@ -310,6 +346,12 @@ function located<T>(read: ReadHistory, file: string, judge: () => T): T {
     return judge();
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    throw new UsageError('history', locateProblems(error.problems, read, file).join('\n'), error.hint);
+    // The check may have left out some events.
+    const positions = new Map(read.history.map(({ index }, at) => [index, at]));
+    const isConverted = runNoteOf(read.history) !== undefined;
+    const problems = error.problems.map((one) =>
+      isConverted ? { ...one, at: positions.get(one.index) ?? one.at } : one,
+    );
+    throw new UsageError('history', locateProblems(problems, read, file).join('\n'), error.hint);
   }
 }

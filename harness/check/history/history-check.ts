@@ -1,8 +1,12 @@
 import { z } from 'zod';
-import type { AnyModel, Judgement, OnlineAnswer, Operation } from '../../../checkers/index.js';
+import type { AnyModel, Judgement, OnlineAnswer, Operation, StalenessBound } from '../../../checkers/index.js';
+import { viewOf, type ViewedHistory } from '../../../checkers/history/history-view.js';
+import type { Signature } from '../../../checkers/history/signature.js';
+import type { FinalRead } from '../../../engine/clients/final-reads-config.js';
 import type { History, HistoryEvent, Micros, Plain, RunResult } from '../../../engine/index.js';
 import type { Path, Problem } from '../../schema/problems.js';
 import { name } from '../../schema/schema-parts.js';
+import type { ServedHistory } from './as-served.js';
 import type { UpdateRemoval } from './history-corruptions.js';
 
 /** A scenario's or a part's `check`, parsed. Other code asks it for a capability, and never looks at its settings. */
@@ -19,6 +23,12 @@ export interface HistoryCheck {
   readonly isRequired: boolean;
   /** The requests that the check ignores. */
   readonly leaveOut: readonly string[];
+  /** The arguments that do not affect any reply. */
+  readonly ignoreArgs: readonly string[];
+  /** The requests that the check reads, with their arguments and replies. */
+  readonly signature: Signature;
+  /** The settings with which the command `check` repeats this check. Absent if the command cannot. */
+  readonly repetition?: Repetition;
   readonly reads: Reads;
   /** If reads may be stale: the property that is violated if replicas never agree. */
   readonly divergence?: string | undefined;
@@ -34,8 +44,14 @@ export interface HistoryCheck {
   readonly isTransactional?: boolean;
   /** True if the scenario asks to stop every run at the first violation. */
   readonly isOnline?: boolean;
+  /** True if the check can pass sooner, or more often, on the history as the nodes saw it. See `asServed`. */
+  readonly usesFates?: boolean;
+  /** True if a node's refusal with this error is an answer that the specification requires. */
+  readonly isAnswer?: (request: string, args: Plain, error: string) => boolean;
+  /** With `settle`: the time from which it is counted. */
+  quietSince?(history: History, result: RunResult): Micros;
   /**
-   * Checks a history without the requests in `leaveOut`.
+   * Checks a history from `checkedPart`.
    *
    * @returns null if there is no operation to examine
    * @throws HistoryError if the history does not fit the check
@@ -57,15 +73,32 @@ export interface HistoryCheck {
   watch?(): OnlineChecker | undefined;
 }
 
-export interface JudgeOptions {
+/** The facts about a run that decide from when its replicas must agree. */
+export interface SettlingFacts {
+  /** The time from which reads are final. If it is set, `settle` does not apply. */
+  readonly settledAt?: Micros | undefined;
+  /** See `HistoryCheck.quietSince`. */
+  readonly quietSince?: Micros | undefined;
+}
+
+/** The options of the command `check` that are equivalent to a scenario's check. */
+export interface Repetition {
+  /** The name of a built-in model or workload. */
+  readonly model?: string;
+  readonly consistency?: string;
+  readonly staleness?: StalenessBound;
+  readonly isTransactional?: boolean;
+  /** The canonical values of the scenario's `state`. */
+  readonly given?: readonly string[];
+}
+
+export interface JudgeOptions extends SettlingFacts {
   /** Whether to search for a minimal counterexample. */
   readonly evidence: boolean;
   /** The budget of a search for an order of the operations. */
   readonly stepsMax?: number | undefined;
-  /** The time from which reads are final. If it is set, `settle` does not apply. */
-  readonly settledAt?: Micros;
-  /** The finished run, from whose faults `settle` is counted. */
-  readonly result?: RunResult;
+  /** Returns the history as the nodes saw it, if the run has recorded that. */
+  readonly served?: (() => ServedHistory) | undefined;
 }
 
 export interface OnlineChecker {
@@ -80,6 +113,8 @@ export interface Reads {
   readonly removals: readonly string[];
   /** The arguments of a final read, if they are not a record with a `key`. */
   readonly args?: Plain;
+  /** If one request cannot read everything: the requests that do so together, in order. */
+  readonly sequence?: readonly FinalRead[] | undefined;
   /** True if only the clients that have written or seen a value are sure to read it. */
   readonly needsEveryClient?: boolean;
 }
@@ -96,7 +131,10 @@ export interface HistoryCheckKind<Schema extends z.ZodType = z.ZodType> {
    *
    * @param given the values in the scenario's `state`, if it has one
    */
-  create(settings: z.output<Schema>, given?: ReadonlySet<string>): Omit<HistoryCheck, 'isRequired' | 'leaveOut'>;
+  create(
+    settings: z.output<Schema>,
+    given?: ReadonlySet<string>,
+  ): Omit<HistoryCheck, 'isRequired' | 'leaveOut' | 'ignoreArgs'>;
 }
 
 /** The fields that every form of `check` has. */
@@ -105,6 +143,10 @@ export const commonFields = {
     .array(name)
     .optional()
     .describe('Requests to exclude from the check because they do not touch data, such as membership changes'),
+  ignoreArgs: z
+    .array(name)
+    .optional()
+    .describe('Arguments that the check does not read, and on which no reply depends, such as a session token'),
   requireInput: z
     .boolean()
     .optional()
@@ -116,7 +158,15 @@ export const commonFields = {
 /** The operations of a container that remove one element. A container can be read only by emptying it. */
 export const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
 
-/** Returns the operations that a check examines. */
-export function checkedPart({ leaveOut }: HistoryCheck, whole: History): History {
-  return leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f));
+/** Returns the operations that a check examines, in the form in which it reads them. */
+export function checkedPart(check: HistoryCheck, whole: History): History {
+  return viewFor(check, whole).history;
+}
+
+/** Like `checkedPart`, and also returns the guesses that the conversion needed. */
+export function viewFor(
+  { leaveOut, signature, ignoreArgs }: Pick<HistoryCheck, 'leaveOut' | 'signature' | 'ignoreArgs'>,
+  whole: History,
+): ViewedHistory {
+  return viewOf(leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f)), signature, ignoreArgs);
 }

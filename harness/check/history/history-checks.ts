@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Path, Problem } from '../../schema/problems.js';
+import { functionCheck } from './function-check.js';
 import type { HistoryCheck, HistoryCheckKind } from './history-check.js';
 import { isolationCheck } from './isolation-check.js';
 import { modelCheck } from './model-check.js';
@@ -7,7 +8,7 @@ import { workloadCheck } from './workload-check.js';
 import type { GivenState } from '../../../engine/protocol/given-state.js';
 import { allowsUnknownStart, valuesIn } from './given-values.js';
 
-const KINDS = [modelCheck, isolationCheck, workloadCheck];
+const KINDS = [modelCheck, isolationCheck, workloadCheck, functionCheck];
 
 /** The schema of a scenario's or a part's `check`. */
 export const historyCheckSchema = z.union(KINDS.map(({ schema }) => schema));
@@ -28,11 +29,22 @@ export function historyCheckOf({ check, givenState }: HasCheck): HistoryCheck | 
   // Each scenario has its own object for both.
   const key = givenState ?? check;
   if (!parsed.has(key)) {
-    const { leaveOut = [], requireInput = true } = check;
+    const { leaveOut = [], ignoreArgs = [], requireInput = true } = check;
     const created = kindOf(check).create(check, givenState && valuesIn(givenState));
-    parsed.set(key, { ...created, leaveOut, isRequired: requireInput });
+    parsed.set(key, { ...created, leaveOut, ignoreArgs, isRequired: requireInput });
   }
   return parsed.get(key);
+}
+
+/**
+ * Returns the check that decides the final reads. That is the scenario's own, unless only the check of a part waits for
+ * replicas to converge.
+ */
+export function checkWithReads(
+  scenario: HasCheck & { readonly parts?: Readonly<Record<string, HasCheck>> | undefined },
+): HistoryCheck | undefined {
+  const checks = [scenario, ...Object.values(scenario.parts ?? {})].flatMap((owner) => historyCheckOf(owner) ?? []);
+  return checks.find(({ divergence }) => divergence !== undefined) ?? historyCheckOf(scenario);
 }
 
 /** Finds mistakes such as an unknown model. `path` leads to the scenario or the part. */

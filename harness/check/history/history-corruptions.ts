@@ -4,8 +4,8 @@ import { canonical, compareText, isList, isValueRecord, sameValue, showValue } f
 import type { History, Value } from '../../../engine/index.js';
 
 /*
- * Copies of a passing history that a broken system could have produced. None of them contains an invented value,
- * because every check rejects that, even for a store that keeps nothing.
+ * Copies of a passing history that a broken system could have produced. Those for built-in checks contain no invented
+ * value, because every such check rejects that, even for a store that keeps nothing.
  */
 
 /** Each corruption costs one call of the checker. */
@@ -83,6 +83,25 @@ export function* withRepeatedReply(history: History): Iterable<History> {
   for (const [earlier, later] of changedReplies(history)) yield withReply(history, later, earlier.output!);
 }
 
+/** Exchanges the replies of two operations of one request, as if they had taken effect in the opposite order. */
+export function* withSwappedReplies(history: History): Iterable<History> {
+  const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
+  for (const [first, ...others] of groupBy(answered, ({ f }) => f).values()) {
+    const last = others.findLast(({ output }) => !sameValue(output, first!.output));
+    if (last !== undefined) yield withReply(withReply(history, first!, last.output!), last, first!.output!);
+  }
+}
+
+/** Alters the last reply to each request. This serves a user's check, which may accept every other corruption by design. */
+export function* withInventedReply(history: History): Iterable<History> {
+  const answered = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
+  for (const alike of groupBy(answered, ({ f }) => f).values()) {
+    const last = alike.at(-1)!;
+    for (const reply of [withOneUnitMore(last.output!), -1, last.output === null ? 'invented' : null])
+      yield withReply(history, last, reply);
+  }
+}
+
 /**
  * Gives a read a written value that it must not see. This serves a script in which no read follows a write of its key,
  * because it tests something else. For example, two reads in a row may overlap a write, and the first must not be the
@@ -130,7 +149,9 @@ export function* withTornRead(history: History): Iterable<History> {
 /** Lets the last answered operation time out. */
 export function* withLostReply(history: History): Iterable<History> {
   const position = history.findLastIndex(({ type }) => type === 'ok');
-  if (position >= 0) yield history.with(position, { ...history[position]!, type: 'info', error: 'timeout' });
+  if (position < 0) return;
+  const { reply: _, ...event } = history[position]!;
+  yield history.with(position, { ...event, type: 'info', error: 'timeout' });
 }
 
 /** Lets a watch drop its first event, and then repeat it. A drop shows only if a later event follows. */
@@ -160,7 +181,9 @@ function changedReplies(history: History): (readonly [earlier: Operation, later:
 }
 
 function withReply(history: History, operation: Operation, value: Value): History {
-  return history.with(operation.return, { ...history[operation.return]!, value });
+  // With its `reply`, the event would be converted back.
+  const { reply: _, ...event } = history[operation.return]!;
+  return history.with(operation.return, { ...event, value });
 }
 
 /** Returns a copy of `value` in which the first number that differs from `earlier` has its earlier value. */

@@ -4,7 +4,10 @@ import type { AnyModel, Judgement } from '../../../checkers/index.js';
 import { isBlind, isPure } from '../../../checkers/models/model.js';
 import { ValueMap } from '../../../checkers/value-map.js';
 import { counted } from '../../../checkers/values.js';
+import type { Doubt } from '../../../checkers/history/view-doubts.js';
+import { isServed } from '../../../engine/clients/is-served.js';
 import type { History, NotChecked } from '../../../engine/index.js';
+import { viewFor, type HistoryCheck } from './history-check.js';
 
 /** The levels that promise nothing except within one client's session. */
 const SESSION_LEVELS = ['session', 'read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'];
@@ -13,6 +16,39 @@ const SESSION_LEVELS = ['session', 'read-your-writes', 'monotonic-reads', 'monot
 export interface CheckLimit {
   readonly check: string;
   readonly reason: string | null;
+}
+
+/** Like `historyLimits`, for the whole history of a run. */
+export function checkLimits(
+  check: HistoryCheck | undefined,
+  judgement: Judgement | null,
+  whole: History,
+): CheckLimit[] {
+  if (check === undefined || judgement?.verdict !== 'ok') return [];
+  const { history, doubts } = viewFor(check, whole);
+  return [...historyLimits(judgement, history, check.model), ...gapsOf(doubts), ...unspecifiedRefusals(check, history)];
+}
+
+/** Returns the requests and arguments that a passing check has not read. */
+export function conversionLimits(
+  check: HistoryCheck | undefined,
+  judgement: Judgement | null,
+  whole: History,
+): CheckLimit[] {
+  return check === undefined || judgement?.verdict !== 'ok' ? [] : gapsOf(viewFor(check, whole).doubts);
+}
+
+export function gapsOf(doubts: readonly Doubt[]): NotChecked[] {
+  return doubts.flatMap(({ gap }) => gap ?? []);
+}
+
+/** A refusal that a user's model does not list may be part of its specification, and is then never compared. */
+function unspecifiedRefusals({ model }: HistoryCheck, history: History): NotChecked[] {
+  if (model?.definedBy !== 'requests') return [];
+  const refusal = history.find((event) => event.type === 'fail' && event.node !== undefined && !isServed(event));
+  if (refusal === undefined) return [];
+  const reason = `${JSON.stringify(refusal.error)} is not among the model's refusals, so it is legal in every state`;
+  return [{ check: `the refusals of ${refusal.f}`, reason }];
 }
 
 /** Returns the parts of a history that a passing check says nothing about. */

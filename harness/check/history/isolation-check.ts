@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { impliesLevel, ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/index.js';
+import { signatureOf, TRANSACTION } from '../../../checkers/history/signature.js';
 import { checkTransactions } from '../../../checkers/verdict/check.js';
 import { commonFields, type HistoryCheckKind } from './history-check.js';
 import { hasWriteStep, withoutUpdates } from './history-corruptions.js';
@@ -19,6 +20,8 @@ export const isolationCheck: HistoryCheckKind<typeof schema> = {
     name: isolation,
     covers: ISOLATION_LEVELS.filter((other) => impliesLevel(isolation, other)),
     specification: isolation,
+    signature: signatureOf({}, TRANSACTION),
+    repetition: { consistency: isolation, isTransactional: true },
     reads: { names: ['txn'], removals: [] },
     judge: (history) => checkTransactions(history, { consistency: isolation }),
     isTransactional: true,

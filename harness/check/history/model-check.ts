@@ -11,13 +11,31 @@ import {
 } from '../../../checkers/index.js';
 import { impliesConsistency, LEVEL_NAMES } from '../../../checkers/consistency/levels.js';
 import { definedFields } from '../../../collections/maps.js';
-import { isPure } from '../../../checkers/models/model.js';
+import { HistoryView } from '../../../checkers/history/history-view.js';
+import { invoked, completed } from '../../../checkers/history/operation.js';
+import { isModel, isPure, signatureOfModel } from '../../../checkers/models/model.js';
 import { checkSingleOperations, type OperationsOptions } from '../../../checkers/verdict/check.js';
-import type { Micros } from '../../../engine/index.js';
-import { duration, name } from '../../schema/schema-parts.js';
+import type { HistoryEvent, Micros, Plain } from '../../../engine/index.js';
+import { duration } from '../../schema/schema-parts.js';
 import { selfCheckFields } from '../../schema/self-check-schema.js';
-import { commonFields, REMOVALS, type HistoryCheckKind, type JudgeOptions, type Reads } from './history-check.js';
-import { withMisplacedValue, withoutEachRequest, withoutUpdates, withRepeatedReply } from './history-corruptions.js';
+import { ownCode } from './check-files.js';
+import { checkLinearizability } from './run-linearizability.js';
+import {
+  commonFields,
+  REMOVALS,
+  type HistoryCheck,
+  type HistoryCheckKind,
+  type Reads,
+  type SettlingFacts,
+} from './history-check.js';
+import {
+  withInventedReply,
+  withMisplacedValue,
+  withoutEachRequest,
+  withoutUpdates,
+  withRepeatedReply,
+  withSwappedReplies,
+} from './history-corruptions.js';
 import { withUnknownStart } from './given-values.js';
 import type { History } from '../../../engine/history.js';
 
@@ -25,7 +43,9 @@ const schema = z.strictObject({
   consistency: z
     .enum(LEVEL_NAMES as readonly [ConsistencyLevel, ...ConsistencyLevel[]])
     .describe('The consistency level to check; `splitbrain list --json` describes each level'),
-  model: name,
+  model: ownCode<AnyModel>(isModel, 'a model from defineModel').describe(
+    'The name of a built-in model, or a model of your own. In YAML, the file that exports it',
+  ),
   ...selfCheckFields,
   staleness: z
     .strictObject({ versions: z.int().min(0).optional(), time: duration.optional() })
@@ -48,6 +68,9 @@ const schema = z.strictObject({
 /** The operations that read a whole object, best first. The `read` of a log takes an offset, unlike its `length`. */
 const READS: readonly string[] = ['length', 'read', 'txn', ...REMOVALS];
 
+/** The steps of a user's model are slow, and the online check does not cache them, so it gives up early. */
+const OWN_ONLINE_OPTIONS = { configurationsMax: 20 };
+
 /** A consistency level for a history of single-key operations. */
 export const modelCheck: HistoryCheckKind<typeof schema> = {
   field: 'model',
@@ -55,32 +78,40 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
 
   problems({ model }, path) {
     try {
-      modelNamed(model);
+      if (typeof model === 'string') modelNamed(model);
       return [];
     } catch (error) {
       return [{ path: [...path, 'model'], message: (error as Error).message }];
     }
   },
 
-  create({ consistency: level, model: specification, settle, online, staleness: bound }, given) {
-    const model = modelNamed(specification);
+  create({ consistency: level, model: written, settle, online, staleness: bound }, given) {
+    const model = typeof written === 'string' ? modelNamed(written) : written;
+    const isOwn = model.definedBy !== undefined;
     const staleness: StalenessBound = definedFields({ versions: bound?.versions, us: bound?.time });
     const isLinearizable = impliesConsistency(level, 'linearizable');
     const isEventual = level.endsWith('eventual');
-    const isUpdate = (operation: Operation): boolean =>
-      model.rule(operation.f) !== undefined && !isPure(model, operation);
-    const mayUpdate = (request: string): boolean =>
-      model.rule(request) !== undefined && model.rule(request)!.pure !== true;
     const startOf = (history: History): ReturnType<typeof withUnknownStart> =>
       given === undefined ? { history, model } : withUnknownStart(history, model, given);
     return {
       name: level,
       covers: LEVEL_NAMES.filter((other) => impliesConsistency(level, other)),
-      specification,
+      specification: model.name,
       model,
+      signature: signatureOfModel(model),
+      repetition: {
+        consistency: level,
+        staleness,
+        ...(!isOwn && { model: model.name }),
+        ...(given && { given: [...given] }),
+      },
+      // Monitors decide most histories of registers, so recording the fates would only slow their runs down.
+      usesFates: level === 'linearizable' && model.initial === undefined,
+      isAnswer: (request, args, error) => isSpecifiedRefusal(model, request, args, error),
+      quietSince: (_, result) => result.quietSince,
       reads: {
         ...readsOf(model),
-        ...(specification === 'multi-register' && { args: ['$key'] }),
+        ...(model.name === 'multi-register' && { args: ['$key'] }),
         needsEveryClient: !isLinearizable,
       },
       divergence: isEventual ? level : undefined,
@@ -92,6 +123,7 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
         const start = startOf(whole);
         const { evidence, stepsMax, settledAt } = options;
         if (whole.length === 0 && settledAt === undefined) return null;
+        if (level === 'linearizable') return checkLinearizability(start.history, start.model, options);
         return checkSingleOperations(start.history, start.model, level, {
           evidence,
           staleness,
@@ -100,21 +132,14 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
         });
       },
       needsSharedKey: (request) => model.rule(request) !== undefined,
-      isUpdate,
-      *corruptions(history) {
-        yield* withoutUpdates(history, isUpdate);
-        yield* withRepeatedReply(history);
-      },
-      lesserCorruptions: (history) =>
-        withMisplacedValue(history, (one) => (isUpdate(one) ? model.rule(one.f)!.writes?.(one) : undefined)),
-      updateRemovals: (history) => withoutEachRequest(history, mayUpdate, isUpdate),
+      ...corruptionsFor(model),
       judgeAtomicity(whole, evidence) {
         const start = startOf(whole);
         return checkSingleOperations(start.history, start.model, 'linearizable', { evidence });
       },
       watch() {
         if (given !== undefined) return undefined;
-        if (isLinearizable) return new OnlineLinearizability(model);
+        if (isLinearizable) return new OnlineLinearizability(model, isOwn ? OWN_ONLINE_OPTIONS : {});
         const ofReads = READ_LEVELS.find((one) => one === level);
         return ofReads && new OnlineReads(model, ofReads, staleness);
       },
@@ -122,7 +147,40 @@ export const modelCheck: HistoryCheckKind<typeof schema> = {
   },
 };
 
-function readsOf({ operations }: AnyModel): Reads {
+type ModelCorruptions = Pick<HistoryCheck, 'isUpdate' | 'corruptions' | 'lesserCorruptions' | 'updateRemovals'>;
+
+function corruptionsFor(model: AnyModel): ModelCorruptions {
+  const isOwn = model.definedBy !== undefined;
+  const isUpdate = (operation: Operation): boolean =>
+    model.rule(operation.f) !== undefined && !isPure(model, operation);
+  const mayUpdate = (request: string): boolean =>
+    model.rule(request) !== undefined && model.rule(request)!.pure !== true;
+  return {
+    isUpdate,
+    *corruptions(history) {
+      yield* withoutUpdates(history, isUpdate);
+      yield* withRepeatedReply(history);
+      if (isOwn) yield* withSwappedReplies(history);
+    },
+    lesserCorruptions: (history) =>
+      isOwn
+        ? withInventedReply(history)
+        : withMisplacedValue(history, (one) => (isUpdate(one) ? model.rule(one.f)!.writes?.(one) : undefined)),
+    updateRemovals: (history) => withoutEachRequest(history, mayUpdate, isUpdate),
+  };
+}
+
+function isSpecifiedRefusal(model: AnyModel, f: string, args: Plain, error: string): boolean {
+  const rule = model.rule(f);
+  if (rule?.observed === undefined) return false;
+  const event: HistoryEvent = { index: 0, time: 0, type: 'invoke', process: 0, f, value: null, args };
+  const operation = invoked(new HistoryView(signatureOfModel(model)).see(event), 0);
+  return rule.observed(completed(operation, { ...event, type: 'fail', error }, 1));
+}
+
+function readsOf({ operations, definedBy }: AnyModel): Reads {
+  if (definedBy !== undefined)
+    return { names: Object.keys(operations).filter((request) => operations[request]!.pure === true), removals: [] };
   const best = READS.find((one) => Object.hasOwn(operations, one));
   if (best === undefined) return { names: [], removals: [] };
   const names = [best, ...(operations[best]!.also ?? [])];
@@ -130,8 +188,8 @@ function readsOf({ operations }: AnyModel): Reads {
 }
 
 /** Returns the options that say from when on reads must agree. */
-function convergence(settle: Micros | undefined, { settledAt, result }: JudgeOptions): OperationsOptions {
+export function convergence(settle: Micros | undefined, { settledAt, quietSince }: SettlingFacts): OperationsOptions {
   if (settledAt !== undefined) return { settleUs: 0, quietSinceUs: settledAt };
   // Replicas cannot be expected to converge while faults are active.
-  return settle === undefined || result === undefined ? {} : { settleUs: settle, quietSinceUs: result.quietSince };
+  return settle === undefined || quietSince === undefined ? {} : { settleUs: settle, quietSinceUs: quietSince };
 }

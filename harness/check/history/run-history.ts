@@ -1,8 +1,11 @@
-import type { Judgement } from '../../../checkers/index.js';
+import type { Doubt } from '../../../checkers/history/view-doubts.js';
+import { HistoryError, type Judgement } from '../../../checkers/index.js';
+import type { RunFates } from '../../../engine/clients/request-fates.js';
 import type { History, Micros, ProcessId, RunResult } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import { busyFraction } from '../load/cpu-load.js';
-import { checkedPart, type HistoryCheck } from './history-check.js';
+import { asServed, type ServedHistory } from './as-served.js';
+import { checkedPart, viewFor, type HistoryCheck, type JudgeOptions, type SettlingFacts } from './history-check.js';
 import { quietSince } from './quiet-since.js';
 
 /**
@@ -32,22 +35,56 @@ export function checkRunHistory(
   evidence: boolean,
   needsQuietPeriod = false,
 ): Judgement | null {
-  const history = checkedPart(check, whole);
-  if (backloggedPart(check, whole, result) !== undefined)
-    return check.judge(history, { evidence, settledAt: Infinity });
+  const { history, doubts } = viewFor(check, whole);
+  const fates = check.usesFates === true && whole === result.history ? result.activity?.fates : undefined;
+  const served = fates && (() => servedPart(check, whole, fates));
+  const { judgement } = judgeWhenSettled(check, { whole, history, result, needsQuietPeriod }, { evidence, served });
+  refuseIfDoubtful(doubts, judgement);
+  return judgement;
+}
+
+/** @throws HistoryError if a verdict may rest on a guess of the conversion */
+export function refuseIfDoubtful(doubts: readonly Doubt[], judgement: Judgement | null): void {
+  const decisive = doubts.filter(({ isFatal }) => isFatal === true || judgement?.verdict === 'violation');
+  if (decisive.length > 0) throw new HistoryError(decisive.map(({ problem }) => problem));
+}
+
+function servedPart(check: HistoryCheck, whole: History, fates: RunFates): ServedHistory {
+  const { history, indices } = asServed(whole, fates);
+  return { history: checkedPart(check, history), indices };
+}
+
+/** One of a run's histories, before and after `checkedPart`. */
+interface HistoryOfRun {
+  readonly whole: History;
+  readonly history: History;
+  readonly result: RunResult;
+  readonly needsQuietPeriod: boolean;
+}
+
+/** Decides from when the replicas of a run must agree, and applies the check accordingly. */
+export function judgeWhenSettled(
+  check: HistoryCheck,
+  { whole, history, result, needsQuietPeriod }: HistoryOfRun,
+  options: JudgeOptions,
+): { readonly judgement: Judgement | null; readonly settling: SettlingFacts } {
+  const judged = (settling: SettlingFacts, stepsMax?: number): ReturnType<typeof judgeWhenSettled> => ({
+    judgement: check.judge(history, { ...options, stepsMax, ...settling }),
+    settling,
+  });
+  if (backloggedPart(check, whole, result) !== undefined) return judged({ settledAt: Infinity });
   const { readsFrom = null, answered = 0, isOver = true } = result.finalPhase ?? {};
   // Without a time limit from the scenario, only the last round of final reads must agree. If the run was cut
   // short, that round never came.
   if ((answered > 0 || !isOver) && waitsForConvergence(check))
-    return check.judge(history, { evidence, settledAt: isOver ? readsFrom! : Infinity });
-  const isLimited = !evidence && result.parts !== undefined;
+    return judged({ settledAt: isOver ? readsFrom! : Infinity });
+  const isLimited = !options.evidence && result.parts !== undefined;
   const stepsMax = isLimited ? SEARCH_STEPS.base + SEARCH_STEPS.perEvent * history.length : undefined;
-  const judgement = check.judge(history, { evidence, stepsMax, result });
-  const hasDiverged = judgement?.breaches.some(({ property }) => property === check.divergence) === true;
-  if (!hasDiverged || !needsQuietPeriod || !waitsForConvergence(check)) return judgement;
+  const first = judged(check.settle === undefined ? {} : { quietSince: check.quietSince?.(history, result) }, stepsMax);
+  const hasDiverged = first.judgement?.breaches.some(({ property }) => property === check.divergence) === true;
+  if (!hasDiverged || !needsQuietPeriod || !waitsForConvergence(check)) return first;
   // The checker has taken the last reads as final, although an update may still have been on its way.
-  const settledAt = quietSince(history, result, check.reads.names) + QUIET_PERIOD;
-  return check.judge(history, { evidence, stepsMax, settledAt });
+  return judged({ settledAt: quietSince(history, result, check.reads.names) + QUIET_PERIOD }, stepsMax);
 }
 
 /**

@@ -3,10 +3,10 @@ import type { Operation } from '../../../checkers/index.js';
 import { definedFields } from '../../../collections/maps.js';
 import { checkWorkload } from '../../../checkers/verdict/check.js';
 import { workloadNamed, workloads } from '../../../checkers/workloads/registry.js';
-import type { History } from '../../../engine/index.js';
+import type { History, Micros } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
-import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
+import { commonFields, REMOVALS, type HistoryCheckKind, type SettlingFacts } from './history-check.js';
 import { withBrokenWatch, withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
 import { quietSince } from './quiet-since.js';
 
@@ -50,7 +50,11 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
       name: specification,
       covers: Object.keys(workload.anomalies),
       specification,
-      reads: { names: workload.reads ?? [], removals: REMOVALS },
+      signature: workload.signature!,
+      repetition: { model: specification },
+      usesFates: workload.needsLostReplies === true,
+      quietSince: (history, result) => quietSince(history, result, ['read']),
+      reads: { names: workload.reads ?? [], removals: REMOVALS, sequence: workload.finalRequests },
       divergence: workload.divergence,
       settle,
       needsFullRun: settle !== undefined,
@@ -58,11 +62,21 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
       needsSharedKey: (request) => workload.reads?.includes(request) === true && !(workload.name in OWN_CORRUPTIONS),
       isUpdate,
       corruptions: OWN_CORRUPTIONS[workload.name] ?? ((history) => withoutUpdates(history, isUpdate)),
-      judge(history, { settledAt, result }) {
-        const deadline =
-          settle === undefined || result === undefined ? undefined : quietSince(history, result, ['read']) + settle;
-        return checkWorkload(history, workload, definedFields({ settledAtUs: settledAt ?? deadline }));
+      judge(history, facts) {
+        const options = definedFields({ settledAtUs: deadlineOf(settle, facts) });
+        const judgement = checkWorkload(history, workload, options);
+        if (judgement.verdict !== 'undecided' || facts.served === undefined) return judgement;
+        const served = checkWorkload(facts.served().history, workload, options);
+        return served.verdict === 'ok' ? served : judgement;
       },
     };
   },
 };
+
+/** Returns the time from which the reads of a workload are final, if it is known. */
+export function deadlineOf(
+  settle: Micros | undefined,
+  { settledAt, quietSince: from }: SettlingFacts,
+): Micros | undefined {
+  return settledAt ?? (settle === undefined || from === undefined ? undefined : from + settle);
+}

@@ -1,4 +1,6 @@
 import type { Breach } from '../../../checkers/index.js';
+import { extended } from '../../../collections/objects.js';
+import { isHistoryKept } from '../../../engine/config.js';
 import type { History, Violation } from '../../../engine/index.js';
 import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
@@ -18,6 +20,8 @@ export function clientHistoryChecks(scenario: Scenario): Check[] {
     {
       name: check.name,
       stage: 'history',
+      configure: (config) =>
+        extended(config, { isAnswer: check.isAnswer, recordsFates: check.usesFates === true && isHistoryKept(config) }),
       judge: (run) => judge(check, run),
       corruptions: (run) => corruptions(check, run),
     },

@@ -1,12 +1,13 @@
 import { definedFields } from '../../../collections/maps.js';
 import type { ObservedEvent, Violation } from '../../../engine/index.js';
 import type { Property } from '../../schema/property-schema.js';
-import { nodesOf, type Scenario } from '../../schema/scenario.js';
+import type { Scenario } from '../../schema/scenario.js';
 import type { Check, CheckResult, Corruptions, FinishedRun } from '../check.js';
 import { optional, required } from '../coverage.js';
 import { whyNotApplicable } from '../properties/precondition.js';
 import { isSatisfied, judgeProperty, type JudgedProperty, type PropertyFacts } from '../properties/properties.js';
 import { corruptionsOf } from '../properties/property-corruptions.js';
+import { groupsFor, receiversFor } from '../properties/property-signature.js';
 
 /** The scenario's `properties`. */
 export function propertyChecks({ properties = [] }: Scenario): Check[] {
@@ -56,7 +57,8 @@ function observationOf(property: Property, run: FinishedRun, events: readonly Ob
   const finished = result.ending === 'finished';
   return {
     events,
-    nodes: nodesOf(scenario),
+    nodes: receiversFor(property, scenario, events),
+    groups: groupsFor(property, scenario),
     quietSince: Math.min(recoveryFrom, scenario.until),
     // If the event queue becomes empty, the run stops before `until`. Nothing more could have happened, so treat the
     // run as if it had been observed up to `until`.

@@ -16,8 +16,9 @@ import {
   LockHolders,
   leadershipOf,
   ConditionEvaluator,
-  updateOf,
+  UpdateEvents,
 } from './property-events.js';
+import { unreadableFor } from './property-signature.js';
 
 /** Consumes an event, and returns true if it violates the property. */
 type EventCheck = (event: ObservedEvent) => boolean;
@@ -30,11 +31,21 @@ type EventCheck = (event: ObservedEvent) => boolean;
 export class OnlineProperties {
   private readonly judges: readonly { readonly name: string; readonly sees: EventCheck }[];
 
-  /** @param nodes the nodes that take part in broadcasts. */
-  constructor(properties: readonly Property[], nodes: readonly string[]) {
+  /**
+   * @param nodes the nodes that take part in broadcasts.
+   * @param groupsOf see `groupsFor`
+   */
+  constructor(
+    properties: readonly Property[],
+    nodes: readonly string[],
+    groupsOf?: (property: Property) => readonly (readonly string[])[] | undefined,
+  ) {
     this.judges = properties.flatMap((property) => {
-      const sees = checkerFor(property, nodes);
-      return sees === undefined ? [] : [{ name: property.name ?? property.property, sees }];
+      const whole = checkerFor(property, nodes);
+      if (whole === undefined) return [];
+      const groups = groupsOf?.(property);
+      const sees = whileReadable(property, groups === undefined ? whole : perGroup(property, groups));
+      return [{ name: property.name ?? property.property, sees }];
     });
   }
 
@@ -57,6 +68,22 @@ export function areCheckedOnline(properties: readonly Property[]): boolean {
   return new OnlineProperties(properties, []).names.length > 0;
 }
 
+function perGroup(property: Property, groups: readonly (readonly string[])[]): EventCheck {
+  const byNode = new Map<string | null, EventCheck>();
+  for (const group of groups) {
+    const sees = checkerFor(property, group)!;
+    for (const node of group) byNode.set(node, sees);
+  }
+  return (event) => byNode.get(event.node)?.(event) ?? false;
+}
+
+/** Stops checking at the first event that the property cannot read. The check after the run reports that event. */
+function whileReadable(property: Property, sees: EventCheck): EventCheck {
+  const reasonFor = unreadableFor(property);
+  let isReadable = true;
+  return (event) => (isReadable &&= reasonFor(event) === null) && sees(event);
+}
+
 function checkerFor(property: Property, nodes: readonly string[]): EventCheck | undefined {
   switch (property.property) {
     case 'always': {
@@ -73,8 +100,10 @@ function checkerFor(property: Property, nodes: readonly string[]): EventCheck | 
     case 'at most once':
     case 'exactly once':
       return fed(new AtMostOnce(), (event) => deliveryOf(property, event));
-    case 'no lost update':
-      return fed(new NoLostUpdate(), (event) => updateOf(property, event));
+    case 'no lost update': {
+      const updates = new UpdateEvents(property);
+      return fed(new NoLostUpdate(), (event) => updates.see(event));
+    }
     case 'conservation': {
       const { total, mayOverdraw } = property;
       return fed(new Conservation(total, { mayOverdraw: mayOverdraw === true }), (event) =>

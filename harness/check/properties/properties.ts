@@ -19,6 +19,7 @@ import { atomicCommitment } from '../../../checkers/properties/atomic-commitment
 import type { Micros, ObservedEvent, Plain } from '../../../engine/index.js';
 import { occupancyAfter } from './occupancy.js';
 import { missingInput } from './property-input.js';
+import { whyUnreadable } from './property-signature.js';
 import type { Condition, Property } from '../../schema/property-schema.js';
 import {
   balancesIn,
@@ -29,7 +30,7 @@ import {
   LockHolders,
   leadershipOf,
   ConditionEvaluator,
-  updateOf,
+  UpdateEvents,
   type Broadcast,
   type Called,
 } from './property-events.js';
@@ -40,6 +41,8 @@ import { errorKey, oneLine } from '../../warnings/warning-text.js';
 export interface PropertyFacts {
   readonly events: readonly ObservedEvent[];
   readonly nodes: readonly string[];
+  /** The groups of nodes in each of which the property must hold on its own, if it does not span all nodes. */
+  readonly groups?: readonly (readonly string[])[] | undefined;
   /** The time at which the last fault ended. */
   readonly quietSince: Micros;
   /** The time up to which the run was observed. */
@@ -70,6 +73,23 @@ export interface JudgedProperty {
 
 /** Checks one of a scenario's `properties`. */
 export function judgeProperty(property: Property, observation: PropertyFacts): JudgedProperty {
+  const judged = eachGroup(observation).map((facts) => judgeGroup(property, facts));
+  const withVerdict = (wanted: JudgedProperty['verdict']): JudgedProperty | undefined =>
+    judged.find(({ verdict }) => verdict === wanted);
+  return withVerdict('violation') ?? withVerdict('ok') ?? judged[0]!;
+}
+
+function eachGroup(observation: PropertyFacts): PropertyFacts[] {
+  const { groups, events, nodes } = observation;
+  if (groups === undefined) return [observation];
+  return groups.map((group) => ({
+    ...observation,
+    events: events.filter(({ node }) => group.includes(node!)),
+    nodes: nodes.filter((node) => group.includes(node)),
+  }));
+}
+
+function judgeGroup(property: Property, observation: PropertyFacts): JudgedProperty {
   const { found, at, cause, witnesses } = checkProperty(property, observation);
   const name = property.name ?? property.property;
   const reason = whyNotChecked(property, found.verdict, observation);
@@ -81,7 +101,7 @@ export function judgeProperty(property: Property, observation: PropertyFacts): J
 
 /** True if nothing in a run contradicts a property, even if the run never exercised it. */
 export function isSatisfied(property: Property, observation: PropertyFacts): boolean {
-  return checkProperty(property, observation).found.verdict === 'ok';
+  return eachGroup(observation).every((facts) => checkProperty(property, facts).found.verdict === 'ok');
 }
 
 const LIVENESS: ReadonlySet<Property['property']> = new Set([
@@ -100,6 +120,8 @@ function whyNotChecked(
   verdict: PropertyVerdict['verdict'],
   { events, marks, livenessWaived }: PropertyFacts,
 ): string | null {
+  const unreadable = whyUnreadable(property, events);
+  if (unreadable !== null) return unreadable;
   if (verdict === 'ok') return missingInput(property, events, marks);
   return verdict === 'violation' && LIVENESS.has(property.property) ? (livenessWaived ?? null) : null;
 }
@@ -139,8 +161,10 @@ function checkProperty(property: Property, observation: PropertyFacts): Found {
         deliveryCounts(trace, { complete }).find((one) => one.property === property.property)!,
       );
     }
-    case 'no lost update':
-      return traced(observation, (event) => updateOf(property, event))((trace) => noLostUpdate(trace));
+    case 'no lost update': {
+      const updates = new UpdateEvents(property);
+      return traced(observation, (event) => updates.see(event))((trace) => noLostUpdate(trace));
+    }
     case 'conservation': {
       const { total, mayOverdraw } = property;
       return traced(observation, (event) => balancesIn(property, event))((reads) =>

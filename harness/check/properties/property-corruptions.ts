@@ -3,7 +3,7 @@ import type { HistoryEvent, ObservedEvent, Plain } from '../../../engine/index.j
 import type { Condition, EventPattern, Property } from '../../schema/property-schema.js';
 import { tornValue, withOneUnitMore } from '../history/history-corruptions.js';
 import type { PropertyFacts } from './properties.js';
-import { balancesIn, fieldOf, isDown, matches, type Called } from './property-events.js';
+import { balancesIn, fieldOf, isDown, matches, replyOf, type Called } from './property-events.js';
 
 type Events = readonly ObservedEvent[];
 
@@ -169,22 +169,21 @@ function ofCommitment({ commits, aborts, transaction }: Called<'atomic commitmen
 
 /** Lets a read see half of a transfer. */
 function ofConservation(property: Called<'conservation'>): Corruptions {
-  const valueOf = ({ body }: ObservedEvent): HistoryEvent['value'] => (body as unknown as HistoryEvent).value;
   return {
     *copies({ events }) {
       const reads = events.filter((event) => balancesIn(property, event) !== undefined);
       const [first, last] = [reads[0]!, reads.at(-1)!];
       const returning = (read: ObservedEvent, value: HistoryEvent['value']): Events => [
-        { ...read, body: { ...(read.body as object), value } },
+        { ...read, body: { ...(read.body as object), value, reply: value } },
       ];
       const balancesOf = (read: ObservedEvent): unknown => balancesIn(property, read)!.balances;
       const changed = reads.find((read) => !sameValue(balancesOf(read), balancesOf(first)));
       const isTransfer = (event: ObservedEvent): boolean => event.kind === 'ok' && !reads.includes(event);
       const between = events.slice(events.indexOf(first), events.indexOf(last));
-      if (changed !== undefined) yield returning(changed, tornValue(valueOf(changed), valueOf(first)));
+      if (changed !== undefined) yield returning(changed, tornValue(replyOf(changed), replyOf(first)));
       // If no transfer lies between two reads, equal reads do not show that transfers are dropped.
       if (changed !== undefined || !between.some(isTransfer))
-        for (const read of [first, last]) yield returning(read, withOneUnitMore(valueOf(read)));
+        for (const read of [first, last]) yield returning(read, withOneUnitMore(replyOf(read)));
     },
     whyUnnoticed: 'every read returned the same balances, although other requests succeeded in between',
   };

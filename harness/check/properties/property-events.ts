@@ -7,9 +7,20 @@ import type {
   LockEvent,
   UpdateEvent,
 } from '../../../checkers/index.js';
+import { asValue } from '../../../checkers/history/plain-values.js';
+import { readNames } from '../../../checkers/models/register.js';
+import { isList, showValue } from '../../../checkers/values.js';
+import { entriesOf } from '../../../checkers/workloads/workload.js';
 import type { CommitmentEvent } from '../../../checkers/properties/atomic-commitment.js';
 import { bytesText, isBytes } from '../../../engine/content/bytes.js';
-import { plainEquals, toJson, type HistoryEvent, type ObservedEvent, type Plain } from '../../../engine/index.js';
+import {
+  plainEquals,
+  toJson,
+  type HistoryEvent,
+  type ObservedEvent,
+  type Plain,
+  type Value,
+} from '../../../engine/index.js';
 import type { Condition, EventPattern, Property } from '../../schema/property-schema.js';
 
 /** A property about how many times a message is delivered. */
@@ -33,8 +44,14 @@ export function matches(pattern: EventPattern, event: ObservedEvent): boolean {
   return Object.entries(detail ?? {}).every(([field, value]) => plainEquals(fieldOf(event, field), value));
 }
 
-export function fieldOf({ body }: ObservedEvent, field: string): Plain {
-  return typeof body === 'object' && body !== null ? (body as Readonly<Record<string, Plain>>)[field] : undefined;
+/** Returns a field of a mark's detail or of a history event. An invocation also has its arguments as fields. */
+export function fieldOf({ kind, body }: ObservedEvent, field: string): Plain {
+  const own = fieldIn(body, field);
+  return own === undefined && kind === 'invoke' ? fieldIn(fieldIn(body, 'args'), field) : own;
+}
+
+function fieldIn(value: Plain, field: string): Plain {
+  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, Plain>>)[field] : undefined;
 }
 
 function text(event: ObservedEvent, field: string): string {
@@ -47,7 +64,7 @@ export function leadershipOf(
   { leads, term }: Called<'one leader a term'>,
   event: ObservedEvent,
 ): LeadershipEvent | undefined {
-  return matches(leads, event) ? { node: event.node ?? '', term: Number(text(event, term)) } : undefined;
+  return matches(leads, event) ? { node: event.node ?? '', term: text(event, term) } : undefined;
 }
 
 export function electionIn(
@@ -90,30 +107,62 @@ export function deliveryOf({ sent, delivered, message }: Deliveries, event: Obse
 }
 
 /**
- * Converts a successful operation to a read or write. Other outcomes are ignored, because an update without a reply may
- * not have taken effect.
+ * Converts successful operations to reads and writes. Other outcomes are ignored, because an update without a reply may
+ * not have taken effect. So is a request that replies `false`, or that has no value to write.
  */
-export function updateOf({ read }: Called<'no lost update'>, event: ObservedEvent): UpdateEvent | undefined {
-  if (event.kind !== 'ok') return undefined;
-  const { key = null, value } = event.body as unknown as HistoryEvent;
-  return { type: event.name === read ? 'read' : 'write', who: event.node ?? '', key, value };
+export class UpdateEvents {
+  /** The processes whose latest request has no value to write. */
+  private readonly readers = new Set<HistoryEvent['process']>();
+
+  constructor(private readonly property: Called<'no lost update'>) {}
+
+  see({ kind, name, node, body }: ObservedEvent): UpdateEvent | undefined {
+    if (kind !== 'invoke' && kind !== 'ok') return undefined;
+    const { process, key = null, value, reply = value } = body as unknown as HistoryEvent;
+    if (kind === 'invoke') {
+      if (value === null || readNames.has(name!)) this.readers.add(process);
+      else this.readers.delete(process);
+      return undefined;
+    }
+    if (name === this.property.read) return { type: 'read', who: node ?? '', key, value: asValue(reply) };
+    return !this.readers.has(process) && reply !== false ? { type: 'write', who: node ?? '', key } : undefined;
+  }
 }
 
+/** Returns the reply of an `ok`, in the form of a history's values. */
+export function replyOf({ body }: ObservedEvent): Value {
+  const { value, reply = value } = body as unknown as HistoryEvent;
+  return asValue(reply);
+}
+
+/** Returns undefined unless the event is a read of all balances, with a reply that has them. */
 export function balancesIn(
   { request, accounts }: Called<'conservation'>,
   event: ObservedEvent,
 ): BalanceRead | undefined {
   if (!matches({ event: 'ok', name: request }, event)) return undefined;
-  const { value } = event.body as unknown as HistoryEvent;
-  if (accounts === undefined) return { balances: value as Readonly<Record<string, number>> };
-  const steps = value as readonly (readonly [f: string, key: string, value: number | null])[];
-  const found = new Map<string, number>();
-  for (const [f, key, balance] of steps) {
+  const reply = replyOf(event);
+  const entries = accounts === undefined ? entriesOf(reply) : balancesInSteps(reply, accounts);
+  const amounts = entries?.map(([account, balance]) => [showValue(account), amountOf(balance)] as const);
+  if (amounts === undefined || amounts.some(([, amount]) => amount === undefined)) return undefined;
+  return { balances: Object.fromEntries(amounts) as BalanceRead['balances'] };
+}
+
+/** A database driver may return a large integer as a string. */
+function amountOf(balance: Value): number | bigint | undefined {
+  if (typeof balance === 'string') return /^-?\d+$/.test(balance) ? BigInt(balance) : undefined;
+  return typeof balance === 'bigint' || Number.isFinite(balance) ? (balance as number | bigint) : undefined;
+}
+
+function balancesInSteps(steps: Value, accounts: readonly string[]): (readonly [Value, Value])[] | undefined {
+  const found = new Map<string, Value>();
+  for (const step of isList(steps) ? steps : []) {
+    const [f, key, balance] = isList(step) ? step : [];
     // Stop at the transaction's first write, because later reads may return its own writes.
     if (f !== 'r') break;
-    if (accounts.includes(key)) found.set(key, balance ?? 0);
+    if (accounts.includes(key as string)) found.set(key as string, balance ?? 0);
   }
-  return found.size === accounts.length ? { balances: Object.fromEntries(found) } : undefined;
+  return found.size === accounts.length ? [...found] : undefined;
 }
 
 /** Tracks which nodes hold which locks. A crash releases all of a node's locks. */
@@ -123,7 +172,10 @@ export class LockHolders {
   constructor(private readonly property: Called<'mutual exclusion'>) {}
 
   see(event: ObservedEvent): LockEvent[] {
-    const { enter, leave, lock } = this.property;
+    const { enter, lock } = this.property;
+    // A client has left once it asks to, because the next one may be let in before the reply arrives.
+    const written: EventPattern = this.property.leave;
+    const leave: EventPattern = written.event === 'ok' ? { ...written, event: 'invoke' } : written;
     const who = event.node ?? '';
     const held = this.inside.get(who) ?? new Set<string>();
     this.inside.set(who, held);
@@ -133,7 +185,8 @@ export class LockHolders {
       return left;
     }
     const type = matches(enter, event) ? 'enter' : matches(leave, event) ? 'leave' : undefined;
-    if (type === undefined) return [];
+    const isRefused = event.kind === 'ok' && replyOf(event) === false;
+    if (type === undefined || isRefused) return [];
     const name = lock === undefined ? 'the lock' : text(event, lock);
     if (type === 'enter') held.add(name);
     else held.delete(name);

@@ -1,5 +1,5 @@
 import type { AnyProtocol, ObservedEvent } from '../../../engine/index.js';
-import { balancesIn, fieldOf, matches, ConditionEvaluator, updateOf } from './property-events.js';
+import { balancesIn, matches, ConditionEvaluator, UpdateEvents } from './property-events.js';
 import type { Condition, EventPattern, Property } from '../../schema/property-schema.js';
 
 type Events = readonly ObservedEvent[];
@@ -21,23 +21,24 @@ export function missingInput(property: Property, events: Events, marks: Marks): 
     case 'leadsTo':
       return everHolds(property.when, events) ? null : 'its "when" condition never held';
     case 'one leader a term':
-      return whyAbsent(property.leads, events, property.term);
+      return whyAbsent(property.leads, events);
     case 'short elections':
       return whyAbsent(property.leads, events);
     case 'atomic commitment': {
-      const { votesYes, commits, aborts, transaction } = property;
-      const [noVote, noCommit, noAbort] = [votesYes, commits, aborts].map((one) => whyAbsent(one, events, transaction));
+      const { votesYes, commits, aborts } = property;
+      const [noVote, noCommit, noAbort] = [votesYes, commits, aborts].map((one) => whyAbsent(one, events));
       return noVote ?? (noAbort === null ? null : noCommit!);
     }
     case 'mutual exclusion':
       return whyAbsent(property.enter, events);
     case 'at least once':
-      return whyAbsent(property.sent, events, property.message);
+      return whyAbsent(property.sent, events);
     case 'at most once':
     case 'exactly once':
-      return whyAbsent(property.delivered, events, property.message);
+      return whyAbsent(property.delivered, events);
     case 'no lost update': {
-      const updates = events.flatMap((event) => updateOf(property, event)?.type ?? []);
+      const converter = new UpdateEvents(property);
+      const updates = events.flatMap((event) => converter.see(event)?.type ?? []);
       const firstRead = updates.indexOf('read');
       return firstRead >= 0 && updates.includes('write', firstRead) ? null : `no update followed a ${property.read}`;
     }
@@ -46,16 +47,12 @@ export function missingInput(property: Property, events: Events, marks: Marks): 
         ? null
         : `no ${property.request} returned all balances`;
     default:
-      return whyAbsent(property.deliver, events, property.message);
+      return whyAbsent(property.deliver, events);
   }
 }
 
-/** @param field the field of the mark's detail that the property compares. */
-function whyAbsent(pattern: EventPattern, events: Events, field?: string): string | null {
-  const found = events.filter((event) => matches(pattern, event));
-  if (found.length === 0) return `there was no ${described(pattern)}`;
-  if (field === undefined || found.some((event) => fieldOf(event, field) !== undefined)) return null;
-  return `no ${described(pattern)} has the field "${field}"`;
+function whyAbsent(pattern: EventPattern, events: Events): string | null {
+  return events.some((event) => matches(pattern, event)) ? null : `there was no ${described(pattern)}`;
 }
 
 /**

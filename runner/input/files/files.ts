@@ -70,10 +70,7 @@ export function storedPath(path: string): string {
   return path.includes('\\') && !existsSync(path) ? path.replaceAll('\\', '/') : path;
 }
 
-/** True for a TypeScript or JavaScript module. */
-export function isCodeFile(file: string): boolean {
-  return /\.m?[jt]s$/i.test(file);
-}
+export { isCodeFile } from '../../../harness/code-file.js';
 
 export function isYaml(file: string): boolean {
   return ['.yaml', '.yml'].includes(formatExtensionOf(file));

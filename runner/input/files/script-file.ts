@@ -11,7 +11,8 @@ import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { isCodeFile, isYaml, readText, shown } from './files.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
 import { loadScenario, type LoadScenario } from '../loading/load.js';
-import { yamlProtocols } from '../loading/yaml-protocols.js';
+import { loadCheckFiles } from '../loading/check-code.js';
+import { checkFilesIn, yamlProtocols } from '../loading/yaml-protocols.js';
 
 type ProtocolNamed = (name: string) => AnyProtocol;
 
@@ -32,7 +33,8 @@ export async function protocolsOfSettings(yaml: string, file: string, load: Load
   const path = protocolPathIn(yaml);
   const scenario = path === undefined ? undefined : await scenarioIfExported(resolve(dirname(file), path), load);
   if (path === undefined || scenario === undefined) return { protocolNamed: await yamlProtocols(yaml, file) };
-  return { protocolNamed: () => scenario.protocol, source: { path, scenario } };
+  const codeFiles = await loadCheckFiles(checkFilesIn(yaml), file);
+  return { protocolNamed: Object.assign(() => scenario.protocol, { codeFiles }), source: { path, scenario } };
 }
 
 /** Returns the field `protocol`, if it names a file. */

@@ -1,6 +1,11 @@
+import { jsonOr } from '../../../checkers/values.js';
+import { extended } from '../../../collections/objects.js';
+import { filesOfCheck } from '../../../harness/check/history/check-files.js';
 import { UsageError } from '../../../engine/errors.js';
 import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
 import { fieldSettings, hasModulesPerNode } from '../../../harness/instances/modules-setting.js';
+import { isCodeFile } from '../files/files.js';
+import { loadCheckFiles } from './check-code.js';
 import { rememberSourceMap } from './user-sources.js';
 
 /**
@@ -9,7 +14,7 @@ import { rememberSourceMap } from './user-sources.js';
  * @throws UsageError if a setting is invalid, or the files cannot be loaded once for each node
  */
 export async function applySettings(written: Scenario, settings: Settings): Promise<Scenario> {
-  const scenario = withSettings(written, fieldSettings(settings));
+  const scenario = withSettings(await withFilesOf(settings, written), fieldSettings(settings));
   if (!hasModulesPerNode(settings)) return scenario;
   const { reloaded, notChecked } = await (await import('./reload-modules.js')).reloadModules(scenario);
   if (reloaded !== undefined) {
@@ -18,4 +23,13 @@ export async function applySettings(written: Scenario, settings: Settings): Prom
   }
   if (notChecked === undefined) return scenario;
   throw new UsageError('bad-setting', `cannot apply modules=per-node: ${notChecked}`);
+}
+
+/** Loads the file in a setting such as `check.model=./bank.ts`. As in the scenario, its path is relative to that. */
+async function withFilesOf(settings: Settings, scenario: Scenario): Promise<Scenario> {
+  const paths = Object.entries(settings).flatMap(([path, text]) => {
+    if (/(^|\.)check$/.test(path)) return filesOfCheck(jsonOr(text, null));
+    return /(^|\.)check\.(model|history)$/.test(path) && isCodeFile(text) ? text : [];
+  });
+  return paths.length === 0 ? scenario : extended(scenario, { codeFiles: await loadCheckFiles(paths, scenario.file) });
 }

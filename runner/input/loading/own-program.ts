@@ -6,13 +6,13 @@ import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
 import { isScript, isYaml, readText, shown } from '../files/files.js';
 import { compileModules, hookedFunction } from './own-modules.js';
 import { yamlOfScript } from '../files/script-file.js';
-import { protocolFilesIn } from './yaml-protocols.js';
+import { checkFilesIn, protocolFilesIn } from './yaml-protocols.js';
 
 /** The modules that the visualizer provides to a user's code. */
 const OURS = /^splitbrain(\/(engine|checkers|scenarios|fuzz|exercises|protocols\/[\w-]+))?$/;
 
 /**
- * Returns a script that registers a user's scenario in the visualizer: either its YAML with the protocols that it
+ * Returns a script that registers a user's scenario in the visualizer: either its YAML with the files that it
  * names, or its code. Code is bundled with its imports.
  *
  * @returns undefined if the code imports something that the visualizer lacks, such as a package; the run can then be
@@ -28,7 +28,7 @@ export function ownProgram(file: string): string | undefined {
     const modules = bundled(file);
     return modules && `ownCode(${modules}, ${name});`;
   }
-  const protocols = [...protocolFilesIn(yaml)].map((written) => ({
+  const protocols = [...new Set([...protocolFilesIn(yaml), ...checkFilesIn(yaml)])].map((written) => ({
     written,
     modules: bundled(resolve(dirname(file), written)),
   }));

@@ -3,7 +3,10 @@ import { UsageError, type AnyProtocol } from '../../../engine/index.js';
 import { protocolNamed } from '../../../harness/built-in-protocols.js';
 import { isProtocol } from '../../../harness/schema/is-protocol.js';
 import { LocatedDocument } from '../../../harness/schema/located-document.js';
+import { filesOfCheck } from '../../../harness/check/history/check-files.js';
+import type { ProtocolFinder } from '../../../harness/schema/yaml.js';
 import { isCodeFile, shown } from '../files/files.js';
+import { loadCheckFiles } from './check-code.js';
 import type { LoadExports } from './load-code.js';
 
 /**
@@ -14,11 +17,7 @@ import type { LoadExports } from './load-code.js';
  * @param base the scenario file, to which paths are relative
  * @param load replaces the usual way to evaluate a protocol's file
  */
-export async function yamlProtocols(
-  text: string,
-  base: string,
-  load?: LoadExports,
-): Promise<(name: string) => AnyProtocol> {
+export async function yamlProtocols(text: string, base: string, load?: LoadExports): Promise<ProtocolFinder> {
   const loaded = new Map<string, AnyProtocol | UsageError>();
   for (const written of protocolFilesIn(text)) {
     try {
@@ -28,7 +27,7 @@ export async function yamlProtocols(
       loaded.set(written, error);
     }
   }
-  return (name) => {
+  const find = (name: string): AnyProtocol => {
     if (isCodeFile(name) && !loaded.has(name))
       throw new UsageError(
         'unknown-protocol',
@@ -39,17 +38,32 @@ export async function yamlProtocols(
     if (found instanceof UsageError) throw found;
     return found;
   };
+  return Object.assign(find, { codeFiles: await loadCheckFiles(checkFilesIn(text), base) });
 }
 
 /** Returns the paths of the protocol files that a YAML scenario names, as they are written. */
 export function protocolFilesIn(text: string): Set<string> {
+  return new Set(
+    ownersIn(text)
+      .map((owner) => owner?.protocol)
+      .filter(isCodeFile),
+  );
+}
+
+/** Returns the paths of the models and functions that the checks of a YAML scenario name, as they are written. */
+export function checkFilesIn(text: string): Set<string> {
+  return new Set(ownersIn(text).flatMap((owner) => filesOfCheck(owner?.check)));
+}
+
+type Fields = { readonly protocol?: unknown; readonly check?: unknown; readonly parts?: object } | null | undefined;
+
+/** Returns the fields of a scenario and of each part, unless the text names no file. */
+function ownersIn(text: string): Fields[] {
   // Most scenarios name no file, and need not be parsed twice.
-  if (!/\.m?[jt]s\b/i.test(text)) return new Set();
+  if (!/\.m?[jt]s\b/i.test(text)) return [];
   const document = new LocatedDocument(text);
-  type Fields = { readonly protocol?: unknown; readonly parts?: object } | null | undefined;
   const content = (document.errors.length > 0 ? null : document.content) as Fields;
-  const names = [content, ...(Object.values(content?.parts ?? {}) as Fields[])].map((one) => one?.protocol);
-  return new Set(names.filter((name): name is string => typeof name === 'string' && isCodeFile(name)));
+  return [content, ...(Object.values(content?.parts ?? {}) as Fields[])];
 }
 
 async function exportedProtocol(file: string, load: LoadExports | undefined): Promise<AnyProtocol> {

@@ -2,7 +2,12 @@ import { definedFields } from '../../../collections/maps.js';
 import { counted } from '../../../checkers/values.js';
 import { campaignGaps } from '../../../search/fuzz/campaign-gaps.js';
 import { byRankedCause } from '../../../search/fuzz/causes.js';
-import { checkedRunsOf, concludedTotals, whyCampaignUndecided } from '../../../search/fuzz/check-tally.js';
+import {
+  areFewUndecided,
+  checkedRunsOf,
+  concludedTotals,
+  whyCampaignUndecided,
+} from '../../../search/fuzz/check-tally.js';
 import { rareFinalChecks } from '../../../search/fuzz/skipped-final-checks.js';
 import type { CampaignState } from '../../../search/index.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
@@ -35,7 +40,7 @@ export function fuzzReport(
   return {
     scenario,
     ...(bug === undefined ? {} : { bug }),
-    verdict: failures.length > 0 ? 'violation' : undecided > 0 || isUnchecked ? 'undecided' : 'ok',
+    verdict: failures.length > 0 ? 'violation' : !areFewUndecided(undecided, runs) || isUnchecked ? 'undecided' : 'ok',
     runs,
     undecided,
     undecidedFor: tally.undecided,

@@ -1,12 +1,20 @@
-import { valueToJson, type EvidenceBar, type HistoryFormat, type Judgement } from '../../../checkers/index.js';
+import {
+  valueToJson,
+  type AnyModel,
+  type EvidenceBar,
+  type HistoryFormat,
+  type Judgement,
+} from '../../../checkers/index.js';
 import { historyFormats } from '../../../checkers/formats/history-formats.js';
 import { formatOrders } from '../../../checkers/report/orders.js';
 import { definedFields } from '../../../collections/maps.js';
 import { UsageError } from '../../../engine/errors.js';
-import { certify, evidenceOf, checkHistory, knownModel } from '../../../harness/check/history/check-history.js';
+import { certify } from '../../../harness/check/history/certify.js';
+import { exportFor } from '../../../harness/check/history/check-files.js';
+import { evidenceOf, checkHistory, knownModel } from '../../../harness/check/history/check-history.js';
 import { readHistoryText } from '../../../harness/check/history/history-text.js';
 import { nearest } from '../../../harness/nearest.js';
-import { checkOutputs, writeAtomically } from '../../input/files/files.js';
+import { checkOutputs, isCodeFile, writeAtomically } from '../../input/files/files.js';
 import { writeHistoryFile } from '../../input/files/history-file.js';
 import type { FormattedHistoryCheck, CheckFlags, Job } from '../pool/jobs.js';
 import { verdictProgram } from '../../input/files/page-html.js';
@@ -63,13 +71,14 @@ export async function executeCheck(
   { file, source, flags, colour, columns }: Extract<Job, { kind: 'check' }>,
   stopped: () => boolean,
 ): Promise<FormattedHistoryCheck> {
-  checkNames(flags);
+  checkFormat(flags.format);
+  const model = await modelFor(flags.model);
   const historyFile = historyIn(file);
   checkOutputs([flags.history, flags.html, flags.svg], [historyFile]);
   const { read, file: shown, notes } = readInput(historyFile, source, flags, stopped);
   const end = flags.time === undefined ? Infinity : performance.now() + flags.time;
   const found = checkHistory(read, shown, {
-    model: flags.model,
+    model,
     consistency: flags.consistency,
     staleness: flags.staleness,
     settleUs: flags.settle,
@@ -80,11 +89,11 @@ export async function executeCheck(
     everyKey: flags.everyKey === true,
     shouldStop: () => stopped() || performance.now() > end,
   });
-  const certified = flags.certify === true && certify(found, read);
+  const certified = flags.certify === true && certify(found);
   if (flags.history !== undefined)
     writeHistoryFile(flags.history, read.history, { initial: found.model?.initial, nil: flags.nil });
   const isDrawn = flags.html !== undefined || flags.svg !== undefined || flags.explain === true;
-  const data = isDrawn ? evidenceOf(found, read.history) : undefined;
+  const data = isDrawn ? evidenceOf(found) : undefined;
   if (data !== undefined) await writePictures(data, flags);
   const { takenForPairs } = read;
   const { judgement: checked } = found;
@@ -113,12 +122,21 @@ function checkedReport(checked: Judgement, certified: boolean | undefined): Chec
   };
 }
 
-/** @throws UsageError for an unknown format or model, before a long history is read */
-function checkNames({ format, model }: CheckFlags): void {
+/** @throws UsageError for an unknown format, before a long history is read */
+function checkFormat(format: string): void {
   const formats = ['auto', ...Object.keys(historyFormats)];
   if (!formats.includes(format))
     throw new UsageError('format', `unknown format ${JSON.stringify(format)}`, nearest(format, formats));
-  if (model !== undefined) knownModel(model);
+}
+
+/** @throws UsageError for an unknown name, or a file that exports no model */
+async function modelFor(written: string | undefined): Promise<string | AnyModel | undefined> {
+  if (isCodeFile(written)) {
+    const { loadExports } = await import('../../input/loading/load-code.js');
+    return exportFor('model', written, await loadExports(written)) as AnyModel;
+  }
+  if (written !== undefined) knownModel(written);
+  return written;
 }
 
 async function writePictures(data: ReturnType<typeof evidenceOf>, { html, svg }: CheckFlags): Promise<void> {

@@ -1,6 +1,13 @@
 import { deflateRawSync } from 'node:zlib';
 import { evidenceData, type EvidenceData } from '../../../checkers/index.js';
-import { UsageError, writeTrace, type HostServices, type TraceLevel, type Violation } from '../../../engine/index.js';
+import {
+  UsageError,
+  writeTrace,
+  type History,
+  type HostServices,
+  type TraceLevel,
+  type Violation,
+} from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { embedLongRun, type PageRecord } from '../../../report/embed/embed-run.js';
 import type { LatencyPageProps } from '../../../report/html/pages/latency-page.js';
@@ -15,6 +22,10 @@ import {
   type ScenarioRun,
   type Settings,
 } from '../../../harness/index.js';
+import { viewFor } from '../../../harness/check/history/history-check.js';
+import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
+import { withRunNote } from '../../../harness/check/history/run-note.js';
+import { needsQuietPeriod } from '../../../harness/run/final-reads.js';
 import { previewRun } from '../../../harness/run/run.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';
 import { modelOf } from '../../../harness/schema/scenario.js';
@@ -164,12 +175,7 @@ export function writeOutputs(
     const lines = writeTrace(header, run.result.trace!.events(), run.result.choices, footer);
     writeAtomically(file, withLineEnds(lines));
   });
-  attempt(outputs.historyFile, (file) =>
-    writeHistoryFile(
-      file,
-      withNemesis(run.result.history, nemesisOf(run.result.trace!.events(), run.result.struckFaults)),
-    ),
-  );
+  attempt(outputs.historyFile, (file) => writeHistoryFile(file, historyOfRun(run)));
   attempt(outputs.evidenceFile, (file) =>
     writeAtomically(file, [outputs.verdictPage!(evidenceOfRun(run), verdictProgram())]),
   );
@@ -194,6 +200,12 @@ export function writeOutputs(
   return notWritten.length === 0 ? { files } : { files, notWritten };
 }
 
+function historyOfRun({ scenario, result, runtimeVersion }: ScenarioRun): History {
+  const events = withNemesis(result.history, nemesisOf(result.trace!.events(), result.struckFaults));
+  const check = historyCheckOf(scenario);
+  return withRunNote(events, { check, result, needsQuietPeriod: needsQuietPeriod(scenario, runtimeVersion) });
+}
+
 function latenciesOfRun({ scenario, seed, result }: ScenarioRun, reproduce: string): LatencyPageProps {
   return {
     title: `${scenario.name}, seed ${seed}`,
@@ -208,8 +220,9 @@ function latenciesOfRun({ scenario, seed, result }: ScenarioRun, reproduce: stri
 
 /** Collects the data for `--evidence`: the client history, annotated with faults and leadership periods. */
 function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceData {
+  const check = historyCheckOf(scenario);
   return evidenceData({
-    history: result.history,
+    history: check === undefined ? result.history : viewFor({ ...check, leaveOut: [] }, result.history).history,
     nemesis: nemesisOf(result.trace!.events()),
     model: modelOf(scenario) ?? undefined,
     judgement: judgement ?? undefined,

@@ -1,5 +1,6 @@
 import { compareText } from '../../../checkers/values.js';
-import { completionOf, isPlainRecord, keyOf, valueOf } from '../../../engine/clients/operation-value.js';
+import { completionOf, valueOf } from '../../../engine/clients/jepsen-form.js';
+import { isPlainRecord, keyOf } from '../../../engine/clients/operation-value.js';
 import { formatRef, parseRef } from '../../../engine/clients/request-ref.js';
 import type { Plain } from '../../../engine/index.js';
 import type { ModelViolation } from './monitors/violation.js';
@@ -197,7 +198,7 @@ export class ModelClients {
 
   private succeed(state: ClientsState, client: ModelClient, result: Plain): Next {
     const { args, name, template } = client.open!;
-    const completion = completionOf(args, valueOf(args), result);
+    const completion = { ...completionOf(args, valueOf(args), result), reply: result ?? null };
     const { type, value } = completion;
     if (type === 'fail') return this.close(state, client, completion);
     const learned: Record<string, Plain> = { [`$${this.workload.templates[template]?.keep}`]: result };
@@ -240,7 +241,7 @@ export class ModelClients {
   ): Next {
     const key = keyOf(open!.args);
     const value = 'value' in outcome ? (outcome.value ?? null) : valueOf(open!.args);
-    const event = { ...outcome, process, f: open!.name, value };
+    const event = { ...outcome, process, f: open!.name, value, args: open!.args };
     const result = this.monitor.record(state.histories, key === undefined ? event : { ...event, key });
     if ('property' in result) return result;
     const next = withClient({ ...state, ...result }, after);

@@ -13,6 +13,7 @@ import type { CheckCoverage } from '../../../harness/check/coverage.js';
 import { whyHistoryUnchecked } from '../../../harness/check/undecided.js';
 import { areCheckedOnline } from '../../../harness/check/properties/online-properties.js';
 import { missingInput } from '../../../harness/check/properties/property-input.js';
+import { whyUnreadable } from '../../../harness/check/properties/property-signature.js';
 
 /** A step of a schedule. It has no time and no message number, so it keeps its meaning when others are removed. */
 export type Step =
@@ -135,7 +136,9 @@ export class Schedule {
       ...properties.map((one) =>
         entry(
           one.name ?? one.property,
-          areCheckedOnline([one]) ? missingInput(one, this.watch.events, protocol.marks) : TOO_SHORT,
+          areCheckedOnline([one])
+            ? (whyUnreadable(one, this.watch.events) ?? missingInput(one, this.watch.events, protocol.marks))
+            : TOO_SHORT,
         ),
       ),
     ];

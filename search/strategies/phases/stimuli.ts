@@ -72,10 +72,11 @@ export class Stimuli {
     const { clients, nodes } = schedule.run.system;
     const { target: policy = 'leader' } = schedule.stage.scenario.clients ?? {};
     const idle = this.clientIndices.filter((one) => clients.activity(one) === 'idle');
-    const index = random.pick(idle.length > 0 ? idle : this.clientIndices);
-    const client = `c${index + 1}`;
-    if (idle.length === 0) this.act({ do: 'give-up', client });
-    const { request, args: template } = random.weighted(operations);
+    const drawn = random.pick(idle.length > 0 ? idle : this.clientIndices);
+    const { request, args: template, by } = random.weighted(operations);
+    const client = by === undefined ? `c${drawn + 1}` : random.pick(by);
+    const index = Number(client.slice(1)) - 1;
+    if (!idle.includes(index)) this.act({ do: 'give-up', client });
     const args = filledIn(template, (variable) => {
       if (variable === '$unique') return ++this.uniques;
       return variable === '$node' ? random.pick(nodes.ids) : variable;

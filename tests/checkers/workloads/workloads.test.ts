@@ -273,7 +273,10 @@ test('each key of a multi-key history is checked separately', () => {
     'lost: key b: element 1, added by operation 4, was acknowledged but never read; it is missing from read 6',
   ]);
   const open = setFull.judge(after(a, keyed('b', [0, 'add', 1])));
-  expect([open.verdict, open.open]).toEqual(['undecided', 'key b: the set was never read']);
+  expect(open.verdict).toBe('ok');
+  expect(open.notChecked).toContainEqual({ check: 'some keys', reason: 'key b: the set was never read' });
+  const unread = setFull.judge(after(keyed('a', [0, 'add', 1]), keyed('b', [0, 'add', 1])));
+  expect([unread.verdict, unread.open]).toEqual(['undecided', 'key a: the set was never read']);
   const refused = (): unknown => setFull.judge(after(a, keyed('b', [0, 'add', 1], [0, 'add', 1])));
   expect(refused).toThrow(expect.objectContaining({ problems: [expect.objectContaining({ at: 6, index: 6 })] }));
 });

@@ -51,7 +51,9 @@ describe.each(ROLLING_LEVELS)('a rolling history that is checked as %s', (consis
         ({ f, type, key, time }) => f === 'read' && type === 'ok' && key === write.key && time > write.time,
       );
       const changed = trial % 2 === 0 ? [pick(reads)] : [pick(reads), pick(reads)];
-      const corrupted = history.map((event) => (changed.includes(event) ? { ...event, value: write.value } : event));
+      const corrupted = history.map((event) =>
+        changed.includes(event) ? { ...event, value: write.value, reply: write.value } : event,
+      );
       const verdict = verdictOf(corrupted);
       expect(verdictOf(remainderOf(corrupted))).toBe(verdict);
       return verdict;

@@ -1,0 +1,59 @@
+import type { HistoryEvent } from '../history.js';
+import type { Plain } from '../protocol/shape.js';
+import type { Micros } from '../time.js';
+
+/** A reply that a node has sent, whether or not it arrived. */
+export interface SentReply {
+  readonly value: Plain;
+  readonly time: Micros;
+  /** The number of history events and replies before this one. */
+  readonly position: number;
+}
+
+/** The nodes' side of one operation. */
+export interface RequestFate {
+  /** The number of attempts that reached a handler, and were neither redirected nor refused. */
+  accepted: number;
+  readonly replies: SentReply[];
+}
+
+/** Records what became of each request, which its client may never learn. It only observes, and is not in the digest. */
+export class RequestFates {
+  /** Keyed by the index of the invocation. */
+  readonly byInvocation = new Map<number, RequestFate>();
+  /** The position of each history event among the events and the replies. */
+  readonly positions: number[] = [];
+  private readonly byOperation = new Map<string, RequestFate>();
+  private count = 0;
+
+  noted({ type, index }: HistoryEvent, client: string, sequence: number): void {
+    this.positions.push(this.count++);
+    if (type !== 'invoke') return;
+    const fate = { accepted: 0, replies: [] };
+    this.byInvocation.set(index, fate);
+    this.byOperation.set(`${client}#${sequence}`, fate);
+  }
+
+  arrived(ref: string): void {
+    const fate = this.fateOf(ref);
+    if (fate !== undefined) fate.accepted++;
+  }
+
+  /** Notes a redirect or a refusal. */
+  turnedAway(ref: string): void {
+    const fate = this.fateOf(ref);
+    if (fate !== undefined) fate.accepted--;
+  }
+
+  replied(ref: string, value: Plain, time: Micros): void {
+    this.fateOf(ref)?.replies.push({ value: value ?? null, time, position: this.count++ });
+  }
+
+  /** A ref such as `c3#17.1` ends with the number of its attempt. */
+  private fateOf(ref: string): RequestFate | undefined {
+    return this.byOperation.get(ref.slice(0, ref.lastIndexOf('.')));
+  }
+}
+
+/** The fates of a finished run. */
+export type RunFates = Pick<RequestFates, 'byInvocation' | 'positions'>;

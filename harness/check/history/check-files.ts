@@ -1,0 +1,87 @@
+import { z } from 'zod';
+import { isModel } from '../../../checkers/models/model.js';
+import { isRecord, type UnknownRecord } from '../../../collections/objects.js';
+import { UsageError } from '../../../engine/errors.js';
+import { isCodeFile } from '../../code-file.js';
+import type { Path, Problem } from '../../schema/problems.js';
+import { name } from '../../schema/schema-parts.js';
+
+/** Returns the exports of a file that a scenario names. @throws UsageError if it cannot be loaded */
+export type CodeFiles = (written: string) => UnknownRecord;
+
+/** The fields of a `check` that may name a file, each with the export that it needs. */
+const EXPORTS = {
+  model: { what: 'model', isOne: isModel, example: 'export const mine = defineModel({ … })' },
+  history: {
+    what: 'function',
+    isOne: (value: unknown) => typeof value === 'function',
+    example: 'export function mine(operations) { … }',
+  },
+} as const;
+
+type Field = keyof typeof EXPORTS;
+
+const FIELDS = Object.keys(EXPORTS) as Field[];
+
+/** The schema of a field that holds a string or a user's code. JSON Schemas have only the string. */
+export function ownCode<Code>(
+  isCode: (value: unknown) => boolean,
+  what: string,
+): z.ZodUnion<[typeof name, z.ZodCustom<Code, Code>]> {
+  return z.union([name, z.custom<Code>(isCode, `expected ${what}`)]);
+}
+
+/** Lists the files that a `check` names. It need not be valid. */
+export function filesOfCheck(check: unknown): string[] {
+  return isRecord(check) ? FIELDS.map((field) => check[field]).filter(isCodeFile) : [];
+}
+
+/** @throws UsageError unless the file has exactly one suitable export */
+export function exportFor(field: Field, file: string, exported: UnknownRecord): unknown {
+  const { what, isOne, example } = EXPORTS[field];
+  const found = new Set(Object.values(exported).filter(isOne));
+  if (found.size === 1) return [...found][0];
+  const count = found.size === 0 ? `no ${what}` : `${found.size} ${what}s`;
+  throw new UsageError('scenario-code', `${file} exports ${count}`, `expected one, as in: ${example}`);
+}
+
+interface CheckOwner {
+  readonly check?: object | undefined;
+  readonly parts?: Readonly<Record<string, CheckOwner>> | undefined;
+}
+
+/** Replaces each file in the checks of a scenario and its parts with the file's export. The input need not be valid. */
+export function withCheckFiles<Data extends CheckOwner>(
+  data: Data,
+  files: CodeFiles | undefined,
+): { readonly data: Data; readonly problems: readonly Problem[] } {
+  const problems: Problem[] = [];
+  const loaded = (field: Field, written: unknown, path: Path): unknown => {
+    try {
+      if (files !== undefined && isCodeFile(written)) return exportFor(field, written, files(written));
+      if (isCodeFile(written) || (field === 'history' && typeof written === 'string'))
+        throw new UsageError(
+          'scenario-code',
+          `cannot load ${written} here`,
+          `import the ${EXPORTS[field].what}, and pass it`,
+        );
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      problems.push({ path: [...path, 'check', field], message: [error.message, error.hint ?? []].flat().join('; ') });
+    }
+    return written;
+  };
+  const resolved = <Owner extends CheckOwner>(owner: Owner, path: Path): Owner => {
+    const check = owner?.check;
+    if (!isRecord(check)) return owner;
+    const field = FIELDS.find((one) => one in check);
+    const value = field && loaded(field, check[field], path);
+    return field === undefined || value === check[field] ? owner : { ...owner, check: { ...check, [field]: value } };
+  };
+  const own = resolved(data, []);
+  if (!isRecord(data?.parts)) return { data: own, problems };
+  const parts = Object.entries(data.parts).map(
+    ([part, settings]) => [part, resolved(settings, ['parts', part])] as const,
+  );
+  return { data: { ...own, parts: Object.fromEntries(parts) }, problems };
+}

@@ -27,6 +27,12 @@ const FOREIGN_KINDS: readonly ForeignKind[] = [
     says: 'a list of traceroutes of RIPE Atlas',
     hint: 'import the results of a ping measurement',
   },
+  {
+    pattern: /\bicmp_[sr]eq[= ]\d|^Reply from .*\bTTL=/m,
+    says: 'the output of ping in an unknown form',
+    hint: 'record it with `ping -D -O`, and add nothing to its lines',
+  },
+  { pattern: /^HOST: .*\bLoss%/m, says: 'a report of mtr', hint: 'record it with `mtr --csv`' },
   bandwidthTrace(/"bits_per_second"|\b[KMG]?bits\/sec\b/, 'a bandwidth trace of iperf'),
   bandwidthTrace(/^(?:\d{1,9}\r?\n){20}/, 'probably a bandwidth trace of Mahimahi, with one time of delivery per line'),
   bandwidthTrace(/^(?:.*\n){0,3}?.*(bandwidth|throughput|bit_?rate|[kmg]bps|[kmg]bit)/i, 'a bandwidth trace'),

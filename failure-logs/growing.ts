@@ -1,4 +1,4 @@
-type NumberArray = Uint8Array | Uint16Array | Uint32Array | Float64Array;
+type NumberArray = Uint8Array | Uint16Array | Uint32Array | Float32Array | Float64Array;
 
 export const FIRST_CAPACITY = 1_024;
 

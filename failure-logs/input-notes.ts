@@ -17,6 +17,7 @@ const WITHOUT_EFFECT: Readonly<Record<ConditionalOption, string>> = {
   lossUnit: '--loss-unit has no effect: no column was read as a loss',
   latencyUnit: '--latency-unit has no effect: no column was read as a latency',
   cutAfter: '--cut-after has no effect: the input has no periodic probes of links',
+  missing: '--missing has no effect: the input has no periodic probes of links',
 };
 
 export function noteUnusedOptions(options: ReadOptions, log: InputLog): void {
@@ -28,10 +29,14 @@ const EXAMPLES_MAX = 3;
 
 /** @param noun the plural of what the names stand for */
 export function noteSimilarNames(names: Iterable<string>, noun: string, log: InputLog): void {
-  const spellings = groupBy(names, (name) => name.toLowerCase().replaceAll(/\s/g, ''));
+  const spellings = groupBy(names, (name) => name.normalize('NFKC').toLowerCase().replaceAll(/\s/g, ''));
   const similar = [...spellings.values()].filter(({ length }) => length > 1);
   if (similar.length === 0) return;
   const examples = similar.slice(0, EXAMPLES_MAX).map((group) => group.map(quoted).join(' and '));
   const more = similar.length > EXAMPLES_MAX ? `; and ${similar.length - EXAMPLES_MAX} more` : '';
-  log.note(`names that differ only in case or spaces were read as different ${noun}: ${examples.join('; ')}${more}`);
+  const hasOtherEncoding = similar.some(
+    (group) => new Set(group.map((name) => name.normalize('NFKC'))).size < group.length,
+  );
+  const difference = hasOtherEncoding ? 'case, spaces or the encoding of accents' : 'case or spaces';
+  log.note(`names that differ only in ${difference} were read as different ${noun}: ${examples.join('; ')}${more}`);
 }

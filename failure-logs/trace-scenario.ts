@@ -6,6 +6,7 @@ import type { PartitionShape } from '../engine/network/partition.js';
 import { nearest } from '../harness/nearest.js';
 import { nodeCount } from '../harness/schema/schema-parts.js';
 import type { NormalizedInput } from '../harness/schema/schema.js';
+import { totalLength } from '../harness/timeline/periods.js';
 import { linksInRun } from './links/link-faults.js';
 import { replayLinks } from './links/replay-links.js';
 import type { Outage } from './outages.js';
@@ -209,8 +210,8 @@ export function* within({ outages }: FailureRecord, begin: number, end: number):
 }
 
 /**
- * Returns the requested nodes, or else the nodes with the most outages and cuts in the window. Ties go to the node that appears
- * first in the trace.
+ * Returns the requested nodes, or else the nodes with the most outages and cuts in the window. Ties go to the site whose links
+ * have trouble for longer, and then to the node that appears first in the trace.
  */
 function choose(
   { nodes, outages, links }: FailureRecord,
@@ -228,9 +229,16 @@ function choose(
   const indices = new Map(nodes.map((name, index) => [name, index]));
   const { count = DEFAULT_COUNT } = options;
   const failures = counts.slice();
-  for (const { source, target, cuts } of linksInRun(links?.all ?? [], { from: begin, to: end }, 1))
-    for (const site of [source, target ?? source]) failures[indices.get(site)!]! += cuts.length;
-  const byFailures = [...nodes.keys()].sort((a, b) => failures[b]! - failures[a]!);
+  const troubleTimes = new Float64Array(nodes.length);
+  for (const { source, target, cuts, losses } of linksInRun(links?.all ?? [], { from: begin, to: end }, 1)) {
+    for (const site of [source, target ?? source]) {
+      failures[indices.get(site)!]! += cuts.length;
+      troubleTimes[indices.get(site)!]! += totalLength([...cuts, ...losses]);
+    }
+  }
+  const byFailures = [...nodes.keys()].sort(
+    (a, b) => failures[b]! - failures[a]! || troubleTimes[b]! - troubleTimes[a]!,
+  );
   // If all nodes are used, keep their original order. Sorting by number of failures would put the least reliable nodes
   // in the same replica group.
   const chosen =

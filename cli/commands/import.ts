@@ -106,6 +106,7 @@ function addLinkOptions(command: Command): void {
     .optionsGroup('Reading a log of links:')
     .option('--direction <which>', 'whether a row applies to both directions or is one-way (default: detected)')
     .option('--cut-after <probes>', 'number of lost probes in a row that make a cut (default: detected)', countOption)
+    .option('--missing <meaning>', 'whether a probe without a row is unknown or lost (default: unknown)')
     .option('--loss-unit <unit>', 'percent or fraction (default: detected)')
     .option('--latency-unit <unit>', 'unit of the latencies (default: from the heading, or ms)');
 }

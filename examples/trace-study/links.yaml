@@ -5,4 +5,4 @@ protocols:
   - { name: Raft with pre-vote and checkQuorum, protocol: raft, options: { preVote: true, checkQuorum: true } }
 clients: { think: 100ms }
 outageAfter: 200ms
-seeds: 3
+seeds: 15

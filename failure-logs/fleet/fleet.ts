@@ -1,6 +1,7 @@
 import { groupBy } from '../../collections/maps.js';
 import { seconds, type Micros } from '../../engine/index.js';
 import type { Period } from '../../harness/check/service-sample.js';
+import { firstIndex } from '../first-index.js';
 import { linksInRun } from '../links/link-faults.js';
 import type { RecordedLink } from '../links/recorded-link.js';
 import type { FailureRecord } from '../record.js';
@@ -43,14 +44,7 @@ export function fleetOf(record: FailureRecord, options: Relive): Fleet {
 
 /** Returns the first outage that has not ended by this time. */
 function nextOutage({ outages }: FleetMachine, time: Micros): FleetMachine['outages'][number] | undefined {
-  let low = 0;
-  let high = outages.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (outages[middle]!.to <= time) low = middle + 1;
-    else high = middle;
-  }
-  return outages[low];
+  return outages[firstIndex(outages, ({ to }) => to > time)];
 }
 
 /** Returns the start of the machine's current outage, or null if it is at least partly up. */

@@ -1,6 +1,6 @@
 import { NodeNames } from '../columns/node-names.js';
 import { isStateWord, StateColumn } from '../columns/states.js';
-import { watchSources } from '../links/probe-evidence.js';
+import { watchLosses, watchSources } from '../links/probe-evidence.js';
 import { numberIn, type Cells } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import { userNamedColumns, type Roles, type RowParser, type Table } from '../table/table.js';
@@ -65,12 +65,14 @@ function changeRows(table: Table, roles: ChangeRoles, into: TraceBuilder, isNode
   // Without a row that says up, the states give no outage an end.
   const lastsSeconds = states.isNeverUp ? into.options.lastsSeconds : undefined;
   const checkSource = watchSources(table, into);
+  const checkLoss = watchLosses(table, into);
   let hasUp = false;
   return {
     read(row, line) {
       const time = times.at(row, roles.time, line);
       checkSource(row, line);
       const isUp = states.at(row, line);
+      if (isUp === true) checkLoss(row, line);
       const node = into.node(nodes.at(row, line));
       hasUp ||= isUp === true;
       if (isUp === null) into.seen(time);

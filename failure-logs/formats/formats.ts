@@ -10,7 +10,9 @@ import { faultEvents } from './fault-events.js';
 import { lanl } from './lanl.js';
 import { linkTable, STATED_LINK_TABLES } from './links.js';
 import { matrix, timedMatrix } from './matrix.js';
+import { mtr, STATED_MTR } from './mtr.js';
 import { outageTable } from './outage-table.js';
+import { ping, STATED_PING } from './ping.js';
 import { profile } from './profile.js';
 import { prometheusLinks, STATED_LINK_SERIES } from './prometheus-links.js';
 import { prometheus } from './prometheus.js';
@@ -36,6 +38,8 @@ export const TRACE_FORMATS: readonly TraceFormat[] = [
   faultEvents,
   skypilot,
   bamboo,
+  mtr,
+  ping,
   linkTable,
   changeTable,
   timedMatrix,
@@ -47,4 +51,10 @@ export const TRACE_FORMATS: readonly TraceFormat[] = [
 ];
 
 /** The formats that a user can name. The last ones accept so many tables that they are never detected. */
-export const NAMED_FORMATS: readonly TraceFormat[] = [...TRACE_FORMATS, ...STATED_LINK_SERIES, ...STATED_LINK_TABLES];
+export const NAMED_FORMATS: readonly TraceFormat[] = [
+  ...TRACE_FORMATS,
+  ...STATED_MTR,
+  ...STATED_PING,
+  ...STATED_LINK_SERIES,
+  ...STATED_LINK_TABLES,
+];

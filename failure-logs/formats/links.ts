@@ -100,7 +100,6 @@ class LinkRows implements RowParser {
     this.targets = new NodeNames(table, roles.to, '', log);
     this.links = into.shared(LinkLog);
     this.links.isUplink = isUplink;
-    this.links.hasLosses ||= hasLoss(roles);
     this.links.hasProbes ||= isMeasured(roles) && !this.isInterval;
     noteHeadings(table, roles, into);
   }
@@ -109,14 +108,17 @@ class LinkRows implements RowParser {
     const { into } = this;
     const from = this.times.startOf(row, line);
     const to = this.isInterval ? this.endOf(row, from, line) : from;
-    const result = this.listsCuts ? { loss: 1, latencyMs: NaN } : this.cells.at(row, line);
-    const rows = this.links.rowsOf(this.sources.at(row, line), this.targets.at(row, line), line);
+    const result = this.listsCuts ? { loss: 1, latencyMs: NaN, packets: NaN } : this.cells.at(row, line);
+    const hasResult = !Number.isNaN(result.loss) || !Number.isNaN(result.latencyMs);
+    // RIPE Atlas omits both addresses if it could not look up the target.
+    const lacksName = [this.roles.from, this.roles.to].some((end) => end.length > 0 && row.joined(end, '') === '');
+    const rows =
+      lacksName && !hasResult ? null : this.links.rowsOf(this.sources.at(row, line), this.targets.at(row, line), line);
     into.seen(from);
     if (to < Infinity) into.seen(to);
-    if (!Number.isNaN(result.loss) || !Number.isNaN(result.latencyMs)) {
-      if (this.isInterval) rows?.intervals.push({ from, to, ...result });
-      else rows?.probes.add(from, result);
-    } else if (this.roles.state.length === 0) into.log.remark('no result; omitted', line, ROWS);
+    if (hasResult && this.isInterval) rows?.intervals.push({ from, to, ...result });
+    else if (hasResult) rows?.probes.add(from, result);
+    else if (this.roles.state.length === 0) into.log.remark('no result; omitted', line, ROWS);
   }
 
   private endOf(row: Row, from: number, line: number): number {

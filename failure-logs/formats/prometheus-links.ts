@@ -2,6 +2,7 @@ import { isValueRecord } from '../../checkers/values.js';
 import { LinkLog } from '../links/link-log.js';
 import { linkEnds, withoutPort } from '../links/link-roles.js';
 import { inMilliseconds, LATENCY_MS_MAX, type ProbeResult } from '../links/probe-cells.js';
+import { SeriesLabels } from '../links/series-labels.js';
 import { quoted } from '../table/cells.js';
 import { columnOf, headingOf, valuesIn, withNamed, type Roles, type RowParser, type Table } from '../table/table.js';
 import { unitInHeading } from '../time/units.js';
@@ -18,6 +19,12 @@ const METRIC_WORDS: Readonly<Record<Quantity, RegExp>> = {
   loss: /\bloss\b/,
   latency: /\b(rtt|latency|duration|delay)\b(?!.*\b(sum|count|bucket)$)/,
 };
+
+/** The metrics with several series for each link. One is the round trip, which is 0 if the probe got no reply. */
+const ROUND_TRIP_SERIES: ReadonlyMap<string, { readonly label: string; readonly value: string }> = new Map([
+  // The blackbox exporter also times the lookup of the name, and the opening of its socket.
+  ['probe_icmp_duration_seconds', { label: 'phase', value: 'rtt' }],
+]);
 
 function seriesFormat(name: 'links' | 'uplink', isStated: boolean): TraceFormat {
   return {
@@ -58,16 +65,24 @@ function seriesRows(table: Table, roles: SeriesRoles, into: TraceBuilder, isUpli
   return {
     read(row, line) {
       const series = isValueRecord(row.record) ? row.record : {};
-      const metric = isValueRecord(series['metric']) ? series['metric']['__name__'] : undefined;
-      const name = typeof metric === 'string' ? metric : '';
+      const labels = isValueRecord(series['metric']) ? series['metric'] : {};
+      const name = typeof labels['__name__'] === 'string' ? labels['__name__'] : '';
+      const wanted = ROUND_TRIP_SERIES.get(name);
+      if (wanted !== undefined && (labels[wanted.label] ?? wanted.value) !== wanted.value) {
+        const remark = `only ${wanted.label}="${wanted.value}" of ${name} is the link's latency; omitted`;
+        return into.log.remark(remark, line, ['series', 'series']);
+      }
       const quantity = QUANTITIES.find((one) => roles[one].length > 0) ?? quantityOf(name, line, into);
       const { expected, resultOf } = converterOf(quantity, name, into);
       const samples = samplesOf(series, line, into, { expected, accepts: (value) => resultOf(value) !== null });
       const [source, target] = [roles.from, roles.to].map((columns) => nameOf(row.joined(columns, '-')));
       if ((target === '' && !isUplink) || (source === '' && roles.from.length > 0))
-        into.log.badRow(line, 'labels for a source and a target', quoted(JSON.stringify(series['metric'] ?? {})));
+        into.log.badRow(line, 'labels for a source and a target', quoted(JSON.stringify(labels)));
       const rows = links.rowsOf(source || hostOf(into.log.file), target!, line);
-      links.hasLosses ||= quantity === 'loss';
+      if (rows !== null && samples.length > 0)
+        into
+          .shared(SeriesLabels)
+          .add(rows, { labels, isLatency: quantity === 'latency', from: samples[0]![0], to: samples.at(-1)![0] }, line);
       for (const [time, value] of samples) {
         into.seen(time);
         if (!Number.isNaN(value)) rows?.probes.add(time, resultOf(value)!);
@@ -99,7 +114,10 @@ interface Converter {
 }
 
 function converterOf(quantity: Quantity, metric: string, { options, log }: TraceBuilder): Converter {
-  const ofLoss = (loss: number): ProbeResult | null => (loss >= 0 && loss <= 1 ? { loss, latencyMs: NaN } : null);
+  const ofLoss = (loss: number): ProbeResult | null => {
+    const isOnePing = quantity === 'state' && Number.isInteger(loss);
+    return loss >= 0 && loss <= 1 ? { loss, latencyMs: NaN, packets: isOnePing ? 1 : NaN } : null;
+  };
   if (quantity === 'state') {
     log.applicable.add('down');
     const down = options.down?.map(Number);
@@ -116,9 +134,10 @@ function converterOf(quantity: Quantity, metric: string, { options, log }: Trace
   if (options.roundTrip !== true) log.note('the latencies may be round-trip times; to halve them, pass --round-trip');
   const unit = options.latencyUnit ?? unitInHeading(metric.replace(/_min\b|_min_/, '_')) ?? 's';
   const resultOf = (value: number): ProbeResult | null => {
-    if (value < 0 || value === Infinity) return { loss: 1, latencyMs: NaN };
+    const isLost = value < 0 || value === Infinity || (value === 0 && ROUND_TRIP_SERIES.has(metric));
+    if (isLost) return { loss: 1, latencyMs: NaN, packets: 1 };
     const latencyMs = inMilliseconds(value, unit);
-    return latencyMs > LATENCY_MS_MAX ? null : { loss: NaN, latencyMs };
+    return latencyMs > LATENCY_MS_MAX ? null : { loss: NaN, latencyMs, packets: 1 };
   };
   return { expected: 'a latency of up to an hour (see --latency-unit)', resultOf };
 }

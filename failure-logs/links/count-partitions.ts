@@ -1,5 +1,5 @@
 import { append, groupBy } from '../../collections/maps.js';
-import type { FailureRecord } from '../record.js';
+import { totalLength } from '../../harness/timeline/periods.js';
 import type { LinkPeriod } from './recorded-link.js';
 import type { SitePair } from './site-pairs.js';
 
@@ -21,25 +21,44 @@ export interface PartitionCounts {
 
 type Kind = keyof PartitionCounts;
 
+/** The sites that some links join. */
+export interface Sites {
+  readonly nodes: readonly string[];
+  readonly outages: Iterable<LinkPeriod & { readonly node: string }>;
+  /** True if two sites without a link in the log are connected. */
+  readonly omitsHealthy: boolean;
+}
+
+export function countPartitions(sites: Sites, pairs: readonly SitePair[]): PartitionCounts {
+  const { complete, partial, oneWay } = partitionPeriods(sites, pairs);
+  const countOf = (periods: readonly LinkPeriod[]): PartitionCount => ({
+    count: periods.length,
+    seconds: totalLength(periods),
+  });
+  return { complete: countOf(complete), partial: countOf(partial), oneWay: countOf(oneWay) };
+}
+
 /** Follows the cuts of a log through time. A site that is down connects nobody, and is not partitioned itself. */
-export function countPartitions(record: FailureRecord, pairs: readonly SitePair[]): PartitionCounts {
-  const network = new Network(record, pairs);
+export function partitionPeriods(sites: Sites, pairs: readonly SitePair[]): Record<Kind, LinkPeriod[]> {
+  const network = new Network(sites, pairs);
   const changes = [
     ...pairs.flatMap((pair) => changesOf(pair.bothWays, network.cut, pair)),
     ...pairs.flatMap((pair) => changesOf([pair.forward, pair.backward].flat(), network.halfCut, pair)),
-    ...[...record.outages].flatMap((outage) => changesOf([outage], network.down, outage.node)),
+    ...[...sites.outages].flatMap((outage) => changesOf([outage], network.down, outage.node)),
   ].sort((a, b) => a.time - b.time || Number(a.isStart) - Number(b.isStart));
-  const zero = (): { count: number; seconds: number } => ({ count: 0, seconds: 0 });
-  const counts = { complete: zero(), partial: zero(), oneWay: zero() };
-  let before = { time: 0, kinds: new Set<Kind>() };
+  const periods: Record<Kind, LinkPeriod[]> = { complete: [], partial: [], oneWay: [] };
+  const starts = new Map<Kind, number>();
   for (const [time, simultaneous] of groupBy(changes, (change) => change.time)) {
-    for (const kind of before.kinds) counts[kind].seconds += time - before.time;
     for (const { apply } of simultaneous) apply();
     const kinds = network.kinds();
-    for (const kind of kinds) if (!before.kinds.has(kind)) counts[kind].count++;
-    before = { time, kinds };
+    for (const [kind, from] of starts) {
+      if (kinds.has(kind)) continue;
+      periods[kind].push({ from, to: time });
+      starts.delete(kind);
+    }
+    for (const kind of kinds) if (!starts.has(kind)) starts.set(kind, time);
   }
-  return counts;
+  return periods;
 }
 
 interface Change {
@@ -66,7 +85,7 @@ class Network {
   private readonly pairsAt = new Map<string, SitePair[]>();
 
   constructor(
-    private readonly record: FailureRecord,
+    private readonly sites: Sites,
     pairs: readonly SitePair[],
   ) {
     for (const pair of pairs) for (const site of [pair.a, pair.b]) if (site !== null) append(this.pairsAt, site, pair);
@@ -89,7 +108,7 @@ class Network {
   }
 
   private reachedFrom(start: string): Set<string> {
-    const { nodes, links } = this.record;
+    const { nodes, omitsHealthy } = this.sites;
     const reached = new Set([start]);
     const unreached = new Set(nodes.filter((site) => site !== start && !this.down.has(site)));
     for (const site of reached) {
@@ -97,7 +116,7 @@ class Network {
       const endsOf = (isCut: boolean): (string | null)[] =>
         pairs.filter((pair) => this.cut.has(pair) === isCut).map(({ a, b }) => (a === site ? b : a));
       const blocked = new Set(endsOf(true));
-      const neighbours = links?.omitsHealthy ? [...unreached].filter((other) => !blocked.has(other)) : endsOf(false);
+      const neighbours = omitsHealthy ? [...unreached].filter((other) => !blocked.has(other)) : endsOf(false);
       for (const other of neighbours) if (other !== null && unreached.delete(other)) reached.add(other);
       if (unreached.size === 0) break;
     }

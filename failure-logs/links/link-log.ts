@@ -5,23 +5,16 @@ import { unitedPeriods } from '../../harness/timeline/periods.js';
 import { copyOf } from '../table/cells.js';
 import { ROWS } from '../table/input-log.js';
 import type { SharedState, TraceBuilder } from '../trace-builder.js';
-import { alignedCuts } from './infer-cuts.js';
-import { inferLinks, type ObservedLink } from './infer-links.js';
+import { alignedCuts } from './inference/infer-cuts.js';
+import { inferLinks, type ObservedLink } from './inference/infer-links.js';
+import { fillPacketCounts } from './inference/packet-counts.js';
+import { ProbeTiming, type TimedProbes } from './inference/probe-timing.js';
+import { probedLinks, type ProbedLink } from './inference/probed-links.js';
+import type { CollectedLinks, LinkRows } from './link-rows.js';
+import { addMissingProbes } from './missing-probes.js';
 import type { ProbeResult } from './probe-cells.js';
 import { intervalOf, ProbeSeries, type Probes } from './probe-series.js';
-import { probedLink, unlikelyRun, type ProbedLink } from './probed-link.js';
 import type { LinkLevel, LinkPeriod } from './recorded-link.js';
-
-/** The rows of one direction between two sites. */
-export interface LinkRows {
-  readonly source: string;
-  readonly target: string;
-  /** The first line that names the link. */
-  readonly line: number;
-  readonly probes: ProbeSeries;
-  /** An interval that has not ended has Infinity as its end. */
-  readonly intervals: (LinkPeriod & ProbeResult)[];
-}
 
 /** Fewer intervals of one link are never taken for the windows of a prober. */
 const WINDOWS_MIN = 20;
@@ -30,15 +23,17 @@ const WINDOW_TOLERANCE = 0.1;
 /** A list of trouble would hardly have many intervals with less loss than this. */
 const WORKING_LOSS_MAX = 0.01;
 
+/** The limit for the lost probes that have no row, so that a small file cannot fill the memory. */
+const ADDED_PROBES_MAX = 20_000_000;
+
 /** Collects the probes and intervals in all files of a log of links, and turns them into the links of its record. */
-export class LinkLog implements SharedState {
+export class LinkLog implements SharedState, CollectedLinks {
   /** True if each prober's probes describe its own uplink, whatever their target. */
   isUplink = false;
-  /** True if some probes report a loss, and so consist of several packets. */
-  hasLosses = false;
   /** True unless the rows have only a state. They may otherwise be changes of that state rather than probes. */
   hasProbes = false;
   private readonly bySource = new Map<string, Map<string, LinkRows>>();
+  private addedProbes = 0;
 
   constructor(private readonly into: TraceBuilder) {}
 
@@ -58,11 +53,26 @@ export class LinkLog implements SharedState {
     return rows;
   }
 
+  /**
+   * Announces lost probes that have no row.
+   *
+   * @throws UsageError with this hint, if the log would have too many
+   */
+  countAddedProbes(count: number, hint: string): void {
+    this.addedProbes += count;
+    if (this.addedProbes > ADDED_PROBES_MAX)
+      this.into.log.fail(null, `the log implies over ${ADDED_PROBES_MAX} lost probes that have no row`, hint);
+  }
+
+  all(): LinkRows[] {
+    return [...this.bySource.values()].flatMap((targets) => [...targets.values()]);
+  }
+
   finish(): void {
     const { into } = this;
-    const all = [...this.bySource.values()].flatMap((targets) => [...targets.values()]);
-    for (const rows of all) if (areWindows(rows.intervals)) this.convertWindows(rows);
-    const probed = this.probedLinks(all.filter(({ probes }) => probes.length > 0));
+    for (const rows of this.all()) if (areWindows(rows.intervals)) this.convertWindows(rows);
+    const probed = this.withProbes().length === 0 ? [] : this.observeProbes();
+    const all = this.all();
     const listed = all.filter(({ intervals }) => intervals.length > 0).map((rows) => listedLink(rows, into.to));
     into.links = inferLinks([...probed, ...listed], this.isUplink, into);
   }
@@ -72,50 +82,78 @@ export class LinkLog implements SharedState {
     this.hasProbes = true;
   }
 
-  private probedLinks(all: readonly LinkRows[]): ObservedLink[] {
-    if (all.length === 0) return [];
-    const { options, log, from, to } = this.into;
-    const series = all.map(({ probes }) => probes.sorted());
-    const isPeriodic = this.hasProbes || options.everySeconds !== undefined || repeatsStates(series);
-    if (isPeriodic) log.applicable.add('everySeconds').add('cutAfter');
+  private withProbes(): LinkRows[] {
+    return this.all().filter(({ probes }) => probes.length > 0);
+  }
+
+  /** Decides whether the rows are periodic probes or changes of state, and completes them accordingly. */
+  private prepareProbes(): boolean {
+    const { options, log } = this.into;
+    const isStated = this.hasProbes || options.everySeconds !== undefined || options.missing === 'lost';
+    const isPeriodic = isStated || repeatsStates(this.withProbes().map(({ probes }) => probes.sorted()));
+    if (isPeriodic) log.applicable.add('everySeconds').add('cutAfter').add('missing');
     else
       log.note('the rows were read as changes of state, each of which holds until the next; for probes, pass --every');
+    if (options.missing === 'lost') addMissingProbes(this, this.into);
+    if (!isPeriodic && options.direction === 'both') this.joinDirections();
+    return isPeriodic;
+  }
+
+  /** Either end may report a change of a link, so `b,a,up` ends `a,b,down`. */
+  private joinDirections(): void {
+    for (const { source, target, probes } of this.withProbes())
+      if (probes.length > 0) this.bySource.get(target)?.get(source)?.probes.moveTo(probes);
+  }
+
+  private observeProbes(): ObservedLink[] {
+    const { options, log, from, to } = this.into;
+    const isPeriodic = this.prepareProbes();
+    const all = this.withProbes();
+    const series = all.map(({ probes }) => probes.sorted());
     const intervals = series.map(intervalOf);
     const longest = intervals.reduce((most, interval) => Math.max(most, interval));
     if (longest === 0 && options.everySeconds === undefined)
       log.note('no link is probed twice, so each result holds until the log ends (see --every)');
-    const links = series.map((probes, index) =>
-      probedLink(probes, {
-        interval: isPeriodic ? (options.everySeconds ?? (intervals[index]! || longest || to - from)) : Infinity,
-        cutAfter: isPeriodic ? (options.cutAfter ?? (this.hasLosses ? 1 : unlikelyRun(probes))) : 1,
-        log: { from, to },
-      }),
-    );
-    this.noteInferences(series, links);
+    const packets = fillPacketCounts(series);
+    if (packets !== undefined && series.some(({ losses }) => losses.some((loss) => loss > 0)))
+      log.note(`no number of sent packets was read, so a probe is taken to have ${packets} (see --cut-after)`);
+    const timed = all.map(({ source, target }, index): TimedProbes => {
+      const probes = series[index]!;
+      const interval = isPeriodic ? (options.everySeconds ?? (intervals[index]! || longest || to - from)) : Infinity;
+      return { ...probes, source, target, timing: new ProbeTiming(probes.times, interval, { from, to }) };
+    });
+    const links = probedLinks(timed, isPeriodic ? options.cutAfter : 1);
+    this.noteInferences(timed, links);
     const { cuts, moveMax } = alignedCuts(links.map((link) => link.cuts));
     if (moveMax > 0)
       log.note(
         `cuts that one round of probes noticed got a common start or end, which moved by up to ${Math.ceil(moveMax)} s`,
       );
     return all.map(({ source, target, line }, index) => {
-      const link = links[index]!;
-      return { ...link, source, target, line, cuts: cuts[index]!, isProbed: isPeriodic, isListed: false };
+      const { gaps, silences, interval } = timed[index]!.timing;
+      const link = { ...links[index]!, cuts: cuts[index]!, gaps, silences, interval };
+      return { ...link, source, target, line, isProbed: isPeriodic, isListed: false };
     });
   }
 
-  private noteInferences(series: readonly Probes[], links: readonly ProbedLink[]): void {
+  private noteInferences(series: readonly TimedProbes[], links: readonly ProbedLink[]): void {
     const { log } = this.into;
+    const averaged = sumOf(series, (probes) => probes.averaged);
+    if (averaged > 0)
+      log.note(
+        `${counted(averaged, 'time')}, rows with one time and link had different results, which were averaged; if they measure different things, select one kind with --where`,
+      );
     const zeros = sumOf(series, (probes) => probes.zeros);
     if (zeros > 0) log.note(`${counted(zeros, 'probe')} with a latency of 0: treated as lost`);
     const strays = sumOf(links, ({ strayLosses }) => strayLosses);
     if (strays > 0)
       log.note(
-        `${counted(strays, 'lost probe')}: too few in a row for a cut, so treated as random loss; to make each a cut, pass --cut-after 1`,
+        `${counted(strays, 'lost probe')}: too few at a time for a cut, so treated as random loss; to make each a cut, pass --cut-after 1`,
       );
-    const gaps = sumOf(links, (link) => link.gaps.length);
+    const gaps = sumOf(series, ({ timing }) => timing.gaps.length);
     if (gaps > 0)
       log.note(
-        `${counted(gaps, 'gap')} in the probes of a link: a gap alone is not treated as an outage (see --every)`,
+        `${counted(gaps, 'gap')} in the probes of a link: a gap alone is not treated as an outage (see --every); if lost probes have no row, pass --missing lost`,
       );
     if (links.some(({ usualLatencyMs }) => usualLatencyMs !== null))
       log.note(
@@ -166,7 +204,9 @@ function listedLink({ source, target, line, intervals }: LinkRows, end: number):
     usualLoss: 0,
     usualLatencyMs: null,
     gaps: [],
+    silences: [],
     interval: 0,
+    fringeSeconds: 0,
     isProbed: false,
     isListed: true,
   };

@@ -2,6 +2,8 @@ import type { Unit } from '../time/units.js';
 
 /** The meanings of a row that names a source and a target. */
 export const DIRECTIONS = ['both', 'one-way'] as const;
+/** The meanings of a probe that has no row. */
+export const MISSING_MEANINGS = ['unknown', 'lost'] as const;
 export const LOSS_UNITS = ['percent', 'fraction'] as const;
 
 /** Options for reading a log of links. */
@@ -14,6 +16,8 @@ export interface LinkOptions {
   readonly latencyUnit?: Unit;
   /** If true, the latencies and losses are those of round trips, and are divided between the two directions. */
   readonly roundTrip?: boolean;
-  /** The number of lost probes in a row that make a cut. Default: 1, unless single pings are often lost at random. */
+  /** The number of lost probes in a row that make a cut. Default: more than the usual loss explains. */
   readonly cutAfter?: number;
+  /** The meaning of a probe that has no row. Use `lost` if the prober writes only its replies. Default: `unknown`. */
+  readonly missing?: (typeof MISSING_MEANINGS)[number];
 }

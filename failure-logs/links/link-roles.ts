@@ -28,7 +28,7 @@ const POSSIBLE_ENDS = vocabulary(
 );
 
 /** An address such as 3.105.132.193 could also be a number with thousands separators. */
-const IP_ADDRESS = /^\d+(\.\d+){3}$/;
+export const IP_ADDRESS = /^\d+(\.\d+){3}$/;
 
 const PACKETS =
   /^(%|percent|percentage|pct|ratio|rate|fraction|packets?|pkts?|pings?|probes?|count|avg|mean|total|num)$/;

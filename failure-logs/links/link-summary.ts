@@ -52,7 +52,7 @@ export function summariseLinks(record: FailureRecord): LinkSummary {
     sites: nodes.length,
     seconds: to - from,
     pairs: pairs.map(summaryOfPair),
-    partitions: countPartitions(record, pairs),
+    partitions: countPartitions({ nodes, outages, omitsHealthy: record.links?.omitsHealthy === true }, pairs),
     outages: outages.length,
     outageSeconds: totalLength([...outages]),
     lossPeriods: sumOf(all, ({ losses }) => losses.length),

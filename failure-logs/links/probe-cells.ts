@@ -13,6 +13,8 @@ export interface ProbeResult {
   /** The fraction of the packets that were lost. */
   readonly loss: number;
   readonly latencyMs: number;
+  /** The number of packets that were sent. */
+  readonly packets: number;
 }
 
 export const LATENCY_MS_MAX = 3_600_000;
@@ -56,6 +58,13 @@ export class ProbeCells {
 
   /** @throws BadRow if a cell is malformed */
   at(row: Row, line: number): ProbeResult {
+    const { loss, latencyMs } = this.outcomeAt(row, line);
+    const [sent] = this.roles.sent;
+    const packets = sent === undefined ? NaN : (row.number(sent) ?? NaN);
+    return { loss, latencyMs, packets: hasLoss(this.roles) ? packets : 1 };
+  }
+
+  private outcomeAt(row: Row, line: number): Omit<ProbeResult, 'packets'> {
     const isUp = this.state?.at(row, line) ?? null;
     const measured = this.lossAt(row, line);
     const latencyMs = this.latencyAt(row, line);
@@ -64,7 +73,8 @@ export class ProbeCells {
     if (!Number.isNaN(measured)) return { loss: measured, latencyMs: measured === 1 ? NaN : latencyMs };
     if (isUp === true) return { loss: 0, latencyMs };
     const isOnlyEvidence = this.state === undefined && !hasLoss(this.roles) && this.roles.time.length > 0;
-    return { loss: isOnlyEvidence && Number.isNaN(latencyMs) ? 1 : NaN, latencyMs };
+    // The link's other probes decide whether a latency of 0 is a reply.
+    return { loss: isOnlyEvidence && latencyMs !== 0 ? Number(Number.isNaN(latencyMs)) : NaN, latencyMs };
   }
 
   private lossAt(row: Row, line: number): number {

@@ -4,6 +4,7 @@ import type { Row } from '../table/row.js';
 import { columnText, type Table } from '../table/table.js';
 import type { SharedState, TraceBuilder } from '../trace-builder.js';
 import { hasLoss, isMeasured, linkEnds, measurementRoles } from './link-roles.js';
+import { lostProbeTest } from './lost-probes.js';
 
 function hasMeasurements({ headings, sample }: Table): boolean {
   return isMeasured(measurementRoles([headings, ...sample]));
@@ -19,9 +20,28 @@ function hasPingResults({ headings, sample }: Table): boolean {
 export function rereadProbes(table: Table, { log, options }: TraceBuilder, hasEnd: boolean): void {
   if (options.format !== undefined || options.columns?.['node']?.length) return;
   if (!(hasEnd ? hasPingResults(table) : hasMeasurements(table))) return;
-  const { from, to } = linkEnds([table.headings, ...table.sample]);
+  throw asProbes(table, `${log.file}: the table has probes of a network link`);
+}
+
+function asProbes({ headings, sample }: Table, message: string): SecondPass {
+  const { from, to } = linkEnds([headings, ...sample]);
   const format = from.length > 0 && to.length > 0 ? 'links' : 'uplink';
-  throw new SecondPass(`${log.file}: the table has probes of a network link`, `pass --as ${format}`, { format });
+  return new SecondPass(message, `pass --as ${format}`, { format });
+}
+
+/**
+ * Watches a table whose states are read as those of machines. A status such as `OK` may only say that the prober has run.
+ *
+ * @returns a function to call with each row that says up. It throws SecondPass if that row has lost every packet
+ */
+export function watchLosses(table: Table, { log, options }: TraceBuilder): (row: Row, line: number) => void {
+  const isStated =
+    options.format !== undefined || options.columns?.['node'] !== undefined || options.down !== undefined;
+  if (isStated || !hasLoss(measurementRoles([table.headings, ...table.sample]))) return () => {};
+  const isLost = lostProbeTest(table);
+  return (row, line) => {
+    if (isLost(row)) throw asProbes(table, `${log.locate(line)}: the state is up, but every packet was lost`);
+  };
 }
 
 /** The source of the first row of a log that is read as machines. */

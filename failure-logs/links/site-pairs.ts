@@ -1,6 +1,6 @@
 import { getOrInsert } from '../../collections/maps.js';
 import { commonPeriods, periodsWithout, unitedPeriods } from '../../harness/timeline/periods.js';
-import { commonGaps } from './infer-cuts.js';
+import { commonGaps } from './inference/infer-cuts.js';
 import type { LinkPeriod, RecordedLink } from './recorded-link.js';
 
 /** The cuts between two sites, or between a site and all others if `b` is null. */

@@ -132,7 +132,7 @@ function findIn<Into>(
       const first = layout.hasHeader ? start + 1 : firstDataRow(rows, start);
       const headings = layout.headings ?? (layout.hasHeader || preview.hasHeaderAbove ? rows[first - 1]! : []);
       const firstLine = numbered[first]?.line ?? numbered[start]!.line + headings.join().split('\n').length;
-      const titleRows = headings.length === 0 ? first : first - 1;
+      const titleRows = headings.length > 0 && (layout.hasHeader || preview.hasHeaderAbove) ? first - 1 : first;
       return { format, layout, separator, headings, sample: rows.slice(first), firstLine, titleRows };
     }
   }

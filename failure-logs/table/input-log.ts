@@ -32,7 +32,8 @@ export type ConditionalOption =
   | 'direction'
   | 'lossUnit'
   | 'latencyUnit'
-  | 'cutAfter';
+  | 'cutAfter'
+  | 'missing';
 
 /**
  * Locates and collects the problems in one or more input files. Line numbers run continuously across the files, so that

@@ -57,7 +57,7 @@ export function faultFreeThresholds(scenario: Scenario, options: Options): Outag
 export function outageAfterOf({ scenario, seed, result: whole }: ScenarioRun): Micros | undefined {
   const { history, struckFaults, quietSince, virtualTime } = beforeFinalReads(whole);
   if (history.length === 0) return undefined;
-  const disturbances = struckFaults.filter((fault) => !describesHardware(fault));
+  const disturbances = struckFaults.filter((fault) => hardwareOf(fault, scenario) !== fault);
   if (nodeKindOf(scenario.protocol).boot !== undefined) {
     const from = disturbances.reduce((first, { at = 0 }) => Math.min(first, at), Infinity);
     return undisturbedOutageAfter(requestsOf(history, virtualTime), { from, to: quietSince });
@@ -67,12 +67,17 @@ export function outageAfterOf({ scenario, seed, result: whole }: ScenarioRun): M
   return faultFreeThresholds(scenario, { seed })?.outageAfter;
 }
 
-/** True for a fault that only sets the speed of nodes or links for the whole run. It is a part of the configuration. */
-function describesHardware(fault: Fault): boolean {
-  const { at = 0, after = 0 } = fault;
-  if (at + after > 0 || fault.for !== undefined || fault.when !== undefined) return false;
-  if (fault.do === 'link') return fault.rule.hold !== true && fault.rule.loss === undefined;
-  return fault.do === 'slow';
+/**
+ * Returns the part of a fault that sets the speed of nodes or links for the whole load, which is a part of the
+ * configuration. That is the fault itself if it does nothing else.
+ */
+function hardwareOf(fault: Fault, { clients, until }: Scenario): Fault | undefined {
+  const { at = 0, after = 0, for: length = Infinity } = fault;
+  if (at + after > 0 || length < Math.min(clients?.stop ?? until, until) || fault.when !== undefined) return undefined;
+  if (fault.do !== 'link') return fault.do === 'slow' ? fault : undefined;
+  const { loss = 0, hold } = fault.rule;
+  if (hold === true || loss === 1) return undefined;
+  return loss === 0 ? fault : { ...fault, rule: { ...fault.rule, loss: 0 } };
 }
 
 function faultFreeHistory(scenario: Scenario, options: Options): ClientEvent[] {
@@ -83,7 +88,7 @@ function faultFreeHistory(scenario: Scenario, options: Options): ClientEvent[] {
   const { finalPhase: _, ...config } = simulationConfig(scenario, { ...options, executionMode: 'direct' });
   new Simulation({
     ...config,
-    faults: faults.filter(describesHardware),
+    faults: faults.flatMap((fault) => hardwareOf(fault, scenario) ?? []),
     budget: { ...config.budget, events: EVENTS_MAX },
     history: 'measured',
     observer(observed) {

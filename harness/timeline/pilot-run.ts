@@ -6,7 +6,9 @@ import type { Period } from '../check/service-sample.js';
 import { simulationConfig } from '../run/run.js';
 import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
+import { LossSamples } from './loss-samples.js';
 import { hasPartialPartition } from './partial-partition.js';
+import type { PlanChange } from './plan-changes.js';
 import { ReplicaSets, type ReplicaSet } from './replica-sets.js';
 import { operationIn } from './requests.js';
 import { Steadiness } from './steadiness.js';
@@ -14,13 +16,6 @@ import type { ServiceState, SteadySample } from './time-scale.js';
 
 export interface SkipOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'> {
   readonly outageAfter?: Micros | undefined;
-}
-
-/** An instant of a plan at which faults begin or end. The faults are given by their indices in the plan. */
-export interface PlanChange {
-  readonly time: Micros;
-  readonly begins: readonly number[];
-  readonly ends: readonly number[];
 }
 
 /** The ways in which skipping may have affected a result. Times are in microseconds of the original plan. */
@@ -44,8 +39,10 @@ export interface SkipLimits {
   undecidedTime: Micros;
   /** The periods in which that time was skipped. */
   readonly undecidedPeriods: Period[];
-  /** True if the network loses messages, which may cause outages that are too rare to occur in the samples. */
-  readonly isLossy: boolean;
+  /** True if time with message loss was skipped. Loss may cause outages that are too rare to occur in the samples. */
+  isLossy: boolean;
+  /** The largest factor by which a sample that was taken for loss is weighted. Absent if there is no such sample. */
+  lossWeightMax?: number;
 }
 
 /** These lengths are multiples of `Steadiness.unit`, which is usually a second. */
@@ -89,6 +86,7 @@ export class PilotRun {
   private readonly latencyBudget: number;
   /** Null unless the protocol places the workload's keys on nodes that never change. */
   private readonly replicaSets: readonly ReplicaSet[] | null;
+  private readonly lossSamples: LossSamples;
   private vainWaits = 0;
   /** The time for which regular service must last in a partial partition. */
   private readonly cutPatience: number;
@@ -100,16 +98,27 @@ export class PilotRun {
   /** Nothing is skipped until the scripted requests and the opening phase are over, so their times stay valid. */
   private readonly preludeEnd: Micros;
 
-  /** @param loadEnd the time at which the clients stop */
+  /**
+   * @param changes those before `loadEnd`
+   * @param loadEnd the time at which the clients stop
+   */
   constructor(
     scenario: Scenario,
     { outageAfter, ...options }: SkipOptions,
+    private readonly changes: readonly PlanChange[],
     private readonly loadEnd: Micros,
   ) {
     const { clients, script = [], until, budget, network = {} } = scenario;
-    const isLossy = [network, ...(network.links ?? [])].some(({ loss = 0 }) => loss > 0);
-    this.limits = { catchUps: 0, sampledTime: 0, presumedDownTime: 0, undecidedTime: 0, undecidedPeriods: [], isLossy };
-    this.latencyBudget = network.links === undefined ? 0 : LATENCY_BUDGET;
+    this.limits = {
+      catchUps: 0,
+      sampledTime: 0,
+      presumedDownTime: 0,
+      undecidedTime: 0,
+      undecidedPeriods: [],
+      isLossy: false,
+    };
+    this.lossSamples = new LossSamples(scenario, changes, loadEnd);
+    this.latencyBudget = network.links?.some(({ latency }) => latency !== undefined) === true ? LATENCY_BUDGET : 0;
     this.faults = scenario.faults ?? [];
     this.cutPatience = Math.min(PATIENCE, CUT_BUDGET / this.faults.filter(mayCut).length);
     const hasFixedMembers = script.length === 0 && scenario.standby === undefined;
@@ -141,11 +150,11 @@ export class PilotRun {
   }
 
   /** Runs to the end of the load, and returns the time in the run of each change, by its time in the plan. */
-  follow(changes: readonly PlanChange[]): Map<Micros, Micros> {
+  follow(): Map<Micros, Micros> {
     const times = new Map<Micros, Micros>();
     let [previous, isCatchingUp] = [-1, false];
     try {
-      for (const change of changes) {
+      for (const change of this.changes) {
         const state = this.runUntilSteady(Math.max(0, previous), change.time);
         const isNeeded = state === undefined && change.begins.length > 0;
         if (isCatchingUp && isNeeded) this.limits.catchUps++;
@@ -172,7 +181,9 @@ export class PilotRun {
     const start = Math.max(changedAt, this.preludeEnd);
     const length = next - this.skipped - start;
     steadiness.forgetBefore(start);
+    const lossUnits = this.lossSamples.unitsFor(this.active.keys(), length);
     let mixedLooks = 0;
+    let isSettled = false;
     let isPartial: boolean | undefined;
     for (let elapsed = FIRST_LOOK * steadiness.unit; elapsed < length; elapsed *= 2) {
       if (!simulation.goTo({ time: start + elapsed })) return undefined;
@@ -186,16 +197,24 @@ export class PilotRun {
         continue;
       }
       if (state === 'mixed') mixedLooks++;
-      if (!this.isSteady(state, units, length, mixedLooks)) continue;
-      if (isPartial && this.extendsPartialPartition(state, units)) continue;
+      const isLossSample = lossUnits !== undefined && state !== 'down';
+      const wasSettled = isSettled;
+      isSettled ||=
+        this.isSteady(state, units, length, mixedLooks) && !(isPartial && this.extendsPartialPartition(state, units));
+      // Under loss, the look that finds the service steady is not a fair sample, because a worse look would have been rejected.
+      const isSample = isLossSample ? wasSettled && state !== 'idle' && units >= lossUnits : isSettled;
+      if (!isSample) continue;
       // An outage that the next change causes begins with the last reply before it, which must not get the weight.
-      this.skip(
-        { from, to: start + elapsed - Math.floor(steadiness.unit / 4), skipped: length - elapsed, state },
-        causes,
-      );
+      const sample = { from, to: start + elapsed - Math.floor(steadiness.unit / 4), skipped: length - elapsed, state };
+      this.skip(sample, causes);
+      if (isLossSample) this.noteLossSample(sample);
       return state;
     }
     return undefined;
+  }
+
+  private noteLossSample({ from, to, skipped }: SteadySample): void {
+    this.limits.lossWeightMax = Math.max(this.limits.lossWeightMax ?? 1, 1 + skipped / (to - from));
   }
 
   private isSteady(state: ServiceState, units: number, length: Micros, mixedLooks: number): boolean {
@@ -273,6 +292,7 @@ export class PilotRun {
     if (causes.includes('undecided'))
       this.limits.undecidedPeriods.push({ from: sample.to + this.skipped, to: sample.to + this.skipped + skipped });
     this.skipped += skipped;
+    if (state !== 'down') this.limits.isLossy ||= this.lossSamples.isLossy(this.active.keys());
     if (state === 'mixed') this.limits.sampledTime += skipped;
     if (state === 'stalled') this.limits.presumedDownTime += skipped;
     if (state !== 'down') this.servedSkipped += skipped;

@@ -1,9 +1,9 @@
-import { setupEnd } from '../../engine/config.js';
 import { kindOf } from '../../engine/faults/fault.js';
 import { UsageError, type Fault, type Micros, type Violation } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings, type Settings } from '../schema/settings.js';
-import { PilotRun, type PlanChange, type SkipLimits, type SkipOptions } from './pilot-run.js';
+import { PilotRun, type SkipLimits, type SkipOptions } from './pilot-run.js';
+import { changesOf, startOf } from './plan-changes.js';
 import { TimeScale } from './time-scale.js';
 import { violationInStep } from '../run/unrepeated.js';
 
@@ -33,9 +33,9 @@ export function skipSteady(scenario: Scenario, options: SkipOptions): ShortenedS
     throw new UsageError('skip-steady', `the steady periods of ${scenario.name} cannot be skipped: ${problem}`);
   const { faults = [], clients, until, budget } = scenario;
   const loadEnd = Math.min(clients?.stop ?? until, until);
-  const changes = changesOf(scenario);
-  const pilot = new PilotRun(scenario, options, loadEnd);
-  const times = pilot.follow(changes.filter(({ time }) => time < loadEnd));
+  const changes = changesOf(scenario).filter(({ time }) => time < loadEnd);
+  const pilot = new PilotRun(scenario, options, changes, loadEnd);
+  const times = pilot.follow();
   const shortTime = (time: Micros): Micros => times.get(time) ?? time - pilot.skipped;
   const shortFaults = faults.map((fault, number) => {
     const { after: _, ...input } = scenario.input.faults![number]!;
@@ -75,20 +75,4 @@ function whyNotSteady({ clients, faults = [], history }: Scenario): string | nul
 function isTimed(fault: Fault): boolean {
   const isTemporaryRepair = kindOf(fault).repairs === true && fault.for !== undefined;
   return fault.when === undefined && (fault.times ?? 1) === 1 && fault.rolling === undefined && !isTemporaryRepair;
-}
-
-function startOf({ at = 0, after = 0 }: Fault, scenario: Scenario): Micros {
-  return Math.max(at, setupEnd(scenario)) + after;
-}
-
-/** Lists the instants at which faults begin or end, in order. Faults that end together do so in the order of their start. */
-function changesOf(scenario: Scenario): PlanChange[] {
-  const changes = new Map<Micros, { time: Micros; begins: number[]; ends: number[] }>();
-  const changeAt = (time: Micros) => changes.get(time) ?? changes.set(time, { time, begins: [], ends: [] }).get(time)!;
-  const starts = (scenario.faults ?? []).map((fault, number) => ({ fault, number, start: startOf(fault, scenario) }));
-  for (const { fault, number, start } of starts.sort((a, b) => a.start - b.start)) {
-    changeAt(start).begins.push(number);
-    if (fault.for !== undefined) changeAt(start + fault.for).ends.push(number);
-  }
-  return [...changes.values()].sort((a, b) => a.time - b.time);
 }

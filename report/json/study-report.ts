@@ -61,9 +61,10 @@ const serviceWarning = z.object({
       'run-warning',
       'unanswered',
       'hidden-outages',
+      'skipped-loss',
     ])
     .describe(
-      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated, or the runs contradict the count; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; runs violated a property; few runs measured an outage or a mark; the values of a metric have two peaks; runs had a warning of their own; many requests were still waiting at the end; or the common threshold hides outages',
+      'Service stopped for good; the uptime exceeds the time with a quorum; the fractions of requests and of time differ; skipping steady periods may have affected the metrics; the checks did not see the skipped time; runs ended early; nothing checks the replies; a kind of request, a group or a site got much less service than another; the protocol did not complete a replacement; failed runs left a kind of placement unsimulated, or the runs contradict the count; the protocol lost data of which a copy survived; the size of the study limits the lower end of a mean time to data loss; runs violated a property; few runs measured an outage or a mark; the values of a metric have two peaks; runs had a warning of their own; many requests were still waiting at the end; the common threshold hides outages; or time with message loss was skipped',
     ),
   message: z.string(),
   configurations: strings,

@@ -54,6 +54,8 @@ export function serviceLines(report: RunReport, terminal: Terminal): string[] {
   ];
 }
 
+export const SKIPPED_LOSS_TEXT = 'time with message loss was skipped, and its samples may lack rare outages';
+
 /** Describes the ways in which skipping steady periods may have affected a result. */
 export function skipLimitTexts(
   { catchUps, sampledTime, presumedDownTime, undecidedTime, isLossy }: SkipLimits,
@@ -67,7 +69,7 @@ export function skipLimitTexts(
       `${counted(catchUps, 'shortened fault')} ended while the service needed the returning nodes, whose time to catch up on skipped updates is left out`,
     sampledTime > 0 &&
       `${formatLongDuration(sampledTime)} of irregular service were skipped, and are estimated from samples`,
-    isLossy && 'message loss may cause rare outages in the skipped time, which are left out',
+    isLossy && SKIPPED_LOSS_TEXT,
     // A stop has a warning of its own.
     presumedDownTime > 0 &&
       service.stopped === null &&

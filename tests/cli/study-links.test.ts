@@ -80,3 +80,73 @@ it('a placement at distant sites is not down because another one is near', async
   expect(result.threshold!.outageAfter).toBeGreaterThan(4 * 300_000);
   expect(meansOf(result)).toMatchObject([{ downtime: 0 }]);
 });
+
+/** For 20 s, only a reaches the other four sites. Zab then serves only if its leader is at a. */
+const STAR = [
+  'a,b,0,0.001',
+  ...['b,c', 'b,d', 'b,e', 'c,d', 'c,e', 'd,e'].map((pair) => `${pair},5,25`),
+  'a,c,29.999,30',
+];
+const ZAB = 'trace: cuts.csv\nprotocols: [zab]\nclients: { count: 2, think: 100ms }\noutageAfter: 1s';
+
+async function downtimeSeconds(study: string): Promise<{ mean: number; low: number; high: number }> {
+  const { mean, low, high } = (await place.study(study)).scenarios[0]!.estimates['downtime']!;
+  return { mean: mean! / 1_000, low: low! / 1_000, high: high! / 1_000 };
+}
+
+it('no estimate depends on the order of the rows or on the names of the sites', async () => {
+  const downtimeOf = (rows: readonly string[]) => {
+    writeCuts(...rows);
+    return downtimeSeconds(`${ZAB}\nseeds: 5`);
+  };
+  const downtime = await downtimeOf(STAR);
+  // With four of the five leaders, Zab is down for all 20 s.
+  expect(downtime.mean).toBeCloseTo((4 / 5) * 20, 0);
+  expect(await downtimeOf([...STAR.slice(1), STAR[0]!])).toEqual(downtime);
+  expect((await downtimeOf(STAR.map((row) => row.replace('a', 'z')))).mean).toBeCloseTo(downtime.mean, 0);
+});
+
+it("the leader's site can be chosen without a table of latencies", async () => {
+  writeCuts(...STAR);
+  const result = await place.study(`${ZAB}\nseeds: 2\nset: { geography.leader: [a, c] }`);
+  expect(meansOf(result).map(({ downtime }) => Math.round(downtime! / 1_000))).toEqual([0, 20]);
+  place.write('y.yaml', `name: y\n${ZAB}\ngeography: { leader: a, clients: [a] }`);
+  expect((await place.run(['study', 'y.yaml'])).stderr).toContain('`geography` can set only `leader`');
+});
+
+it('the interval allows for a leader that no run has', async () => {
+  writeCuts(...STAR);
+  // Zab elects the last node, so both runs have their leader at the hub.
+  const study = ZAB.replace('cuts.csv', '{ file: cuts.csv, nodes: [b, c, d, e, a] }');
+  const { mean, high } = await downtimeSeconds(`${study}\nseeds: 2`);
+  expect(mean).toBe(0);
+  expect(high).toBeGreaterThan((4 / 5) * 20);
+});
+
+it('a node that is no replica of a key can coordinate its quorum', async () => {
+  writeCuts(...STAR);
+  expect(meansOf(await place.study(`trace: cuts.csv\nprotocols: [quorum]\n${LIGHT_LOAD}`))).toMatchObject([
+    { quorum: 100 },
+  ]);
+});
+
+it('a period of loss is not skipped as steady', async () => {
+  const lossy = ['a,b', 'a,c', 'b,c'].map((pair) => `${pair},10,210,30%`);
+  place.write('loss.csv', ['source,target,start,end,loss', 'a,b,0,1,100%', ...lossy].join('\n'));
+  const study = 'trace: loss.csv\nprotocols: [raft]\nclients: { count: 2, think: 100ms }\noutageAfter: 400ms\nseeds: 3';
+  const full = await downtimeSeconds(`${study}\nskipSteady: false`);
+  const { low, high } = await downtimeSeconds(study);
+  expect(full.mean).toBeGreaterThan(5);
+  expect(low).toBeLessThan(full.mean);
+  expect(high).toBeGreaterThan(full.mean);
+});
+
+it('a figure says that a long time with loss rests on samples, and the report what the copy of the log holds', async () => {
+  place.write('long.csv', 'source,target,start,end,owner\na,b,0,1,x\nb,c,86399,86400,x\na,c,5,6,y');
+  const trace = 'trace: { file: long.csv, where: owner=x }\nnetwork: { loss: 0.0001 }';
+  const { trace: described } = await place.study(`${trace}\nprotocols: [raft]\n${LIGHT_LOAD}`);
+  expect(place.output('figures/metric-downtime.svg').replaceAll(/<[^>]*>/g, ' ')).toMatch(
+    /message\s+loss\s+is\s+estimated/,
+  );
+  expect(described!.notes).toContain('a copy of the log in the output folder also has the 1 row outside `where`');
+});

@@ -186,6 +186,63 @@ describe('probes', () => {
     expect(summaryOf(text, { cutAfter: 1 }).pairs).toMatchObject([{ cuts: 50, loss: 0 }]);
   });
 
+  it('that fail in both directions again and again are a flapping link, and no random loss', () => {
+    const text = states((source, target, minute) => source !== 'b' && target !== 'b' && minute % 5 >= 3);
+    expect(summaryOf(text)).toMatchObject({ lossPeriods: 0, partitions: { partial: { count: 12 } } });
+  });
+
+  it('that are slow on all links in one round are a period, but not on one link', () => {
+    const latencies = (isSlow: typeof isCut): string =>
+      mesh('time,source,target,rtt_ms', (...probe) => (isSlow(...probe) ? '300' : '20'));
+    expect(summaryOf(latencies((_, __, minute) => minute === 30)).latencyPeriods).toBe(6);
+    expect(
+      summaryOf(latencies((source, target, minute) => minute === 30 && source + target === 'ab')).latencyPeriods,
+    ).toBe(0);
+  });
+
+  it('keep every slow period of a long log', () => {
+    const text = mesh(
+      'time,source,target,rtt_ms',
+      (_, __, minute) => (minute % 50 >= 48 ? '300' : '20'),
+      ['a', 'b'],
+      2_500,
+    );
+    expect(summaryOf(text).latencyPeriods).toBe(2 * 50);
+  });
+
+  it('of a pair that was never heard are lost with --missing lost', () => {
+    const text = mesh('time,source,target,rtt_ms', (source, target) =>
+      source !== 'b' && target !== 'b' ? null : '20',
+    );
+    expect(summaryOf(text).partitions.partial).toEqual(NONE);
+    expect(summaryOf(text, { missing: 'lost' }).partitions).toMatchObject({
+      partial: { count: 1, seconds: summaryOf(text).seconds },
+      oneWay: NONE,
+    });
+  });
+
+  it('whose status is always OK are read by their loss', () => {
+    const rows = Array.from(
+      { length: MINUTES },
+      (_, minute) => `${START + 60 * minute},x.org,OK,${isDuring(minute) ? 100 : 0}`,
+    );
+    expect(summaryOf(['time,host,status,loss_pct', ...rows].join('\n')).partitions.complete).toEqual(HALF_HOUR);
+  });
+
+  it('need no addresses if they have no result, as after a failed lookup of RIPE Atlas', () => {
+    const results = Array.from({ length: MINUTES }, (_, minute) =>
+      ['192.0.2.1', '192.0.2.2'].map((source) => {
+        const timestamp = START + 60 * minute;
+        if (minute === 50) return { timestamp, sent: 0, rcvd: 0, avg: -1 };
+        const reply = source === '192.0.2.1' && isDuring(minute) ? { rcvd: 0, avg: -1 } : { rcvd: 3, avg: 40 };
+        return { timestamp, src_addr: source, dst_addr: '192.0.2.9', sent: 3, ...reply };
+      }),
+    );
+    const { pairs, remarks } = summaryOf(JSON.stringify(results.flat()));
+    expect(pairs.map(({ cutSeconds }) => cutSeconds)).toEqual([1_800, 0]);
+    expect(remarks[0]).toMatch(/^2 rows .*: no result; omitted/);
+  });
+
   it('are read again if a late row shows a second prober, or a loss in percent', () => {
     const [header, ...rows] = mesh('time,source,target,status,loss', () => 'up,0', SITES, 2_000).split('\n');
     const bySource = rows.toSorted((a, b) => a.split(',')[1]!.localeCompare(b.split(',')[1]!));
@@ -258,6 +315,55 @@ it('a change of state holds until the next one', () => {
   const rows = ['0,a,b,down', '10,a,b,up', '20,a,b,down', '30,a,b,up', '40,b,c,down', '5000,b,c,up'];
   const { pairs } = summaryOf(['time,source,target,state', ...rows].join('\n'));
   expect(pairs.map(({ cutSeconds }) => cutSeconds)).toEqual([20, 4_960]);
+});
+
+it('with --direction both, either end may report a change of state', () => {
+  const rows = ['0,a,b,up', '0,a,c,up', '600,a,b,down', '1200,b,a,up', '3600,a,c,down'];
+  const { pairs } = summaryOf(['time,node_a,node_b,event', ...rows].join('\n'), { direction: 'both' });
+  expect(pairs[0]).toMatchObject({ cuts: 1, cutSeconds: 600 });
+});
+
+it('sites whose names differ only in the encoding of an accent get a note', () => {
+  const { remarks } = summaryOf('source,target,start,end\nz\u00fcrich,b,0,1\nzu\u0308rich,c,2,3');
+  expect(remarks.join()).toContain('the encoding of accents were read as different nodes');
+});
+
+describe('Prometheus series of one link', () => {
+  const seriesOf = (labels: object, valueAt: (minute: number) => number, first = 0, last = MINUTES): object[] =>
+    ['a', 'b'].map((source) => ({
+      metric: { source, target: source === 'a' ? 'b' : 'a', ...labels },
+      values: Array.from({ length: last - first }, (_, index) => [
+        START + 60 * (first + index),
+        String(valueAt(first + index)),
+      ]),
+    }));
+  const query = (...series: object[][]): string =>
+    JSON.stringify({ data: { resultType: 'matrix', result: series.flat() } });
+
+  it("give the blackbox exporter's round trip, and not the mean of its phases", () => {
+    const phase = (name: string): object => ({ __name__: 'probe_icmp_duration_seconds', phase: name });
+    const text = query(
+      seriesOf(phase('resolve'), () => 0.00002),
+      seriesOf(phase('rtt'), (minute) => (isDuring(minute) ? 0 : 0.001)),
+      seriesOf(phase('setup'), () => 0.0001),
+    );
+    expect(summaryOf(text).pairs).toMatchObject([{ cuts: 1, cutSeconds: 1_800, latencyMs: 1 }]);
+  });
+
+  it('are refused if they differ in another label, unless one follows the other', () => {
+    const pod = (name: string): object => ({ __name__: 'ping_rtt_seconds', pod: name });
+    const simultaneous = query(
+      seriesOf(pod('x'), () => 0.01),
+      seriesOf(pod('y'), () => 0.03),
+    );
+    expect(errorOf(simultaneous)).toMatch(/differ in the label "pod".*--where metric.pod=x/);
+    expect(summaryOf(simultaneous, { where: ['metric.pod=y'] }).pairs).toMatchObject([{ latencyMs: 30 }]);
+    const restarted = query(
+      seriesOf(pod('x'), () => 0.01, 0, 30),
+      seriesOf(pod('y'), () => 0.01, 30),
+    );
+    expect(summaryOf(restarted).pairs).toMatchObject([{ latencyMs: 10, gaps: 0 }]);
+  });
 });
 
 describe('intervals', () => {

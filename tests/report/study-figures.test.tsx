@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { pictureText } from '../../report/html/picture.js';
 import { textWidth, wrapped } from '../../report/html/plots/text-layout.js';
 import { studyFigures, type FigureData } from '../../report/html/study-figures/study-figures.js';
-import { valueAxis, valueText } from '../../report/html/plots/value-axis.js';
+import { rowText, valueAxis, valueText } from '../../report/html/plots/value-axis.js';
 
 const SECOND = 1_000_000;
 
@@ -52,6 +52,10 @@ describe('the figure of a metric', () => {
       const { from, to } = valueAxis('x', unit, values);
       expect([from <= values[0]!, to >= values[1]!, from < to]).toEqual([true, true, true]);
     }
+  });
+
+  it('prints a long time in its own unit', () => {
+    expect([rowText(600_030, 'ms'), rowText(512, 'ms'), rowText(600_030, '')]).toEqual(['10.0 min', '512', '600030']);
   });
 
   it('keeps the nines of a percentage', () => {

@@ -3,7 +3,7 @@ import { AXIS_HEIGHT, axisScale, XAxis } from './axes.js';
 import { Frame, RowLabel, rowLabels, stacked, WIDTH } from './frame.js';
 import { PRINT } from './pens.js';
 import { FONT, LEADING, textWidth } from './text-layout.js';
-import { valueAxis, valueText } from './value-axis.js';
+import { rowText, valueAxis } from './value-axis.js';
 
 /** A mean, with its interval unless it comes from a single run. */
 export interface Mean {
@@ -37,9 +37,9 @@ export function extentOf(value: Mean | null): number[] {
 
 function meanText(value: Mean | null, unit: string): string {
   if (value === null) return 'no data';
-  if (value.isLowerBound === true) return `≥ ${valueText(value.mean, unit)}`;
+  if (value.isLowerBound === true) return `≥ ${rowText(value.mean, unit)}`;
   const numbers = value.isBound === true ? (value.range ?? []) : [value.mean];
-  return numbers.map((number) => valueText(number, unit)).join('–');
+  return numbers.map((number) => rowText(number, unit)).join('–');
 }
 
 /** Plots one mean and its interval per row, and prints the means at the right. */

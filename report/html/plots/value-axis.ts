@@ -69,3 +69,15 @@ export function valueText(value: number, unit = ''): string {
   if (telling === 0 || (value === 100 && unit === '%')) return String(value);
   return value.toFixed(Math.min(6, Math.max(0, 2 - Math.floor(Math.log10(telling)))));
 }
+
+/** A time with more digits than this is printed in a larger unit than that of its axis. */
+const TIME_VALUE_MAX = 10_000;
+
+/** Like `valueText`, but a long time gets its own unit: `10.0 min` on an axis in milliseconds. */
+export function rowText(value: number, unit: string): string {
+  const axisUnit = TIME_UNITS.find(({ name }) => name === unit);
+  if (axisUnit === undefined || value < TIME_VALUE_MAX) return valueText(value, unit);
+  const valueMs = (value * axisUnit.us) / US_PER_MS;
+  const { name, size } = shownUnit('ms', [valueMs]);
+  return `${valueText(valueMs / size)} ${name}`;
+}

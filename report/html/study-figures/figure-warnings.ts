@@ -15,6 +15,7 @@ const CAUTIONS: Readonly<Partial<Record<StudyWarning['kind'], Caution>>> = {
   unanswered: { subjects: ['requests'], says: 'requests that were still waiting at the end are left out' },
   'hidden-outages': { subjects: ['service'], says: 'shorter outages are not counted' },
   'exceeds-quorum': { subjects: ['service'], says: 'the uptime exceeds the time with a quorum' },
+  'skipped-loss': { subjects: ['service'], says: 'time with message loss is estimated from samples' },
   stopped: { subjects: ['service', 'requests'], says: 'service stopped until the end' },
 };
 

@@ -34,6 +34,7 @@ export interface ImportOptions {
   readonly lossUnit?: string;
   readonly latencyUnit?: string;
   readonly cutAfter?: number;
+  readonly missing?: string;
   readonly generate?: number;
   readonly compare?: boolean;
   readonly figure?: string;

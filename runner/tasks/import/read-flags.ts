@@ -2,7 +2,12 @@ import { definedFields } from '../../../collections/maps.js';
 import { UsageError } from '../../../engine/errors.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import type { Severities } from '../../../failure-logs/columns/shares.js';
-import { DIRECTIONS, LOSS_UNITS, type LinkOptions } from '../../../failure-logs/links/link-options.js';
+import {
+  DIRECTIONS,
+  LOSS_UNITS,
+  MISSING_MEANINGS,
+  type LinkOptions,
+} from '../../../failure-logs/links/link-options.js';
 import type { ReadOptions } from '../../../failure-logs/read-options.js';
 import { numberIn, quoted } from '../../../failure-logs/table/cells.js';
 import type { NamedColumns } from '../../../failure-logs/table/table.js';
@@ -54,11 +59,12 @@ export function readOptions(flags: ReadFlags): ReadOptions {
   };
 }
 
-function linkOptions({ direction, lossUnit, latencyUnit, roundTrip, cutAfter }: ReadFlags): LinkOptions {
+function linkOptions({ direction, lossUnit, latencyUnit, roundTrip, cutAfter, missing }: ReadFlags): LinkOptions {
   return {
     ...(direction !== undefined && { direction: oneOf(DIRECTIONS, direction, '--direction') }),
     ...(lossUnit !== undefined && { lossUnit: oneOf(LOSS_UNITS, lossUnit, '--loss-unit') }),
     ...(latencyUnit !== undefined && { latencyUnit: unitNamed(latencyUnit) }),
+    ...(missing !== undefined && { missing: oneOf(MISSING_MEANINGS, missing, '--missing') }),
     ...definedFields({ roundTrip, cutAfter }),
   };
 }

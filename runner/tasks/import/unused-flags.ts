@@ -20,6 +20,7 @@ const LOG: readonly Flag[] = [
   'lossUnit',
   'latencyUnit',
   'cutAfter',
+  'missing',
 ];
 const WINDOW: readonly Flag[] = ['scenario', 'nodes', 'from', 'for', 'speed'];
 const COMPARISON: readonly Flag[] = ['figure', 'seed', 'outageAfter'];

@@ -6,7 +6,7 @@ import { exceedsQuorum, fractionsDiffer } from '../../../harness/timeline/servic
 import type { ServiceSummary } from '../../../harness/timeline/service-summary.js';
 import { configurationText } from '../../../report/html/configuration-text.js';
 import type { ServiceWarning } from '../../../report/json/study-report.js';
-import { fractionText, SERVICE_ADVICE, skipLimitTexts } from '../../../report/text/service-lines.js';
+import { fractionText, SERVICE_ADVICE, SKIPPED_LOSS_TEXT, skipLimitTexts } from '../../../report/text/service-lines.js';
 import { durabilityLimit } from './durability-limit.js';
 import { contradictsElections, runNeedingMoreNodes } from './estimator/count-doubts.js';
 import { MTTDL } from './estimator/durability-estimates.js';
@@ -35,6 +35,8 @@ interface WarningRule {
 
 const DECLARATION_ADVICE =
   "The count uses the observed service. Correct the protocol's `faultModel`; `isQuorum` can describe any quorum.";
+
+const FULL_SIMULATION_ADVICE = 'Set skipSteady: false to simulate all of the time.';
 
 const RULES: readonly WarningRule[] = [
   { kind: 'cut-short', find: findCutShort, advice: 'The metrics of such a run cover only the time until then.' },
@@ -78,7 +80,8 @@ const RULES: readonly WarningRule[] = [
   },
   { kind: 'exceeds-quorum', find: findExcess, advice: SERVICE_ADVICE.exceedsQuorum },
   { kind: 'fractions-differ', find: findDifference, advice: SERVICE_ADVICE.fractionsDiffer },
-  { kind: 'shortened', find: findSkipLimits, advice: 'Set skipSteady: false to simulate all of the time.' },
+  { kind: 'shortened', find: findSkipLimits, advice: FULL_SIMULATION_ADVICE },
+  { kind: 'skipped-loss', find: findSkippedLoss, advice: FULL_SIMULATION_ADVICE },
   { kind: 'skipped-time', find: findSkippedTime, advice: SERVICE_ADVICE.skippedTime },
   {
     kind: 'unchecked',
@@ -234,10 +237,17 @@ function findDifference(runs: readonly ServiceRun[], { estimates, replay }: Conf
 }
 
 function findSkipLimits(runs: readonly ServiceRun[]): string | null {
-  const texts = runs.map(({ skipLimits, service }) => (skipLimits ? skipLimitTexts(skipLimits, service) : []));
+  // Skipped loss has a warning of its own.
+  const texts = runs.map(({ skipLimits, service }) =>
+    skipLimits ? skipLimitTexts({ ...skipLimits, isLossy: false }, service) : [],
+  );
   const undecided = runs.findIndex(({ skipLimits }) => (skipLimits?.undecidedTime ?? 0) > 0);
   const index = undecided >= 0 ? undecided : texts.findIndex(({ length }) => length > 0);
   return index < 0 ? null : `with seed ${runs[index]!.seed}, ${texts[index]!.join('; ')}`;
+}
+
+function findSkippedLoss(runs: readonly ServiceRun[]): string | null {
+  return runs.some(({ skipLimits }) => skipLimits?.isLossy === true) ? SKIPPED_LOSS_TEXT : null;
 }
 
 function findSkippedTime(runs: readonly ServiceRun[]): string | null {

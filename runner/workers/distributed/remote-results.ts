@@ -104,6 +104,7 @@ const RESULTS: Readonly<Record<RemoteJob['kind'], z.ZodType>> = {
         undecidedTime: number,
         undecidedPeriods: z.array(z.object({ from: number, to: number })),
         isLossy: z.boolean(),
+        lossWeightMax: number.optional(),
       } satisfies Record<keyof SkipLimits, z.ZodType>)
       .optional(),
     skippedTime: number.optional(),

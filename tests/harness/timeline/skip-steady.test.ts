@@ -58,6 +58,17 @@ describe('against a full simulation', () => {
     expect(outages).toMatchObject([{ count: 1, length: expect.closeTo(seconds(6.5), -6.3) as number }]);
   });
 
+  it('samples hours of loss, in which most seconds are quiet', () => {
+    const clients = { count: 2, think: '200ms', operations: [{ request: 'write' }], retry: true };
+    const lossy = (until: string): Scenario =>
+      store('raft', until, [{ do: 'link', from: 'all', to: 'all', rule: { loss: 0.2 }, at: 0, for: until }], {
+        clients,
+      });
+    const [shortened, full] = [measure(lossy('10h'), true, ms(250)), measure(lossy('30min'), false, ms(250))];
+    expect(shortened.skipLimits).toMatchObject({ isLossy: true, lossWeightMax: expect.any(Number) as number });
+    expect(Math.abs(downtime(shortened) / (20 * downtime(full)) - 1)).toBeLessThan(0.3);
+  });
+
   it('samples a store that serves only some keys, and says so', () => {
     const clients = { count: 2, keys: 6, operations: [{ request: 'read' }], target: 'random', timeout: '500ms' };
     const twoDown = [crash('n1', 5_000, HOUR_MS), crash('n2', 5_000, HOUR_MS)];

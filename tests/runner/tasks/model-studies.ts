@@ -14,7 +14,7 @@ import { countPlacements, countSets } from '../../../runner/tasks/study/fleet/di
 import type { QuorumRule } from '../../../runner/tasks/study/fleet/survivors/quorum-table.js';
 import { survivorTimes } from '../../../runner/tasks/study/fleet/survivors/quorum-tester.js';
 import { testQuorums } from '../../../runner/tasks/study/fleet/survivors/test-quorums.js';
-import { replacementOf } from '../../../runner/tasks/study/fleet/trace-plan.js';
+import { placementCount, replacementOf } from '../../../runner/tasks/study/fleet/trace-plan.js';
 import type { Measured } from '../../../runner/tasks/study/measured.js';
 import { readStudy } from '../../../runner/tasks/study/plan.js';
 import { sumUp, type Summed } from '../../../runner/tasks/study/results.js';
@@ -277,6 +277,8 @@ export async function modelStudy(
     plan,
     fleet,
     membersOf,
+    placements: placementCount(plan),
+    varies: 'nothing',
     candidates: fleet.machines,
     options: { means },
     nodes,

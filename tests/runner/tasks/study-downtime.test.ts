@@ -120,3 +120,22 @@ it('a failover that retries hide is an outage of each kind of request', () => {
   expect(uptime).toBeLessThan(98);
   for (const { request } of operations) expect(uptimeOf(run, request)).toBeCloseTo(uptime, 0);
 });
+
+it.each([
+  ['loss: 0', { rule: { latency: '150ms', loss: 0 } }],
+  ['an end at the end of the run', { for: '8s' }],
+])('%s changes no figure of slow links', (_, change) => {
+  const slow = { do: 'link', from: 'all', to: 'all', rule: { latency: '150ms' }, at: 0 };
+  const clients = { count: 1, timeout: '5s', operations };
+  const figuresOf = (fault: object) => {
+    const scenario = store('abd', '8s', [fault], { clients });
+    return { ...measured(scenario).values, uptime: serviceOf(runScenario(scenario, { seed }))!.servedTime };
+  };
+  expect(figuresOf({ ...slow, ...change })).toEqual({ ...figuresOf(slow), uptime: 1 });
+});
+
+it('slow links that also lose messages keep their latency in the run that sets the threshold', () => {
+  const thresholdsOf = (rule: object) =>
+    faultFreeThresholds(store('abd', '8s', [{ do: 'link', from: 'all', to: 'all', rule, at: 0 }]), { seed });
+  expect(thresholdsOf({ latency: '20ms', loss: 0.1 })).toEqual(thresholdsOf({ latency: '20ms' }));
+});

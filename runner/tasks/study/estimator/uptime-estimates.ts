@@ -19,6 +19,8 @@ export type EstimatesByName = Record<string, Estimate | null>;
 
 /** The size of an outage that the runs may have missed. A failover is expected to end before a client gives up. */
 const UNSEEN_OUTAGE: Micros = DEFAULT_TIMEOUT;
+/** With a lower probability that a given site leads in none of the runs, they are taken to have tried every leader. */
+const UNSEEN_LEADER_PROBABILITY = 0.05;
 
 /** The service of a whole configuration, or of one slice of it. */
 interface Scope {
@@ -118,8 +120,7 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
   // Without a model that holds, service may stop whenever a member is down, in the placements that no run has.
   const lacksModel = hasCount ? runNeedingMoreNodes(replay, ofScope) !== undefined : count.placements.length > 1;
   const possible = lacksModel ? degradedTime(count).high : 0;
-  // A placement that no run has may be down for a whole partial partition.
-  const unseen = Math.max(UNSEEN_OUTAGE, count.placements.length > 1 ? (count.longestCut ?? 0) : 0);
+  const unseen = unseenOutage(count, all);
   const simulated = (change: (run: Run) => Micros): Estimate => {
     const tallyOf = (run: Run): Tally => changedBy(hasCount ? run.added : run.downtime, change(run));
     const sum = stratifiedSum(strata, tallyOf, { unseen, max: until });
@@ -136,7 +137,10 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
   const addsOutages = hasCount && !runs.some(({ joinsLosses }) => joinsLosses);
   const outages = sumOfEstimates([
     addsOutages ? countedOutages(count, scope.countOf) : exactly(0),
-    stratifiedSum(strata, (run) => (addsOutages ? run.addedOutages : run.outages), { unseen: 1, max: Infinity }),
+    stratifiedSum(strata, (run) => (addsOutages ? run.addedOutages : run.outages), {
+      unseen: lossWeightOf(all),
+      max: Infinity,
+    }),
   ]);
   return {
     uptime: percentageLeft(downtime, until),
@@ -147,6 +151,20 @@ function estimatesIn(scope: Scope, replay: Replay, all: readonly Measured[]): Es
     'uptime at least': percentageLeft(most, until),
     'uptime at most': percentageLeft(least, until),
   };
+}
+
+/** Returns the downtime that one more event could have added to a run. */
+function unseenOutage(count: DirectCount, runs: readonly Measured[]): Micros {
+  const { placements, longestPartialCut = 0, groupSize = 1 } = count;
+  // A placement or a leader that no run has may be down for a whole partial partition.
+  const mayLackLeader = (1 - 1 / groupSize) ** runs.length > UNSEEN_LEADER_PROBABILITY;
+  const partition = placements.length > 1 || mayLackLeader ? longestPartialCut : 0;
+  return Math.max(lossWeightOf(runs) * UNSEEN_OUTAGE, partition);
+}
+
+/** An outage in a sample of a lossy period would have counted up to this many times. */
+function lossWeightOf(runs: readonly Measured[]): number {
+  return runs.reduce((most, { skipLimits }) => Math.max(most, skipLimits?.lossWeightMax ?? 1), 1);
 }
 
 function degradedTime({ placements, until }: DirectCount): Estimate {

@@ -9,8 +9,9 @@ import type { FailureRecord } from '../../../../failure-logs/record.js';
 import { DEFAULT_COUNT, relive, unusedReplayOptions, type Relive } from '../../../../failure-logs/trace-scenario.js';
 import { grouped, many } from '../../../../report/text/layout.js';
 import { Geography } from './geography.js';
+import { inNameOrder, inOrder, orderCount } from './site-order.js';
 import type { StudyInputs } from './study-inputs.js';
-import { replacementOf, type FleetPlan } from './trace-plan.js';
+import { latencyTableOf, placementCount, replacementOf, type FleetPlan, type LatencyTablePlan } from './trace-plan.js';
 
 const CALM_LENGTH = seconds(60);
 /** A larger table is a catalogue of sites, from which the study must choose. */
@@ -30,27 +31,42 @@ export interface Deployment {
   readonly description: string;
   /** Notes on the outages of fixed machines that are omitted or changed. */
   readonly remarks: readonly string[];
+  /** The number of placements to count. */
+  readonly placements: number;
+  /**
+   * The way in which the fixed sites of a log of links change places. With `names`, each seed gives them other nodes, which
+   * the count need not know. With `positions`, each order of the sites is a placement.
+   */
+  readonly varies: 'nothing' | 'names' | 'positions';
   /** Returns the members of a placement. They depend only on its number, which is also the seed that simulates it. */
   membersOf(placement: number): readonly Member[];
 }
 
-/** @throws UsageError if an input cannot be read, or the trace lacks the machines or the zones that the plan needs */
-export async function deploymentOf(plan: FleetPlan, inputs: StudyInputs): Promise<Deployment> {
+/**
+ * @param variation the way in which the sites change places, if they do
+ * @throws UsageError if an input cannot be read, or the trace lacks the machines or the zones that the plan needs
+ */
+export async function deploymentOf(
+  plan: FleetPlan,
+  inputs: StudyInputs,
+  variation: 'names' | 'positions',
+): Promise<Deployment> {
   const { trace, placement } = plan;
-  if (trace.file === undefined && plan.geography !== undefined)
-    return deploymentWithoutFailures(plan, plan.geography, inputs);
+  const table = latencyTableOf(plan);
+  if (trace.file === undefined && table !== undefined) return deploymentWithoutFailures(plan, table, inputs);
   const { policy = 'most-failures', over = trace.zone } = placement ?? {};
-  const record = await inputs.record(trace);
+  const record = inNameOrder(await inputs.record(trace));
   const domains = policy === 'spread' ? (await inputs.record({ ...trace, zone: over })).zones : undefined;
   const options = replayOptions(trace);
   const fleet = fleetOf(record, options);
-  const nodes = options.nodes?.length ?? options.count ?? Math.min(DEFAULT_COUNT, fleet.machines.length);
+  const nodes = nodeCountOf(options, fleet);
   const fixed = policy === 'most-failures' ? fixedMachines(record, fleet, options, plan) : undefined;
   checkFleet(plan, fleet, nodes);
   for (const note of unusedReplayOptions(record, options)) inputs.notes.add(note);
   const replacement = replacementOf(plan);
   const groupSize = Math.min(nodes, plan.groupSize ?? nodes);
   const candidates = fixed === undefined || replacement !== undefined ? fleet.machines : fixed.machines;
+  const varies = hasFreeSites(plan, fleet, nodes) ? variation : 'nothing';
   return {
     plan,
     fleet,
@@ -58,20 +74,34 @@ export async function deploymentOf(plan: FleetPlan, inputs: StudyInputs): Promis
     options,
     nodes,
     groupSize,
-    geography: plan.geography && new Geography(plan.geography, await inputs.latencies(plan.geography), candidates),
+    geography: table && new Geography(table, await inputs.latencies(table), candidates),
     description: describePlacement(plan, fleet, nodes, domains),
     remarks: fixed?.remarks ?? [],
+    placements: Math.max(placementCount(plan), varies === 'positions' ? orderCount(nodes) : 1),
+    varies,
     membersOf(number) {
       const picker = new MachinePicker(fleet.machines, domains, seededStream(String(number), 'placement', ''));
-      return new FleetMembership(fleet, fixed?.machines ?? picker.place(nodes, groupSize), picker).follow(replacement);
+      const initial = fixed?.machines ?? picker.place(nodes, groupSize);
+      const ordered = varies === 'positions' ? inOrder(initial, number) : initial;
+      return new FleetMembership(fleet, ordered, picker).follow(replacement);
     },
   };
+}
+
+function nodeCountOf({ nodes, count }: Relive, { machines }: Fleet): number {
+  return nodes?.length ?? count ?? Math.min(DEFAULT_COUNT, machines.length);
+}
+
+/** True for the fixed sites of a log of links, unless the study lists the site of each node. */
+function hasFreeSites({ trace, placement }: FleetPlan, { links }: Fleet, nodes: number): boolean {
+  const isFixed = (placement?.policy ?? 'most-failures') === 'most-failures';
+  return links !== undefined && isFixed && !Array.isArray(trace.nodes) && nodes > 1;
 }
 
 /** Puts a machine that never fails at each of the nodes' sites. */
 async function deploymentWithoutFailures(
   plan: FleetPlan,
-  geography: NonNullable<FleetPlan['geography']>,
+  geography: LatencyTablePlan,
   inputs: StudyInputs,
 ): Promise<Deployment> {
   const latencies = await inputs.latencies(geography);
@@ -101,8 +131,15 @@ async function deploymentWithoutFailures(
     geography: new Geography(geography, latencies, machines),
     description: 'machines that never fail, each named after its site',
     remarks: [],
+    placements: placementCount(plan),
+    varies: 'nothing',
     membersOf: () => members,
   };
+}
+
+/** Without a table of latencies, each machine is a site. */
+export function siteOf({ geography }: Deployment, member: Member): string {
+  return geography?.siteOf(member) ?? member.machine.name;
 }
 
 /** Returns the zone that an outage of this member isolates with `means: zone`. */
@@ -129,7 +166,7 @@ function fixedMachines(
   { geography }: FleetPlan,
 ): { readonly machines: readonly FleetMachine[]; readonly remarks: readonly string[] } {
   // With a geography, the sites are the zones, so the trace needs none.
-  const { nodes, remarks } = relive(record, geography === undefined ? options : { ...options, means: 'crash' });
+  const { nodes, remarks } = relive(record, geography?.file === undefined ? options : { ...options, means: 'crash' });
   const isFilled = fleet.machines.length > record.nodes.length;
   const named = nodes.flatMap(([, recorded]) => fleet.machines.find(({ name }) => name === recorded) ?? []);
   return { machines: isFilled ? fleet.machines : named, remarks };
@@ -144,7 +181,7 @@ function checkFleet(plan: FleetPlan, { machines }: Fleet, nodes: number): void {
       `${trace.file?.[0]} has ${many(machines.length, 'machine')}, but the study needs ${nodes} nodes${spares > 0 ? ' and a spare' : ''}`,
       'use fewer nodes, or state the number of machines in trace.fleetSize if the others never failed',
     );
-  if (trace.means === 'zone' && geography === undefined && machines.every(({ zone }) => zone === undefined))
+  if (trace.means === 'zone' && geography?.file === undefined && machines.every(({ zone }) => zone === undefined))
     throw new UsageError('study', 'with `means: zone`, the machines need zones', 'name their column in trace.zone');
 }
 

@@ -5,11 +5,13 @@ import { countGroup, visitPeriods, type GroupCount } from '../../../../failure-l
 import { expectedLosses, type ExpectedLoss } from '../../../../failure-logs/fleet/expected-losses.js';
 import { linksOfMembers, MemberCuts } from '../../../../failure-logs/fleet/member-cuts.js';
 import { outagesOf, type Member } from '../../../../failure-logs/fleet/membership.js';
+import { partitionPeriods } from '../../../../failure-logs/links/count-partitions.js';
 import { linksAmong } from '../../../../failure-logs/links/link-faults.js';
 import { periodCount } from '../../../../failure-logs/links/replay-links.js';
+import { sitePairs } from '../../../../failure-logs/links/site-pairs.js';
 import { sumOf } from '../../../../harness/statistics.js';
 import type { Task } from '../../task.js';
-import { zoneOf, type Deployment } from './deployment.js';
+import { siteOf, zoneOf, type Deployment } from './deployment.js';
 import type { CountedSet, DirectCount, PlacementCount, QuorumCount } from './replay.js';
 import {
   distinctRequests,
@@ -20,7 +22,6 @@ import {
   type Need,
   type QuorumRule,
 } from './survivors/quorum-table.js';
-import { placementCount } from './trace-plan.js';
 
 /** The count runs in the main thread, which must report progress and notice an interruption. */
 export const PLACEMENTS_PER_TURN = 100;
@@ -36,7 +37,7 @@ export async function countPlacements(
   sets: readonly QuorumRule[],
   { signal, progress }: Pick<Task, 'signal' | 'progress'>,
 ): Promise<DirectCount> {
-  const total = sets.length === 0 ? 0 : placementCount(deployment.plan);
+  const total = sets.length === 0 ? 0 : deployment.placements;
   const groups = new Set(sets.map(({ group }) => group)).size;
   const placements: PlacementCount[] = [];
   const lossLengths = new Map<Micros, number>();
@@ -56,7 +57,14 @@ export async function countPlacements(
   }
   const longestCut = longestCutOf(deployment);
   const possible = Math.max(possibleLoss(deployment, sets), longestCut);
-  return { until: deployment.fleet.until, placements, lossLengths, possibleLoss: possible, longestCut };
+  return {
+    until: deployment.fleet.until,
+    placements,
+    lossLengths,
+    possibleLoss: possible,
+    longestPartialCut: Math.min(longestCut, longestPartialPartitionOf(deployment)),
+    groupSize: deployment.groupSize,
+  };
 }
 
 /**
@@ -76,7 +84,9 @@ export function countSets(
     const own = members.filter(({ position }) => positions.includes(position));
     const isQuorum = quorumTest(set, need);
     const sidesOf = sidesIn(deployment, own);
-    const cuts = new MemberCuts(deployment.fleet, own);
+    const isInGroup = ({ position }: Member): boolean => Math.floor(position / deployment.groupSize) === group;
+    const coordinators = members.filter((member) => isInGroup(member) && !own.includes(member));
+    const cuts = new MemberCuts(deployment.fleet, own, coordinators);
     const followed = [...own, ...cuts.entries];
     const working = (down: ReadonlySet<number>): readonly number[] => workingSide(cuts.sides(down, sidesOf), isQuorum);
     const keepsQuorum = (down: ReadonlySet<number>): boolean => isQuorum(working(down));
@@ -128,8 +138,9 @@ export function countByRequest<Result>(
 }
 
 /** Returns the positions at the leader's stated site, or else all. */
-function firstLeaders({ plan, geography }: Deployment, members: readonly Member[]): number[] {
-  const atSite = members.filter((member) => member.from === 0 && geography?.siteOf(member) === plan.geography?.leader);
+function firstLeaders(deployment: Deployment, members: readonly Member[]): number[] {
+  const site = deployment.plan.geography?.leader;
+  const atSite = members.filter((member) => member.from === 0 && siteOf(deployment, member) === site);
   return [...new Set((atSite.length > 0 ? atSite : members).map(({ position }) => position))];
 }
 
@@ -179,6 +190,15 @@ export function faultCount({ fleet }: Deployment, members: readonly Member[]): n
 function longestCutOf({ fleet, candidates }: Deployment): Micros {
   const links = linksAmong(fleet.links ?? [], new Set(candidates.map(({ name }) => name)));
   return links.flatMap(({ cuts }) => cuts).reduce((most, { from, to }) => Math.max(most, to - from), 0);
+}
+
+function longestPartialPartitionOf({ fleet, candidates }: Deployment): Micros {
+  const nodes = candidates.map(({ name }) => name);
+  const pairs = sitePairs(linksAmong(fleet.links ?? [], new Set(nodes)));
+  if (pairs.length === 0) return 0;
+  const outages = candidates.flatMap(({ name, outages: own }) => own.map((outage) => ({ ...outage, node: name })));
+  const { partial, oneWay } = partitionPeriods({ nodes, outages, omitsHealthy: true }, pairs);
+  return [...partial, ...oneWay].reduce((most, { from, to }) => Math.max(most, to - from), 0);
 }
 
 /** If a quorum is lost when k machines are down, no loss outlasts the kth longest outage of distinct machines by much. */

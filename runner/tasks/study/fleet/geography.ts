@@ -5,7 +5,7 @@ import type { FleetMachine } from '../../../../failure-logs/fleet/fleet.js';
 import type { Member } from '../../../../failure-logs/fleet/membership.js';
 import { siteLatency, type Latencies } from '../../../../failure-logs/latency/latencies.js';
 import { WITHIN_REGION } from '../../../../harness/schema/regions.js';
-import type { FleetPlan } from './trace-plan.js';
+import type { LatencyTablePlan } from './trace-plan.js';
 
 /** A node or a client of a scenario, with its site. */
 export interface Located {
@@ -24,7 +24,7 @@ export class Geography {
    * @throws UsageError if a site is unknown, or a needed pair of sites was not measured
    */
   constructor(
-    private readonly plan: NonNullable<FleetPlan['geography']>,
+    private readonly plan: LatencyTablePlan,
     private readonly latencies: Latencies,
     candidates: readonly FleetMachine[],
   ) {

@@ -2,8 +2,8 @@ import { UsageError } from '../../../../engine/errors.js';
 import type { Member } from '../../../../failure-logs/fleet/membership.js';
 import type { Task } from '../../task.js';
 import { SEEDS_MAX } from '../plan.js';
-import type { Prepared, ScenarioWriter } from './scenario-writer.js';
-import { dependsOnPositions } from './survivors/quorum-table.js';
+import { siteOf } from './deployment.js';
+import { namesMatter, type Prepared, type ScenarioWriter } from './scenario-writer.js';
 
 /** The number of seeds to try with each numbering of the nodes. */
 const SEEDS_TRIED = 30;
@@ -27,18 +27,17 @@ export async function placeLeader(
   writer: ScenarioWriter,
   { executor, signal }: Task,
 ): Promise<Arrangement> {
-  const { plan, deployment, traits } = prepared;
-  const { nodes, geography } = deployment;
+  const { plan, deployment } = prepared;
+  const { nodes } = deployment;
   const site = plan.fleet.geography?.leader;
   const initial = members.slice(0, nodes);
-  const sites = initial.map((member) => geography?.siteOf(member));
-  if (!sites.includes(site)) {
+  const sites = initial.map((member) => siteOf(deployment, member));
+  if (!sites.some((one) => one === site)) {
     const message = `geography.leader: expected the site of a node (${[...new Set(sites)].join(', ')}), got ${JSON.stringify(site)}`;
-    throw new UsageError('study', message, 'list that site in geography.nodes');
+    const list = deployment.geography === undefined ? 'trace.nodes' : 'geography.nodes';
+    throw new UsageError('study', message, `list that site in ${list}`);
   }
-  // The names of the nodes may determine their keys, or their part in a quorum.
-  const namesMatter = traits !== undefined && (traits.placesKeys || traits.quorums.some(dependsOnPositions));
-  const rotations = namesMatter ? 1 : nodes;
+  const rotations = namesMatter(prepared) ? 1 : nodes;
   for (let attempt = 0; attempt < rotations * SEEDS_TRIED; attempt++) {
     const shift = attempt % rotations;
     const arranged = [...initial.slice(shift), ...initial.slice(0, shift), ...members.slice(nodes)];
@@ -46,7 +45,7 @@ export async function placeLeader(
     const simulationSeed = seed + SEEDS_MAX * Math.floor(attempt / rotations);
     const job = { ...writer.opening(prepared, arranged), settings: plan.runSettings, seed: String(simulationSeed) };
     const leader = await executor.submit({ kind: 'first-leader', ...job });
-    const isPlaced = leader !== null && geography?.siteOf(arranged[leader]!) === site;
+    const isPlaced = leader !== null && siteOf(deployment, arranged[leader]!) === site;
     if (isPlaced || signal.aborted) return { members: arranged, simulationSeed };
   }
   throw new UsageError(

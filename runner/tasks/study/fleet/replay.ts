@@ -46,8 +46,13 @@ export interface DirectCount {
   readonly lossLengths: ReadonlyMap<Micros, number>;
   /** The length of the longest loss that the machines' outages could cause if they coincided. */
   readonly possibleLoss: Micros;
-  /** The length of the longest cut of a link. A protocol may be down for all of it, although it has a quorum. */
-  readonly longestCut?: Micros;
+  /**
+   * The length of the longest cut in a partial or one-way partition. A protocol may be down for all of it, although it has a
+   * quorum.
+   */
+  readonly longestPartialCut?: Micros;
+  /** The number of nodes in a group. */
+  readonly groupSize?: number;
 }
 
 /** A replica set with the periods in which it has no quorum, in one placement. */
@@ -87,7 +92,7 @@ export interface Replay {
   readonly count: DirectCount;
   /** False if the quorums are unknown. `count` then assumes a majority, and only guides the sampling. */
   readonly isCounted: boolean;
-  /** True if the latencies between the nodes depend on the placement. */
+  /** True if the latencies between the nodes depend on the seed. */
   readonly variesLatencies?: boolean;
   /** The result of testing the quorums, for each size of replica set. */
   readonly findings: readonly QuorumFindings[];

@@ -14,6 +14,7 @@ import { isCode } from '../../../input/loading/load.js';
 import type { Deployment } from './deployment.js';
 import { clientsOf, locatedClients, nodeName, placedScenario } from './placed-scenario.js';
 import type { ProtocolTraits } from './protocol-traits.js';
+import { dependsOnPositions } from './survivors/quorum-table.js';
 import type { TracePlan } from './trace-plan.js';
 
 /** The time within which a leader must emerge if a study states its site. */
@@ -41,7 +42,12 @@ export function addsRefill({ plan, traits }: Prepared): boolean {
 
 /** True if the clients ask the nearest replica, because the protocol has no leader and nobody has set their target. */
 export function asksNearest({ plan, traits }: Prepared): boolean {
-  return plan.fleet.geography !== undefined && traits?.hasLeader === false && !setsClients(plan, 'target');
+  return plan.fleet.geography?.file !== undefined && traits?.hasLeader === false && !setsClients(plan, 'target');
+}
+
+/** True if the name of a node determines its group, its keys, or its part in a quorum. */
+export function namesMatter({ deployment: { nodes, groupSize }, traits }: Prepared): boolean {
+  return groupSize < nodes || traits?.placesKeys === true || traits?.quorums.some(dependsOnPositions) === true;
 }
 
 function setsClients({ fleet, runSettings }: TracePlan, field: string): boolean {
@@ -86,7 +92,7 @@ export class ScenarioWriter {
   /**
    * Writes the scenario of a placement, and returns its path.
    *
-   * @param run absent if all seeds share the file
+   * @param run absent for the file of the first seed, if other seeds share it
    */
   write(
     prepared: Prepared,

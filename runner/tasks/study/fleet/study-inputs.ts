@@ -3,12 +3,24 @@ import { getOrInsert } from '../../../../collections/maps.js';
 import type { Latencies } from '../../../../failure-logs/latency/latencies.js';
 import { LatencyReader } from '../../../../failure-logs/latency/read-latencies.js';
 import type { FailureRecord } from '../../../../failure-logs/record.js';
+import { sumOf } from '../../../../harness/statistics.js';
 import type { StudyTrace } from '../../../../report/json/study-report.js';
+import { many } from '../../../../report/text/layout.js';
 import { shown } from '../../../input/files/files.js';
 import { readRecordStreams } from '../../../input/files/record-file.js';
 import { InputFiles } from '../../import/input-files.js';
 import { readOptions, type ReadFlags } from '../../import/read-flags.js';
-import type { FleetPlan } from './trace-plan.js';
+import { someOf } from '../measured.js';
+import type { FleetPlan, LatencyTablePlan } from './trace-plan.js';
+
+/** Names the parts of a log that no result shows. Returns an empty string if there are none. */
+function unusedContents({ readings = [] }: FailureRecord): string {
+  const filtered = sumOf(readings, (reading) => reading.filtered);
+  const ignored = [...new Set(readings.flatMap((reading) => reading.ignored))];
+  const rows = filtered === 0 ? [] : [`the ${many(filtered, 'row')} outside --where`];
+  const columns = ignored.length === 0 ? [] : [`the ignored columns (${someOf(ignored)})`];
+  return [...rows, ...columns].join(' and ');
+}
 
 /** Reads the traces and latency tables of a study, and keeps their checksums and the notes on how they were read. */
 export class StudyInputs {
@@ -32,10 +44,12 @@ export class StudyInputs {
     for (const { description, timeUnit } of record.readings ?? [])
       this.notes.add(`format: ${description}; time unit: ${timeUnit}`);
     for (const remark of record.remarks) this.notes.add(remark);
+    const unused = unusedContents(record);
+    if (unused !== '') this.notes.add(`a copy of the log in the output folder also has ${unused}`);
     return record;
   }
 
-  async latencies(geography: NonNullable<FleetPlan['geography']>): Promise<Latencies> {
+  async latencies(geography: LatencyTablePlan): Promise<Latencies> {
     const { file, roundTrip = false } = geography;
     const path = resolve(this.studyFile, '..', file);
     const reader = new LatencyReader(shown(path), { ...readOptions(geography as ReadFlags), roundTrip });

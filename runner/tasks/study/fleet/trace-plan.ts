@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { ms } from '../../../../engine/time.js';
-import { DIRECTIONS, LOSS_UNITS } from '../../../../failure-logs/links/link-options.js';
+import { DIRECTIONS, LOSS_UNITS, MISSING_MEANINGS } from '../../../../failure-logs/links/link-options.js';
 import { FILLS, MEANINGS, PARTIAL_MEANINGS } from '../../../../failure-logs/trace-scenario.js';
 import { duration, nodeCount } from '../../../../harness/schema/schema-parts.js';
 import type { ReplacementPolicy } from '../../../../failure-logs/fleet/membership.js';
@@ -51,6 +51,7 @@ const traceFields = z.strictObject({
   latencyUnit: z.string().optional(),
   roundTrip: z.boolean().optional(),
   cutAfter: z.int().min(1).optional(),
+  missing: z.enum(MISSING_MEANINGS).optional(),
 });
 
 /** The `trace` of a study: a path, or a mapping with options. */
@@ -116,7 +117,11 @@ const sites = z.preprocess((given) => (typeof given === 'string' ? [given] : giv
 const JITTER_DEFAULT = 0.1;
 
 const geographySchema = z.strictObject({
-  file: z.string().min(1).describe('A latency table, relative to the study file'),
+  file: z
+    .string()
+    .min(1)
+    .optional()
+    .describe('A latency table, relative to the study file; optional for `leader` alone'),
   roundTrip: z.boolean().optional(),
   unit: z.string().optional(),
   columns: repeatable.optional(),
@@ -145,6 +150,7 @@ const sweptSchema = fleetSchema.extend({ groupSize: nodeCount.optional() });
 
 /** The fleet of one configuration. */
 export type FleetPlan = z.output<typeof sweptSchema>;
+export type LatencyTablePlan = NonNullable<FleetPlan['geography']> & { readonly file: string };
 type ProtocolEntry = z.output<typeof protocolSchema>;
 
 /** One configuration of a study with a trace. */
@@ -203,12 +209,17 @@ export function tracePlanOf(
   }
   if (fleet.trace.file === undefined && fleet.geography?.nodes !== undefined)
     fleet.trace.nodes ??= fleet.geography.nodes.length;
-  const problems = [...traceProblems(fleet), ...conflictsIn(fleet)];
+  const problems = [...traceProblems(fleet), ...geographyProblems(fleet), ...conflictsIn(fleet)];
   if (protocol.nodes !== undefined && ('nodes' in settings || 'trace.nodes' in settings))
     problems.push({ path: ['set'], message: `${protocol.name} has its own \`nodes\`, so they cannot be swept` });
   if (problems.length > 0) return { problems };
   const runSettings = Object.fromEntries(entries.filter((entry) => !own.includes(entry)));
   return { protocol, fleet, fleetSettings: Object.fromEntries(own), runSettings };
+}
+
+/** Returns the geography, unless it only names the leader's site. */
+export function latencyTableOf({ geography }: FleetPlan): LatencyTablePlan | undefined {
+  return geography?.file === undefined ? undefined : { ...geography, file: geography.file };
 }
 
 /** Returns the policy of a fleet whose members are replaced. */
@@ -229,10 +240,19 @@ function traceProblems(fleet: FleetPlan): Problem[] {
   const { file, nodes, for: _, ...others } = fleet.trace;
   if (file !== undefined) return [];
   const readsTrace = Array.isArray(nodes) || Object.keys(others).length > 0;
-  const needsFile = fleet.geography === undefined || readsTrace || (fleet.placement ?? fleet.replacement) !== undefined;
+  const needsFile =
+    fleet.geography?.file === undefined || readsTrace || (fleet.placement ?? fleet.replacement) !== undefined;
   const message =
     'missing `file`; without a failure trace, a study needs a `geography`, and can set only a count of `nodes` and `for`';
   return needsFile ? [{ path: ['trace'], message }] : [];
+}
+
+function geographyProblems({ geography }: FleetPlan): Problem[] {
+  if (geography === undefined || geography.file !== undefined) return [];
+  const { leader, jitter, ...others } = geography;
+  const isOnlyLeader = leader !== undefined && jitter === JITTER_DEFAULT && Object.keys(others).length === 0;
+  const message = 'missing `file`; without a table of latencies, `geography` can set only `leader`';
+  return isOnlyLeader ? [] : [{ path: ['geography'], message }];
 }
 
 function conflictsIn(fleet: FleetPlan): Problem[] {
@@ -273,7 +293,7 @@ function conflictsIn(fleet: FleetPlan): Problem[] {
     ],
     [
       'network',
-      geography !== undefined && ('latency' in network || 'regions' in network),
+      geography?.file !== undefined && ('latency' in network || 'regions' in network),
       'the latencies come from `geography`; remove `latency` and `regions`',
     ],
   ];

@@ -19,7 +19,15 @@ import { placeLeader } from './place-leader.js';
 import { locatedClients } from './placed-scenario.js';
 import type { ProtocolTraits } from './protocol-traits.js';
 import type { CountedSet, DirectCount, PlannedRun, Replay, RunContext } from './replay.js';
-import { addsRefill, asksNearest, ScenarioWriter, type Outline, type Prepared } from './scenario-writer.js';
+import {
+  addsRefill,
+  asksNearest,
+  namesMatter,
+  ScenarioWriter,
+  type Outline,
+  type Prepared,
+} from './scenario-writer.js';
+import { inOrder, orderCount } from './site-order.js';
 import { StudyInputs } from './study-inputs.js';
 import { findingsNote } from './survivors/findings-text.js';
 import type { QuorumRule } from './survivors/quorum-table.js';
@@ -62,23 +70,27 @@ export async function writeTraceScenarios(
   const tester = new QuorumTester(writer, task);
   const prepared: Tested[] = [];
   for (const plan of tracePlans) {
-    const deployment = await getOrInsert(deployments, JSON.stringify(plan.fleet), () =>
-      deploymentOf(plan.fleet, inputs).catch(rethrowWithStudyKeys),
-    );
-    const traits = await checkedTraits(plan, writer.outline(plan, deployment), task);
-    prepared.push(await tester.test({ plan, deployment, traits }));
+    const prepare = async (variation: 'names' | 'positions'): Promise<Tested> => {
+      const deployment = await getOrInsert(deployments, JSON.stringify([plan.fleet, variation]), () =>
+        deploymentOf(plan.fleet, inputs, variation).catch(rethrowWithStudyKeys),
+      );
+      const traits = await checkedTraits(plan, writer.outline(plan, deployment), task);
+      return tester.test({ plan, deployment, traits });
+    };
+    const tested = await prepare('names');
+    prepared.push(tested.deployment.varies === 'names' && namesMatter(tested) ? await prepare('positions') : tested);
   }
   const counts = new Map<string, Promise<DirectCount>>();
   const replays: Replay[] = [];
   for (const configuration of prepared) {
     const { plan, deployment, traits, findings } = configuration;
     const quorums = traits?.quorums ?? [];
-    const key = JSON.stringify([plan.fleet, quorums]);
+    const key = JSON.stringify([plan.fleet, deployment.varies, quorums]);
     const count = await getOrInsert(counts, key, () => countPlacements(deployment, quorums, task));
     const runs = await planRuns(configuration, choosePlacements(count.placements, seeds), writer, task);
     const isCounted = traits?.whyNotCounted === null;
-    const variesLatencies =
-      placementCount(plan.fleet) > 1 && (deployment.geography ?? deployment.fleet.links) !== undefined;
+    const movesNodes = deployment.placements > 1 || deployment.varies !== 'nothing';
+    const variesLatencies = movesNodes && (deployment.geography ?? deployment.fleet.links) !== undefined;
     replays.push({ runs, settings: plan.runSettings, count, isCounted, variesLatencies, findings });
   }
   const examples = prepared.map(({ deployment }, i) => ({
@@ -102,21 +114,38 @@ async function planRuns(
   task: Task,
 ): Promise<PlannedRun[]> {
   const { plan, deployment, traits } = prepared;
-  if (!hasFilePerSeed(plan.fleet)) {
-    const members = deployment.membersOf(1);
-    const shared = { file: writer.write(prepared, members), placement: 1, context: contextOf(prepared, members) };
-    return placements.map((_, index) => ({ ...shared, simulationSeed: index + 1 }));
-  }
+  if (deployment.placements === 1 && !hasFilePerSeed(plan.fleet))
+    return runsOfFixedMembers(prepared, placements.length, writer);
   const placesLeader = plan.fleet.geography?.leader !== undefined && traits?.hasLeader === true;
   const runs: PlannedRun[] = [];
   for (const placement of placements) {
     const seed = runs.length + 1;
-    const drawn = { members: deployment.membersOf(placement), simulationSeed: seed };
+    const drawn = { members: namedMembers(deployment, placement, seed), simulationSeed: seed };
     const { members, simulationSeed } = placesLeader ? await placeLeader(prepared, drawn, writer, task) : drawn;
     const file = writer.write(prepared, members, { seed, simulationSeed });
     runs.push({ file, placement, simulationSeed, context: contextOf(prepared, members) });
   }
   return runs;
+}
+
+/** The seeds share one file, or one for each order of the sites. */
+function runsOfFixedMembers(prepared: Prepared, seeds: number, writer: ScenarioWriter): PlannedRun[] {
+  const { deployment } = prepared;
+  const files = Math.min(seeds, deployment.varies === 'names' ? orderCount(deployment.nodes) : 1);
+  const shared = Array.from({ length: files }, (_, index) => {
+    const seed = index + 1;
+    const members = namedMembers(deployment, 1, seed);
+    const file = writer.write(prepared, members, seed === 1 ? undefined : { seed, simulationSeed: seed });
+    return { file, placement: 1, context: contextOf(prepared, members) };
+  });
+  return Array.from({ length: seeds }, (_, index) => ({ ...shared[index % files]!, simulationSeed: index + 1 }));
+}
+
+/** Returns the members of a placement in the order of the names that they have with one seed. */
+function namedMembers(deployment: Deployment, placement: number, seed: number): readonly Member[] {
+  const { nodes, varies } = deployment;
+  const members = deployment.membersOf(placement);
+  return varies === 'names' ? [...inOrder(members.slice(0, nodes), seed), ...members.slice(nodes)] : members;
 }
 
 function contextOf({ deployment, traits }: Prepared, members: readonly Member[]): RunContext {
@@ -146,6 +175,7 @@ function notesOn(prepared: Tested): string[] {
   const whyNotCounted = traits?.whyNotCounted ?? null;
   const notes = [
     deployment.geography?.note ?? false,
+    deployment.varies !== 'nothing' && 'the seeds vary which site gets which node, unless trace.nodes lists the sites',
     whyNotCounted !== null &&
       `${name} has no direct count, because ${whyNotCounted}; its uptime rests on the runs alone`,
     whyNotCounted === null &&
@@ -235,7 +265,7 @@ function describeTrace(
     members,
   } = examples.reduce((most, example) => (example.deployment.nodes > most.deployment.nodes ? example : most));
   const machines = members.slice(0, largest.nodes).map(({ machine }) => machine);
-  const isExample = deployments.length > 1 || placementCount(largest.plan) > 1;
+  const isExample = deployments.length > 1 || largest.placements > 1;
   return {
     lanes: examples.map(lanesOf),
     summary: {

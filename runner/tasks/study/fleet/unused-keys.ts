@@ -23,7 +23,7 @@ const RULES: readonly KeyRule[] = [
     isGiven: ({ fleet }) => fleet.trace.zone !== undefined,
     isUsed: ({ trace, placement, geography }) => {
       const spreadsOverIt = placement?.policy === 'spread' && (placement.over ?? trace.zone) === trace.zone;
-      return spreadsOverIt || (geography === undefined ? trace.means === 'zone' : geography.nodes === undefined);
+      return spreadsOverIt || (geography?.file === undefined ? trace.means === 'zone' : geography.nodes === undefined);
     },
   },
   {
@@ -35,7 +35,7 @@ const RULES: readonly KeyRule[] = [
   {
     note: 'network.latency has no effect: the latencies come from `geography`',
     isGiven: ({ runSettings }) => 'network.latency' in runSettings,
-    isUsed: ({ geography }) => geography === undefined,
+    isUsed: ({ geography }) => geography?.file === undefined,
   },
   {
     note: '`until` has no effect on the direct count: to shorten the trace, set trace.for',

@@ -9,7 +9,6 @@ import { isRunError } from '../../failed-runs.js';
 import type { Deployment } from '../deployment.js';
 import { PLACEMENTS_PER_TURN, sidesIn } from '../direct-count.js';
 import type { Prepared, ScenarioWriter } from '../scenario-writer.js';
-import { placementCount } from '../trace-plan.js';
 import { matchesNumbers, survivorsOf, type QuorumRule, type QuorumTable, type Survivors } from './quorum-table.js';
 import type { QuorumFindings, TestedQuorums } from './test-quorums.js';
 
@@ -59,7 +58,7 @@ export class QuorumTester {
     const { executor, signal, progress } = this.task;
     const { placement: _placement, replacement: _replacement, ...fleet } = plan.fleet;
     const testsStartUp =
-      placementCount(plan.fleet) > 1 && deployment.fleet.machines.some((machine) => downSince(machine, 0) !== null);
+      deployment.placements > 1 && deployment.fleet.machines.some((machine) => downSince(machine, 0) !== null);
     const key = JSON.stringify([plan.protocol, plan.runSettings, fleet, testsStartUp, [...times]]);
     return getOrInsert(this.results, key, () => {
       const text = `testing the quorums of ${plan.protocol.name}`;
@@ -89,11 +88,10 @@ export async function survivorTimes(
   sets: readonly QuorumRule[],
   signal: AbortSignal,
 ): Promise<Map<Survivors, Micros>> {
-  const { plan, fleet, options } = deployment;
+  const { plan, fleet, options, placements } = deployment;
   const times = new Map<Survivors, Micros>();
   if (options.means === 'slow' || fleet.machines.every(({ outages }) => outages.length === 0)) return times;
   const size = sets[0]!.positions.length;
-  const placements = placementCount(plan);
   const changesPlaces = placements > 1 || plan.geography?.leader !== undefined;
   // All of them are tried, so their times do not matter.
   if (changesPlaces && size <= EXHAUSTIVE_MEMBERS_MAX)

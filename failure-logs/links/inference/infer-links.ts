@@ -1,20 +1,23 @@
-import { counted } from '../../checkers/values.js';
-import { groupBy } from '../../collections/maps.js';
-import { commonPeriods, periodsWithout, unitedPeriods } from '../../harness/timeline/periods.js';
-import type { TraceBuilder } from '../trace-builder.js';
-import { allCut, commonGaps, whileUnprobed, type Observed } from './infer-cuts.js';
+import { counted } from '../../../checkers/values.js';
+import { groupBy } from '../../../collections/maps.js';
+import { commonPeriods, unitedPeriods } from '../../../harness/timeline/periods.js';
+import type { TraceBuilder } from '../../trace-builder.js';
+import { allCut, beyondFringes, commonGaps, whileUnprobed, type Observed } from './infer-cuts.js';
 import {
   directionKey,
   type LinkLevel,
   type LinkPeriod,
   type RecordedLink,
   type RecordedLinks,
-} from './recorded-link.js';
+} from '../recorded-link.js';
+import { sitePairs, type SitePair } from '../site-pairs.js';
 
 /** The rows of one direction between two sites, as periods. */
 export interface ObservedLink extends Omit<RecordedLink, 'bothWays'>, Observed {
   readonly target: string;
   readonly line: number;
+  /** See `ProbedLink`. It is 0 for a list of intervals. */
+  readonly fringeSeconds: number;
   /** True if the periods come from periodic probes. */
   readonly isProbed: boolean;
   /** True if they come from a list of intervals. */
@@ -39,8 +42,11 @@ function uplinks(observed: readonly ObservedLink[], { log }: TraceBuilder): Reco
         'that link is cut while no target answers, and otherwise has the loss and latency of the nearest target',
       );
     const latencyOf = ({ usualLatencyMs }: ObservedLink): number => usualLatencyMs ?? Infinity;
-    const nearest = links.reduce((best, link) => (latencyOf(link) < latencyOf(best) ? link : best));
-    return { ...recorded(nearest, true), target: null, cuts: allCut(links), gaps: commonGaps(links) };
+    const byName = links.toSorted((a, b) => (a.target < b.target ? -1 : 1));
+    const isBetter = (link: ObservedLink, best: ObservedLink): boolean =>
+      latencyOf(link) === latencyOf(best) ? link.usualLoss < best.usualLoss : latencyOf(link) < latencyOf(best);
+    const nearest = byName.reduce((best, link) => (isBetter(link, best) ? link : best));
+    return { ...recorded(nearest, true), target: null, cuts: allCut(links, 'gaps'), gaps: commonGaps(links) };
   });
 }
 
@@ -50,7 +56,7 @@ function withoutDownHosts(observed: readonly ObservedLink[], into: TraceBuilder)
   const outgoing = groupBy(probed, ({ source }) => source);
   const down = new Map<string, LinkPeriod[]>();
   for (const [host, incoming] of groupBy(probed, ({ target }) => target)) {
-    const unreachable = allCut(incoming);
+    const unreachable = allCut(incoming, 'silences');
     if (!outgoing.has(host) && unreachable.length > 0)
       into.log.note(
         'a target that sends no probes may have been down while nobody reached it, but is replayed with cut links; to read the targets as machines, pass --columns node=COLUMN',
@@ -68,7 +74,7 @@ function withoutDownHosts(observed: readonly ObservedLink[], into: TraceBuilder)
     );
   return observed.map((link) => {
     const ofEnds = unitedPeriods([link.source, link.target].flatMap((host) => down.get(host) ?? []));
-    return { ...link, cuts: periodsWithout(link.cuts, ofEnds) };
+    return { ...link, cuts: beyondFringes(link.cuts, ofEnds, link.fringeSeconds) };
   });
 }
 
@@ -76,9 +82,11 @@ function withDirections(observed: readonly ObservedLink[], { options, log }: Tra
   log.applicable.add('direction');
   const { direction } = options;
   if (direction === 'one-way') return observed.map((link) => recorded(link, false));
-  const byDirection = new Map(observed.map((link) => [directionKey(link.source, link.target), link]));
-  const oppositeOf = ({ source, target }: ObservedLink): ObservedLink | undefined =>
-    byDirection.get(directionKey(target, source));
+  const keyOf = ({ isListed }: ObservedLink, source: string, target: string): string =>
+    `${isListed} ${directionKey(source, target)}`;
+  const byDirection = new Map(observed.map((link) => [keyOf(link, link.source, link.target), link]));
+  const oppositeOf = (link: ObservedLink): ObservedLink | undefined =>
+    byDirection.get(keyOf(link, link.target, link.source));
   // A list that has a row for each direction of one cut would also have two rows for the others.
   const listsDirections = observed.some(
     (link) => link.isListed && commonPeriods(link.cuts, oppositeOf(link)?.cuts ?? []).length > 0,
@@ -88,18 +96,23 @@ function withDirections(observed: readonly ObservedLink[], { options, log }: Tra
   if (direction === undefined && !observed.every(isDirected))
     log.note('a row applies to both directions unless the log describes each; otherwise, pass --direction one-way');
   const links = observed.map((link) => {
-    if (!isDirected(link)) return recorded(link, true);
-    // A probe needs both directions, so one that fails may mean either, unless the opposite probes succeed.
     const opposite = oppositeOf(link);
-    const inherited = link.isProbed && opposite !== undefined ? whileUnprobed(opposite.cuts, [link]) : [];
-    return { ...recorded(link, false), cuts: unitedPeriods([...link.cuts, ...inherited]) };
+    if (!isDirected(link) || !link.isProbed || opposite === undefined) return recorded(link, !isDirected(link));
+    return { ...recorded(link, false), cuts: directedCuts(link, opposite) };
   });
-  const cutsOf = new Map(links.map((link) => [directionKey(link.source, link.target), link.cuts]));
-  const isOneWay = ({ source, target, bothWays, cuts }: RecordedLink): boolean =>
-    !bothWays && periodsWithout(cuts, cutsOf.get(directionKey(target!, source)) ?? []).length > 0;
-  if (links.some(isOneWay))
+  const isOneWay = ({ forward, backward }: SitePair): boolean => forward.length + backward.length > 0;
+  if (sitePairs(links).some(isOneWay))
     log.note('a cut that the opposite direction does not share is one-way; otherwise, pass --direction both');
   return links;
+}
+
+function directedCuts(link: ObservedLink, opposite: ObservedLink): LinkPeriod[] {
+  // A probe needs both directions, so one that fails may mean either, unless the opposite probes succeed.
+  const withInherited = (own: ObservedLink, other: ObservedLink): LinkPeriod[] =>
+    unitedPeriods([...own.cuts, ...whileUnprobed(other.cuts, [own])]);
+  const cuts = withInherited(link, opposite);
+  const shared = commonPeriods(cuts, withInherited(opposite, link));
+  return unitedPeriods([...shared, ...beyondFringes(cuts, shared, link.fringeSeconds)]);
 }
 
 function recorded(link: ObservedLink, bothWays: boolean): RecordedLink {

@@ -68,7 +68,17 @@ const counterexample = z.object({
 export const exploreShape = search.extend({
   scenario: z.string(),
   bug: z.string().optional(),
-  from: z.object({ repro: z.string(), event: count }).optional().describe('The run that the search continued'),
+  from: z
+    .object({
+      repro: z.string(),
+      event: count,
+      violates: z
+        .string()
+        .optional()
+        .describe('The property that the repro itself violates, if the search found nothing'),
+    })
+    .optional()
+    .describe('The run that the search continued'),
   verdict,
   summary: z.string().describe('The result in one sentence'),
   counterexample: counterexample.optional(),
@@ -90,7 +100,7 @@ export const exploreShape = search.extend({
       otherViolations: z
         .array(z.object({ property: z.string(), message: z.string(), repro: z.string() }))
         .optional()
-        .describe('Violations of properties that the search does not check'),
+        .describe('Violations that do not decide the verdict, such as those of `progress`'),
     })
     .optional()
     .describe("The random runs at the scenario's real size that followed the exhaustive searches"),

@@ -47,7 +47,14 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal, isBui
 }
 
 /** Returns the reason why a search without a violation gets no ✓, if there is one. */
-function reservationOf({ samples, needsClock, defaultsNotReached, notChecked }: ExploreReport): string | undefined {
+function reservationOf({
+  from,
+  samples,
+  needsClock,
+  defaultsNotReached,
+  notChecked,
+}: ExploreReport): string | undefined {
+  if (from?.violates !== undefined) return `no violation in the search, but the repro itself violates ${from.violates}`;
   const sampled = samples?.otherViolations?.map(({ property }) => property).join(', ');
   if (sampled !== undefined) return `no violation in the search, but a sample violates ${sampled}`;
   const untested = untestedAim(notChecked, 'campaign');

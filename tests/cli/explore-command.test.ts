@@ -5,6 +5,7 @@ import { expectNoCounterexample, ScenarioFailure } from '../../api/testing.js';
 import { exploreShape, type ExploreReport } from '../../report/json/explore-report.js';
 import type { Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
+import { RELAY_FIELDS, writeRelayYaml } from './relay-files.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -75,6 +76,64 @@ describe('deep samples', () => {
     expect(samples.otherViolations).toMatchObject([{ property: 'ends' }]);
     expect((await place.run(['replay', samples.otherViolations[0].repro])).status).toBe(1);
   });
+});
+
+describe('a safety check that only runs can test', () => {
+  const onlyN2 = { operations: RELAY_FIELDS.clients.operations, count: 1, target: { nodes: ['n1', 'n2'] } };
+  const small = { nodes: 2, clients: { ...RELAY_FIELDS.clients, ...onlyN2 }, swarm: undefined };
+  const sequential = { ...small, check: { consistency: 'sequential', model: 'kv' } };
+  const noRead = [{ name: 'unread', property: 'always', holds: { not: { event: 'ok', name: 'read' } } }];
+
+  it.each([
+    { flags: '--bound faults=0', fields: sequential, bug: 'cache=true', property: 'sequential' },
+    {
+      flags: '--bound faults=0',
+      fields: { ...small, check: undefined, properties: noRead },
+      bug: 'cache=false',
+      property: 'unread',
+    },
+  ])('fails $flags if a sample violates $property', async ({ flags, fields, bug, property }) => {
+    const file = writeRelayYaml(place, `${property}.yaml`, fields);
+    const { counterexample } = await explored(`${file} ${flags} --set options.${bug}`, 1);
+    expect(counterexample).toMatchObject({ property, sample: expect.anything() });
+    expect((await place.run(['replay', counterexample!.repro!])).status).toBe(1);
+  });
+
+  it('passes with the correct twin, after its samples', async () => {
+    const file = writeRelayYaml(place, 'sequential.yaml', sequential);
+    expect((await explored(`${file} --bound faults=0`, 0)).samples).toMatchObject({ seeds: 20 });
+  });
+
+  it("fails a series under the faults of its scenario's swarm, and only warns under others", async () => {
+    const file = scenarioFile('steady', 2, {
+      onMessage: `node.durable.digits = (node.durable.digits ?? '') + node.random.integer('digit', 0, 9);`,
+    });
+    const flags =
+      '--memory 64MB --time 1h --set properties=[{"name":"steady","property":"always","holds":{"not":{"event":"crash"}}}]';
+    expect((await explored(`${file} ${flags} --set swarm={}`, 1)).counterexample).toMatchObject({ property: 'steady' });
+    expect((await explored(`${file} ${flags}`, 0)).samples!.otherViolations).toMatchObject([{ property: 'steady' }]);
+  });
+
+  it('leaves a search from a failing repro undecided', async () => {
+    await place.run(['run', writeRelayYaml(place, 'sequential.yaml', sequential), '--set', 'options.cache=true']);
+    const { status, stdout } = await place.run(
+      'explore --from .splitbrain/last-run.json --at 2 --bound faults=0'.split(' '),
+    );
+    expect([status, stdout.replaceAll(/\s+/g, ' ')]).toEqual([
+      3,
+      expect.stringContaining('the repro itself violates sequential'),
+    ]);
+  });
+});
+
+it('gives no ✓ to a search that stops short of the failure of its repro', async () => {
+  const search = 'explore --from .splitbrain/last-run.json --at 3 --bound faults=0 --bound requests=1'.split(' ');
+  await place.run(['run', writeRelayYaml(place, 'relay.yaml'), '--set', 'options.cache=true']);
+  const { status, stdout } = await place.run(search);
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/^! .*the repro itself violates linearizable/)]);
+  const repro = readFileSync(place.path('.splitbrain/last-run.json'), 'utf8');
+  place.write('.splitbrain/last-run.json', repro.replace('"true"', '"false"'));
+  expect((await place.run(search)).stdout).toMatch(/^✓/);
 });
 
 describe('splitbrain explore', () => {

@@ -4,6 +4,7 @@ import type { ExplorationBounds } from '../../../engine/index.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../../report/explore-summary.js';
 import type { ExploreReport, SearchReport } from '../../../report/json/explore-report.js';
 import { exploreProgress } from '../../../report/text/explore-screen.js';
+import { isAboutTiming } from '../../../search/explore/model/limits/timing-checks.js';
 import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../campaign/repro-files.js';
 import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from '../campaign/shrink.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -18,6 +19,7 @@ import { runSearches, type PlanResult } from './run-searches.js';
 import { sampleRuns } from './sample-runs.js';
 import { SearchWorkers, type WorkerSearchResult } from './search-on-workers.js';
 import { joinPath } from '../../../runtime/javascript/fs/native-paths.js';
+import { RunawayHandler } from '../../workers/pool/executor.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import { shellWord } from '../../../report/shell-words.js';
 
@@ -92,29 +94,42 @@ const RULES = {
 export function explore(target: string, options: ExploreOptions = {}): Promise<ExploreReport> {
   return runTask(options, RULES, async (task) => {
     checkArgument('target', target, rules.string);
-    const { out = CAMPAIGN_FOLDER, timeMs = EXPLORE_MS, at, bounds, states, resume = false } = options;
+    const { out = CAMPAIGN_FOLDER, timeMs = EXPLORE_MS, resume = false } = options;
     const source = { ...(await sourceOf(target, options, task)), allowsDeadlock: options.deadlock === false };
     checkFolder(out);
     mkdirSync(out, { recursive: true });
     const name = joinPath(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);
     const end = new Deadline(timeMs);
-    const takesSamples = (bounds ?? states ?? at) === undefined && !resume;
-    const deadline = takesSamples ? new Deadline((1 - SAMPLE_FRACTION) * timeMs) : end;
+    const deadline = isSeries(options) ? new Deadline((1 - SAMPLE_FRACTION) * timeMs) : end;
     const checkpoint = findCheckpoint(name, resume);
     const searched = await searchInTime(source, { ...checkpoint, deadline }, options, task);
     const isClean = searched.violations.length === 0 && searched.main.counterexample === undefined;
+    const facts = isClean
+      ? seriesFacts(searched)
+      : await violationFacts(searched, (result) => confirmed(source, result, `${name}.json`, task));
+    const takesSamples = isClean && needsSamples(options, searched);
+    // A script can only be continued with added faults.
+    const sampling = { end, addsFaults: isSeries(options) || isScript(target) };
     return exploreReport({
       scenario: source.from?.repro.scenario ?? target,
       ...(source.bug !== undefined && { bug: source.bug }),
-      ...(source.from && { from: { repro: target, event: source.from.at } }),
-      ...(isClean
-        ? seriesFacts(searched)
-        : await violationFacts(searched, (result) => confirmed(source, result, `${name}.json`, task))),
-      ...(isClean && takesSamples && (await sampleFacts(source, searched, end, `${name}.json`, task))),
+      ...facts,
+      ...(source.from && (await startFacts(target, source.from, isClean ? searched : undefined, task))),
+      ...(takesSamples && (await sampleFacts(source, searched, sampling, `${name}.json`, task))),
       ...(checkpoint.old && { oldCheckpoint: checkpoint.old }),
       interrupted: task.signal.aborted,
     });
   });
+}
+
+/** True for a new series of searches from the scenario's start, whose bounds the time decides. */
+function isSeries({ bounds, states, at, resume }: ExploreOptions): boolean {
+  return (bounds ?? states ?? at) === undefined && resume !== true;
+}
+
+/** Even a search with fixed bounds is followed by samples, if only they can test a safety check. */
+function needsSamples(options: ExploreOptions, { main }: PlanResult): boolean {
+  return isSeries(options) || (options.at === undefined && main.diagnostics.coverage.skipsSafetyCheck);
 }
 
 function reportOf(result: WorkerSearchResult): SearchReport {
@@ -153,18 +168,50 @@ async function violationFacts(
   return { ...first, violations: listed, continued: reportOf(main), ...unfinishedFacts(main, unfinished) };
 }
 
+/**
+ * Describes the run that a search has continued. If that run still fails, a search without a violation has not come as
+ * far, or does not check the property.
+ *
+ * @param clean the search, unless it found a violation
+ */
+async function startFacts(
+  file: string,
+  { at }: NonNullable<ModelSource['from']>,
+  clean: PlanResult | undefined,
+  task: Task,
+): Promise<Pick<ExploreReport, 'from'> & Partial<Pick<ExploreReport, 'obstacles'>>> {
+  const from = { repro: file, event: at };
+  if (clean === undefined || isScript(file) || task.signal.aborted) return { from };
+  const violates = await propertyViolatedBy(file, task);
+  if (violates === undefined) return { from };
+  const { checked, vacuous, goals, timedProperties } = clean.main.diagnostics.coverage;
+  const isSkipped = ![...checked, ...vacuous, ...goals].includes(violates) && !isAboutTiming(violates, timedProperties);
+  const obstacle = `the repro itself violates ${violates}, which the search does not check`;
+  return { from: { ...from, violates }, ...(isSkipped && { obstacles: [...seriesFacts(clean).obstacles, obstacle] }) };
+}
+
+async function propertyViolatedBy(file: string, { executor }: Task): Promise<string | undefined> {
+  try {
+    const { run } = await executor.submit({ kind: 'replay', file, colour: false, columns: 100 });
+    return run.violations[0]?.property;
+  } catch (error) {
+    if (error instanceof RunawayHandler) return error.property;
+    throw error;
+  }
+}
+
 /** Spends the remaining time on deep samples. */
 async function sampleFacts(
   source: ModelSource,
   { main, unfinished = main }: PlanResult,
-  end: Deadline,
+  { end, addsFaults }: { readonly end: Deadline; readonly addsFaults: boolean },
   file: string,
   task: Task,
 ) {
   if (task.signal.aborted || end.msLeft <= 0) return {};
   const runs = unfinished.stopped === 'time' ? Infinity : FEW_SAMPLES;
   const sampled = await end.race(
-    sampleRuns(source, reportOf(main), { timeMs: end.msLeft, runs }, task).catch(ignoreInterrupted),
+    sampleRuns(source, main.diagnostics, { timeMs: end.msLeft, runs, addsFaults }, task).catch(ignoreInterrupted),
   );
   if (!sampled) return {};
   const { totals, failure, others } = sampled;

@@ -59,6 +59,8 @@ const NO_COVERAGE: ModelCoverage = {
   goalsNeverRegained: [],
   hasCompletedRequest: false,
   needsClock: false,
+  skipsSafetyCheck: false,
+  timedProperties: [],
   unreached: { handlers: [], messages: [], timers: [], goals: [] },
 };
 

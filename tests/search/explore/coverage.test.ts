@@ -15,6 +15,7 @@ function seen(checked: string[], vacuous: string[], marks: string[]): ModelCover
     unreached,
     hasCompletedRequest: marks.includes('x'),
     needsClock: marks.includes('y'),
+    skipsSafetyCheck: marks.includes('y'),
     sampled: checked,
     caveats: checked,
     obstacles: checked,

@@ -6,6 +6,7 @@ import type { NotChecked } from '../../../../engine/index.js';
 import { DEADLOCK } from '../../../../harness/check/explored-run.js';
 import type { Scenario } from '../../../../harness/schema/scenario.js';
 import { assumptionsOf, caveatsOf, goalsIn, needsClock, obstaclesOf } from './caveats.js';
+import { timedPropertiesOf } from './timing-checks.js';
 import type { ExploredModel } from '../model.js';
 import type { Reached, Unreached } from './reached.js';
 
@@ -29,6 +30,10 @@ export interface ModelCoverage {
   readonly hasCompletedRequest: boolean;
   /** True if handlers may be waiting for a clock that stands still. */
   readonly needsClock: boolean;
+  /** True if the scenario has a safety check that only runs on the engine can test. */
+  readonly skipsSafetyCheck: boolean;
+  /** See `timedPropertiesOf`. */
+  readonly timedProperties: readonly string[];
   /** The random choices of which only some values were tried. */
   readonly sampled: readonly string[];
   /** Short phrases on what was sampled or held fixed. They appear next to the verdict. */
@@ -49,6 +54,7 @@ export function whyNoDeadlockCheck({ setup, workload }: ExploredModel): string |
 export function modelCoverageOf(model: ExploredModel, scenario: Scenario, reached: Reached): ModelCoverage {
   const invariants = model.invariants.coverage();
   const { check } = model.history;
+  const timedProperties = timedPropertiesOf(scenario);
   const others: [name: string, skipped: string | null][] = [[DEADLOCK, whyNoDeadlockCheck(model)]];
   if (check !== null) others.unshift([check.name, check.skipped ?? (check.hasInput ? null : 'no operation succeeded')]);
   for (const name of ['properties', 'progress', 'availability', 'recovery'] as const)
@@ -71,6 +77,9 @@ export function modelCoverageOf(model: ExploredModel, scenario: Scenario, reache
     unreached: reached.unreached(),
     hasCompletedRequest: reached.hasCompletedRequest,
     needsClock: needsClock(model),
+    skipsSafetyCheck:
+      (check !== null && check.skipped !== null) || (scenario.properties ?? []).length > timedProperties.length,
+    timedProperties,
     sampled: [...model.nodes.runner.choiceTree.sampled.keys()],
     caveats: caveatsOf(model, scenario, reached),
     obstacles: obstaclesOf(model, reached),
@@ -104,6 +113,8 @@ export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
     },
     hasCompletedRequest: all.some((one) => one.hasCompletedRequest),
     needsClock: all.some((part) => part.needsClock),
+    skipsSafetyCheck: all.some((part) => part.skipsSafetyCheck),
+    timedProperties: first.timedProperties,
     sampled: union('sampled'),
     caveats: union('caveats'),
     obstacles: union('obstacles'),

@@ -133,7 +133,7 @@ it('a node that is no replica of a key can coordinate its quorum', async () => {
 it('a period of loss is not skipped as steady', async () => {
   const lossy = ['a,b', 'a,c', 'b,c'].map((pair) => `${pair},10,210,30%`);
   place.write('loss.csv', ['source,target,start,end,loss', 'a,b,0,1,100%', ...lossy].join('\n'));
-  const study = 'trace: loss.csv\nprotocols: [raft]\nclients: { count: 2, think: 100ms }\noutageAfter: 400ms\nseeds: 3';
+  const study = 'trace: loss.csv\nprotocols: [raft]\nclients: { think: 100ms }\noutageAfter: 400ms\nseeds: 3';
   const full = await downtimeSeconds(`${study}\nskipSteady: false`);
   const { low, high } = await downtimeSeconds(study);
   expect(full.mean).toBeGreaterThan(5);

@@ -126,7 +126,7 @@ it.each([
   ['an end at the end of the run', { for: '8s' }],
 ])('%s changes no figure of slow links', (_, change) => {
   const slow = { do: 'link', from: 'all', to: 'all', rule: { latency: '150ms' }, at: 0 };
-  const clients = { count: 1, timeout: '5s', operations };
+  const clients = { count: 1, think: '5ms', timeout: '5s', operations };
   const figuresOf = (fault: object) => {
     const scenario = store('abd', '8s', [fault], { clients });
     return { ...measured(scenario).values, uptime: serviceOf(runScenario(scenario, { seed }))!.servedTime };

@@ -22,7 +22,19 @@ const FORMS = [
   { form: 'TypeScript', scenario: 'ts/scenario.ts', protocol: 'ts/relay.ts' },
   { form: 'JavaScript', scenario: 'js/scenario.mjs', protocol: 'js/relay.mjs' },
   { form: "YAML that names a protocol's file", scenario: 'two words/scenario.yaml', protocol: 'two words/relay.mjs' },
+  { form: "YAML that names a model's file too", scenario: 'modelled/scenario.yaml', protocol: 'modelled/relay.mjs' },
 ];
+
+const MODEL = `import { defineModel } from 'splitbrain/checkers';
+export const cell = defineModel({
+  name: 'cell',
+  init: () => ({ value: null }),
+  requests: {
+    read: (state) => state.value,
+    write: (state, { value }) => ((state.value = value), null),
+  },
+});
+`;
 
 const SCRIPT = `
 ask n2 write key: x, value: 1
@@ -38,6 +50,8 @@ beforeAll(() => {
   place.write('js/relay.mjs', RELAY_PROTOCOL);
   place.write('js/scenario.mjs', scenarioCode('./relay.mjs'));
   writeRelayYaml(place, 'two words/scenario.yaml');
+  place.write('modelled/cell.mjs', MODEL);
+  writeRelayYaml(place, 'modelled/scenario.yaml', { check: { ...RELAY_FIELDS.check, model: './cell.mjs' } });
   mkdirSync(place.path('node_modules'));
   symlinkSync(ROOT, place.path('node_modules/splitbrain'));
   symlinkSync(`${ROOT}/node_modules/vitest`, place.path('node_modules/vitest'));
@@ -74,6 +88,7 @@ describe.each(FORMS)('a scenario in $form', ({ scenario, protocol }) => {
     const { mutants } = await mutated(scenario, '--kinds', 'write');
     const lostWrite = mutants.find(({ from }) => from.includes('node.durable.value = value'));
     expect(lostWrite).toMatchObject({ file: protocol, fate: 'killed' });
+    expect(mutants.filter(({ file }) => file !== protocol)).toEqual([]);
   });
 
   it.each([scenario, protocol])('gives a script its protocol through %s', async (path) => {

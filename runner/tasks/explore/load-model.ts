@@ -8,7 +8,7 @@ import { buildModel, type ModelViolation, type ProtocolModel } from '../../../se
 import type { ModelCoverage } from '../../../search/explore/model/limits/coverage.js';
 import type { GrowingField } from '../../../search/explore/model/limits/growing-fields.js';
 import { setUp, type ScenarioSize } from '../../../search/explore/model/setup.js';
-import { clockOrigin } from '../../../search/explore/model/paused-run.js';
+import { pausedSetup } from '../../../search/explore/model/paused-run.js';
 import { ModelRequests } from '../../../search/explore/model/workload.js';
 import type { Repro } from '../../../diagnosis/repro/repro.js';
 import { optionsOf, scenarioOf } from '../../../diagnosis/repro/run-repro.js';
@@ -83,8 +83,8 @@ export async function loadModel({
 /** @throws UsageError if the scenario cannot be loaded or modelled */
 export async function loadOutline({ target, settings, bug, bounds, from }: ModelSource): Promise<ModelOutline> {
   const scenario = await loadOnce(target, settings, loadScenario);
-  const run = from && pausedRun(scenario, from.repro, from.at).system;
-  const setup = setUp(scenario, bounds, bug, run ? { config: run.config, origin: clockOrigin(run) } : null);
+  const run = from && pausedRun(scenario, from.repro, from.at);
+  const setup = setUp(scenario, bounds, bug, run ? pausedSetup(run) : null);
   const { limits } = new ModelRequests(setup);
   return { bounds: limits, transport: setup.usesConnections ? 'connection' : 'datagram', size: setup.size };
 }

@@ -55,7 +55,7 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
   const repro = { ...found.repro, explored: exploredAs(counterexample) };
   const setup = setUp(scenario, found.bounds, repro.bug, null);
   const steps = own[0]?.kind === 'start' ? own : [...silentStarts(scenario, setup), ...own];
-  const plan = emptyPlan(setup, found.bounds);
+  const plan = emptyPlan(setup, found.bounds, steps);
   const attempt: TakePath = (path, changes, pacing) => {
     const overrides = choiceOverrides(path, new Map());
     return take(scenario, { ...repro, plan: { ...plan, ...changes }, overrides, others: DEFAULT }, path, pacing, found);
@@ -196,17 +196,18 @@ function silentStarts(scenario: Scenario, setup: Setup): PathStep[] {
 }
 
 /** Returns a plan in which nothing happens unless an intervention causes it. */
-function emptyPlan({ config, losesWrites }: Setup, bounds: Bounds): RunPlan {
+function emptyPlan({ config, losesWrites }: Setup, bounds: Bounds, steps: readonly PathStep[]): RunPlan {
   const { nodes, standby, options, nodeOptions, network, clients } = config;
   const retries = clients?.retry === true && { retry: true, attemptTimeout: NEVER };
+  // A script or `by` may name any client.
+  const count = Math.max(bounds.clients, ...steps.map((step) => ('client' in step ? Number(step.client.slice(1)) : 0)));
   const fields = {
     nodes,
     standby,
     options,
     nodeOptions,
     network: { latency: NEVER, notice: 0, ...(network?.transport && { transport: network.transport }) },
-    clients:
-      bounds.clients === 0 ? undefined : { count: bounds.clients, operations: [], stop: 0, timeout: NEVER, ...retries },
+    clients: count === 0 ? undefined : { count, operations: [], stop: 0, timeout: NEVER, ...retries },
     disk: losesWrites ? {} : undefined,
     until: NEVER - 1,
   };

@@ -1,3 +1,4 @@
+import type { Client } from '../../../engine/clients/open-operation.js';
 import { targeted } from '../../../engine/faults/target-key.js';
 import {
   choiceKey,
@@ -142,7 +143,7 @@ class Follower {
       case 'issue':
         return this.issue(step, later);
       case 'late-request':
-        return this.act({ do: 'deliver', message: this.delayed.get(refOf(step))! });
+        return this.act({ do: 'deliver', message: this.delayed.get(refOf(step)) ?? this.sentByRun(step) });
       case 'late-reply':
         return this.deliverReply(step.message, later);
       case 'connection':
@@ -190,8 +191,10 @@ class Follower {
   }
 
   /** @returns the name of the message */
-  private send({ client, name, args, attempt }: StepRequest, target: string): string {
+  private send(request: StepRequest, target: string): string {
+    const { client, name, args, attempt } = request;
     if (attempt > 1) this.act({ do: 'retry', client, target });
+    else if (this.letsRunSend(request)) this.reroute(request, target);
     else
       this.act({
         do: 'request',
@@ -201,6 +204,36 @@ class Follower {
         ...(args !== undefined && { args: toJson(args) as Plain }),
       });
     return this.inFlight(client, target, REQUEST_PREFIX + name).at(-1)!.what;
+  }
+
+  /** A run that is continued sends its queued requests by itself. Returns true once it has sent this one. */
+  private letsRunSend({ client, sequence }: StepRequest): boolean {
+    const { simulation } = this;
+    const clients: readonly Client[] = simulation.system.clients['clients'];
+    const own = clients.find(({ name }) => name === client);
+    if (own === undefined) return false;
+    const hasEventNow = (): boolean => simulation.pendingEvents()[0]?.time === simulation.now;
+    while (own.sequence < sequence && own.queue.length > 0 && hasEventNow() && simulation.step());
+    return own.open.has(sequence);
+  }
+
+  /** Replaces a request that the run has sent to another node than the path does. */
+  private reroute(request: StepRequest, target: string): void {
+    const { client } = request;
+    const sent = this.sentByRun(request);
+    if (sent.startsWith(`${client}>${target} `)) return;
+    this.act({ do: 'lose', message: sent });
+    this.act({ do: 'retry', client, target });
+  }
+
+  /** Returns the name of a request that a continued run has sent by itself. */
+  private sentByRun(request: StepRequest): string {
+    const ref = refOf(request);
+    const sent = awaitedEvents(this.simulation).find(
+      ({ what, body }) => what.startsWith(`${request.client}>`) && (body as { readonly ref?: string }).ref === ref,
+    );
+    if (sent === undefined) throw new UsageError('no-effect', `the request ${ref} is not in flight`);
+    return sent.what;
   }
 
   private deliverReply(reply: StepMessage, later: readonly PathStep[]): void {

@@ -19,7 +19,7 @@ import { growingFields, type GrowingField } from './limits/growing-fields.js';
 import { freshState, initialRow, withSilentStarts } from './initial-state.js';
 import { ExploredModel } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
-import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
+import { pausedSetup, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './limits/reached.js';
 import { setUp, type ScenarioSize, type Setup } from './setup.js';
 import { silentStep, type PathStep } from './step.js';
@@ -57,12 +57,7 @@ export interface ProtocolModel extends TransitionSystem<PathStep, ModelViolation
  * @throws UsageError if the scenario cannot be modelled (`not-explorable`), or if a bound or a declaration is invalid
  */
 export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: BuildModelOptions = {}): ProtocolModel {
-  const setup = setUp(
-    scenario,
-    bounds,
-    bug,
-    from ? { config: from.system.config, origin: clockOrigin(from.system) } : null,
-  );
+  const setup = setUp(scenario, bounds, bug, from ? pausedSetup(from) : null);
   // Upgrades may have changed the options of a running node.
   from?.system.nodes.options.forEach((options, i) => (setup.nodes.options[i] = options));
   let { model, parts, initial, goals, reached } = assemble(scenario, setup, from);

@@ -1,7 +1,15 @@
 import { freeze } from 'immer';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { NONE, VIOLATED, type StatePart, type Read, type Refutation, type Update } from '../transition-system.js';
-import { ModelClients, refOf, type RequestAttempt, type ClientsState } from './clients.js';
+import {
+  BLOCKED,
+  NONE,
+  VIOLATED,
+  type StatePart,
+  type Read,
+  type Refutation,
+  type Update,
+} from '../transition-system.js';
+import { ModelClients, refOf, type DelayedAttempt, type RequestAttempt, type ClientsState } from './clients.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
@@ -9,11 +17,13 @@ import type { ModelViolation } from './monitors/violation.js';
 import type { HistoryMonitor } from './monitors/history-monitor.js';
 import { NEW_REQUESTS } from './mailboxes.js';
 import type { ModelNetwork } from './network.js';
+import type { NodeState } from './node-state.js';
 import type { PartTable } from './parts.js';
 import { silentStep, stepMessage, type StepAction, type StepMessage, type StepRequest } from './step.js';
 import type { ModelRequests } from './workload.js';
 
 interface Context extends ModelContext {
+  readonly nodes: ModelContext['nodes'] & { readonly states: PartTable<NodeState> };
   readonly network: ModelNetwork;
   readonly workload: ModelRequests;
   readonly history: HistoryMonitor;
@@ -65,7 +75,7 @@ export class ClientMoves {
         ...delayed.flatMap((one) => this.arrive(one, node, receiver, this.lateRequest(one, node, part))),
       ],
     });
-    if (setup.origin === null && (workload.templates.length === 0 || setup.bounds.requests === 0)) return;
+    if (setup.origin === null && !workload.hasRequests) return;
     this.slot = operations.newSlot();
     const offer = (part: StatePart, read: Read): StatePart => this.offerOf(read(this.slot), this.offers.get(part).node);
     this.refresh = setup.nodes.ids.map(() => operations.update(operations.newSlot(), 'offer', offer));
@@ -122,7 +132,7 @@ export class ClientMoves {
     if (!this.behaviour.retries) return false;
     const retry = { ...open, attempt: open.attempt + 1 };
     return this.model.setup.nodes.ids.some((target, slot) => {
-      if (!this.behaviour.mayReach(retry, target)) return false;
+      if (!this.model.workload.mayReach(retry, target)) return false;
       const cause = { action: { kind: 'request', target, ...requestOf(retry) }, guards: [], source: NONE } as const;
       return this.arrive(retry, target, row[slot]!, cause).some(
         ({ receiver, step, outcome }) => receiver !== row[slot] || step.sent.length > 0 || outcome !== undefined,
@@ -131,15 +141,34 @@ export class ClientMoves {
   }
 
   private offerOf(part: StatePart, node: string): StatePart {
-    const { behaviour } = this;
+    const { workload } = this.model;
     const state = this.states.get(part);
-    const reaching = (all: readonly RequestAttempt[]): RequestAttempt[] =>
-      all.filter((one) => behaviour.mayReach(one, node));
+    const reaches = (attempt: DelayedAttempt): boolean =>
+      attempt.target === undefined ? workload.mayReach(attempt, node) : attempt.target === node;
     return this.offers.intern({
       node,
-      attempts: reaching(behaviour.attempts(state)),
-      delayed: reaching(state.delayed),
+      attempts: this.behaviour.attempts(state).filter((attempt) => !this.followsRoles(attempt) && reaches(attempt)),
+      delayed: state.delayed.filter(reaches),
     });
+  }
+
+  /** Such an attempt is always sent in a step of its own, because the roles may change before it arrives. */
+  private followsRoles(attempt: RequestAttempt): boolean {
+    const { workload } = this.model;
+    return workload.targets.followsRoles && workload.isByPolicy(attempt);
+  }
+
+  /** Blocks a step unless the client's selector chooses this node in the present state. */
+  private selects(client: string, node: string): Update {
+    const { workload, nodes, parts, operations } = this.model;
+    const isSelected = (read: Read): boolean => {
+      const stateOf = (index: number): NodeState => nodes.states.get(read(index));
+      const haveStarted = operations.nodeSlots.every((index) => stateOf(index).status !== 'new');
+      return haveStarted && workload.targets.of(client, stateOf).includes(node);
+    };
+    return operations.update(this.refresh[0]!.slot, `${client} selects ${node}`, (part, read) =>
+      parts.merges.observe(() => 'role', read, isSelected, String) ? part : BLOCKED,
+    );
   }
 
   private update(key: string, change: (state: ClientsState) => ClientsState | ModelViolation): Update {
@@ -181,11 +210,16 @@ export class ClientMoves {
 
   private delayedRequests(state: ClientsState): NodeMove[] {
     const { behaviour } = this;
-    const attempts = behaviour.attempts(state).filter((attempt) => behaviour.mayBeOvertaken(state, attempt));
-    return attempts.map((attempt) => {
-      const updates = this.model.network.mailboxes.requested(refOf(attempt));
+    const issue = (attempt: DelayedAttempt, guards: readonly Update[]): NodeMove => {
+      const updates = [...guards, ...this.model.network.mailboxes.requested(refOf(attempt))];
       const next = behaviour.sendDelayed(state, attempt);
       return { ...this.moveTo(state, next, { kind: 'issue', ...requestOf(attempt) }, updates), optional: true };
+    };
+    return behaviour.attempts(state).flatMap((attempt) => {
+      if (!this.followsRoles(attempt)) return behaviour.mayBeOvertaken(state, attempt) ? [issue(attempt, [])] : [];
+      return this.model.setup.nodes.ids.map((target) =>
+        issue({ ...attempt, target }, [this.selects(attempt.client, target)]),
+      );
     });
   }
 

@@ -2,19 +2,30 @@ import { compareText } from '../../../checkers/values.js';
 import { completionOf, valueOf } from '../../../engine/clients/jepsen-form.js';
 import { isPlainRecord, keyOf } from '../../../engine/clients/operation-value.js';
 import { formatRef, parseRef } from '../../../engine/clients/request-ref.js';
+import { keyName } from '../../../engine/clients/workload.js';
 import type { Plain } from '../../../engine/index.js';
 import type { ModelViolation } from './monitors/violation.js';
 import type { ClientEvent, Histories, HistoryMonitor } from './monitors/history-monitor.js';
+import type { PausedClient } from './paused-workload.js';
+import { isEmptyMemory, NO_MEMORY, withValue, type ClientMemory } from './client-memory.js';
 import type { Setup } from './setup.js';
 import type { StepMessage, StepRequest } from './step.js';
 import type { ModelRequests } from './workload.js';
 
 /** An attempt of a request that a client can make next. */
 export interface RequestAttempt extends StepRequest {
-  /** The index of the request's template, or -1 for a request that a paused run had issued. */
+  /** The index of the request's template. */
   readonly template: number;
   /** The node to which the client was redirected. */
   readonly hint: string | null;
+  /** The attempts that a paused run had finished, which do not count towards the bound. */
+  readonly earlierAttempts?: number;
+}
+
+/** An attempt that is on its way. */
+export interface DelayedAttempt extends RequestAttempt {
+  /** The node to which it was sent. If absent, it can arrive at any node that the client may call. */
+  readonly target?: string;
 }
 
 /** A request that has not completed. */
@@ -31,7 +42,9 @@ export interface ModelClient {
   readonly open: OpenRequest | null;
   /** The template that must come next, or -1 if the client is free to choose. */
   readonly next: number;
-  readonly variables: Readonly<Record<string, Plain>>;
+  /** The template of the client's next entry in the script, or -1. */
+  readonly entry: number;
+  readonly memory: ClientMemory;
   /** The sequence numbers of the requests that have timed out. */
   readonly timedOut: readonly number[];
 }
@@ -43,7 +56,7 @@ export interface ClientsState {
   readonly nextUnique: number;
   readonly histories: Histories;
   /** The requests that are on their way, sorted by ref. They can still arrive after their clients have moved on. */
-  readonly delayed: readonly RequestAttempt[];
+  readonly delayed: readonly DelayedAttempt[];
   /** The replies that are on their way. */
   readonly replies: ReadonlySet<StepMessage>;
 }
@@ -68,23 +81,32 @@ export class ModelClients {
   }
 
   newClient(name: string, process: number): ModelClient {
-    const next = this.workload.templates.findIndex(({ client }) => client === name);
-    return { name, process, sequence: 0, open: null, next, variables: {}, timedOut: [] };
+    const entry = this.workload.nextEntry(name);
+    return { name, process, sequence: 0, open: null, next: -1, entry, memory: NO_MEMORY, timedOut: [] };
+  }
+
+  /** Returns a client as a paused run has left it. */
+  resumedClient({ name, process, sequence, open, memory }: PausedClient): ModelClient {
+    const { open: template, next } = this.workload.positions.get(name)!;
+    const client = { ...this.newClient(name, process), sequence, next, memory: this.relevant(memory) };
+    if (open === undefined) return client;
+    const { attempt, args, waiting: isWaiting, unknownAttempts } = open.state;
+    const request = { client: name, sequence: open.state.sequence, attempt, name: open.request, args, template };
+    const earlierAttempts = isWaiting ? attempt - 1 : attempt;
+    return {
+      ...client,
+      open: { ...request, earlierAttempts, isWaiting, isUncertain: unknownAttempts > 0, hint: open.hint },
+    };
   }
 
   /** Returns the attempts that clients can send next. */
   attempts(state: ClientsState): RequestAttempt[] {
     const repeated = state.clients.flatMap(({ open }): RequestAttempt[] => {
       if (open === null || !this.mayRepeat(open) || (open.isWaiting && !this.retries)) return [];
-      const { client, sequence, attempt, name, args, template, hint } = open;
-      return [{ client, sequence, attempt: attempt + 1, name, args, template, hint }];
+      const { isWaiting: _, isUncertain: __, ...previous } = open;
+      return [{ ...previous, attempt: previous.attempt + 1 }];
     });
     return [...repeated, ...this.issuers(state).flatMap((client) => this.firstAttempts(state, client))];
-  }
-
-  /** Whether a client follows a redirect depends on its target policy, so the usual targets stay possible. */
-  mayReach({ template, hint }: RequestAttempt, node: string): boolean {
-    return hint === node || (this.workload.templates[template]?.targets.includes(node) ?? true);
   }
 
   /** Returns the body of the message that carries an attempt. */
@@ -107,14 +129,24 @@ export class ModelClients {
       open: { ...attempt, isWaiting: true, isUncertain, hint: null },
     };
     if (attempt.attempt > 1) return withClient(state, client);
-    const nextUnique = state.nextUnique + this.workload.uniquesIn(this.workload.templates[attempt.template]!);
-    return this.record({ ...state, issued: state.issued + 1, nextUnique }, client, client, { type: 'invoke' });
+    const { workload } = this;
+    const { template } = attempt;
+    const { keep } = workload.templates[template]!;
+    const { memory } = before;
+    const issuer = {
+      ...client,
+      entry: template === before.entry ? workload.nextEntry(before.name, template) : before.entry,
+      memory: keep === undefined ? memory : { ...memory, kept: withValue(memory.kept, keep, null) },
+    };
+    const nextUnique = state.nextUnique + workload.arguments.uniquesIn(template);
+    return this.record({ ...state, issued: state.issued + 1, nextUnique }, issuer, issuer, { type: 'invoke' });
   }
 
   /** Sends an attempt that does not arrive yet. */
-  sendDelayed(state: ClientsState, attempt: RequestAttempt): Next {
+  sendDelayed(state: ClientsState, attempt: DelayedAttempt): Next {
+    const { target: _, ...sent } = attempt;
     const delayed = [...state.delayed, attempt].sort((a, b) => compareText(refOf(a), refOf(b)));
-    return this.send({ ...state, delayed }, attempt);
+    return this.send({ ...state, delayed }, sent);
   }
 
   /** True if delaying an attempt can change the order of arrivals, because clients may send something after it. */
@@ -152,10 +184,14 @@ export class ModelClients {
   impatient(state: ClientsState): ModelClient[] {
     if (state.issued >= this.setup.bounds.requests) return [];
     const busy = state.clients.filter(({ open }) => open !== null);
-    if (this.workload.isScript) return busy.filter((client) => this.following(client, 'info') >= 0);
-    const isNeeded = (client: ModelClient): boolean =>
-      this.hasMemory(client) || this.following(client, 'info') >= 0 || this.following(client, 'fail') >= 0;
-    return this.issuers(state).length > 0 ? busy.filter(isNeeded) : busy;
+    const { kinds } = this.workload;
+    const idleKinds = this.issuers(state).map(({ name }) => kinds.get(name));
+    const isReplaceable = (client: ModelClient): boolean =>
+      !this.hasMemory(client) &&
+      this.following(client, 'info') < 0 &&
+      this.following(client, 'fail') < 0 &&
+      idleKinds.includes(kinds.get(client.name));
+    return busy.filter((client) => client.entry >= 0 || (kinds.has(client.name) && !isReplaceable(client)));
   }
 
   timeOut(state: ClientsState, client: ModelClient): Next {
@@ -167,33 +203,53 @@ export class ModelClients {
     );
   }
 
-  private mayRepeat({ attempt }: RequestAttempt): boolean {
-    return attempt < this.setup.bounds.attempts;
+  private mayRepeat({ attempt, earlierAttempts = 0 }: RequestAttempt): boolean {
+    return attempt - earlierAttempts < this.setup.bounds.attempts;
   }
 
   /** Returns the clients that may issue the next request. Of clients that are interchangeable, one is enough. */
   private issuers({ clients, issued }: ClientsState): ModelClient[] {
     if (issued >= this.setup.bounds.requests) return [];
     const idle = clients.filter(({ open }) => open === null);
-    if (this.workload.isScript) return idle.filter(({ next }) => next >= 0);
-    const [fresh, used] = [idle.filter(({ sequence }) => sequence === 0), idle.filter(({ sequence }) => sequence > 0)];
-    const hasMemory = (client: ModelClient): boolean => this.hasMemory(client);
-    return [...used.filter(hasMemory), ...[...fresh, ...used.filter((client) => !hasMemory(client))].slice(0, 1)];
+    const { kinds } = this.workload;
+    const isDistinct = (client: ModelClient): boolean =>
+      client.entry >= 0 || (kinds.has(client.name) && client.sequence > 0 && this.hasMemory(client));
+    const alike = idle.filter((client) => kinds.has(client.name) && !isDistinct(client));
+    const freshFirst = [
+      ...alike.filter(({ sequence }) => sequence === 0),
+      ...alike.filter(({ sequence }) => sequence > 0),
+    ];
+    const isFirstOfKind = (client: ModelClient): boolean =>
+      client === freshFirst.find(({ name }) => kinds.get(name) === kinds.get(client.name));
+    return [...idle.filter(isDistinct), ...freshFirst.filter(isFirstOfKind)];
   }
 
-  private hasMemory({ next, variables }: ModelClient): boolean {
-    return this.retries || next >= 0 || Object.keys(variables).length > 0;
+  /** True if it matters to a client's next request, or to the nodes, that this client has made earlier ones. */
+  private hasMemory({ next, memory }: ModelClient): boolean {
+    return this.retries || next >= 0 || !isEmptyMemory(memory) || this.workload.arguments.uses('$client');
   }
 
-  private firstAttempts(
-    { nextUnique }: ClientsState,
-    { name: client, sequence, next, variables }: ModelClient,
-  ): RequestAttempt[] {
-    return this.workload.templates.flatMap((one, template) => {
-      if (next >= 0 ? template !== next : !one.isFirst) return [];
-      const first = { client, sequence: sequence + 1, attempt: 1, name: one.name, template, hint: null };
-      return this.workload.argumentsOf(one, nextUnique, variables).map((args) => ({ ...first, args }));
+  private firstAttempts({ nextUnique }: ClientsState, issuer: ModelClient): RequestAttempt[] {
+    const { templates, arguments: requestArguments } = this.workload;
+    const { name: client, sequence, memory } = issuer;
+    return this.nextTemplates(issuer).flatMap((template) => {
+      const first = {
+        client,
+        sequence: sequence + 1,
+        attempt: 1,
+        name: templates[template]!.name,
+        template,
+        hint: null,
+      };
+      return requestArguments.of(template, client, nextUnique, memory).map((args) => ({ ...first, args }));
     });
+  }
+
+  /** An entry of the script may become due at any time. Once it is queued, the client sends it first. */
+  private nextTemplates({ name, next, entry }: ModelClient): number[] {
+    if (this.workload.templates[entry]?.kind === 'queued') return [entry];
+    const generated = next >= 0 ? [next] : this.workload.choicesOf(name);
+    return entry >= 0 ? [...generated, entry] : generated;
   }
 
   private succeed(state: ClientsState, client: ModelClient, result: Plain): Next {
@@ -201,16 +257,24 @@ export class ModelClients {
     const completion = { ...completionOf(args, valueOf(args), result), reply: result ?? null };
     const { type, value } = completion;
     if (type === 'fail') return this.close(state, client, completion);
-    const learned: Record<string, Plain> = { [`$${this.workload.templates[template]?.keep}`]: result };
-    if ((keyOf(args) !== undefined || this.workload.isKeyless) && name !== 'append')
-      learned['$seen'] = (Array.isArray(value) ? value[1] : value) as Plain;
-    if (keyOf(args) !== undefined && isPlainRecord(result) && 'context' in result)
-      learned['$context'] = result['context'];
-    const kept = Object.entries({ ...client.variables, ...learned }).filter(
-      ([variable, item]) => item !== null && this.workload.remembered.includes(variable),
-    );
+    let { seen, contexts, kept } = client.memory;
+    const key = keyOf(args);
+    const { keep } = this.workload.templates[template]!;
+    const { isKeyless } = this.workload.arguments;
+    if ((key !== undefined || isKeyless) && name !== 'append')
+      seen = withValue(seen, isKeyless ? keyName(0) : String(key), (Array.isArray(value) ? value[1] : value) as Plain);
+    if (key !== undefined && isPlainRecord(result) && 'context' in result)
+      contexts = withValue(contexts, String(key), result['context']);
+    if (keep !== undefined && result !== false) kept = withValue(kept, keep, result);
     const next = this.following(client, result === false ? 'fail' : 'ok');
-    return this.record(state, client, { ...client, open: null, next, variables: Object.fromEntries(kept) }, completion);
+    const memory = this.relevant({ seen, contexts, kept });
+    return this.record(state, client, { ...client, open: null, next, memory }, completion);
+  }
+
+  /** Drops the values that no request uses, because they would only tell equivalent states apart. */
+  private relevant({ seen, contexts, kept }: ClientMemory): ClientMemory {
+    const used = this.workload.arguments;
+    return { seen: used.uses('$seen') ? seen : {}, contexts: used.uses('$context') ? contexts : {}, kept };
   }
 
   private close(state: ClientsState, client: ModelClient, outcome: Pick<ClientEvent, 'type' | 'error'>): Next {
@@ -224,12 +288,12 @@ export class ModelClients {
   }
 
   /** Returns the template that must follow the client's open request, or -1. */
-  private following({ name, open, next }: ModelClient, outcome: ClientEvent['type']): number {
-    const { templates, isScript } = this.workload;
+  private following({ open, next }: ModelClient, outcome: ClientEvent['type']): number {
     const { template } = open!;
-    if (template < 0) return next;
-    if (isScript) return templates.findIndex(({ client }, i) => i > template && client === name);
-    const distance = templates[template]!.sequels[outcome];
+    const { kind, sequels } = this.workload.templates[template]!;
+    // A request of the script does not interrupt an operation.
+    if (kind !== 'choose' && kind !== 'sequel') return next;
+    const distance = sequels[outcome];
     return distance === undefined ? -1 : template + distance;
   }
 

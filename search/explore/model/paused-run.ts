@@ -1,25 +1,30 @@
 import { freeze } from 'immer';
-import type { Client as EngineClient } from '../../../engine/clients/open-operation.js';
-import { keyOf } from '../../../engine/clients/operation-value.js';
-import { keyName } from '../../../engine/clients/workload.js';
+import { parseRef } from '../../../engine/clients/request-ref.js';
 import { isStale, messagesInFlight } from '../../../engine/control/messages-in-flight.js';
-import type { History, NodeId, Simulation } from '../../../engine/index.js';
+import type { History, NodeId, Plain, Simulation } from '../../../engine/index.js';
 import { CALL, PENDING } from '../../../engine/kernel/events.js';
 import { STATUS } from '../../../engine/nodes/nodes.js';
 import type { System } from '../../../engine/system.js';
-import type { ModelClient, ClientsState } from './clients.js';
+import type { ClientsState, DelayedAttempt } from './clients.js';
 import type { ConnectionStatus } from './connections.js';
 import { deepCopy } from './deep-copy.js';
 import type { Histories } from './monitors/history-monitor.js';
 import type { InitialState } from './initial-state.js';
 import type { ExploredModel } from './model.js';
 import type { Envelope, NodeState, Timer } from './node-state.js';
-import { notExplorable, type ClockOrigin } from './setup.js';
+import { pausedWorkloadOf } from './paused-workload.js';
+import { notExplorable, type ClockOrigin, type PausedSetup } from './setup.js';
+import { stepMessage } from './step.js';
 
 /** The number of linearizations grows with the factorial of the number of operations without a known outcome. */
 const PENDING_OPERATIONS_MAX = 5;
 
-export function clockOrigin({ kernel: { now, clocks }, nodes }: System): ClockOrigin {
+export function pausedSetup(simulation: Simulation): PausedSetup {
+  const { system } = simulation;
+  return { config: system.config, origin: clockOrigin(system), workload: pausedWorkloadOf(simulation) };
+}
+
+function clockOrigin({ kernel: { now, clocks }, nodes }: System): ClockOrigin {
   return { now, clocks: nodes.ids.map((_, i) => ({ monotonic: clocks.monotonic(i, now), wall: clocks.wall(i, now) })) };
 }
 
@@ -45,13 +50,16 @@ export function pausedState(model: ExploredModel, simulation: Simulation): Initi
       const ends = { from: system.kernel.endpointName(from), to: system.kernel.endpointName(to) };
       return { ...ends, type, body: freeze(deepCopy(body), true), deadline: delayUsMax ?? Infinity };
     });
-  const inFlight = all.filter(({ to }) => system.nodes.index(to) >= 0);
-  const replies = all.filter((message) => !inFlight.includes(message));
+  const isNode = (name: string): boolean => system.nodes.index(name) >= 0;
+  const replies = all.filter(({ to }) => !isNode(to));
+  // The model has connections only between nodes.
+  const requests = all.filter(({ from }) => model.setup.usesConnections && !isNode(from));
+  const inFlight = all.filter((message) => !replies.includes(message) && !requests.includes(message));
   return {
     nodes: system.nodes.ids.map((_, i) => nodeState(model, system, i)),
     connections: connectionsOf(system),
     inFlight,
-    clients: clientsOf(model, simulation, replies),
+    clients: { ...clientsOf(model, simulation, replies), delayed: requests.map(delayedAttemptOf) },
     memories: simulation.invariantMemories(),
   };
 }
@@ -112,25 +120,9 @@ function connectionsOf({ nodes, kernel }: System): ConnectionStatus {
   return { all: new Set(all), down: new Set(nodes.ids.filter((_, i) => !nodes.isUp(i))) };
 }
 
-function clientsOf(
-  model: ExploredModel,
-  { system, history, events }: Simulation,
-  replies: readonly Envelope[],
-): ClientsState {
+function clientsOf(model: ExploredModel, { history }: Simulation, replies: readonly Envelope[]): ClientsState {
   const { behaviour } = model.clients;
-  const running: readonly EngineClient[] = system.clients['clients'];
-  const known = running.map(({ name, process, sequence, open }): ModelClient => {
-    const client = { ...behaviour.newClient(name, process), sequence };
-    const last = [...open.values()].at(-1);
-    if (last === undefined) return client;
-    const { attempt, args, waiting: isWaiting, unknownAttempts, operation } = last;
-    const request = { client: name, sequence: last.sequence, attempt, name: operation.request, args, template: -1 };
-    return {
-      ...client,
-      process: last.process,
-      open: { ...request, isWaiting, isUncertain: unknownAttempts > 0, hint: null },
-    };
-  });
+  const known = model.setup.pausedWorkload!.clients.map((client) => behaviour.resumedClient(client));
   const processes =
     1 +
     Math.max(
@@ -142,31 +134,22 @@ function clientsOf(
   const clients = [...known, ...added.map((name, i) => behaviour.newClient(name, processes + i))];
   const numbers = history.flatMap(({ value }) => [value].flat(3).filter((one) => typeof one === 'number'));
   const nextUnique = 1 + numbers.reduce((highest, one) => Math.max(highest, Math.ceil(one)), 0);
-  const histories = historiesOf(model, history, clients);
-  let state: ClientsState = { clients, issued: 0, nextUnique, histories, delayed: [], replies: new Set() };
-  for (const reply of replies) {
-    const next = behaviour.receive(state, reply);
-    if ('property' in next)
-      throw notExplorable(
-        `the run from event ${events}`,
-        `a reply in flight violates ${next.property}; choose an earlier event`,
-      );
-    state = next;
-  }
-  return state;
+  const histories = historiesOf(model, history);
+  const state: ClientsState = { clients, issued: 0, nextUnique, histories, delayed: [], replies: new Set() };
+  return { ...state, replies: new Set(replies.map(stepMessage).filter((reply) => behaviour.awaits(state, reply))) };
+}
+
+function delayedAttemptOf({ from: client, to: target, body }: Envelope): DelayedAttempt {
+  const { ref, name, args } = body as { readonly ref: string; readonly name: string; readonly args: Plain };
+  const [sequence, attempt] = parseRef(ref);
+  return { client, sequence, attempt, name, args, target, template: -1, hint: null };
 }
 
 /** Feeds the monitor the history of the keys that can still be accessed. */
-function historiesOf(
-  { history: monitor, workload }: ExploredModel,
-  history: History,
-  clients: readonly ModelClient[],
-): Histories {
-  const args = [...workload.templates.map((one) => one.args), ...clients.map(({ open }) => open?.args)];
-  const keys = new Set([keyName(0), ...args.map(keyOf)]);
+function historiesOf({ history: monitor, workload }: ExploredModel, history: History): Histories {
   let histories: Histories = {};
   for (const { index: _, time: __, node: ___, ...event } of history) {
-    if (event.key !== undefined && !keys.has(event.key)) continue;
+    if (event.key !== undefined && !workload.mayAccess(event.key)) continue;
     const next = monitor.record(histories, event);
     if ('property' in next)
       throw notExplorable('the run', `its history already violates ${next.property}; choose an earlier event`);

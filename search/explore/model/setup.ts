@@ -3,9 +3,13 @@ import {
   UsageError,
   type Exploration,
   type Micros,
+  type Plain,
   type Protocol,
   type SimulationConfig,
 } from '../../../engine/index.js';
+import { requestsOf } from '../../../engine/clients/requests-of.js';
+import { mentions } from '../../../engine/clients/template.js';
+import { nodeNames } from '../../../engine/nodes/node-names.js';
 import { Interner } from '../../../engine/kernel/interner.js';
 import { setUpNodes } from '../../../engine/nodes/node-setup.js';
 import type { NodeTable } from '../../../engine/nodes/nodes.js';
@@ -15,6 +19,7 @@ import { simulationConfig } from '../../../harness/run/run.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
 import { allowedFaults } from '../../../harness/swarm/allowed-faults.js';
 import type { Bounds, ExploredFaultKind } from './limits/bounds.js';
+import type { PausedWorkload } from './paused-workload.js';
 import { startsTwins } from '../../../engine/byzantine/twin-names.js';
 import { byzantineLimits } from '../../../harness/swarm/byzantine-limits.js';
 
@@ -39,6 +44,15 @@ export interface Setup {
   readonly delayUsMax: Micros | null;
   /** The clock readings of a paused run that the model continues; null for a model that starts at time 0. */
   readonly origin: ClockOrigin | null;
+  /** The work that the clients of that run have left. */
+  readonly pausedWorkload: PausedWorkload | null;
+}
+
+/** The facts about a paused run that are the same in all states of its model. */
+export interface PausedSetup {
+  readonly config: SimulationConfig;
+  readonly origin: ClockOrigin;
+  readonly workload: PausedWorkload;
 }
 
 /** The number of nodes in the scenario, from which the model's may differ. */
@@ -61,18 +75,19 @@ const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 
 const LOWEST: Readonly<Record<string, number>> = { nodes: 1, attempts: 1, choices: 2 };
 /** The slots of a model grow with the square of its nodes, so a larger one takes too long even to build. */
 const HIGHEST = { nodes: 100, clients: 100, attempts: 1_000, choices: 100_000 };
+const FROM_THE_START = { origin: null, pausedWorkload: null };
 const MAY_BE_UNLIMITED = ['faults', 'timeouts', 'messages', 'ticks'];
 
 /**
  * Resolves the bounds, nodes and options of a model.
- * @param paused the configuration and clocks of the run that the model continues
+ * @param paused the run that the model continues
  * @throws UsageError if the scenario cannot be modelled, or if a bound or a declaration is invalid
  */
 export function setUp(
   scenario: Scenario,
   given: Partial<Bounds>,
   bug: string | undefined,
-  paused: { readonly config: SimulationConfig; readonly origin: ClockOrigin } | null,
+  paused: PausedSetup | null,
 ): Setup {
   const protocol = scenario.protocol as Protocol<object>;
   refuseUnsupported(scenario);
@@ -86,7 +101,7 @@ export function setUp(
   const wanted: Bounds = {
     ...defaultBounds(scenario, own, usesConnections),
     ...declared.bounds,
-    nodes: Math.min(ownCount, declaredCount ?? DEFAULT_NODES),
+    nodes: Math.min(ownCount, Math.max(declaredCount ?? DEFAULT_NODES, lastNamedNode(own))),
     ...Object.fromEntries(Object.entries<unknown>(given).filter(([, value]) => value !== undefined)),
   };
   checkBounds(wanted, usesConnections);
@@ -109,8 +124,14 @@ export function setUp(
     usesConnections,
     tickUs,
     delayUsMax,
-    origin: paused?.origin ?? null,
+    ...(paused === null ? FROM_THE_START : { origin: paused.origin, pausedWorkload: paused.workload }),
   };
+}
+
+/** Returns the number of the last node that an option or an argument names. Handlers may send messages to it. */
+function lastNamedNode({ nodes, options, clients, script = [] }: SimulationConfig): number {
+  const values = [options ?? {}, ...[...requestsOf(clients?.operations), ...script].map(({ args }) => args)] as Plain;
+  return 1 + nodeNames(nodes).findLastIndex((node) => mentions(values, node));
 }
 
 function clockOf({ clock }: Exploration<object>): Pick<Setup, 'tickUs' | 'delayUsMax'> {

@@ -19,6 +19,9 @@ export function obstaclesOf({ setup, nodes, parts }: ExploredModel, reached: Rea
     ...goalsIn(setup, reached.goals.neverRegained).map(
       (name) => `no step within the bounds reaches the goal "${name}" (try --bound timeouts=unlimited)`,
     ),
+    ...(setup.pausedWorkload?.overlapping ?? []).map(
+      (client) => `${client} has several open requests, and the search follows only the latest`,
+    ),
     nodes.unstartable && `a bound or the constraint keeps ${nodes.unstartable} from starting`,
   ].filter((one) => one !== undefined);
 }
@@ -128,10 +131,14 @@ function faultCaveats(scenario: Scenario): (string | false)[] {
   ];
 }
 
-function clientCaveats({ setup: { config, bounds }, workload }: ExploredModel): (string | false)[] {
-  if (workload.templates.length === 0 || bounds.requests === 0) return [];
+function clientCaveats({ setup: { config, nodes }, workload }: ExploredModel): (string | false)[] {
+  if (!workload.hasRequests) return [];
+  const { length: keys } = workload.keys;
+  const absent = (config.script ?? []).flatMap(({ target }) => target ?? []).filter((node) => nodes.index(node) < 0);
   return [
-    !workload.isScript && (config.clients?.keys ?? 1) > 1 && 'clients use one key',
-    !workload.isScript && (config.script ?? []).length > 0 && "the scenario's script is not run",
+    workload.kinds.size > 0 &&
+      (config.clients?.keys ?? 1) > keys &&
+      `clients use ${keys === 1 ? 'one key' : `${keys} keys`}`,
+    absent.length > 0 && `the script's requests for ${[...new Set(absent)].join(', ')} go to other nodes`,
   ];
 }

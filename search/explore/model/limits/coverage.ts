@@ -47,7 +47,7 @@ export interface ModelCoverage {
 /** Returns the reason why a client that waits forever is not reported, or null. */
 export function whyNoDeadlockCheck({ setup, workload }: ExploredModel): string | null {
   if (setup.origin !== null) return 'earlier faults of the run may have left a request unanswered';
-  if (workload.templates.length === 0 || setup.bounds.requests === 0) return 'no client makes a request';
+  if (!workload.hasRequests) return 'no client makes a request';
   return setup.declared.unchecked?.[DEADLOCK] ?? null;
 }
 

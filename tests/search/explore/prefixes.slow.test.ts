@@ -173,3 +173,15 @@ it.each(cases)('$name, over a $transport', ({ name, transport }) => {
   }
   expect(searched).toBeGreaterThan(SEEDS);
 });
+
+it('proves nothing from a state in which a client has several open requests', () => {
+  const obstaclesWith = (load: object): readonly string[] => {
+    const clients = { count: 1, operations: [{ request: 'read' }], ...load };
+    const fields = { name: 'store', summary: 'A test.', nodes: NODES, until: '400ms', clients };
+    const scenario = defineScenario({ protocol: storeWith('datagram'), ...fields } as never);
+    const from = pausedAt(scenario, startingRepro(scenario, {}, undefined), 20);
+    return buildModel(scenario, { from }).coverage().obstacles;
+  };
+  expect(obstaclesWith({ rate: 10_000 })).toEqual([expect.stringContaining('c1 has several open requests')]);
+  expect(obstaclesWith({ think: '1ms' })).toEqual([]);
+});

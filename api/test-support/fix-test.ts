@@ -1,7 +1,7 @@
 import { originOf, originText } from '../../diagnosis/repro/origin.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import type { NotChecked } from '../../engine/index.js';
-import { withSettings, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { searchVerdict } from '../../report/text/fix-search-lines.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import type { FixHost } from '../../search/fixes/confirm-fix.js';
@@ -34,7 +34,7 @@ export interface FixOptions {
  */
 export async function testFix(written: Scenario, saved: Repro, runs: number, advice: Advice): Promise<void> {
   const repro = { ...saved, settings: withCurrentRules(saved.settings) };
-  const shared = withSettings(written, fieldSettings(repro.settings));
+  const shared = await applySettings(written, fieldSettings(repro.settings));
   const comparison = await compareModules(shared, { bug: repro.bug, repro, mayBeConfigured: true });
   const hostFor = async (searched: Repro): Promise<FixHost> =>
     localFixHost(await applySettings(written, searched.settings ?? {}), searched, (run) => simulate(shared, run));

@@ -51,24 +51,34 @@ function plainMap(entries: readonly EdnEntry[]): Value {
 
 /** Serializes a value as EDN, restoring the sets, tags and maps that `plain` encoded. */
 export function writeEdn(value: Value): string {
+  return write(value, false);
+}
+
+/** Like `writeEdn`, but a map keeps its encoding as `{"#map" […]}`, because EDN does not tell it from a record. */
+export function writeExactEdn(value: Value): string {
+  return write(value, true);
+}
+
+function write(value: Value, keepsMaps: boolean): string {
+  const each = (part: Value): string => write(part, keepsMaps);
   if (value === null) return 'nil';
   // EDN supports every escape that JSON uses, including \uXXXX for control characters.
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number') return ednNumber(value);
   if (typeof value !== 'object') return String(value);
-  if (isList(value)) return `[${value.map(writeEdn).join(' ')}]`;
+  if (isList(value)) return `[${value.map(each).join(' ')}]`;
   const set = value['#set'];
   const map = value['#map'];
   const size = Object.keys(value).length;
-  if (size === 1 && set !== undefined && isList(set)) return `#{${set.map(writeEdn).join(' ')}}`;
-  if (size === 1 && map !== undefined && isList(map) && map.every((pair) => isList(pair) && pair.length === 2)) {
-    return `{${map.map((pair) => (pair as readonly Value[]).map(writeEdn).join(' ')).join(', ')}}`;
+  if (size === 1 && set !== undefined && isList(set)) return `#{${set.map(each).join(' ')}}`;
+  const isMap = size === 1 && map !== undefined && isList(map) && !keepsMaps;
+  if (isMap && map.every((pair) => isList(pair) && pair.length === 2)) {
+    return `{${map.map((pair) => (pair as readonly Value[]).map(each).join(' ')).join(', ')}}`;
   }
   const tag = value['#tag'];
-  if (size === 2 && typeof tag === 'string' && value['value'] !== undefined)
-    return `#${tag} ${writeEdn(value['value'])}`;
+  if (size === 2 && typeof tag === 'string' && value['value'] !== undefined) return `#${tag} ${each(value['value'])}`;
   return `{${Object.entries(value)
-    .map(([key, item]) => `${writeEdn(key)} ${writeEdn(item)}`)
+    .map(([key, item]) => `${each(key)} ${each(item)}`)
     .join(', ')}}`;
 }
 

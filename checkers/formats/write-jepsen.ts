@@ -1,7 +1,7 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import { encodePlain } from '../history/plain-values.js';
 import { isList } from '../values.js';
-import { writeEdn } from './edn-value.js';
+import { writeEdn, writeExactEdn } from './edn-value.js';
 import { writesKeysAsPairs } from './independent-keys.js';
 import { NS_PER_US } from './jepsen.js';
 
@@ -40,8 +40,8 @@ export function jepsenLine(event: HistoryEvent, independent = false): string {
     ...commonFields(event, independent),
     ...(event.error === undefined ? [] : [`:error ${writeEdn(event.error)}`]),
     ...(event.node === undefined ? [] : [`:node ${writeEdn(event.node)}`]),
-    ...(event.args === undefined ? [] : [`:args ${writeEdn(encodePlain(event.args))}`]),
-    ...(event.reply === undefined ? [] : [`:reply ${writeEdn(encodePlain(event.reply))}`]),
+    ...(event.args === undefined ? [] : [`:args ${writeExactEdn(encodePlain(event.args))}`]),
+    ...(event.reply === undefined ? [] : [`:reply ${writeExactEdn(encodePlain(event.reply))}`]),
     ...(event.run === undefined ? [] : [`:run ${writeEdn(event.run)}`]),
   ];
   return `{${fields.join(', ')}}`;

@@ -83,7 +83,7 @@ export class HistoryView {
     for (const name of names) if (!used.includes(name)) this.doubts.noteIgnored(event, name, args[name], request);
     const [first] = used;
     if (first === undefined) return null;
-    if (used === takes) return used.map((name) => this.plain(args[name]));
+    if (used === takes) return used.map((name) => this.operand(event, args[name]));
     if (first === 'value') return this.plain(args[first]);
     if (used.length === 1 && takes !== 'record' && typeof takes === 'string') {
       this.wrappers.add(first);
@@ -91,7 +91,15 @@ export class HistoryView {
       return this.plain(args[first]);
     }
     if (takes === 'value' || takes === 'name') this.doubts.noteRecord(event, used);
+    else if (used.length === 1 && isRecord(args[first])) this.doubts.noteWrapped(event, first);
     return this.plain(Object.fromEntries(used.map((name) => [name, args[name]])));
+  }
+
+  /** After `write { item: 2 }`, `$seen` is that record, which a store of bare values would not match. */
+  private operand(event: HistoryEvent, value: unknown): Value {
+    const wrapper = isRecord(value) ? Object.keys(value).find((name) => this.wrappers.has(name)) : undefined;
+    if (wrapper !== undefined) this.doubts.noteWrapped(event, wrapper);
+    return this.plain(value);
   }
 
   private completion(

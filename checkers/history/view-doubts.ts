@@ -43,6 +43,7 @@ export class ViewDoubts {
   private readonly results: HistoryEvent[] = [];
   private record: { readonly event: HistoryEvent; readonly names: readonly string[] } | undefined;
   private refusal: HistoryEvent | undefined;
+  private wrapped: Doubt | undefined;
 
   constructor(
     private readonly signature: Signature,
@@ -72,6 +73,12 @@ export class ViewDoubts {
     this.record ??= { event, names };
   }
 
+  /** Notes a record with the one field `name`, which may be part of the value or only its label. */
+  noteWrapped(event: HistoryEvent, name: string): void {
+    const message = `in the arguments of ${event.f}, ${name} may be part of the value, or its name`;
+    this.wrapped ??= { problem: problemAt(event, message, 'an argument named value', `Rename ${name}.`) };
+  }
+
   noteResult(event: HistoryEvent): void {
     this.results.push(event);
   }
@@ -87,6 +94,7 @@ export class ViewDoubts {
       ...[...this.uses].flatMap(([name, use]) => argumentDoubt(name, use) ?? []),
       ...this.recordDoubts(),
       ...this.refusalDoubts(),
+      ...(this.wrapped === undefined ? [] : [this.wrapped]),
     ];
   }
 

@@ -13,7 +13,7 @@ export type OnlineAnswer = 'ok' | 'violation' | 'gave-up';
 
 /** The options of `OnlineLinearizability`. */
 export interface OnlineOptions {
-  /** The maximum number of configurations to try for one key at one event. Defaults to 2,000. */
+  /** The maximum number of configurations to try for one key at one event, and of states in each. Defaults to 2,000. */
   readonly configurationsMax?: number;
 }
 
@@ -257,7 +257,9 @@ class OnlineObject {
 
   private stepped(states: States, { operation, phase }: Pending): States {
     const { model } = this;
-    if (phase !== 'returned' && isPure(model, operation)) return states;
+    // The states of a nondeterministic model can multiply with every step.
+    if (states.size > this.configurationsMax) this.giveUp();
+    if (this.gaveUp || (phase !== 'returned' && isPure(model, operation))) return states;
     const rule = model.rule(operation.f)!;
     // A pending update may turn out to have no effect, like a rejected compare-and-set.
     const after: unknown[] = phase === 'open' ? [...states.values()] : [];

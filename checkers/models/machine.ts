@@ -4,7 +4,7 @@ import { argumentsOf } from '../history/history-view.js';
 import type { Operation } from '../history/operation.js';
 import { copyOf, encodePlain } from '../history/plain-values.js';
 import { OWN_REQUEST } from '../history/signature.js';
-import { sameValue, showExactly, showValue } from '../values.js';
+import { isValueRecord, sameValue, showExactly, showValue } from '../values.js';
 import type { OperationRule } from './model.js';
 import { thrownByModel } from './own-steps.js';
 
@@ -79,11 +79,19 @@ function ruleOf<State>(name: string, machine: MachineDefinition<State>, request:
   };
 }
 
-function fits(reply: unknown, { outcome, args, input, output }: Operation): boolean {
+function fits(reply: unknown, operation: Operation): boolean {
+  const { outcome, output } = operation;
   if (outcome !== 'ok') return false;
-  // In Jepsen's histories, an update without a result repeats its argument.
-  if (args === undefined && reply === undefined && sameValue(output, input)) return true;
+  if (reply === undefined && repeatsItsArgument(operation)) return true;
   return reply === output || sameValue(encodePlain(reply), encodePlain(output));
+}
+
+/** In Jepsen's histories, an update without a result completes with its own argument. */
+function repeatsItsArgument({ args, key, input, output }: Operation): boolean {
+  if (args !== undefined) return false;
+  // Without `byKey`, the key has moved into the input.
+  const keyUsed = key ?? (isValueRecord(input) ? input['key'] : undefined);
+  return sameValue(argumentsOf(args, keyUsed, output) as Value, argumentsOf(args, key, input) as Value);
 }
 
 function describe({ f, key, input, outcome, output, error }: Operation): string {

@@ -15,8 +15,10 @@ type StepInput = readonly [id: number, input: Value];
 const BEGINS = ' begins';
 const ENDS = ' ends';
 
-const hasSpans = ({ operations }: AnyModel): boolean =>
-  Object.values(operations).some((rule) => rule.begin !== undefined);
+/** True if the model has interval-sequential operations. */
+export function hasSpans({ operations }: AnyModel): boolean {
+  return Object.values(operations).some((rule) => rule.begin !== undefined);
+}
 
 /**
  * Splits each interval-sequential operation into two single-step operations with the same `id`. Other operations are

@@ -26,6 +26,7 @@ export const kafka: Workload = eachKey({
     assign: SELECTION,
     subscribe: SELECTION,
   }),
+  followsClients: true,
   finalRequests: [
     { request: 'assign', args: { value: ['$key'] } },
     { request: 'poll', args: [['poll']] },

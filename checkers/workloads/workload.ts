@@ -36,6 +36,12 @@ export interface Workload<Options extends object = object> {
    * @internal
    */
   readonly needsLostReplies?: boolean;
+  /**
+   * True if an operation continues from the earlier ones of its process.
+   *
+   * @internal
+   */
+  readonly followsClients?: boolean;
   /** If reads may be stale: the anomaly that shows that the final reads were still stale. */
   readonly divergence?: string;
   /**

@@ -31,7 +31,7 @@ export function addCheck(program: Command, context: CommandContext, done: (code:
     .optionsGroup(COMMON_OPTIONS)
     .option(
       '-m, --model <name>',
-      'data model (see `splitbrain list`); not needed for transactions or Jepsen test folders',
+      'data model (see `splitbrain list`), or a file that exports one; not needed for transactions, Jepsen test folders or the history of a run',
     )
     .option(
       '-c, --consistency <level>',

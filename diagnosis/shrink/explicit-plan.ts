@@ -7,7 +7,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { descriptionOf } from '../../harness/description/system-description.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
-import { historyCheckOf } from '../../harness/check/history/history-checks.js';
+import { checkWithReads } from '../../harness/check/history/history-checks.js';
 import { checkRunHistory } from '../../harness/check/history/run-history.js';
 import { isAboutService } from '../../harness/check/liveness.js';
 import { beforeFinalReads, finalReadsOf } from '../../harness/run/final-reads.js';
@@ -202,7 +202,7 @@ function finalReadsIn(run: ScenarioRun): FinalReads | false | undefined {
   const { scenario, runtimeVersion } = run;
   const finalReads = finalReadsOf(scenario, runtimeVersion);
   // A plan names no planner, so it would otherwise gain the reads that an earlier planner omits.
-  const mayGainReads = scenario.finalReads === false || historyCheckOf(scenario)?.divergence !== undefined;
+  const mayGainReads = scenario.finalReads === false || checkWithReads(scenario)?.divergence !== undefined;
   if (finalReads === undefined) return mayGainReads ? false : undefined;
   return needsFinalReads(run) && finalReads;
 }
@@ -212,7 +212,7 @@ function needsFinalReads({ scenario, result, violations: [first] }: ScenarioRun)
   if (result.finalPhase === undefined) return false;
   if (first === undefined) return true;
   if (first.evidence === undefined) return (first.time ?? 0) > result.finalPhase.from;
-  const check = historyCheckOf(scenario);
+  const check = checkWithReads(scenario);
   // Without final reads, a check of convergence would take any stale read for the failure.
   if (check === undefined || check.divergence !== undefined) return true;
   const workload = beforeFinalReads(result);

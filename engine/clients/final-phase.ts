@@ -165,9 +165,15 @@ export class FinalPhase {
     const { config, kernel } = this;
     const { answered, readsFrom } = this.result!;
     const pause = config.pauses[this.rounds];
-    if (pause === undefined || answered === 0 || config.hasConverged(this.parts.clients.history, readsFrom!))
-      this.end();
+    if (pause === undefined || answered === 0 || this.hasConverged(readsFrom!)) this.end();
     else this.later(kernel.now + pause, 0, () => this.beginRound());
+  }
+
+  private hasConverged(since: Micros): boolean {
+    const { config, kernel } = this;
+    const { convergingPart: part } = config;
+    const histories = part === undefined ? [this.parts.clients.history] : kernel.boundaries!.historiesOf(part);
+    return histories.every((history) => config.hasConverged(history, since));
   }
 
   private nextAttempt(waitingSince: Micros): Micros {

@@ -46,6 +46,8 @@ export interface FinalPhaseConfig extends FinalReads {
   readonly pauses: readonly Micros[];
   /** True if every client must read. Otherwise, it is enough that each node is read. */
   readonly needsEveryClient: boolean;
+  /** The part whose calls show whether its replicas agree. Default: the clients' history does. */
+  readonly convergingPart?: string | undefined;
   /** True if no further round is needed after the one that began at `since`. */
   hasConverged(history: readonly HistoryEvent[], since: Micros): boolean;
   /** True if a request may change its keys, so that they must be read. */

@@ -2,19 +2,21 @@ import type { HistoryEvent } from '../history.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
-/** A reply that a node has sent, whether or not it arrived. */
-export interface SentReply {
+/** A reply that a node has given, whether or not it arrived. */
+export interface NodeReply {
   readonly value: Plain;
   readonly time: Micros;
   /** The number of history events and replies before this one. */
   readonly position: number;
+  /** True while it waits for a sync. If the node crashes meanwhile, the operation may be undone. */
+  isHeld: boolean;
 }
 
 /** The nodes' side of one operation. */
 export interface RequestFate {
   /** The number of attempts that reached a handler, and were neither redirected nor refused. */
   accepted: number;
-  readonly replies: SentReply[];
+  readonly replies: NodeReply[];
 }
 
 /** Records what became of each request, which its client may never learn. It only observes, and is not in the digest. */
@@ -45,8 +47,14 @@ export class RequestFates {
     if (fate !== undefined) fate.accepted--;
   }
 
-  replied(ref: string, value: Plain, time: Micros): void {
-    this.fateOf(ref)?.replies.push({ value: value ?? null, time, position: this.count++ });
+  replied(ref: string, reply: Omit<NodeReply, 'position'>): void {
+    this.fateOf(ref)?.replies.push({ ...reply, position: this.count++ });
+  }
+
+  /** Notes that the sync for which an answer has waited is complete. */
+  released(ref: string): void {
+    const reply = this.fateOf(ref)?.replies.at(-1);
+    if (reply !== undefined) reply.isHeld = false;
   }
 
   /** A ref such as `c3#17.1` ends with the number of its attempt. */

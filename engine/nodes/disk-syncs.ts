@@ -152,12 +152,17 @@ export class DiskSyncs {
   }
 
   private release(node: Endpoint, outboxes: readonly HeldOutbox[], event: EventId): void {
+    const { kernel } = this;
     const sendAll = (): void => {
-      for (const outbox of outboxes) for (const send of outbox.sends) this.sender.sendSynced(node, send, outbox.event);
+      for (const outbox of outboxes)
+        for (const send of outbox.sends) {
+          if (send.to >= this.nodes.count) kernel.fates?.released((send.body as { readonly ref: string }).ref);
+          this.sender.sendSynced(node, send, outbox.event);
+        }
     };
     // On a slow node, the messages leave with those of the running handler, and do not wait in its queue a second time.
     if (this.sender.isDelayed(node) && !this.nodes.isPaused(node)) sendAll();
-    else this.kernel.inTurn(node, event, sendAll);
+    else kernel.inTurn(node, event, sendAll);
   }
 
   /** Checks the invariants after a sync, unless `onDisk.synced` runs at once. The sync is then a part of that step. */

@@ -170,7 +170,7 @@ export class StepEffects {
           ? { ref, to: body }
           : { ref, reason: body };
     if (kind === EFFECT.reply) kernel.boundaries?.replied(node, ref);
-    if (kind === EFFECT.reply) kernel.fates?.replied(ref, body, kernel.now);
+    if (kind === EFFECT.reply) kernel.fates?.replied(ref, { value: body ?? null, time: kernel.now, isHeld: waits });
     else if (kind !== EFFECT.unknown) kernel.fates?.turnedAway(ref);
     if (kind === EFFECT.unknown && caller >= kernel.nodes.count && this.handlers.isHandlingMessage)
       kernel.declinedRefs.add(ref);

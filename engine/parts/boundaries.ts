@@ -197,6 +197,14 @@ export class Boundaries {
     }
   }
 
+  /** Returns the calls that each copy of a part has received so far. */
+  historiesOf(part: string): History[] {
+    const copies = this.layout.parts.flatMap(({ name, copies: own }) => own.map(() => name));
+    const historyOf = (copy: number): History =>
+      boundaryHistory(this.entries?.filter(({ group }) => group === copy) ?? []);
+    return copies.flatMap((name, copy) => (name === part ? [historyOf(copy)] : []));
+  }
+
   finish(): PartResult[] {
     // Copy the lists, because a live run may be rewound before the histories are read.
     const entries = this.entries?.slice() ?? [];

@@ -1,6 +1,13 @@
 import { HistoryError, type Judgement } from '../../checkers/index.js';
 import { nothingCompared } from '../../checkers/verdict/undecided.js';
-import { UsageError, type History, type PartResult, type RunResult, type Violation } from '../../engine/index.js';
+import {
+  UsageError,
+  type History,
+  type PartResult,
+  type ProcessId,
+  type RunResult,
+  type Violation,
+} from '../../engine/index.js';
 import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -46,7 +53,8 @@ export function checkBoundary(
   const copies =
     check === undefined
       ? checkGuaranteed(part, calls, scenario, result, evidence)
-      : [...calls.histories()].map(([copy, history]) => {
+      : [...calls.histories()].map(([copy, own]) => {
+          const history = mixesClients(name, scenario) ? withProcessPerCall(own) : own;
           const judgement = withLocation(name, copy, () =>
             checkRunHistory(check, history, result, evidence, needsQuietPeriod),
           );
@@ -57,6 +65,19 @@ export function checkBoundary(
       ? { ...one, judgement: { ...nothingCompared(one.judgement, INCOMPLETE), breaches: [] } }
       : one,
   );
+}
+
+/** True if a part's check follows each client, but another part makes the calls for all of them. */
+export function mixesClients(part: string, scenario: Scenario): boolean {
+  return historyCheckOf(scenario.parts![part]!)?.followsClients === true && part !== entryOf(scenario).name;
+}
+
+function withProcessPerCall(history: History): History {
+  const calls = new Map<ProcessId, number>();
+  return history.map((event) => {
+    if (event.type === 'invoke') calls.set(event.process, event.index);
+    return { ...event, process: calls.get(event.process)! };
+  });
 }
 
 function checkGuaranteed(

@@ -99,7 +99,7 @@ export function historyCorruptions(check: HistoryCheck, passed: readonly PassedH
         isIncidental: !operationsOf(history).some(check.isUpdate),
         lesser: {
           copies: copies((one) => check.lesserCorruptions?.(one) ?? []),
-          gap: { check: 'lost updates', reason: 'no read followed a write of its key' },
+          gap: { check: 'lost updates', reason: cause },
         },
       };
     },

@@ -3,7 +3,7 @@ import type { JudgedRun } from '../run/scenario-run.js';
 import { nodesOf } from '../schema/scenario.js';
 import { strictProperty, STUCK, warningKindOf } from '../warnings/warning.js';
 import { exploredProperties } from './explored-run.js';
-import { historyCheckOf } from './history/history-checks.js';
+import { divergingCheck, historyCheckOf } from './history/history-checks.js';
 import { OnlineProperties } from './properties/online-properties.js';
 
 /** True if the violation outlasted a period without faults and requests, which the run itself has added to its plan. */
@@ -13,10 +13,8 @@ export function followsRecovery({ scenario, result }: JudgedRun, { property, evi
 }
 
 /** True if the violation is that something had not happened by the end of the run. */
-export function isLivenessViolation(
-  { scenario, weaker, added, result }: JudgedRun,
-  { property, node }: Violation,
-): boolean {
+export function isLivenessViolation(run: JudgedRun, { property, node }: Violation): boolean {
+  const { scenario, added } = run;
   const { protocol, properties = [] } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
   // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
@@ -28,12 +26,18 @@ export function isLivenessViolation(
   // if the run continued, so it counts as a liveness property.
   if (own.length > 0) return !new OnlineProperties(own, nodesOf(scenario)).names.includes(property);
   if (isAboutService(property)) return true;
-  if (warningKindOf(property) !== undefined) return false;
-  // Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads
-  // cannot be undone, so they are a safety failure.
+  return warningKindOf(property) === undefined && isDivergence(run, property);
+}
+
+/**
+ * Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads cannot
+ * be undone, so they are a safety failure.
+ */
+function isDivergence({ scenario, weaker, result }: JudgedRun, property: string): boolean {
   const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
-  const { divergence, settle } = historyCheckOf(scenario) ?? {};
-  const isAfterFinalReads = result.finalPhase?.isOver === true && property === divergence;
+  const diverging = divergingCheck(scenario, property);
+  const { settle } = diverging ?? historyCheckOf(scenario) ?? {};
+  const isAfterFinalReads = result.finalPhase?.isOver === true && diverging !== undefined;
   return (isAfterFinalReads || settle !== undefined) && pattern === 'Diverged';
 }
 

@@ -4,7 +4,7 @@ import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { editAdvice } from './edit-advice.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { BoundaryJudgement } from './boundaries.js';
+import { mixesClients, type BoundaryJudgement } from './boundaries.js';
 import { checkLimits, conversionLimits, type CheckLimit } from './history/history-limits.js';
 import { historyCheckOf } from './history/history-checks.js';
 import { unknownOptionNodes } from './option-nodes.js';
@@ -21,6 +21,11 @@ export function runLimits(scenario: Scenario, { result, judgement, boundaries }:
   const limits = checkLimits(historyCheckOf(scenario), judgement, result.history);
   for (const { part, history, judgement: own } of boundaries)
     limits.push(...conversionLimits(historyCheckOf(scenario.parts![part]!), own, history));
+  for (const part of Object.keys(scenario.parts ?? {}).filter((name) => mixesClients(name, scenario)))
+    limits.push({
+      check: `the order of each client's calls to ${part}`,
+      reason: 'another part makes them for all clients',
+    });
   // A part counts as checked if one of its copies passed.
   const passed = new Set(boundaries.filter((one) => one.judgement?.verdict === 'ok').map(({ part }) => part));
   for (const { part, judgement: own } of boundaries)

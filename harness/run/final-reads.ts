@@ -129,6 +129,9 @@ export function finalPhaseOf(
     ...(waiting.length > 0 && { recoveryPauses: doublingPauses(recoveryMax, recoveryMax) }),
     needsEveryClient: check?.reads.needsEveryClient === true,
     isUpdate: (request) => !reads.includes(request) && !check?.leaveOut.includes(request),
+    convergingPart: Object.entries(scenario.parts ?? {}).find(
+      ([, part]) => check && historyCheckOf(part) === check,
+    )?.[0],
     hasConverged: (history, since) => hasConverged(check!, history, since),
   };
 }

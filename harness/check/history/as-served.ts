@@ -1,5 +1,5 @@
 import { sameValue } from '../../../checkers/values.js';
-import type { RequestFate, RunFates } from '../../../engine/clients/request-fates.js';
+import type { NodeReply, RequestFate, RunFates } from '../../../engine/clients/request-fates.js';
 import type { History, HistoryEvent, ProcessId, Value } from '../../../engine/history.js';
 
 /** A history as the nodes saw it. */
@@ -19,9 +19,15 @@ interface PlacedEvent {
  * operation ends when its reply is sent. Each change only picks one of the possibilities that the clients' history
  * leaves open, so an order that fits the result also fits that history, and is much easier to find.
  *
- * A violation proves nothing. For example, a node may lose an operation in a crash before its reply has left.
+ * A violation proves nothing. For example, a node may execute a retry again, and reply twice.
+ *
+ * @param fills selects the lost replies to fill in. Default: those that have left their node
  */
-export function asServed(history: History, { byInvocation, positions }: RunFates): ServedHistory {
+export function asServed(
+  history: History,
+  { byInvocation, positions }: RunFates,
+  fills: (reply: NodeReply) => boolean = ({ isHeld }) => !isHeld,
+): ServedHistory {
   const ends = new Map<HistoryEvent, HistoryEvent | undefined>();
   const open = new Map<ProcessId, HistoryEvent>();
   for (const event of history) {
@@ -34,7 +40,8 @@ export function asServed(history: History, { byInvocation, positions }: RunFates
   for (const [invocation, end] of ends) {
     const fate = byInvocation.get(invocation.index);
     if (end !== undefined && end.type !== 'info') events.push(placed(invocation), sentAt(placed(end), fate));
-    else if (fate === undefined || fate.accepted > 0) events.push(placed(invocation), ...lostReply(invocation, fate));
+    else if (fate === undefined || fate.accepted > 0)
+      events.push(placed(invocation), ...completionFor(invocation, fate?.replies.findLast(fills)));
   }
   events.sort((a, b) => a.position - b.position);
   return {
@@ -50,8 +57,12 @@ function sentAt({ event, position }: PlacedEvent, fate: RequestFate | undefined)
   return { event, position: Math.min(position, sent?.position ?? Infinity) };
 }
 
-function lostReply({ args: _, ...invocation }: HistoryEvent, fate: RequestFate | undefined): PlacedEvent[] {
-  const sent = fate?.replies.at(-1);
+/** Selects the replies that carry data, such as a dequeued element, even if a crash may have undone their operation. */
+export function hasData({ value }: NodeReply): boolean {
+  return value !== null && value !== true;
+}
+
+function completionFor({ args: _, ...invocation }: HistoryEvent, sent: NodeReply | undefined): PlacedEvent[] {
   if (sent === undefined) return [];
   const { value: reply, time, position } = sent;
   return [{ event: { ...invocation, type: 'ok', time, value: reply as Value, reply }, position }];

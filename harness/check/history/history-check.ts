@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { AnyModel, Judgement, OnlineAnswer, Operation, StalenessBound } from '../../../checkers/index.js';
 import { viewOf, type ViewedHistory } from '../../../checkers/history/history-view.js';
 import type { Signature } from '../../../checkers/history/signature.js';
+import type { NodeReply } from '../../../engine/clients/request-fates.js';
 import type { FinalRead } from '../../../engine/clients/final-reads-config.js';
 import type { History, HistoryEvent, Micros, Plain, RunResult } from '../../../engine/index.js';
 import type { Path, Problem } from '../../schema/problems.js';
@@ -40,6 +41,8 @@ export interface HistoryCheck {
   readonly isEventual?: boolean;
   /** See `Workload.isEndToEnd`. */
   readonly isEndToEnd?: boolean;
+  /** True if an operation continues from the earlier ones of its client, as the poll of a consumer does. */
+  readonly followsClients?: boolean;
   /** True if each operation is a transaction with a list of steps. */
   readonly isTransactional?: boolean;
   /** True if the scenario asks to stop every run at the first violation. */
@@ -98,7 +101,7 @@ export interface JudgeOptions extends SettlingFacts {
   /** The budget of a search for an order of the operations. */
   readonly stepsMax?: number | undefined;
   /** Returns the history as the nodes saw it, if the run has recorded that. */
-  readonly served?: (() => ServedHistory) | undefined;
+  readonly served?: ((fills?: (reply: NodeReply) => boolean) => ServedHistory) | undefined;
 }
 
 export interface OnlineChecker {

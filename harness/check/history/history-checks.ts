@@ -6,6 +6,7 @@ import { isolationCheck } from './isolation-check.js';
 import { modelCheck } from './model-check.js';
 import { workloadCheck } from './workload-check.js';
 import type { GivenState } from '../../../engine/protocol/given-state.js';
+import { qualified } from '../../../engine/protocol/system-layout.js';
 import { allowsUnknownStart, valuesIn } from './given-values.js';
 
 const KINDS = [modelCheck, isolationCheck, workloadCheck, functionCheck];
@@ -17,6 +18,10 @@ export const historyCheckSchema = z.union(KINDS.map(({ schema }) => schema));
 interface HasCheck {
   readonly check?: Settings | undefined;
   readonly givenState?: GivenState | undefined;
+}
+
+interface HasChecks extends HasCheck {
+  readonly parts?: Readonly<Record<string, HasCheck>> | undefined;
 }
 
 type Settings = z.output<typeof historyCheckSchema>;
@@ -40,11 +45,20 @@ export function historyCheckOf({ check, givenState }: HasCheck): HistoryCheck | 
  * Returns the check that decides the final reads. That is the scenario's own, unless only the check of a part waits for
  * replicas to converge.
  */
-export function checkWithReads(
-  scenario: HasCheck & { readonly parts?: Readonly<Record<string, HasCheck>> | undefined },
-): HistoryCheck | undefined {
+export function checkWithReads(scenario: HasChecks): HistoryCheck | undefined {
   const checks = [scenario, ...Object.values(scenario.parts ?? {})].flatMap((owner) => historyCheckOf(owner) ?? []);
   return checks.find(({ divergence }) => divergence !== undefined) ?? historyCheckOf(scenario);
+}
+
+/** Returns the check, of the scenario or of a part, that reports this property if its replicas never agree. */
+export function divergingCheck(scenario: HasChecks, property: string): HistoryCheck | undefined {
+  const own = historyCheckOf(scenario);
+  if (own?.divergence === property) return own;
+  for (const [name, part] of Object.entries(scenario.parts ?? {})) {
+    const check = historyCheckOf(part);
+    if (check?.divergence !== undefined && qualified(name, check.divergence) === property) return check;
+  }
+  return undefined;
 }
 
 /** Finds mistakes such as an unknown model. `path` leads to the scenario or the part. */

@@ -6,7 +6,7 @@ import { ValueMap } from '../../../checkers/value-map.js';
 import { counted } from '../../../checkers/values.js';
 import type { Doubt } from '../../../checkers/history/view-doubts.js';
 import { isServed } from '../../../engine/clients/is-served.js';
-import type { History, NotChecked } from '../../../engine/index.js';
+import type { History, HistoryEvent, NotChecked } from '../../../engine/index.js';
 import { viewFor, type HistoryCheck } from './history-check.js';
 
 /** The levels that promise nothing except within one client's session. */
@@ -26,7 +26,12 @@ export function checkLimits(
 ): CheckLimit[] {
   if (check === undefined || judgement?.verdict !== 'ok') return [];
   const { history, doubts } = viewFor(check, whole);
-  return [...historyLimits(judgement, history, check.model), ...gapsOf(doubts), ...unspecifiedRefusals(check, history)];
+  return [
+    ...historyLimits(judgement, history, check.model),
+    ...gapsOf(doubts),
+    ...unspecifiedRefusals(check, history),
+    ...retriedRefusals(check, history),
+  ];
 }
 
 /** Returns the requests and arguments that a passing check has not read. */
@@ -49,6 +54,14 @@ function unspecifiedRefusals({ model }: HistoryCheck, history: History): NotChec
   if (refusal === undefined) return [];
   const reason = `${JSON.stringify(refusal.error)} is not among the model's refusals, so it is legal in every state`;
   return [{ check: `the refusals of ${refusal.f}`, reason }];
+}
+
+/** After an attempt without a reply, a refusal may be the effect of that attempt, so the outcome stays unknown. */
+function retriedRefusals({ model, isAnswer }: HistoryCheck, history: History): NotChecked[] {
+  if (model?.definedBy === undefined) return [];
+  const isRefused = ({ type, f, error }: HistoryEvent): boolean => type === 'info' && isAnswer!(f, {}, error ?? '');
+  const reason = 'an earlier attempt may have taken effect; to have them compared, reply with a value in place of fail';
+  return history.some(isRefused) ? [{ check: 'the refusals of retried requests', reason }] : [];
 }
 
 /** Returns the parts of a history that a passing check says nothing about. */

@@ -14,6 +14,7 @@ import { definedFields } from '../../../collections/maps.js';
 import { HistoryView } from '../../../checkers/history/history-view.js';
 import { invoked, completed } from '../../../checkers/history/operation.js';
 import { isModel, isPure, signatureOfModel } from '../../../checkers/models/model.js';
+import { hasSpans } from '../../../checkers/models/steps.js';
 import { checkSingleOperations, type OperationsOptions } from '../../../checkers/verdict/check.js';
 import type { HistoryEvent, Micros, Plain } from '../../../engine/index.js';
 import { duration } from '../../schema/schema-parts.js';
@@ -163,7 +164,7 @@ function corruptionsFor(model: AnyModel): ModelCorruptions {
       if (isOwn) yield* withSwappedReplies(history);
     },
     lesserCorruptions: (history) =>
-      isOwn
+      isOwn || hasSpans(model)
         ? withInventedReply(history)
         : withMisplacedValue(history, (one) => (isUpdate(one) ? model.rule(one.f)!.writes?.(one) : undefined)),
     updateRemovals: (history) => withoutEachRequest(history, mayUpdate, isUpdate),

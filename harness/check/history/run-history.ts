@@ -1,10 +1,9 @@
 import type { Doubt } from '../../../checkers/history/view-doubts.js';
 import { HistoryError, type Judgement } from '../../../checkers/index.js';
-import type { RunFates } from '../../../engine/clients/request-fates.js';
 import type { History, Micros, ProcessId, RunResult } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import { busyFraction } from '../load/cpu-load.js';
-import { asServed, type ServedHistory } from './as-served.js';
+import { asServed } from './as-served.js';
 import { checkedPart, viewFor, type HistoryCheck, type JudgeOptions, type SettlingFacts } from './history-check.js';
 import { quietSince } from './quiet-since.js';
 
@@ -37,7 +36,12 @@ export function checkRunHistory(
 ): Judgement | null {
   const { history, doubts } = viewFor(check, whole);
   const fates = check.usesFates === true && whole === result.history ? result.activity?.fates : undefined;
-  const served = fates && (() => servedPart(check, whole, fates));
+  const served: JudgeOptions['served'] =
+    fates &&
+    ((fills) => {
+      const { history: events, indices } = asServed(whole, fates, fills);
+      return { history: checkedPart(check, events), indices };
+    });
   const { judgement } = judgeWhenSettled(check, { whole, history, result, needsQuietPeriod }, { evidence, served });
   refuseIfDoubtful(doubts, judgement);
   return judgement;
@@ -47,11 +51,6 @@ export function checkRunHistory(
 export function refuseIfDoubtful(doubts: readonly Doubt[], judgement: Judgement | null): void {
   const decisive = doubts.filter(({ isFatal }) => isFatal === true || judgement?.verdict === 'violation');
   if (decisive.length > 0) throw new HistoryError(decisive.map(({ problem }) => problem));
-}
-
-function servedPart(check: HistoryCheck, whole: History, fates: RunFates): ServedHistory {
-  const { history, indices } = asServed(whole, fates);
-  return { history: checkedPart(check, history), indices };
 }
 
 /** One of a run's histories, before and after `checkedPart`. */

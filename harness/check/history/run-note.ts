@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { decodePlain, encodePlain } from '../../../checkers/history/plain-values.js';
 import type { RequestFate, RunFates } from '../../../engine/clients/request-fates.js';
 import type { History, HistoryEvent, RunResult } from '../../../engine/index.js';
+import { hasData } from './as-served.js';
 import { checkedPart, type HistoryCheck } from './history-check.js';
 import { judgeWhenSettled } from './run-history.js';
 
@@ -70,8 +71,9 @@ function unknownOutcomes(events: History, { history, activity }: RunResult): Par
   const note = { neverArrived: [] as number[], lostReplies: [] as [number, unknown][] };
   for (const index of unanswered.values()) {
     const { accepted, replies } = activity.fates.byInvocation.get(index)!;
+    const reply = replies.findLast(hasData);
     if (accepted <= 0) note.neverArrived.push(indices[index]!);
-    else if (replies.length > 0) note.lostReplies.push([indices[index]!, replies.at(-1)!.value]);
+    else if (reply !== undefined) note.lostReplies.push([indices[index]!, reply.value]);
   }
   return note;
 }
@@ -89,7 +91,7 @@ export function fatesOf({ neverArrived = [], lostReplies = [] }: RunNote, histor
   for (const [index, value] of lostReplies)
     byInvocation.set(index, {
       accepted: 1,
-      replies: [{ value: decodePlain(value), time: end, position: position + 1 }],
+      replies: [{ value: decodePlain(value), time: end, position: position + 1, isHeld: false }],
     });
   return byInvocation.size === 0 ? undefined : { byInvocation, positions: [] };
 }

@@ -6,6 +6,7 @@ import { workloadNamed, workloads } from '../../../checkers/workloads/registry.j
 import type { History, Micros } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
+import { hasData } from './as-served.js';
 import { commonFields, REMOVALS, type HistoryCheckKind, type SettlingFacts } from './history-check.js';
 import { withBrokenWatch, withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
 import { quietSince } from './quiet-since.js';
@@ -58,6 +59,7 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
       divergence: workload.divergence,
       settle,
       needsFullRun: settle !== undefined,
+      followsClients: workload.followsClients === true,
       isEndToEnd: workload.isEndToEnd === true,
       needsSharedKey: (request) => workload.reads?.includes(request) === true && !(workload.name in OWN_CORRUPTIONS),
       isUpdate,
@@ -66,7 +68,7 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
         const options = definedFields({ settledAtUs: deadlineOf(settle, facts) });
         const judgement = checkWorkload(history, workload, options);
         if (judgement.verdict !== 'undecided' || facts.served === undefined) return judgement;
-        const served = checkWorkload(facts.served().history, workload, options);
+        const served = checkWorkload(facts.served(hasData).history, workload, options);
         return served.verdict === 'ok' ? served : judgement;
       },
     };

@@ -1,5 +1,5 @@
 import { UsageError, type HostServices } from '../../../engine/index.js';
-import { withSettings } from '../../../harness/index.js';
+import { applySettings } from '../../input/loading/apply-settings.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
 import {
   measureCosts,
@@ -31,7 +31,8 @@ async function measureScenario(
 ): Promise<CapReport> {
   const loaded = await load(target);
   if (loaded.kind === 'experiment') throw new UsageError('cap', `expected a scenario, got the experiment ${target}`);
-  const report = await inMacrotask(() => classifyScenario(withSettings(loaded, settings), seeds, host));
+  const scenario = await applySettings(loaded, settings);
+  const report = await inMacrotask(() => classifyScenario(scenario, seeds, host));
   const words = Object.entries(settings).map(([key, value]) => `${key.replace(/^(env|options)\./, '')}=${value}`);
   return { ...report, configuration: words.join(' ') || report.configuration };
 }

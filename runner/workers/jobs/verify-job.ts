@@ -13,7 +13,7 @@ import { formatFrame } from '../../../engine/stack-frames.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
 import type { VerifyReport } from '../../../report/json/reports.js';
 import { inMacrotask } from '../../../runtime/javascript/process/macrotask.js';
-import { withSettings } from '../../../harness/index.js';
+import { applySettings } from '../../input/loading/apply-settings.js';
 import { verifyInstances, verifyScenario, type Difference } from '../../../search/fuzz/verify.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { locateFrame } from '../../input/loading/user-sources.js';
@@ -35,7 +35,7 @@ export async function executeVerify(
   const loaded = await load(job.target, job.source);
   if (loaded.kind === 'experiment')
     throw new UsageError('verify', `${job.target} is an experiment, but verify needs a scenario`);
-  const scenario = withSettings(loaded, fieldSettings(job.settings));
+  const scenario = await applySettings(loaded, fieldSettings(job.settings));
   // Locating a frame reads the working directory, which is not possible while `process` is disabled.
   const { locate: _, ...services } = host;
   const options = { host: services, ...(job.bug === undefined ? {} : { bug: job.bug }) };

@@ -1,4 +1,4 @@
-import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
+import { divergingCheck } from '../../../harness/check/history/history-checks.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import { descriptionOf } from '../../../harness/description/system-description.js';
 import type { ScenarioRun } from '../../../harness/index.js';
@@ -58,6 +58,8 @@ export function fullPlanOf({ added, frame: { scenario, end } }: WalkPlan): Swarm
 
 /** Replicas that differ at the end of a walk have had no time to converge. */
 function violatesSafety(run: ScenarioRun): boolean {
-  const divergence = historyCheckOf(run.scenario)?.divergence;
-  return run.violations.some((violation) => violation.property !== divergence && !isLivenessViolation(run, violation));
+  return run.violations.some(
+    (violation) =>
+      divergingCheck(run.scenario, violation.property) === undefined && !isLivenessViolation(run, violation),
+  );
 }

@@ -17,7 +17,7 @@ afterAll(() => place.remove());
 
 const markdown = readFileSync(join(root, page), 'utf8');
 const fences = fencesOf(page, markdown);
-const fileName = (fence: Fence): string | undefined => /^\/\/ (notebook\/\S+\.ts)\n/.exec(fence.text)?.[1];
+const fileName = (fence: Fence): string | undefined => /^\/\/ ((?:notebook|bank)\/\S+\.ts)\n/.exec(fence.text)?.[1];
 const protocols = fences.filter((fence) => fileName(fence) === 'notebook/protocol.ts');
 
 /** The changes in the table of "Break it yourself", by the first words of their rows. */

@@ -57,6 +57,12 @@ describe.each(FORMS)('$form', ({ target, evidence }) => {
     await expectStatus(0, 'replay', repro, '--set', 'options.oversell=false');
     await expectStatus(0, 'fuzz', ...target, '--runs', '10');
   });
+
+  it('is explored', async () => {
+    const bounds = ['--bound', 'faults=0'];
+    await expectStatus(0, 'explore', ...target, ...bounds);
+    expect(await expectStatus(1, 'explore', ...target, ...bounds, ...BROKEN)).toMatch(evidence);
+  });
 });
 
 it.each(FORMS.slice(1, 3))('verify and cap accept $form', async ({ target }) => {

@@ -91,7 +91,7 @@ function repeatsItsArgument({ args, key, input, output }: Operation): boolean {
   if (args !== undefined) return false;
   // Without `byKey`, the key has moved into the input.
   const keyUsed = key ?? (isValueRecord(input) ? input['key'] : undefined);
-  return sameValue(argumentsOf(args, keyUsed, output) as Value, argumentsOf(args, key, input) as Value);
+  return sameValue(argumentsOf(args, keyUsed, output ?? null) as Value, argumentsOf(args, key, input) as Value);
 }
 
 function describe({ f, key, input, outcome, output, error }: Operation): string {

@@ -219,7 +219,7 @@ export interface SimulationConfig {
    * Disables the planted bug after the step that contains the event with this id. By default, the bug stays enabled.
    */
   readonly bugUntil?: number;
-  /** The version of the rules by which programs run. Default: the latest. */
+  /** The version of the rules by which a run proceeds. Default: the latest. */
   readonly runtimeVersion?: RuntimeVersion;
   /**
    * Keeps the result of every operation, for a comparison with other runs.

@@ -114,6 +114,7 @@ export type { Action, Fault, FaultDetails, FaultInput, Trigger } from './faults/
 export type { NodeSelector } from './faults/node-selector.js';
 export type { PartitionShape } from './network/partition.js';
 export type { IdleFault } from './faults/idle-fault.js';
+export type { IgnoredField } from './faults/ignored-fields.js';
 export type { Statistics } from './kernel/kernel.js';
 export { choiceKey, type ChoiceLog, type ChoicesOptions } from './random/choices.js';
 export { InternalError, ProtocolFault, ReplayMismatch, UsageError } from './errors.js';

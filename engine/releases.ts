@@ -1,7 +1,7 @@
 /** A version of the planner. */
 export type PlannerVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11;
 
-/** A version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules. */
+/** A version of the rules by which a run proceeds. Repros and traces record it, so that they replay by their own rules. */
 export type RuntimeVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10;
 
 /** The default rules of a release. */

@@ -109,6 +109,10 @@ export interface RunResult {
   readonly struckFaults: readonly Fault[];
   /** The faults in the plan that were never injected. */
   readonly idleFaults: readonly IdleFault[];
+  /** The scripted operations that a finished run never sent. Absent if there are none. */
+  readonly unsentOperations?: readonly ScriptedOperation[];
+  /** The zero-based indices of the entries in `network.links` whose role no node ever had. Absent if there are none. */
+  readonly unmatchedLinks?: readonly number[];
   /**
    * The facts at the end of the workload. Absent if a violation ended it.
    *
@@ -143,6 +147,20 @@ export interface Activity {
   readonly writtenDisks?: readonly WrittenDisk[];
   /** The storage faults that have met a sync, or an unsynced write of a handler. */
   readonly storageFaults?: readonly StorageFault[];
+}
+
+/** @param isFinished false for a run that was cut short, and so says nothing about its script or its links */
+export function unusedPartsOf(
+  system: System,
+  isFinished: boolean,
+): Pick<RunResult, 'unsentOperations' | 'unmatchedLinks'> {
+  if (!isFinished) return {};
+  const unsentOperations = system.clients.unsent;
+  const unmatchedLinks = system.configuredLinks.unmatched();
+  return {
+    ...(unsentOperations.length > 0 && { unsentOperations }),
+    ...(unmatchedLinks.length > 0 && { unmatchedLinks }),
+  };
 }
 
 export function activityOf({ nodes, clients, os, lifecycle, kernel: { fates } }: System): Activity {

@@ -27,7 +27,7 @@ import type { HistoryEvent } from './history.js';
 import type { NodeView, World } from './protocol/node.js';
 import type { Role } from './protocol/protocol.js';
 import { nodeId } from './protocol/shape.js';
-import { activityOf, detachedCopy, type RunResult } from './run-result.js';
+import { activityOf, detachedCopy, unusedPartsOf, type RunResult } from './run-result.js';
 import { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
@@ -378,6 +378,7 @@ export class Simulation {
       strikes: faults.injectionCounts,
       struckFaults: faults.injectedFaults,
       idleFaults: faults.idle(),
+      ...unusedPartsOf(this.system, hasFinalChecks),
       recovery,
       activity: activityOf(this.system),
       trace: kernel.trace,

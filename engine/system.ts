@@ -9,15 +9,15 @@ import type { ClientsConfig } from './clients/clients-config.js';
 import { electionFacts } from './election/election-facts.js';
 import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
-import { kindOf } from './faults/fault.js';
-import { resolveTarget } from './faults/resolve-target.js';
+import { needsDisks } from './faults/fault.js';
 import { withStoredKey } from './faults/target-key.js';
 import { Dispatcher } from './kernel/dispatcher.js';
 import { CALL } from './kernel/events.js';
 import { Interner } from './kernel/interner.js';
 import { Kernel } from './kernel/kernel.js';
 import { Configurations } from './membership/configurations.js';
-import type { NetworkOptions, ScopedRule } from './network/links.js';
+import { ConfiguredLinks } from './network/configured-links.js';
+import type { NetworkOptions } from './network/links.js';
 import { MessageReceiver } from './network/message-receiver.js';
 import { MessageSender } from './network/message-sender.js';
 import { Invariants } from './nodes/invariants.js';
@@ -31,6 +31,7 @@ import { StepRunner } from './nodes/step-runner.js';
 import { Calls } from './parts/calls.js';
 import { isComposed, protocolOfNode, zonesOfParts } from './parts/parts-of.js';
 import { ProgramBridge } from './programs/program-bridge.js';
+import { engineRules } from './programs/runtime-version.js';
 import type { SystemCall } from './programs/system-calls.js';
 import { nodeKindOf } from './protocol/node-kind.js';
 import type { Runtime } from './protocol/runtime.js';
@@ -51,6 +52,7 @@ export class System {
   readonly config: SimulationConfig;
   readonly kernel: Kernel;
   readonly nodes: NodeTable;
+  readonly configuredLinks: ConfiguredLinks;
   readonly sender: MessageSender;
   readonly receiver: MessageReceiver;
   readonly timers: NodeTimers;
@@ -88,6 +90,9 @@ export class System {
     this.runtimes = runtimes;
     const clientNames = interned(Array.from({ length: clientCount(config) }, (_, i) => `c${i + 1}`));
     const zones = config.zones ?? {};
+    const rules = engineRules(config.runtimeVersion);
+    const context = { nodes, clients: clientNames, zones, rules, scope: '' };
+    this.configuredLinks = new ConfiguredLinks(config.network?.links ?? [], context, rules.exactFaults);
     this.kernel = new Kernel(config, this.nodes, clientNames, types, timerNames, this.networkOptions(clientNames));
     const { kernel } = this;
     this.configurations = kernel.configurations = config.membership === undefined ? null : new Configurations(kernel);
@@ -136,6 +141,13 @@ export class System {
     hooks.lifecycle = this.lifecycle;
     hooks.invariants = this.invariants;
     hooks.faults = this.faults;
+    if (this.configuredLinks.canChange) hooks.updateRules = sender.updateRules = () => this.updateLinks();
+  }
+
+  private updateLinks(): void {
+    const { nodes, clientNames: clients, choices, rules, configurations, network } = this.kernel;
+    const context = { nodes, clients, zones: this.config.zones ?? {}, choices, rules, configurations, scope: '' };
+    if (this.configuredLinks.update(network.links, context)) this.sender.rulesChanged();
   }
 
   private setClocks(): void {
@@ -149,14 +161,7 @@ export class System {
   }
 
   private networkOptions(clients: readonly string[]): NetworkOptions {
-    const { links, transport, retransmit, notice: _, ...base } = this.config.network ?? {};
-    const context = { nodes: this.nodes, clients, zones: this.config.zones ?? {}, choices: null as never, scope: '' };
-    const rules = (links ?? []).map(({ from, to, types, ...rule }): ScopedRule => ({
-      ...(from === undefined ? {} : { from: new Set(resolveTarget(from, context)) }),
-      ...(to === undefined ? {} : { to: new Set(resolveTarget(to, context)) }),
-      ...(types === undefined ? {} : { types: new Set(types) }),
-      rule,
-    }));
+    const { links: _, transport, retransmit, notice: __, ...base } = this.config.network ?? {};
     const { ids, groups, count } = this.nodes;
     const { protocol } = this.config;
     const usesConnections = (node: Endpoint): boolean =>
@@ -165,8 +170,9 @@ export class System {
     return {
       usesConnections: firstNodes.some(usesConnections) ? usesConnections : null,
       base,
-      rules,
+      rules: this.configuredLinks.initial,
       retransmit: retransmit ?? RETRANSMIT,
+      exactTraffic: engineRules(this.config.runtimeVersion).exactTraffic,
       arePeers: (from, to) =>
         from < count && to < count && (protocol.system === undefined || groups.of(from) === groups.of(to)),
       endpoints: this.nodes.count + clients.length,
@@ -183,6 +189,7 @@ class PostStepHooks implements StepHooks {
   lifecycle!: Lifecycle;
   invariants!: Invariants;
   faults!: FaultDriver;
+  updateRules: (() => void) | null = null;
 
   constructor(
     private readonly kernel: Kernel,
@@ -197,6 +204,7 @@ class PostStepHooks implements StepHooks {
   afterStep(node: Endpoint, event: EventId): void {
     // Invariants must not see a node that is up although its step has not finished.
     if (this.faults.isInterrupting) this.faults.flush();
+    if (this.updateRules !== null) this.updateRules();
     this.formerLeaders?.afterStep(node, event);
     this.configurations?.afterStep(node, event);
     if (this.invariants.any) this.invariants.afterStep(node, event);
@@ -224,8 +232,7 @@ class PostStepHooks implements StepHooks {
 
 /** Enables simulated disks if the plan contains a disk fault, because perfect disks cannot be damaged. */
 function withDiskIfNeeded(config: SimulationConfig): SimulationConfig {
-  const kinds = (config.faults ?? []).map((fault) => kindOf(fault));
-  const faulty = config.disk === undefined && kinds.some(({ family, needsDisks }) => family === 'disk' || needsDisks);
+  const faulty = config.disk === undefined && (config.faults ?? []).some(needsDisks);
   return faulty ? { ...config, disk: {} } : config;
 }
 

@@ -178,7 +178,7 @@ function textOf(
     ...(RUNTIME_SETTING in settings
       ? flowed(
           'rules',
-          `the programs follow the rules of an earlier release; for fuzz, add --set ${RUNTIME_SETTING}=${scenario.runtimeVersion}`,
+          `the run follows the rules of an earlier release; for fuzz, add --set ${RUNTIME_SETTING}=${scenario.runtimeVersion}`,
           terminal,
         )
       : []),
@@ -186,7 +186,7 @@ function textOf(
     ...(kept === null ? [] : wrapped('kept', kept.split(' '), terminal, ' ')),
   ];
   const reproOfPlan = (plan: Added): Repro => {
-    const version = runtimeVersionOf(scenario, scenario.runtimeVersion, plan);
+    const version = runtimeVersionOf(scenario);
     return reproOf({ scenario, seed, bug, property: undefined, digest: null, ...version }, settings, plan);
   };
   const repro = small?.repro ?? outcome.repro ?? reproOfPlan(added ?? drawSwarm(scenario, seed).added);

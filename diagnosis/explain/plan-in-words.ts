@@ -1,7 +1,7 @@
 import { filledIn } from '../../engine/clients/template.js';
 import { keptInWords } from '../../engine/faults/kinds/reset.js';
 import type { FaultField } from '../../engine/faults/fault-kind.js';
-import { kindOf } from '../../engine/faults/fault.js';
+import { kindOf, repeatsUntilEnd } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type {
@@ -33,8 +33,9 @@ export function faultInWords(fault: Fault): string {
   const later = after === 0 ? '' : `${formatDuration(after)} `;
   const relation = after > 0 ? 'after' : when?.systemCall === undefined ? 'on' : 'at';
   const begins = when === undefined ? timeInWords(at) : `${later}${relation} ${triggerInWords(when)}`;
-  const again =
-    times === 1 ? '' : `, up to ${times} times${every === undefined ? '' : `, every ${formatDuration(every)}`}`;
+  const interval = every === undefined ? '' : `, every ${formatDuration(every)}`;
+  const limited = times === 1 ? '' : `, up to ${times} times${interval}`;
+  const again = repeatsUntilEnd(fault) ? interval : limited;
   const turns = rolling === undefined ? '' : `, one node at a time, ${formatDuration(rolling)} apart`;
   return `${happeningInWords(fault)}, ${begins}${lengthInWords(fault)}${turns}${again}`;
 }

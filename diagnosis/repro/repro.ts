@@ -24,7 +24,7 @@ export interface Repro extends Added {
   readonly seed: string;
   readonly bug?: string;
   readonly settings?: Settings;
-  /** The version of the rules by which programs run. Default: 1, the rules of repros that lack this field. */
+  /** The version of the rules by which a run proceeds. Default: 1, the rules of repros that lack this field. */
   readonly runtimeVersion?: RuntimeVersion;
   /** The platform and the software with which the failure was recorded. */
   readonly recordedWith?: HostEnvironment;

@@ -34,6 +34,7 @@ export class Twins implements TwinControls {
     this.divide(node, peers);
     if (nodes.isUp(twin) && amnesia !== true && options === undefined) return;
     lifecycle.leave(twin, event);
+    lifecycle.outages.reset(twin);
     const runtime = (nodes.runtimes[twin] = nodes.runtimes[node]!);
     nodes.options[twin] = mergedOptions(runtime.protocol, { ...nodes.options[node], ...options });
     nodes.status[twin] = STATUS.unborn;

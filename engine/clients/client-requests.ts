@@ -6,7 +6,6 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { CallOutcome } from '../programs/operating-system.js';
-import { engineRules } from '../programs/runtime-version.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 import type { Plain } from '../protocol/shape.js';
@@ -69,16 +68,18 @@ export class ClientRequests {
     const taped = kernel.walker.tape?.length ?? NONE;
     const fields = { ref, name: request, args, session };
     const signed = open.votes && signAs(client.name, { ...fields, ref: formatRef(client.name, open.sequence, 1) });
+    kernel.walker.bytes = 0;
     const body = withArgumentErrors(() =>
       kernel.copy(signed === null ? fields : { ...fields, signed }, request, () => `the request ${request}`),
     );
     const endpoint = kernel.nodes.count + open.client;
     if (kernel.os === null || nodeKindOf(kernel.nodes.runtimes[open.asked]!.protocol).client === undefined) {
       const type = kernel.types.prefixed(REQUEST_PREFIX, request);
-      this.sender.send(endpoint, open.asked, type, body, taped, ref.length + 16, cause);
+      const bytes = kernel.rules.exactTraffic ? kernel.walker.bytes : ref.length + 16;
+      this.sender.send(endpoint, open.asked, type, body, taped, bytes, cause);
       if (open.votes !== null) {
         for (const peer of kernel.nodes.peersOf(open.asked))
-          this.sender.send(endpoint, kernel.nodes.index(peer), type, body, taped, ref.length + 16, cause);
+          this.sender.send(endpoint, kernel.nodes.index(peer), type, body, taped, bytes, cause);
       }
     } else {
       const complete = (outcome: CallOutcome): void => this.completeLater(open, ref, outcome);
@@ -161,9 +162,9 @@ export class ClientRequests {
 
   /** Programs often answer "not leader" with a plain error, where handlers redirect. */
   private noteRefusal(client: Client, from: Endpoint): void {
-    const { os, config } = this.kernel;
+    const { os, rules } = this.kernel;
     const isFromProgram = from !== NONE && os?.runsOn(from) === true;
-    if (!isFromProgram || !engineRules(config.runtimeVersion).clientsLeaveRefusers) return;
+    if (!isFromProgram || !rules.clientsLeaveRefusers) return;
     if (++client.refusals >= REFUSALS_MAX) client.leader = NONE;
   }
 

@@ -14,6 +14,11 @@ import type { Client } from './open-operation.js';
 import { BY_POLICY, routeOf, type Route } from './script-route.js';
 import type { PlannedRequest, RequestGenerator } from './workload.js';
 
+/** One occurrence of an operation in the script. */
+interface ScriptEntry {
+  readonly scripted: ScriptedOperation;
+}
+
 /** Decides when each client issues an operation: as the script says, in a closed loop or in an open loop. */
 export class ClientScheduler {
   /** True once the final phase has begun. No operation of the script or the workload is issued after that. */
@@ -22,6 +27,10 @@ export class ClientScheduler {
   hasScriptEnded = false;
   /** Called before each scripted operation is issued or queued. */
   onScripted: (() => void) | null = null;
+  /** The entries of the script that have not been sent. */
+  readonly unsent = new Set<ScriptEntry>();
+  /** The sequence number of each client's latest scripted operation. */
+  private readonly latestScripted = new Map<ClientIndex, number>();
   private issued = 0;
   /** True while an open-loop arrival waits for one of the serial clients to become free. */
   private isArrivalWaiting = false;
@@ -44,12 +53,12 @@ export class ClientScheduler {
     if (this.config.operations.length > 0) this.begin();
   }
 
-  /** Issues a scripted operation. A client has one open operation at a time, so the new one may have to wait. */
-  issueScripted(index: ClientIndex, scripted: ScriptedOperation, event: EventId): void {
+  /** Issues a scripted operation. It may have to wait for its client's open operation. */
+  issueScripted(index: ClientIndex, scripted: ScriptedOperation, event: EventId, onSent?: () => void): void {
     this.onScripted?.();
     const client = this.pool.clients[index]!;
     const operation = this.workload.scripted(scripted, client.name);
-    client.queue.push({ operation, route: routeOf(this.kernel, scripted) });
+    client.queue.push({ operation, route: routeOf(this.kernel, scripted), onSent });
     this.nextOfScript(index, event);
   }
 
@@ -71,16 +80,36 @@ export class ClientScheduler {
     const index = this.pool.indexOf(scripted.client);
     routeOf(this.kernel, scripted);
     const at = Math.max(scripted.at, this.kernel.setupEnd);
+    const entry = Object.freeze({ scripted });
+    this.unsent.add(entry);
     this.pool.later(at, 0, CALL.clientAsks, index, (event) => {
-      if (!this.hasScriptEnded) this.issueScripted(index, scripted, event);
+      if (!this.hasScriptEnded) this.issueScripted(index, scripted, event, () => this.unsent.delete(entry));
     });
   }
 
   private nextOfScript(index: ClientIndex, event: EventId): void {
     const client = this.pool.clients[index]!;
-    if (client.open.size > 0 || this.isStopped) return;
+    if (this.isStopped || this.mustScriptWait(index)) return;
     const next = client.queue.shift();
-    if (next !== undefined) this.invoke(index, client.process, next.operation, next.route, event);
+    if (next === undefined) return;
+    next.onSent?.();
+    this.invoke(index, this.freeProcessOf(client), next.operation, next.route, event);
+    this.latestScripted.set(index, client.sequence);
+  }
+
+  /** A client in an open loop may never be idle, so its script waits only for its own previous operation. */
+  private mustScriptWait(index: ClientIndex): boolean {
+    const { open } = this.pool.clients[index]!;
+    const mayOverlap = this.config.rate !== undefined && !this.hasSerialClients && this.kernel.rules.exactTraffic;
+    return mayOverlap ? open.has(this.latestScripted.get(index) ?? NONE) : open.size > 0;
+  }
+
+  private get hasSerialClients(): boolean {
+    return nodeKindOf(this.kernel.config.protocol).hasSerialClients === true;
+  }
+
+  private freeProcessOf({ open, process }: Client): number {
+    return open.size === 0 ? process : this.pool.newProcess();
   }
 
   private begin(): void {
@@ -124,8 +153,7 @@ export class ClientScheduler {
    */
   private arrive(event: EventId): void {
     if (!this.mayIssue()) return;
-    const isSerial = nodeKindOf(this.kernel.config.protocol).hasSerialClients === true;
-    const index = isSerial ? this.anyFreeClient() : this.issued % this.config.count;
+    const index = this.hasSerialClients ? this.anyFreeClient() : this.issued % this.config.count;
     this.isArrivalWaiting = index === undefined;
     if (index === undefined) return;
     this.issueFrom(index, event);
@@ -140,7 +168,7 @@ export class ClientScheduler {
       const client = this.pool.clients[index]!;
       const operation = this.workload.next(client.name, this.pool.phase);
       if (operation === null) continue;
-      const process = client.open.size === 0 ? client.process : this.pool.newProcess();
+      const process = this.freeProcessOf(client);
       return this.invoke(index, process, operation, BY_POLICY, event);
     }
   }

@@ -8,7 +8,6 @@ import { toInteger } from '../random/choices.js';
 import type { NodeSelector } from '../faults/node-selector.js';
 import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 import type { Reader } from './read-round.js';
-import { engineRules } from '../programs/runtime-version.js';
 import { DEFAULT_LATENCY } from '../network/links.js';
 import { meanOf } from '../random/distribution-mean.js';
 import { US_PER_DAY } from '../time.js';
@@ -41,10 +40,9 @@ export class ClientTargets {
     policy: NonNullable<ClientsConfig['target']>,
     zones: Readonly<Record<string, readonly string[]>>,
   ) {
-    const { nodes, clientNames, choices, config, configurations } = kernel;
-    const rules = engineRules(kernel.config.runtimeVersion);
+    const { nodes, clientNames, choices, config, configurations, rules } = kernel;
     this.policy = policy === 'failover' && !rules.clientFailover ? 'pinned' : policy;
-    this.context = { nodes, clients: clientNames, zones, choices, configurations, scope: 'clients' };
+    this.context = { nodes, clients: clientNames, zones, choices, rules, configurations, scope: 'clients' };
     const { groups } = nodes;
     this.everyNode = Array.from({ length: groups.count }, (_, group) => {
       const [from, to] = groups.range(group);

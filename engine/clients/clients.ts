@@ -5,7 +5,6 @@ import type { HistoryEvent } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
-import { engineRules } from '../programs/runtime-version.js';
 import type { StoredState } from '../programs/stored-state.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Plain } from '../protocol/shape.js';
@@ -89,9 +88,9 @@ export class Clients {
       script,
       isOpen,
       (name, client) => kernel.os?.variable(name, client),
-      engineRules(kernel.config.runtimeVersion).keylessSeen && hasKeylessSeen(kernel.config),
+      kernel.rules.keylessSeen && hasKeylessSeen(kernel.config),
       uniqueBaseOf(kernel.config.protocol, kernel.config.runtimeVersion),
-      engineRules(kernel.config.runtimeVersion).textVariables,
+      kernel.rules.textVariables,
     ));
     const { keepsReplies = false, keepsCheckpoints = false, faults = [], protocol } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {
@@ -130,6 +129,11 @@ export class Clients {
   targets(): string[] {
     const { groups, ids } = this.kernel.nodes;
     return this.pool.phase.targets.allowed(groups.ofClient(0)).map((node) => ids[node]!);
+  }
+
+  /** The scripted operations that have not been sent, because their time has not come or their client was busy. */
+  get unsent(): ScriptedOperation[] {
+    return this.scheduler.hasScriptEnded ? [] : [...this.scheduler.unsent].map(({ scripted }) => scripted);
   }
 
   /** Adds an operation to the script. */

@@ -57,7 +57,7 @@ export interface Completion {
 /** A client's state, including its open operations and the last known leader. */
 export interface Client {
   readonly name: string;
-  readonly queue: { operation: PlannedRequest; route: Route }[];
+  readonly queue: { operation: PlannedRequest; route: Route; onSent?: (() => void) | undefined }[];
   process: number;
   sequence: number;
   leader: number;

@@ -4,6 +4,7 @@ import type { PlannedChange } from '../membership/membership-config.js';
 import type { Links } from '../network/links.js';
 import type { Clocks } from '../nodes/clock.js';
 import type { CrashScope, RoleChange } from '../programs/operating-system.js';
+import type { EngineRules } from '../programs/runtime-version.js';
 import type { StartReason } from '../protocol/node.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Distribution } from '../random/distribution.js';
@@ -19,8 +20,9 @@ export type EndFault = ((event: EventId) => void) | null;
  * kernel's configuration is derived from them.
  */
 export interface FaultControls {
+  readonly rules: EngineRules;
   readonly lifecycle: LifecycleControls;
-  readonly nodes: { isUp(node: Endpoint): boolean; readonly incarnation: ArrayLike<number> };
+  readonly nodes: { isUp(node: Endpoint): boolean; hasStarted(node: Endpoint): boolean };
   readonly clocks: Pick<Clocks, 'jump' | 'driftOf'>;
   readonly links: Links;
   readonly layers: FaultLayers;
@@ -31,8 +33,8 @@ export interface FaultControls {
   readonly versions: Readonly<Record<string, Runtime>>;
   /** Sets the drift of a node's clock, and reschedules its timers. */
   readonly setDrift: (node: Endpoint, ppm: number) => void;
-  /** Sends the held messages that no rule holds any more. */
-  readonly releaseHeld: () => void;
+  /** Applies a change of the link rules to the messages that are held, or that wait for bandwidth. */
+  readonly rulesChanged: () => void;
   /** Returns false if the node is no database server that replicates. */
   readonly changeRole: (node: Endpoint, change: RoleChange, event: EventId) => boolean;
   /** Makes a program's next sync of a file fail, if the file's name matches a pattern. */
@@ -56,26 +58,41 @@ interface LifecycleControls {
     unsynced?: UnsyncedWrites,
   ): void;
   join(node: Endpoint, cause: EventId): void;
-  leave(node: Endpoint, cause: EventId): void;
+  leave(node: Endpoint, cause: EventId): EndFault;
+  readonly outages: OutageControls;
   readonly upgrades: {
-    install(node: Endpoint, runtime: Runtime | null, options: object | null, cause: EventId): void;
-    rollBack(node: Endpoint, cause: EventId): void;
+    install(node: Endpoint, runtime: Runtime | null, options: object | null, cause: EventId): EndFault;
+    rollBack(node: Endpoint, cause: EventId): EndFault;
   };
   pause(node: Endpoint, cause: EventId): void;
-  resume(node: Endpoint, cause: EventId): void;
   readonly slow: { set(node: Endpoint, per: 'handler' | 'message', distribution: Distribution | null): void };
   wipe(node: Endpoint, cause: EventId): void;
   spoil(node: Endpoint, how: DiskDamage, noticed: boolean, cause: EventId, field?: string): boolean;
   setFull(node: Endpoint, full: boolean, cause: EventId): void;
   readonly syncs: {
     setSlowSync(node: Endpoint, distribution: Distribution | null): void;
-    hold(node: Endpoint, duration: Micros): void;
+    hold(node: Endpoint, duration: Micros): EndFault;
   };
   readonly shutdowns: {
     begin(node: Endpoint, grace: Micros, cause: EventId, onEnd: (ended: EventId) => void): void;
     restart(node: Endpoint, reason: StartReason, cause: EventId): void;
   };
   connectionsChanged(cause: EventId): void;
+}
+
+/** The reason why a fault keeps a node from running. */
+export type OutageKind = 'crash' | 'shutdown' | 'stop' | 'pause';
+
+/** The active faults from which it follows whether a node is down or paused. */
+export interface OutageControls {
+  /** Keeps a node from starting, or with `pause` from resuming, until the returned function is called. */
+  add(node: Endpoint, kind: OutageKind): NonNullable<EndFault>;
+  /** Makes a node start when its last outage has ended. */
+  startAfterwards(node: Endpoint, reason: StartReason): void;
+  /** Removes the node's outages of these kinds, so that their own ends do nothing. */
+  forget(node: Endpoint, kinds: readonly OutageKind[]): void;
+  /** Lets a node resume or start, as far as its remaining outages allow. */
+  settle(node: Endpoint, event: EventId): void;
 }
 
 /** The ways in which a new twin differs from its original. */
@@ -102,7 +119,7 @@ export class FaultLayers {
     const own = { value };
     stack.push(own);
     return (event) => {
-      const at = this.stacks.get(key) === stack ? stack.indexOf(own) : -1;
+      const at = stack.indexOf(own);
       if (at < 0) return;
       stack.splice(at, 1);
       apply(stack.at(-1)?.value, event);
@@ -111,10 +128,5 @@ export class FaultLayers {
 
   has(key: string): boolean {
     return this.stacks.has(key);
-  }
-
-  /** Forgets the faults on a target, so that their ends do nothing. */
-  clear(key: string): void {
-    this.stacks.delete(key);
   }
 }

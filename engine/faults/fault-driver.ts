@@ -13,45 +13,30 @@ import type { Micros } from '../time.js';
 import type { FaultNote } from '../trace/fault-note.js';
 import { NONE } from '../trace/log.js';
 import { FaultLayers, type FaultControls } from './fault-controls.js';
-import type { NetworkFaultKind, NodeFaultKind, PreparedFault } from './fault-kind.js';
+import type { PreparedFault } from './fault-kind.js';
+import { FaultPreparer, nodesOf, SPARED, type Described, type Injection, type Skipped } from './fault-preparer.js';
 import { FaultPeriods } from './fault-periods.js';
-import { isEndless, kindOf, type Fault, type FaultDetails, type Trigger } from './fault.js';
+import { isEndless, kindOf, repeatsUntilEnd, type Fault, type FaultDetails, type Trigger } from './fault.js';
 import { areAlternatives, MissingRoles, type IdleFault } from './idle-fault.js';
-import { selectorOf, type NodeSelector } from './node-selector.js';
-import { openConnections } from './open-connections.js';
+import { fieldContextOf, ignoredFieldsOf } from './ignored-fields.js';
 import { Operator } from './operator.js';
 import { QuorumLog } from './quorum-log.js';
 import { ascending, resolveTarget, type TargetContext } from './resolve-target.js';
 import { Survival } from './survival.js';
-import { hasTarget, targetOf, targeted, type Targeted } from './target-key.js';
+import { hasTarget, targetOf, targeted } from './target-key.js';
 import { Triggers, type Fired } from './triggers.js';
 import { Twins } from '../byzantine/twins.js';
-import { engineRules } from '../programs/runtime-version.js';
 import type { FaultFamily } from './fault-model.js';
 
-/** One attempt to inject a fault. */
-interface Injection {
-  readonly fault: Fault;
-  /** The attempt's number, which all its events carry. */
-  readonly id: number;
-  readonly cause: EventId;
-  readonly context: TargetContext;
-  readonly message?: Fired['message'];
-  /** True if a majority must stay available. */
-  readonly keepsMajority: boolean;
-  readonly isManual?: boolean;
-  /** Called when the fault has ended, or at once if it has no end. */
-  readonly onEnd?: (() => void) | undefined;
+/** The end of a fault's duration. */
+interface Expiry {
+  readonly at: Micros;
+  readonly expire: () => void;
 }
 
 type Attempt = Omit<Injection, 'id' | 'keepsMajority'> & { readonly interrupted?: Trigger | undefined };
 
-/** The reason for skipping an injection: its selector matched nothing, or no majority would be left. */
-type Skipped = 'unmatched' | 'spared';
-type Described = Pick<PreparedFault, 'sentence' | 'endpoints' | 'resolved' | 'partition'>;
-
 const TIMING: ReadonlySet<string> = new Set(['at', 'when', 'after', 'times', 'every', 'rolling']);
-const SPARED = 'is left out: no majority would be left';
 
 export interface FaultDriverOptions {
   readonly faults: readonly Fault[];
@@ -65,6 +50,7 @@ export interface FaultDriverOptions {
 export class FaultDriver {
   private readonly triggers: Triggers;
   private readonly survival: Survival;
+  private readonly preparer: FaultPreparer;
   private readonly controls: FaultControls;
   private injections = 0;
   /** The plan indices of faults whose time or trigger occurred. */
@@ -92,6 +78,8 @@ export class FaultDriver {
   isInterrupting = false;
   /** The functions with which `heal` ends the active injections, by id. */
   private readonly healers = new Map<number, () => void>();
+  /** The injections whose duration has not passed, by id. */
+  private readonly expiries = new Map<number, Expiry>();
   private stoppedAt: Micros = Infinity;
   private hasScriptEnded = false;
   /** The injections that precede the nodes' `onStart`. */
@@ -108,8 +96,10 @@ export class FaultDriver {
     this.survival = new Survival(kernel, world, lifecycle.shutdowns);
     this.quorum = QuorumLog.of(kernel, world);
     this.operator = new Operator(kernel, lifecycle, sender, this.quorum, options.configurations);
+    this.preparer = new FaultPreparer(kernel, this.survival, this.operator);
     const { nodes, clocks, network } = kernel;
     this.controls = {
+      rules: kernel.rules,
       lifecycle,
       nodes,
       clocks,
@@ -123,7 +113,7 @@ export class FaultDriver {
         clocks.setDrift(node, ppm, kernel.now);
         timers.rescale(node, old);
       },
-      releaseHeld: () => sender.releaseHeld(),
+      rulesChanged: () => sender.rulesChanged(),
       changeRole: (node, change, event) => kernel.os?.changeRole(node, change, event) === true,
       failNextSync: (node, file) => kernel.os?.failNextSync(node, file) ?? null,
       replaceMember: (member, spares, event) => this.operator.replace(member, spares, event),
@@ -190,8 +180,18 @@ export class FaultDriver {
     this.healers.clear();
   }
 
-  /** Returns the faults that were never injected. */
+  /** Returns the faults that were never injected, followed by the fields that have no effect. */
   idle(): IdleFault[] {
+    const { faults } = this.options;
+    const context = fieldContextOf(this.kernel.config);
+    const entry = { came: null, stage: 'field', missing: [], roles: [] } as const;
+    const fields = faults.flatMap((fault, number) =>
+      ignoredFieldsOf(fault, context).map((ignored) => ({ ...entry, fault, number, ignored })),
+    );
+    return [...this.neverInjected(), ...fields];
+  }
+
+  private neverInjected(): IdleFault[] {
     const now = Math.min(this.kernel.now, this.stoppedAt - 1);
     return this.options.faults.flatMap((fault, number) => {
       const waited = this.triggers.of(number);
@@ -213,7 +213,7 @@ export class FaultDriver {
     const kind = kindOf(fault);
     const isAtOnce = (fault.after ?? 0) === 0 && fault.rolling === undefined;
     if (!('begin' in kind && hasTarget(fault)) || kind.kills !== true || !isAtOnce) return [];
-    const asked = this.nodesOf(targetOf(fault), this.context('interruption', subject, NONE));
+    const asked = nodesOf(targetOf(fault), this.context('interruption', subject, NONE));
     return this.names(this.options.survivable ? this.survival.allowed(kind, fault, asked) : asked);
   }
 
@@ -244,10 +244,25 @@ export class FaultDriver {
       if (at === 0 && kindOf(fault).precedesStart === true) this.initial.push(injection);
       else this.begins(at, 0, injection);
     }
+    if (repeatsUntilEnd(fault) && this.kernel.rules.exactFaults) this.repeat(fault, number, first + fault.every!);
   }
 
+  /** Schedules one repetition at a time, because there may be millions. */
+  private repeat(fault: Fault, number: number, at: Micros): void {
+    if (at >= this.kernel.config.until || this.stoppedAt < Infinity) return;
+    this.begins(at, 0, () => {
+      this.repeat(fault, number, at + fault.every!);
+      this.inject({ fault, number, event: 0, subject: NONE, peer: NONE });
+    });
+  }
+
+  /** At one instant, the faults that end do so before the next one begins. Two adjacent outages therefore stay two. */
   private begins(at: Micros, cause: EventId, injection: () => void): void {
-    this.kernel.call(at, cause, CALL.faultBegins, NONE, injection);
+    this.kernel.call(at, cause, CALL.faultBegins, NONE, () => {
+      if (this.kernel.rules.exactFaults)
+        for (const expiry of this.expiries.values()) if (expiry.at <= at) expiry.expire();
+      injection();
+    });
   }
 
   /**
@@ -288,7 +303,7 @@ export class FaultDriver {
     if (this.stoppedAt < Infinity) return;
     this.tried.add(number);
     const context = this.context(`${number + 1}`, subject, peer);
-    const turns = fault.rolling !== undefined && hasTarget(fault) ? this.nodesOf(targetOf(fault), context) : [];
+    const turns = fault.rolling !== undefined && hasTarget(fault) ? nodesOf(targetOf(fault), context) : [];
     if (turns.length === 0) this.injectOnce(number, { fault, cause, context, interrupted, message });
     else this.roll(number, { fault, cause, context }, this.names(turns));
   }
@@ -322,7 +337,7 @@ export class FaultDriver {
     const { fault, id, cause, onEnd } = injection;
     const { kernel, prolonged } = this;
     const kind = kindOf(fault);
-    const prepared = 'prepare' in kind ? this.prepareOnNetwork(kind, injection) : this.prepareOnNodes(kind, injection);
+    const prepared = this.preparer.prepare(injection, (what) => this.record('skipped', injection, what, cause));
     if (typeof prepared === 'string') return prepared;
     const event = this.record('begin', injection, prepared, cause);
     const waitFor = (more: number): number => {
@@ -351,76 +366,14 @@ export class FaultDriver {
     if (isHealed) this.healers.set(id, release);
     if (fault.for !== undefined) {
       if (prolonged.has(id)) waitFor(1);
-      later(fault.for, () => {
-        if (this.hasScriptEnded && injection.isManual !== true) return;
+      const expire = (): void => {
+        if (!this.expiries.delete(id) || (this.hasScriptEnded && injection.isManual !== true)) return;
         if (isHealed ? this.healers.delete(id) : this.stoppedAt === Infinity) release();
-      });
+      };
+      this.expiries.set(id, { at: kernel.now + fault.for, expire });
+      later(fault.for, expire);
     } else if (!prolonged.has(id)) onEnd?.();
     return prepared;
-  }
-
-  private prepareOnNodes(kind: NodeFaultKind, injection: Injection): PreparedFault | Skipped {
-    const { cause, context, keepsMajority } = injection;
-    const selected = this.selectedBy(kind, injection);
-    const fault = selected === undefined ? injection.fault : ({ ...injection.fault, ...selected } as Fault);
-    const target = targetOf(fault as Targeted);
-    const asked = this.nodesOf(target, context);
-    const skip = (sentence: string): EventId =>
-      this.record('skipped', injection, { sentence, endpoints: asked, resolved: {} }, cause);
-    const sentenceOf = (names: readonly string[]): string =>
-      kind.sentence?.(fault, names.join(' ')) ?? `${fault.do} ${names.join(' ')}`;
-    if (asked.length === 0) {
-      skip(`${fault.do}: nobody there to strike`);
-      return 'unmatched';
-    }
-    const nodes = keepsMajority ? this.survival.allowed(kind, fault, asked) : asked;
-    if (nodes.length < asked.length) skip(`${sentenceOf(this.names(asked))} ${SPARED}`);
-    if (nodes.length === 0) return 'spared';
-    const names = this.names(nodes);
-    return {
-      sentence: sentenceOf(names),
-      endpoints: nodes,
-      resolved: targeted({ target: selectorOf(names), ...selected }),
-      begin(event, controls, prolong) {
-        const ends = nodes.map((node) => kind.begin(fault, node, event, controls, prolong));
-        return ends.every((end) => end === null) ? null : (ended) => ends.forEach((end) => end?.(ended));
-      },
-    };
-  }
-
-  /** Returns the kind's own fields that hold selectors, with names in their place. */
-  private selectedBy({ fields }: NodeFaultKind, { fault, context }: Injection): object | undefined {
-    let selected: object | undefined;
-    for (const key in fields) {
-      const selector = fault[key as keyof Fault] as NodeSelector | undefined;
-      if (fields[key]!.type === 'selector' && selector !== undefined)
-        selected = { ...selected, [key]: this.names(resolveTarget(selector, context)) };
-    }
-    return selected;
-  }
-
-  private prepareOnNetwork(kind: NetworkFaultKind, injection: Injection): PreparedFault | Skipped {
-    const { fault, cause, context, keepsMajority } = injection;
-    const prepared = kind.prepare(fault, {
-      select: (target) => resolveTarget(target, context),
-      nameOf: (endpoint) => this.kernel.endpointName(endpoint),
-      originalOf: (endpoint) => context.nodes.originalOf(endpoint),
-      choices: context.choices,
-      scope: context.scope,
-      rules: engineRules(this.kernel.config.runtimeVersion),
-      hasMessage: injection.message !== undefined,
-      connections: () => openConnections(this.kernel, injection.message),
-      planChange: (wanted) => {
-        const planned = this.operator.plan(wanted);
-        return planned === undefined || (keepsMajority && !this.survival.admits(planned.voters)) ? undefined : planned;
-      },
-    });
-    const { partition, resolved, unmatched = false } = prepared;
-    const isSpared = keepsMajority && partition !== undefined && !this.survival.allowsPartition(partition);
-    const sentence = isSpared ? `${prepared.sentence} ${SPARED}` : unmatched;
-    if (sentence === false) return prepared;
-    this.record('skipped', injection, { sentence, endpoints: [], resolved }, cause);
-    return isSpared ? 'spared' : 'unmatched';
   }
 
   private record(phase: 'begin' | 'end' | 'skipped', injection: Injection, what: Described, cause: EventId): EventId {
@@ -448,10 +401,6 @@ export class FaultDriver {
     return note;
   }
 
-  private nodesOf(target: NodeSelector, context: TargetContext): Endpoint[] {
-    return resolveTarget(target, context).filter((index) => index < context.nodes.count && context.nodes.exists(index));
-  }
-
   private names(indices: readonly number[]): string[] {
     return indices.map((index) => this.kernel.endpointName(index));
   }
@@ -462,6 +411,7 @@ export class FaultDriver {
       clients: this.kernel.clientNames,
       zones: this.options.zones,
       choices: this.kernel.choices,
+      rules: this.kernel.rules,
       subject,
       peer,
       scope,

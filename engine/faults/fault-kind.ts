@@ -2,7 +2,6 @@ import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { PlannedChange, WantedChange } from '../membership/membership-config.js';
 import type { OpenConnection } from '../network/connections.js';
 import type { Partition, InjectionContext } from '../network/partition.js';
-import type { EngineRules } from '../programs/runtime-version.js';
 import type { Micros } from '../time.js';
 import type { EndFault, FaultControls } from './fault-controls.js';
 import type { FaultFamily } from './fault-model.js';
@@ -40,7 +39,6 @@ export interface NetworkFaultKind<Fields = object> extends CommonKind<Fields> {
 }
 
 export interface NetworkContext extends InjectionContext {
-  readonly rules: EngineRules;
   /** True if a message has triggered the fault. */
   readonly hasMessage: boolean;
   /** Lists both directions of each open connection, beginning with the one that a fault should prefer. */
@@ -67,6 +65,10 @@ interface CommonKind<Fields> {
   readonly fields: Readonly<Record<keyof Fields, FaultField> & Record<string, FaultField>>;
   /** True if a fault without `for` stays in effect. By default a fault is instantaneous. */
   lasts?(fault: Fields): boolean;
+  /** True if `for` has an effect, although the fault does not last without it. */
+  usesDuration?(fault: Fields): boolean;
+  /** Returns, for each of the kind's own fields that can be without effect, the reason why it is, or false. */
+  ignores?(fault: Fields, context: FieldContext): Readonly<Record<string, string | false>>;
   /** True if the fault ends an earlier one on the same target, as that one's `for` would. */
   undoes?(fault: Fields, earlier: { readonly do: string; readonly name?: string }): boolean;
   /** Set if the kind only brings nodes or links into service, so that it does not count as a fault. */
@@ -92,6 +94,16 @@ interface CommonKind<Fields> {
    * @param rounder returns nearby times with fewer significant digits
    */
   simplify?(fault: Fields, rounder: (us: Micros) => Micros[]): Partial<Fields>[];
+}
+
+/** The facts about a system that decide whether a field has an effect. */
+export interface FieldContext {
+  readonly plan: readonly { readonly do: string; readonly name?: string }[];
+  readonly hasPrograms: boolean;
+  readonly hasDisks: boolean;
+  /** True if some messages between nodes may travel as datagrams, or on connections. */
+  readonly hasDatagrams: boolean;
+  readonly hasConnections: boolean;
 }
 
 export interface FaultField {

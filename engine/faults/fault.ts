@@ -79,7 +79,8 @@ export type Fault = Action & {
   readonly for?: Micros;
   /**
    * The number of injections. A timed fault is repeated at the interval `every`, and a triggered fault is injected once
-   * per trigger event. Selectors are resolved again each time. Default 1.
+   * per trigger event. Selectors are resolved again each time. Default 1, but a timed fault with `every` is repeated
+   * until the run ends.
    */
   readonly times?: number;
   /** The interval between repeated injections of a timed fault. */
@@ -135,6 +136,23 @@ export function mayUpgrade<One extends { readonly do: string }>(
 /** True if the fault stays in effect, and has no duration that ends it. */
 export function isEndless(fault: FaultDetails & { readonly for?: Micros }): boolean {
   return fault.for === undefined && kindOf(fault).lasts?.(fault) === true;
+}
+
+/** True if the fault has an interval, and no limit on its repetitions. */
+export function repeatsUntilEnd({ when, times, every = 0 }: Fault): boolean {
+  return when === undefined && times === undefined && every > 0;
+}
+
+/** Returns the number of injections that a fault plans for a run that ends at `until`. */
+export function timesOf(fault: Fault, until: Micros): number {
+  const { at = 0, after = 0, times = 1, every = 0 } = fault;
+  return repeatsUntilEnd(fault) ? Math.max(1, Math.ceil((until - at - after) / every)) : times;
+}
+
+/** True if the fault has no effect on perfect disks. */
+export function needsDisks(fault: { readonly do: string }): boolean {
+  const kind = kindOf(fault);
+  return kind.family === 'disk' || kind.needsDisks === true;
 }
 
 export function isWipe(fault: FaultDetails): boolean {

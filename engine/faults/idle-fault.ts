@@ -1,8 +1,10 @@
 import type { Fault } from './fault.js';
+import type { IgnoredField } from './ignored-fields.js';
 import { plainEquals } from '../content/plain.js';
 
 /**
- * A fault in the plan that was never injected. This excludes timed faults that were scheduled after the end of the run.
+ * A fault in the plan that was never injected, or a field of a fault that has no effect. This excludes timed faults that
+ * were scheduled after the end of the run.
  */
 export interface IdleFault {
   readonly fault: Fault;
@@ -12,9 +14,10 @@ export interface IdleFault {
   readonly came: number | null;
   /**
    * The reason why the fault was not injected. `waiting`: the trigger never fired. `ahead`: the run ended during the
-   * `after` delay. `nobody`: the selector matched no node.
+   * `after` delay. `nobody`: the selector matched no node. With `field`, the entry is only about `ignored`.
    */
-  readonly stage: 'waiting' | 'ahead' | 'nobody';
+  readonly stage: 'waiting' | 'ahead' | 'nobody' | 'field';
+  readonly ignored?: IgnoredField;
   /** The roles that a fault selector asked for but that no node had at the time. */
   readonly missing: readonly string[];
   /** The roles that the nodes had when a selector failed to match. */

@@ -5,12 +5,12 @@ import type { Plain } from '../protocol/shape.js';
 
 /**
  * Lists both directions of each open connection. The direction of the triggering message comes first. Otherwise, the
- * connections of programs are in order of their last use, latest first, and those of handlers follow.
+ * connections are in order of their last use, latest first. Those of programs precede those of handlers.
  */
 export function openConnections(kernel: Kernel, message: TriggerMessage | undefined): OpenConnection[] {
-  const { os, network } = kernel;
+  const { os, network, rules } = kernel;
   const ofPrograms = (os?.connections(message) ?? []).map((one) => ({ ...one, hold: () => holdPackets(kernel, one) }));
-  const all: OpenConnection[] = [...ofPrograms, ...network.links.connections.list(message)];
+  const all: OpenConnection[] = [...ofPrograms, ...network.links.connections.list(message, rules.exactFaults)];
   const rank = ({ isTrigger, from }: OpenConnection): number => (isTrigger && from === message!.from ? 0 : 1);
   return all.sort((a, b) => rank(a) - rank(b));
 }

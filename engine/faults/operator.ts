@@ -163,7 +163,9 @@ export class Operator {
     const ref = formatRef(kernel.clientNames[client]!, OPERATOR_SEQUENCE, id);
     const type = kernel.types.prefixed(REQUEST_PREFIX, name);
     const taped = kernel.walker.tape?.length ?? NONE;
+    kernel.walker.bytes = 0;
     const body = kernel.copy({ ref, name, args, session: null }, name, () => `the request ${name}`);
-    this.sender.send(kernel.nodes.count + client, node, type, body, taped, ref.length, cause);
+    const bytes = kernel.rules.exactTraffic ? kernel.walker.bytes : ref.length;
+    this.sender.send(kernel.nodes.count + client, node, type, body, taped, bytes, cause);
   }
 }

@@ -19,6 +19,7 @@ import { Boundaries } from '../parts/boundaries.js';
 import type { CallHooks } from '../parts/call-hooks.js';
 import { Cpus } from '../parts/cpus.js';
 import type { OsHooks } from '../programs/os-hooks.js';
+import { engineRules, type EngineRules } from '../programs/runtime-version.js';
 import type { Plain } from '../protocol/shape.js';
 import { EventQueue } from './queue.js';
 import { Recorder } from './recorder.js';
@@ -43,6 +44,7 @@ export interface Statistics {
  */
 export class Kernel {
   private readonly instant = new Float64Array(1);
+  readonly rules: EngineRules;
   readonly choices: Choices;
   readonly network: Network;
   readonly clocks: Clocks;
@@ -106,6 +108,7 @@ export class Kernel {
     readonly timerNames: Interner,
     network: NetworkOptions,
   ) {
+    this.rules = engineRules(config.runtimeVersion);
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
     this.recorded = (config.executionMode ?? config.speed) === 'recorded' || config.trace === 'states';

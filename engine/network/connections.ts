@@ -21,6 +21,8 @@ export interface Connection {
    */
   knownToA: number;
   knownToB: number;
+  /** The position of its latest message among those of all connections, or 0. */
+  lastUse: number;
 }
 
 /** The message that has triggered a fault. Only a run with programs keeps its body. */
@@ -59,6 +61,7 @@ export interface ConnectionSupervisor {
 export class Connections {
   supervisor: ConnectionSupervisor | null = null;
   private readonly all = new Map<string, Connection>();
+  private uses = 0;
 
   /**
    * @param reachable returns true if no active partition blocks the direction
@@ -76,7 +79,7 @@ export class Connections {
     if (known !== undefined) return known;
     const [a, b] = from < to ? [from, to] : [to, from];
     const epoch = FIRST_EPOCH;
-    const connection = { a, b, epoch, open: true, opensAt: undefined, knownToA: epoch, knownToB: epoch };
+    const connection = { a, b, epoch, open: true, opensAt: undefined, knownToA: epoch, knownToB: epoch, lastUse: 0 };
     this.all.set(key, connection);
     const { supervisor } = this;
     if (supervisor !== null && !this.possible(connection)) {
@@ -129,9 +132,18 @@ export class Connections {
     this.supervisor?.gaveUp(connection);
   }
 
-  /** Lists both directions of each open connection. Handlers exchange no bytes, so a reset loses all that is in flight. */
-  list(message: TriggerMessage | undefined): OpenConnection[] {
-    return [...this.all].flatMap(([key, connection]) => {
+  noteUse(connection: Connection): void {
+    connection.lastUse = ++this.uses;
+  }
+
+  /**
+   * Lists both directions of each open connection. Handlers exchange no bytes, so a reset loses all that is in flight.
+   * @param byLastUse true if the connection that was used last comes first, and not the oldest
+   */
+  list(message: TriggerMessage | undefined, byLastUse: boolean): OpenConnection[] {
+    const all = [...this.all];
+    if (byLastUse) all.sort(([, a], [, b]) => b.lastUse - a.lastUse);
+    return all.flatMap(([key, connection]) => {
       const { a, b, open } = connection;
       const isTrigger = message !== undefined && key === keyOf(message.from, message.to);
       const reset = (): void => this.giveUp(connection);

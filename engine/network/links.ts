@@ -84,7 +84,7 @@ export interface Link {
   /** The number of messages held on the link. */
   held: number;
   /**
-   * The number of the most recent `releaseHeld` pass in which a message on this link could not be released. On a
+   * The number of the most recent `rulesChanged` pass in which a message on this link could not be released. On a
    * connection, that pass must also keep holding all later messages, to preserve their order.
    */
   stuckIn: number;
@@ -101,6 +101,8 @@ export interface NetworkOptions {
   readonly rules: readonly ScopedRule[];
   /** For connections: the delay before a lost segment is retransmitted. */
   readonly retransmit: Micros;
+  /** See the runtime's rule of this name. */
+  readonly exactTraffic: boolean;
   /**
    * True for two nodes that exchange protocol messages. Other links carry the requests of a client or of another part,
    * and their replies, which travel as datagrams that are never duplicated.
@@ -265,6 +267,13 @@ export class Links {
     this.onChange?.();
   }
 
+  /** Replaces one of the configuration's rules. */
+  replaceRule(index: number, rule: ScopedRule): void {
+    this.rules[index] = rule;
+    this.rulesVersion = ++this.version;
+    this.onChange?.();
+  }
+
   /** Returns the random stream for one message type on one link. A refined type shares that of its base. */
   stream(label: string, link: Link, type: InternedString, defaultChoice: number): Stream {
     return this.choices.sharedStream(label, this.scopeOf(link.from, link.to, this.types.base(type)), defaultChoice);
@@ -318,6 +327,7 @@ export class Links {
       link.lastArrival = 0;
       // Held messages belong to the broken connection, so messages on the next connection do not wait for them.
       link.held = 0;
+      if (this.options.exactTraffic) link.busyUntil = 0;
     }
   }
 

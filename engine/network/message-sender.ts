@@ -4,6 +4,7 @@ import { PENDING } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { HeldSend } from '../nodes/nodes.js';
 import { NOT_CONNECTED } from './connections.js';
+import { LinkQueues } from './link-queues.js';
 import { HELD, SLOW_PATH } from './network.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
@@ -26,6 +27,7 @@ export interface HeldMessage {
   readonly cause: EventId;
   readonly epoch: number;
   readonly body: Plain;
+  readonly bytes: number;
 }
 
 /**
@@ -35,6 +37,9 @@ export interface HeldMessage {
 export class MessageSender {
   /** The number of messages that have been sent, without those that a node has sent to itself. */
   networkMessages = 0;
+  /** Set if link rules depend on the nodes' roles. It brings them up to date. */
+  updateRules: (() => void) | null = null;
+  private readonly queues: LinkQueues;
   private messages = 0;
   private held: HeldMessage[] = [];
   /** The number of messages sent per link and type, or null if messages are not counted. */
@@ -44,6 +49,7 @@ export class MessageSender {
   private departures: Map<Endpoint, Micros> | null = null;
 
   constructor(protected readonly kernel: Kernel) {
+    this.queues = new LinkQueues(kernel);
     this.sent = kernel.countsMessages ? new Map() : null;
   }
 
@@ -85,6 +91,7 @@ export class MessageSender {
     isStale = false,
   ): void {
     const { kernel } = this;
+    if (this.updateRules !== null) this.updateRules();
     const ordinal = this.sent === null ? 0 : this.count(from, to, type);
     const message = ++this.messages;
     if (kernel.os !== null) kernel.os.latestMessage = body;
@@ -97,7 +104,7 @@ export class MessageSender {
     const departure = this.departures === null ? kernel.now : this.departureOf(from);
     const latency =
       kernel.now < kernel.setupEnd ? SETUP_LATENCY : kernel.network.offer(from, to, type, bytes, departure);
-    if (latency === SLOW_PATH) return this.sendThroughFaults({ from, to, type, message, ordinal }, sent, body);
+    if (latency === SLOW_PATH) return this.sendThroughFaults({ from, to, type, message, ordinal }, sent, body, bytes);
     const arrival = from === to ? Math.max(departure, kernel.held.arrivalOfOwnMessage(from)) : departure + latency;
     if (ordinal !== 0) return this.deliverAt(arrival, { from, to, type, message, ordinal }, sent, 0, body);
     kernel.queue.push(arrival, kernel.pending.add(PENDING.deliver, to, from, type, message, sent, 0, body));
@@ -122,8 +129,9 @@ export class MessageSender {
   }
 
   /** The slow path, for a message that is lost, corrupted, held, duplicated or sent over a connection. */
-  private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain): void {
+  private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain, bytes: number): void {
     const { network, recorder, os } = this.kernel;
+    this.noteTransmission(ids);
     if (network.lost !== null) return this.drop(ids, cause, body, network.lost);
     const { arrival, secondArrival } = network;
     let { epoch } = network;
@@ -135,19 +143,28 @@ export class MessageSender {
       recorder.recordCorrupt(ids, cause, content);
     }
     if (arrival === HELD) {
-      this.held.push({ ids, cause, epoch, body: content });
+      this.held.push({ ids, cause, epoch, body: content, bytes });
       return;
     }
     this.deliverAt(arrival, ids, cause, epoch, content);
-    if (secondArrival >= 0) {
-      recorder.recordDuplicate(ids, cause);
-      this.deliverAt(secondArrival, ids, cause, epoch, content);
-    }
+    if (secondArrival >= 0) this.deliverCopyAt(secondArrival, ids, cause, epoch, content);
+  }
+
+  private noteTransmission({ from, to, type, message }: MessageIds): void {
+    const { transmission, links } = this.kernel.network;
+    if (transmission === null) return;
+    const link = links.link(from, to);
+    this.queues.add(link, { ...transmission, message, type, epoch: link.connection?.epoch ?? 0 });
+  }
+
+  private deliverCopyAt(time: Micros, ids: SentMessage, cause: EventId, epoch: number, body: Plain): void {
+    this.kernel.recorder.recordDuplicate(ids, cause);
+    this.deliverAt(time, ids, cause, epoch, body);
   }
 
   /** Duplicates a message in flight. */
   double(entry: PendingIndex, time: Micros): void {
-    const { pending, recorder } = this.kernel;
+    const { pending } = this.kernel;
     const ids = {
       from: pending.peerOf(entry),
       to: pending.nodeOf(entry),
@@ -155,9 +172,7 @@ export class MessageSender {
       message: pending.messageOf(entry),
       ordinal: pending.ordinalOf(entry),
     };
-    const cause = pending.causeOf(entry);
-    recorder.recordDuplicate(ids, cause);
-    this.deliverAt(time, ids, cause, pending.epochOf(entry), pending.body[entry] as Plain);
+    this.deliverCopyAt(time, ids, pending.causeOf(entry), pending.epochOf(entry), pending.body[entry] as Plain);
   }
 
   private deliverAt(
@@ -186,17 +201,20 @@ export class MessageSender {
     return this.held;
   }
 
-  /** Schedules the delivery of each held message whose `hold` rule no longer applies. */
-  releaseHeld(): void {
+  /** Gives the waiting messages their present bandwidth, and sends each held one whose `hold` rule no longer applies. */
+  rulesChanged(): void {
+    this.queues.applyBandwidths();
     const { network, now } = this.kernel;
     const held = this.held;
     this.held = [];
     network.beginReleases();
     for (const item of held) {
-      const { ids, cause, epoch, body } = item;
-      const arrival = network.release(ids.from, ids.to, ids.type, epoch, now);
+      const { ids, cause, epoch, body, bytes } = item;
+      const arrival = network.release(ids.from, ids.to, ids.type, epoch, bytes, now);
+      this.noteTransmission(ids);
       if (arrival === HELD) this.held.push(item);
       else this.deliverAt(arrival, ids, cause, epoch, body);
+      if (network.secondArrival >= 0) this.deliverCopyAt(network.secondArrival, ids, cause, epoch, body);
     }
   }
 

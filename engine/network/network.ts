@@ -11,6 +11,28 @@ export const HELD = -1;
 /** Returned by `offer` for a message that is lost, corrupted, duplicated, held or sent over a connection. */
 export const SLOW_PATH = -2;
 
+/** The passage of a message through a link whose bandwidth is limited. */
+export interface Transmission {
+  /** The bytes that were unsent when the departure was calculated. */
+  readonly bytes: number;
+  /** It is 0 for a message without a limit, which waits only for the earlier ones of its connection. */
+  readonly bandwidth: number;
+  /** The time at which the sender hands the message to the link. */
+  readonly readyAt: Micros;
+  /** The time at which its last byte leaves. */
+  readonly departure: Micros;
+  /** The latency, with any retransmissions. */
+  readonly delay: Micros;
+  /** True if the message must not overtake the earlier ones, of which the last arrives at `notBefore`. */
+  readonly isOrdered: boolean;
+  readonly notBefore: Micros;
+  readonly arrival: Micros;
+}
+
+export function transmissionTime(bytes: number, bandwidth: number): Micros {
+  return Math.ceil((bytes * US_PER_SECOND) / bandwidth);
+}
+
 /**
  * Decides what happens to each message: `offer` at the time of sending, and `verdictAtDelivery` on arrival. Links,
  * rules and partitions are kept in `links`.
@@ -33,6 +55,8 @@ export class Network {
   damageNoticed = true;
   /** The connection's epoch at the time of sending, or 0 on datagram links. */
   epoch = 0;
+  /** Set if a change of bandwidth must move the message's arrival. */
+  transmission: Transmission | null = null;
 
   private releases = 0;
 
@@ -78,47 +102,64 @@ export class Network {
     this.secondArrival = -1;
     this.damage = -1;
     this.epoch = 0;
+    this.transmission = null;
     if (link.partition !== null) return link.partition.name;
     const connection = link.connection;
     if (connection !== null) {
       if (!this.links.connections.canSend(connection, link.from)) return 'not connected';
       this.epoch = connection.epoch;
+      this.links.connections.noteUse(connection);
     }
-    let departure = now;
-    if (route.bandwidth > 0) {
-      departure = Math.max(now, link.busyUntil) + Math.ceil((bytes * US_PER_SECOND) / route.bandwidth);
-      link.busyUntil = departure;
-    }
+    // On a connection, a message must also wait behind any held message.
+    const isHeld = route.hold || (connection !== null && link.held > 0);
+    const departure = isHeld && this.options.exactTraffic ? now : this.depart(link, route, bytes, now);
+    let delay = 0;
     if (route.loss > 0) {
       const retransmits = this.losses(route, link, type);
       if (retransmits < 0) {
         if (connection !== null) this.links.connections.giveUp(connection);
+        // A datagram that is lost on its way has still used the link.
+        else if (!isHeld) this.schedule(link, route, { bytes, readyAt: now, departure, delay, isOrdered: false });
         return 'lost';
       }
-      departure += retransmits * this.options.retransmit;
+      delay += retransmits * this.options.retransmit;
     }
     if (route.corrupt > 0) {
       this.corrupted(route, link, type);
       if (connection !== null && this.damage >= 0 && this.damageNoticed) {
         // The connection's checksum detects the corruption, and the segment is retransmitted.
         this.damage = -1;
-        departure += this.options.retransmit;
+        delay += this.options.retransmit;
       }
     }
-    // On a connection, a message must also wait behind any held message.
-    if (route.hold || (connection !== null && link.held > 0)) {
+    if (isHeld) {
       link.held++;
       this.arrival = HELD;
       return null;
     }
-    this.arrival = departure + this.latency(route);
-    if (connection !== null) {
-      if (this.arrival < link.lastArrival) this.arrival = link.lastArrival;
-      link.lastArrival = this.arrival;
-    } else if (route.duplicate > 0 && this.arePeers(link.from, link.to)) {
-      this.duplicated(route, link, type, departure);
-    }
+    delay += this.latency(route);
+    this.schedule(link, route, { bytes, readyAt: now, departure, delay, isOrdered: connection !== null });
+    this.duplicated(route, link, type, departure);
     return null;
+  }
+
+  /** Returns the time at which the last byte of a message leaves. */
+  private depart(link: Link, { bandwidth }: Route, bytes: number, now: Micros): Micros {
+    if (bandwidth === 0) return now;
+    return (link.busyUntil = Math.max(now, link.busyUntil) + transmissionTime(bytes, bandwidth));
+  }
+
+  /** Sets `arrival` and `transmission`. */
+  private schedule(
+    link: Link,
+    { bandwidth }: Route,
+    sent: Omit<Transmission, 'bandwidth' | 'notBefore' | 'arrival'>,
+  ): void {
+    const notBefore = link.lastArrival;
+    const arrival = (this.arrival = Math.max(sent.departure + sent.delay, sent.isOrdered ? notBefore : 0));
+    if (sent.isOrdered) link.lastArrival = arrival;
+    const isQueued = bandwidth > 0 || (sent.isOrdered && link.busyUntil > sent.readyAt);
+    if (isQueued && this.options.exactTraffic) this.transmission = { ...sent, bandwidth, notBefore, arrival };
   }
 
   /**
@@ -145,11 +186,13 @@ export class Network {
   }
 
   /**
-   * Tries to release a held message.
+   * Tries to release a held message, and sets `secondArrival` and `transmission`.
    * @param epoch the connection's epoch at the time of sending
    * @returns the arrival time, which never precedes that of an earlier message, or `HELD`
    */
-  release(from: Endpoint, to: Endpoint, type: InternedString, epoch: number, now: Micros): Micros {
+  release(from: Endpoint, to: Endpoint, type: InternedString, epoch: number, bytes: number, now: Micros): Micros {
+    this.secondArrival = -1;
+    this.transmission = null;
     const link = this.links.link(from, to);
     const route = this.links.route(link, type);
     const { connection } = link;
@@ -161,7 +204,11 @@ export class Network {
       return HELD;
     }
     link.held--;
-    return (link.lastArrival = Math.max(now + this.latency(route), link.lastArrival));
+    const { exactTraffic } = this.options;
+    const departure = exactTraffic ? this.depart(link, route, bytes, now) : now;
+    this.schedule(link, route, { bytes, readyAt: now, departure, delay: this.latency(route), isOrdered: true });
+    if (exactTraffic) this.duplicated(route, link, type, departure);
+    return this.arrival;
   }
 
   private latency({ sampler, latencies }: Route): Micros {
@@ -183,6 +230,7 @@ export class Network {
   }
 
   private duplicated(route: Route, link: Link, type: InternedString, departure: Micros): void {
+    if (route.duplicate === 0 || link.connection !== null || !this.arePeers(link.from, link.to)) return;
     const stream = (route.duplicates ??= this.links.stream('net.duplicate', link, type, DEFAULT_CHOICE.last));
     if (this.choices.draw(stream) >= route.duplicate) return;
     this.secondArrival = departure + route.sampler.sample(this.choices.draw(stream));

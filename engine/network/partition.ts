@@ -1,5 +1,6 @@
 import type { NodeSelector } from '../faults/node-selector.js';
 import type { Endpoint } from '../kernel/numbers.js';
+import type { EngineRules } from '../programs/runtime-version.js';
 import { DEFAULT_CHOICE, toInteger, type Choices } from '../random/choices.js';
 import type { ActivePartition } from './links.js';
 
@@ -11,7 +12,7 @@ export type PartitionShape =
   | { readonly from: NodeSelector; readonly to: NodeSelector }
   /** Separates the selected nodes from all others. */
   | { readonly isolate: NodeSelector }
-  /** Two random halves. The nodes in `with`, if given, are in the larger half. */
+  /** Two random halves, whose sizes differ by at most one. The nodes in `with` are in the first, which is not the smaller. */
   | { readonly halves: true; readonly with?: NodeSelector }
   /** Overlapping majorities: every node can reach a majority, and no two nodes reach the same majority. */
   | { readonly ring: 'majorities' }
@@ -45,6 +46,7 @@ export interface InjectionContext {
   readonly nameOf: NameOf;
   readonly originalOf: (endpoint: Endpoint) => Endpoint;
   readonly choices: Choices;
+  readonly rules: EngineRules;
   /** The scope of the injection's random choices. */
   readonly scope: string;
 }
@@ -74,7 +76,8 @@ function ofShape(shape: PartitionShape, name: string, context: InjectionContext)
   if ('halves' in shape) {
     const order = shuffled(all, context);
     const first = shape.with === undefined ? [] : select(shape.with);
-    const larger = [...new Set([...first, ...order])].slice(0, Math.max(first.length, Math.floor(all.length / 2) + 1));
+    const size = context.rules.exactFaults ? Math.ceil(all.length / 2) : Math.floor(all.length / 2) + 1;
+    const larger = [...new Set([...first, ...order])].slice(0, Math.max(first.length, size));
     return groups(sorted(larger), others(larger));
   }
   if ('ring' in shape) return ring(all, name, nameOf);

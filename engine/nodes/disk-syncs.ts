@@ -3,6 +3,7 @@ import { DEFAULT_CHOICE } from '../random/choices.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import type { DiskConfig } from './disk.js';
 import { assert } from '../errors.js';
+import type { EndFault } from '../faults/fault-controls.js';
 import { CALL, PENDING } from '../kernel/events.js';
 import type { Invariants } from './invariants.js';
 import type { Kernel } from '../kernel/kernel.js';
@@ -19,9 +20,9 @@ export class DiskSyncs {
   private readonly nodes: NodeTable;
   private readonly syncLatency: Sampler | null;
   private readonly slowSyncs = new Map<number, Sampler>();
-  /** For each node, the time before which no sync completes. */
-  private readonly heldUntil = new Map<number, Micros>();
-  /** True if a sync has had to wait for that time. */
+  /** For each node, the times before which its active faults let no sync complete. */
+  private readonly holds = new Map<number, { readonly until: Micros }[]>();
+  /** True if a sync has had to wait for such a time. */
   hasHeld = false;
 
   constructor(
@@ -41,12 +42,33 @@ export class DiskSyncs {
     else this.slowSyncs.set(node, compileDistribution(distribution));
   }
 
-  hold(node: Endpoint, duration: Micros): void {
-    this.heldUntil.set(node, this.kernel.now + Math.max(duration, this.holdTime(node)));
+  /** Holds the node's syncs for a duration, or until the returned function is called. */
+  hold(node: Endpoint, duration: Micros): EndFault {
+    const { kernel, holds } = this;
+    const hold = { until: kernel.now + duration };
+    holds.set(node, [...(holds.get(node) ?? []), hold]);
+    return () => {
+      const isEarly = kernel.now < hold.until;
+      if (isEarly && !kernel.rules.exactFaults) return;
+      const before = this.holdTime(node);
+      holds.set(
+        node,
+        holds.get(node)!.filter((other) => other !== hold),
+      );
+      if (isEarly) this.bringSyncForward(node, before - this.holdTime(node));
+    };
+  }
+
+  private bringSyncForward(node: Endpoint, by: Micros): void {
+    const { queue, pending, now } = this.kernel;
+    for (const { time, item } of queue.list()) {
+      const isHeld = pending.kindOf(item) === PENDING.sync && pending.nodeOf(item) === node && time - by >= now;
+      if (isHeld) queue.push(time - by, pending.detach(item));
+    }
   }
 
   private holdTime(node: Endpoint): Micros {
-    return Math.max(0, (this.heldUntil.get(node) ?? 0) - this.kernel.now);
+    return this.holds.get(node)?.reduce((wait, { until }) => Math.max(wait, until - this.kernel.now), 0) ?? 0;
   }
 
   /** Handles a call to `node.sync`. The token is passed to `onDisk` when the sync completes. */

@@ -1,5 +1,5 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
-import { engineRules } from '../programs/runtime-version.js';
+import type { EndFault } from '../faults/fault-controls.js';
 import { DiskSyncs } from './disk-syncs.js';
 import type { DiskConfig, Durable, UnsyncedWrites } from './disk.js';
 import { Disk } from './disk.js';
@@ -14,6 +14,7 @@ import type { CrashScope } from '../programs/operating-system.js';
 import type { Start, StartReason } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import type { AnyHandler } from '../protocol/runtime.js';
+import { Outages } from './outages.js';
 import { Shutdowns } from './shutdowns.js';
 import { SlowHandlers } from './slow-handlers.js';
 import type { StepRunner } from './step-runner.js';
@@ -33,11 +34,14 @@ const FROM_GIVEN_STATE: Start = { reason: 'restart', damage: [], isGiven: true }
 export class Lifecycle {
   /** True while the nodes of a new run are up, but none has run its `onStart`. */
   isBooting = false;
+  readonly outages: Outages;
   readonly syncs: DiskSyncs;
   readonly shutdowns: Shutdowns;
   readonly slow: SlowHandlers;
   readonly upgrades: Upgrades;
   private readonly nodes: NodeTable;
+  /** A node that has not started gets its disk later, which is then full too. */
+  private readonly fullDisks = new Set<Endpoint>();
 
   constructor(
     private readonly kernel: Kernel,
@@ -51,6 +55,7 @@ export class Lifecycle {
     private readonly notice: Micros = NOTICE,
   ) {
     this.nodes = kernel.nodes;
+    this.outages = new Outages(kernel.nodes, this, kernel.rules.exactFaults);
     this.syncs = new DiskSyncs(kernel, steps, sender, invariants, disk, (node, cause, why) =>
       this.crash(node, cause, 'halt', why),
     );
@@ -102,10 +107,11 @@ export class Lifecycle {
     return kernel.config.givenState?.nodes.get(nodes.ids[nodes.originalOf(node)]!);
   }
 
-  /** Starts a node, unless it is already running or has been stopped. */
+  /** Starts a node, unless it is already running. If a fault keeps it down, it starts when that fault has ended. */
   start(node: Endpoint, reason: StartReason, cause: EventId): void {
     const { nodes } = this;
-    if (nodes.isUp(node) || nodes.status[node] === STATUS.left) return;
+    const isGone = nodes.status[node] === STATUS.left && !this.kernel.rules.exactFaults;
+    if (nodes.isUp(node) || isGone || !this.outages.admitsStart(node, reason)) return;
     const { disk } = nodes.disks[node] ?? {};
     const recovered = disk?.recover();
     if (recovered !== undefined) nodes.durables[node] = recovered.durable;
@@ -117,6 +123,7 @@ export class Lifecycle {
   /** Starts a standby node or a stopped node. */
   join(node: Endpoint, cause: EventId): void {
     const { nodes } = this;
+    this.outages.forget(node, ['stop']);
     if (nodes.status[node] === STATUS.left) nodes.status[node] = STATUS.down;
     this.start(node, nodes.status[node] === STATUS.unborn ? 'first' : 'restart', cause);
   }
@@ -131,7 +138,10 @@ export class Lifecycle {
   /** Gives a node a new disk, by default with the initial state. */
   install(node: Endpoint, durable = this.made(this.nodes.runtimes[node]!.protocol, 'durable')): void {
     this.nodes.durables[node] = durable;
-    if (this.disk !== undefined) this.nodes.disks[node] = idleState(new Disk(durable as Durable));
+    if (this.disk === undefined) return;
+    const disk = new Disk(durable as Durable);
+    disk.full = this.fullDisks.has(node) && this.kernel.rules.exactFaults;
+    this.nodes.disks[node] = idleState(disk);
   }
 
   /** Marks the node as up, without running `onStart`. */
@@ -219,10 +229,10 @@ export class Lifecycle {
 
   /** A step is undone if nothing survives of the write that it waits for or of a later one, so its messages never left. */
   private undoSteps({ disk, held, written }: DiskState): void {
-    const { config, recorder } = this.kernel;
+    const { rules, recorder } = this.kernel;
     const lastKept = written - disk.lostSuffix;
     const first = held.find(({ write }) => write > lastKept);
-    if (first !== undefined && engineRules(config.runtimeVersion).crashesUndoMarks) recorder.undoStepsFrom(first.event);
+    if (first !== undefined && rules.crashesUndoMarks) recorder.undoStepsFrom(first.event);
   }
 
   private osOn(node: Endpoint): Kernel['os'] {
@@ -239,6 +249,8 @@ export class Lifecycle {
   /** Wipes a node's disk, so that the node restarts with its initial durable state. */
   wipe(node: Endpoint, cause: EventId): void {
     const { nodes, kernel } = this;
+    // A standby node gets its disk at its first start.
+    if (nodes.durables[node] === undefined && kernel.rules.exactFaults) return;
     const fresh = this.made(nodes.runtimes[node]!.protocol, 'durable') as Durable;
     nodes.durables[node] = fresh;
     nodes.disks[node]?.disk.wipe(fresh);
@@ -268,10 +280,11 @@ export class Lifecycle {
     this.drain(node);
   }
 
-  /** Stops a node. Only a `start` fault can bring it back. */
-  leave(node: Endpoint, cause: EventId): void {
+  /** Stops a node. Only `join` or the returned function can bring it back. */
+  leave(node: Endpoint, cause: EventId): EndFault {
     this.crash(node, cause, 'halt', 'stopped');
     this.nodes.status[node] = STATUS.left;
+    return this.outages.add(node, 'stop');
   }
 
   /** Restarts a node with another version, unless it is down. */
@@ -281,7 +294,8 @@ export class Lifecycle {
     this.nodes.runtimes[node] = runtime;
     this.nodes.options[node] = options;
     if (wasUp) this.start(node, 'upgrade', cause);
-    else this.invariants.whileDown(node, cause, false);
+    // A pause or a shutdown can delay the start.
+    if (!wasUp || this.outages.isWaiting(node)) this.invariants.whileDown(node, cause, false);
   }
 
   /** Ends a node's busy period. */
@@ -314,6 +328,8 @@ export class Lifecycle {
   }
 
   setFull(node: Endpoint, full: boolean, cause: EventId): void {
+    if (full) this.fullDisks.add(node);
+    else this.fullDisks.delete(node);
     const state = this.nodes.disks[node];
     if (state === undefined) return;
     state.disk.full = full;

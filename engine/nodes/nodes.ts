@@ -176,6 +176,11 @@ export class NodeTable {
     return this.status[index] === STATUS.up;
   }
 
+  /** False for a standby node that has never run. */
+  hasStarted(index: Endpoint): boolean {
+    return this.status[index] !== STATUS.unborn && this.durables[index] !== undefined;
+  }
+
   /** True if the node is up and neither paused nor busy, so that it handles events immediately. */
   isFree(index: Endpoint): boolean {
     return this.status[index] === STATUS.up && this.paused[index] === 0;

@@ -2,7 +2,6 @@ import type { Kernel } from '../kernel/kernel.js';
 import { PENDING } from '../kernel/events.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
-import { engineRules } from '../programs/runtime-version.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import type { Micros } from '../time.js';
 import { HELD_UP } from './nodes.js';
@@ -22,8 +21,7 @@ export class SlowHandlers {
     private readonly kernel: Kernel,
     private readonly sender: MessageSender,
   ) {
-    const { runtimeVersion, slowNodesSendAtOnce = false } = kernel.config;
-    this.delaysMessages = engineRules(runtimeVersion).slowMessages && !slowNodesSendAtOnce;
+    this.delaysMessages = kernel.rules.slowMessages && kernel.config.slowNodesSendAtOnce !== true;
   }
 
   /** Sets how long the node takes for each handler, or for each message from the network. Null removes that cost. */

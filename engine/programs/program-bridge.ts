@@ -24,7 +24,7 @@ import {
   type WaitingEvent,
   type WrittenDisk,
 } from './operating-system.js';
-import { engineRules, type EngineRules } from './runtime-version.js';
+import { type EngineRules } from './runtime-version.js';
 import type { OsHooks } from './os-hooks.js';
 import { programStepName } from './step-name.js';
 import type { ProgramTrouble } from './wait.js';
@@ -52,7 +52,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     readonly parts: MachineContext['parts'],
     private readonly kind: NodeKind,
   ) {
-    this.rules = engineRules(kernel.config.runtimeVersion);
+    this.rules = kernel.rules;
     // One fault may change several rules, so report the result.
     kernel.network.links.watch(() =>
       kernel.call(kernel.now, kernel.events, CALL.systemActs, NONE, (cause) =>

@@ -45,6 +45,16 @@ export const engineRules = defineRules({
   slowMessages: 8,
   /** Clients that may choose their node do not call a standby node before it has started. */
   clientsSkipSpares: 9,
+  /**
+   * A fault is in effect exactly from its start to its end, and its selectors and fields mean what they say. Otherwise, the
+   * end of one fault can end another, `halves` leaves a majority, and `for`, `every` and roles are sometimes ignored.
+   */
+  exactFaults: 10,
+  /**
+   * A link carries its present bandwidth, also for requests and held messages, and a scripted operation does not wait for
+   * an open loop. Otherwise, a message keeps the bandwidth at the time of sending.
+   */
+  exactTraffic: 10,
 });
 
 export type EngineRules = ReturnType<typeof engineRules>;

@@ -178,7 +178,7 @@ export interface TraceHeader {
   };
   /** Present if the nodes were real processes, so that the run can be viewed but not replayed. */
   readonly realTime?: true;
-  /** The version of the rules by which programs ran. A trace of programs without it has version 1. */
+  /** The version of the rules of the run. A trace without it has version 1. */
   readonly runtimeVersion?: RuntimeVersion;
   /** The platform and the software with which the run was made. */
   readonly recordedWith?: HostEnvironment;

@@ -7,6 +7,7 @@ import type { Scenario } from '../schema/scenario.js';
 import { mixesClients, type BoundaryJudgement } from './boundaries.js';
 import { checkLimits, conversionLimits, type CheckLimit } from './history/history-limits.js';
 import { historyCheckOf } from './history/history-checks.js';
+import { ignoredFields } from './ignored-fields.js';
 import { unknownOptionNodes } from './option-nodes.js';
 import { declaredLimits } from './to-do.js';
 
@@ -33,7 +34,7 @@ export function runLimits(scenario: Scenario, { result, judgement, boundaries }:
       limits.push({ check: `some copies of ${part}`, reason: own.open! });
   if (isComposed(scenario.protocol) && (scenario.network?.duplicate ?? 0) > 0)
     limits.push({ check: 'duplicated calls', reason: 'the network never duplicates a call between parts' });
-  limits.push(...unknownOptionNodes(scenario), ...declaredLimits(scenario));
+  limits.push(...unknownOptionNodes(scenario), ...declaredLimits(scenario), ...ignoredFields(scenario, result));
   return [...limits, ...(judgement?.verdict === 'violation' ? [] : crashLimits(scenario, result))];
 }
 

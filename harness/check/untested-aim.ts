@@ -1,6 +1,7 @@
 import type { NotChecked } from '../../engine/index.js';
 import type { GapSubject } from '../reach/gaps.js';
 import { isDisabledBug } from '../run/disabled-bug.js';
+import { isIgnoredField } from './ignored-fields.js';
 import { isUnchangedMembership } from './membership-coverage.js';
 import { isUnknownOptionNode } from './option-nodes.js';
 import { isToDo } from './to-do.js';
@@ -9,7 +10,7 @@ import { isToDo } from './to-do.js';
 interface Aim {
   /** True if this entry of `notChecked` shows that it never took place. */
   readonly isMissedIn: (gap: NotChecked, subject: GapSubject) => boolean;
-  readonly says: string;
+  readonly says: string | ((gap: NotChecked) => string);
 }
 
 const AIMS: readonly Aim[] = [
@@ -17,6 +18,7 @@ const AIMS: readonly Aim[] = [
   { isMissedIn: isUnknownOptionNode, says: 'an option names an unknown node' },
   { isMissedIn: isToDo, says: 'the scenario has a "to do"' },
   { isMissedIn: isUnchangedMembership, says: 'the members never changed' },
+  { isMissedIn: isIgnoredField, says: ({ check }) => `${check} has no effect` },
 ];
 
 /**
@@ -24,7 +26,11 @@ const AIMS: readonly Aim[] = [
  * command asks this function about a passing result. Other gaps keep their ✓, and the exit status never changes.
  */
 export function untestedAim(notChecked: readonly NotChecked[], subject: GapSubject): string | undefined {
-  return AIMS.find(({ isMissedIn }) => notChecked.some((gap) => isMissedIn(gap, subject)))?.says;
+  for (const { isMissedIn, says } of AIMS) {
+    const gap = notChecked.find((entry) => isMissedIn(entry, subject));
+    if (gap !== undefined) return typeof says === 'string' ? says : says(gap);
+  }
+  return undefined;
 }
 
 /** True if this gap alone keeps a result from getting a ✓. */

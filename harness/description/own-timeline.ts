@@ -1,7 +1,9 @@
 import { compareText } from '../../checkers/values.js';
-import { familyOf, kindOf } from '../../engine/faults/fault.js';
+import { familyOf, kindOf, repeatsUntilEnd, timesOf } from '../../engine/faults/fault.js';
 import type { Fault, FaultFamily, Micros } from '../../engine/index.js';
+import { engineRules } from '../../engine/programs/runtime-version.js';
 import { loadChangesOf } from '../check/load/load-changes.js';
+import { runtimeVersionOf } from '../run/runtime-version.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { sumOf } from '../statistics.js';
 import { plannerRulesOf } from '../swarm/planner-version.js';
@@ -24,7 +26,8 @@ export interface OwnTimeline {
 }
 
 export function ownTimelineOf(scenario: Scenario): OwnTimeline {
-  const { faults = [], script = [], swarm = {}, clients } = scenario;
+  const { script = [], swarm = {}, clients } = scenario;
+  const faults = faultsAsRun(scenario);
   const { late, requests = [], powerCutsAfter = [] } = swarm;
   const changesLoad = clients?.load !== undefined || loadChangesOf(scenario).length > 0;
   const hasAdditions = late === true || requests.length + powerCutsAfter.length > 0;
@@ -40,6 +43,17 @@ export function ownTimelineOf(scenario: Scenario): OwnTimeline {
     hasLastingFault: unrepaired.length > 0,
     lostNodes: repairsByNode ? countLostNodes(unrepaired) : lostNodesByFamily(scenario),
   };
+}
+
+/** Spells out what `every` without `times`, and `for` on a `stop`, mean in the scenario's runtime version. */
+function faultsAsRun(scenario: Scenario): Fault[] {
+  const { exactFaults } = engineRules(runtimeVersionOf(scenario).runtimeVersion);
+  return (scenario.faults ?? []).map((fault) => {
+    if (exactFaults) return repeatsUntilEnd(fault) ? { ...fault, times: timesOf(fault, scenario.until) } : fault;
+    const { for: duration = 0, ...endless } = fault;
+    // Such a stop is permanent, but the timeline ends only when its duration has passed.
+    return fault.do === 'stop' ? { ...endless, after: (fault.after ?? 0) + duration } : fault;
+  });
 }
 
 function latestEndOf(fault: Fault, nodes: number): Micros {

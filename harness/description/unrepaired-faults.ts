@@ -1,6 +1,6 @@
 import { getOrInsert } from '../../collections/maps.js';
 import { FaultPeriods } from '../../engine/faults/fault-periods.js';
-import { isEndless, kindOf } from '../../engine/faults/fault.js';
+import { isEndless, kindOf, repeatsUntilEnd } from '../../engine/faults/fault.js';
 import { hasTarget, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault, Micros, NodeSelector } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
@@ -22,18 +22,18 @@ export interface UnrepairedFault {
  * @param scenario resolves the targets. The faults that a run has injected name their nodes, and need none.
  */
 export function unrepairedFaults(faults: readonly Fault[], scenario?: NamedNodes): UnrepairedFault[] {
-  if (!faults.some(needsRepair)) return [];
+  if (!faults.some(isEndless)) return [];
   const indices = new Map<string, number>();
   const periods = new FaultPeriods();
-  const relevant = faults.filter((fault) => needsRepair(fault) || kindOf(fault).undoes !== undefined);
+  const relevant = faults.filter((fault) => isEndless(fault) || kindOf(fault).undoes !== undefined);
   relevant
     .toSorted((a, b) => Math.sign(decisiveTimeOf(a) - decisiveTimeOf(b)) || 0)
     .forEach((fault, id) => {
       const { nodes, isCertain } = reachOf(fault, scenario);
-      if (!needsRepair(fault) && !isCertain) return;
+      if (!isEndless(fault) && !isCertain) return;
       const endpoints = nodes.map((node) => getOrInsert(indices, node, () => indices.size));
       periods.begin(id, fault, endpoints, 0);
-      if (!needsRepair(fault)) periods.end(id, 0);
+      if (!isEndless(fault)) periods.end(id, 0);
     });
   const names = [...indices.keys()];
   return periods
@@ -41,16 +41,12 @@ export function unrepairedFaults(faults: readonly Fault[], scenario?: NamedNodes
     .map(({ fault, nodes }) => ({ fault, nodes, count: Math.min(nodes.length, reachOf(fault, scenario).count) }));
 }
 
-/** A stopped node does not come back when the fault's duration has passed. */
-function needsRepair(fault: Fault): boolean {
-  return isEndless(fault) || fault.do === 'stop';
-}
-
 /** Returns the time of the last injection. A trigger may delay a fault as long as it can, but not a repair. */
 function decisiveTimeOf(fault: Fault): Micros {
   const { at, when, after = 0, times = 1, every = 0 } = fault;
+  if (repeatsUntilEnd(fault)) return Infinity;
   if (when === undefined || at !== undefined) return (at ?? 0) + (times - 1) * every + after;
-  return (needsRepair(fault) ? (when.until ?? Infinity) : (when.from ?? 0)) + after;
+  return (isEndless(fault) ? (when.until ?? Infinity) : (when.from ?? 0)) + after;
 }
 
 interface Reach extends Omit<UnrepairedFault, 'fault'> {

@@ -3,6 +3,7 @@ import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { targeted, targetOf } from '../../engine/faults/target-key.js';
 import type { Fault } from '../../engine/index.js';
 import { checksLeader, leaderOf } from '../description/leader.js';
+import { minorityOf } from '../description/outage-policy.js';
 import { descriptionOf } from '../description/system-description.js';
 import type { ScenarioRun } from '../run/scenario-run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
@@ -47,6 +48,25 @@ export function findDuties(scenario: Scenario, probe: Probe): Duties {
     masters: irreplaceable.filter(({ isNeeded }) => isNeeded).map(({ node }) => node),
     areAlike: shared.length <= 1 && lone.every(({ isReplaced }) => isReplaced),
   };
+}
+
+/** A duty, and the number of its nodes that are a minority. */
+export interface DutyMinority {
+  readonly duty: readonly string[];
+  readonly minority: number;
+}
+
+/**
+ * Returns the minority of each duty. A selected leader counts towards its followers, so a leader and four followers may
+ * lose two nodes. If several duties are shared, it is not known which of them the followers have.
+ */
+export function minoritiesOf({ groups }: Duties, selected: readonly string[]): DutyMinority[] {
+  const leaders = selected.filter((node) => !groups.some((group) => group.includes(node)));
+  const shared = groups.filter(({ length }) => length > 1);
+  return groups.map((group) => {
+    const duty = shared.length === 1 && shared[0] === group ? [...group, ...leaders] : group;
+    return { duty, minority: minorityOf(duty) };
+  });
 }
 
 /** The effects of losing a node that has a duty of its own. */

@@ -18,7 +18,7 @@ import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, lengthFor, recoveryTimeOf } from '../swarm/plan-frame.js';
 import type { SwarmPlan } from '../swarm/swarm-plan.js';
 import { STUCK } from '../warnings/warning.js';
-import { findDuties } from './duties.js';
+import { findDuties, minoritiesOf } from './duties.js';
 import type { JudgedSystem } from './profile.js';
 import { findSoleServer } from './sole-server.js';
 import { isOnTrial, withoutStorageFault, withStorageWarning } from './storage-trials.js';
@@ -192,8 +192,8 @@ function hasLostSoleServer({ run, profile }: ExcuseFacts): boolean {
 }
 
 /**
- * Returns the nodes of a duty of which most stayed down. A selection claims that the system survives the loss of any one
- * of its nodes, and `permanent: true` that of any minority.
+ * Returns the nodes of a duty of which too many stayed down. A selection claims that the system survives the loss of any
+ * one of its nodes, or of a minority of each duty, and `permanent: true` that of any minority of all nodes.
  */
 function lostDutyOf(facts: ExcuseFacts): readonly string[] | undefined {
   const { mayHaveDuties, outages } = descriptionOf(facts.scenario);
@@ -201,20 +201,30 @@ function lostDutyOf(facts: ExcuseFacts): readonly string[] | undefined {
   const lost = lostNodesOf(facts.run);
   const isClaimed = outages.mode !== 'trial' && (outages.selected === undefined || lost.length < 2);
   if (isClaimed) return undefined;
-  const { groups, masters } = facts.profile(findDuties);
+  const duties = facts.profile(findDuties);
+  const lostOf = (duty: readonly string[]): number => duty.filter((node) => lost.includes(node)).length;
+  if (outages.selected !== undefined)
+    return minoritiesOf(duties, outages.selected).find(({ duty, minority }) => lostOf(duty) > minority)?.duty;
+  const { groups, masters } = duties;
   const needed = groups.filter((group) => group.length > 1 || masters.includes(group[0]!));
-  return needed.find((group) => 2 * group.filter((node) => lost.includes(node)).length > group.length);
+  return needed.find((group) => 2 * lostOf(group) > group.length);
 }
 
 /** Returns the line for nodes without most of which no service is required. */
 export function lostDutyNotice(scenario: Scenario, duty: readonly string[]): NotChecked {
-  const [first] = duty;
-  const lost = duty.length === 1 ? `${first} stays` : `most of ${nameList(duty, 'and')} stay`;
+  const lost = lossInWords(duty, descriptionOf(scenario).outages.selected !== undefined);
   const advice = editAdvice(scenario, '; to require it, set swarm.permanent: true');
   return {
     check: `service while ${lost} down`,
     reason: `no other node sent such messages in a profiling run${advice}`,
   };
+}
+
+/** A selection claims the loss of any single node, and of no half. */
+function lossInWords(duty: readonly string[], isSelected: boolean): string {
+  if (isSelected && duty.length <= 2) return `${nameList(duty, 'or')} and another node stay`;
+  if (duty.length === 1) return `${duty[0]} stays`;
+  return `${isSelected && duty.length % 2 === 0 ? 'half' : 'most'} of ${nameList(duty, 'and')} stay`;
 }
 
 function withoutOutage(facts: ExcuseFacts): SwarmPlan {

@@ -57,7 +57,7 @@ export function applyChecks(
     seed: options.seed,
     bug: bugOf(scenario, options),
     added: addedBy(options),
-    ...runtimeVersionOf(scenario, options.runtimeVersion, options),
+    ...runtimeVersionOf(scenario, options.runtimeVersion),
     verdict,
     expected: asExpected(scenario, verdict, violations),
     violations,

@@ -16,11 +16,13 @@ import { didYouMean } from '../nearest.js';
  */
 export function notesOf(result: RunResult, faultCount = Infinity): string[] {
   const notes = unusedChoiceNotes(result);
-  const added = result.idleFaults.filter(({ number }) => number >= faultCount).length;
-  for (const idle of result.idleFaults)
+  const idleFaults = neverInjected(result);
+  const added = idleFaults.filter(({ number }) => number >= faultCount).length;
+  for (const idle of idleFaults)
     if (idle.number < faultCount || added === 1)
       notes.push(`fault ${idle.number + 1} (${idle.fault.do}) was never injected: ${whyIdle(idle, result)}`);
   if (added > 1) notes.push(`${added} of the added faults were never injected`);
+  notes.push(...unsentOperationNotes(result));
   const killed = result.marks.get(KILLED_MARK);
   if (killed !== undefined)
     notes.push(
@@ -29,6 +31,22 @@ export function notesOf(result: RunResult, faultCount = Infinity): string[] {
   const unhandled = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
   if (unhandled.length > 0) notes.push(`dropped because the receiver has no handler: ${unhandled.join(', ')}`);
   return notes;
+}
+
+/** Fields without an effect are listed as not checked instead. */
+function neverInjected({ idleFaults }: RunResult): IdleFault[] {
+  return idleFaults.filter(({ stage }) => stage !== 'field');
+}
+
+function unsentOperationNotes({ unsentOperations = [], finalPhase, virtualTime }: RunResult): string[] {
+  const [first, ...others] = unsentOperations;
+  if (first === undefined) return [];
+  const isLate = first.at >= (finalPhase?.from ?? virtualTime);
+  const why = isLate ? 'the workload had ended by then' : `${first.client} was busy until the end`;
+  const more = others.length === 0 ? '' : `; the same holds for ${counted(others.length, 'more operation')}`;
+  return [
+    `the scripted ${first.request} of ${first.client} at ${formatDuration(first.at)} was never sent, because ${why}${more}`,
+  ];
 }
 
 /** Returns a note for each override and intervention that had no effect. After an edit, a repro can have dozens. */
@@ -44,7 +62,7 @@ export function unusedChoiceNotes(result: RunResult): string[] {
 
 /** Explains why a fault was never injected. `number` is the fault's zero-based index in the plan. */
 export function whyNeverInjected(number: number, fault: Fault, result: RunResult): string {
-  const idle = result.idleFaults.find((one) => one.number === number);
+  const idle = neverInjected(result).find((one) => one.number === number);
   if (idle !== undefined) return whyIdle(idle, result);
   return fault.when === undefined && (fault.at ?? 0) + (fault.after ?? 0) > result.virtualTime
     ? 'it was scheduled after the end of the run'

@@ -19,7 +19,7 @@ import { historyCheckOf } from '../check/history/history-checks.js';
 import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
-import { clientsSkipSpares, slowNodesSendAtOnce } from './runtime-version.js';
+import { clientsSkipSpares, runtimeVersionOf, slowNodesSendAtOnce } from './runtime-version.js';
 import { measuredSummary, plannedLoad, summarize, type WorkloadSummary } from './summary.js';
 import { Watch } from '../check/watch.js';
 import { account, applyStrict, withBrokenRules, withStallWarnings } from '../warnings/account.js';
@@ -57,7 +57,8 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     faults: [...(scenario.faults ?? []), ...(options.faults ?? [])],
     // The engine distinguishes a missing option from an undefined one.
     ...definedFields(environment, ['groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'clocks', 'clients']),
-    ...definedFields(environment, ['membership', 'survivable', 'budget', 'history', 'latencyWindow', 'runtimeVersion']),
+    ...definedFields(environment, ['membership', 'survivable', 'budget', 'history', 'latencyWindow']),
+    ...runtimeVersionOf(scenario, options.runtimeVersion),
     ...definedFields(environment, ['givenState', 'continueAfterViolation']),
     ...definedFields({ network, disk, script, bug, finalPhase }),
     ...(Object.values(deniedHazards).includes(true) && { deniedHazards }),
@@ -65,7 +66,6 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     ...(scenario.standby && !clientsSkipSpares(scenario) && { clientsCallSpares: true }),
     ...definedFields(options, [
       'bugUntil',
-      'runtimeVersion',
       'executionMode',
       'speed',
       'trace',

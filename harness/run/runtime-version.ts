@@ -1,55 +1,56 @@
-import { hasKeylessSeen } from '../../engine/clients/keyless-seen.js';
+import { isFaultKind } from '../../engine/faults/fault.js';
 import type { Fault, Intervention } from '../../engine/index.js';
-import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { RUNTIME_VERSION, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
-import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { historyCheckOf } from '../check/history/history-checks.js';
 import type { Scenario } from '../schema/scenario.js';
-import { definePlannerRules, plannerRulesOf } from '../swarm/planner-version.js';
+import { RULES_OF_1_6 } from '../swarm/earlier-rules.js';
+import { definePlannerRules, plannerRulesOf, type HasSwarm } from '../swarm/planner-version.js';
 import type { Added } from './added.js';
 
 type VersionedScenario = Pick<
   Scenario,
-  | 'protocol'
-  | 'runtimeVersion'
-  | 'clients'
-  | 'script'
-  | 'check'
-  | 'parts'
-  | 'faults'
-  | 'finalReads'
-  | 'standby'
-  | 'swarm'
-  | 'replacedSwarm'
+  'runtimeVersion' | 'clients' | 'script' | 'network' | 'faults' | 'finalReads' | 'standby' | 'swarm' | 'replacedSwarm'
 >;
+
+/** The fields of a scenario, or of its input, that select versions. */
+export interface SelectedRules extends HasSwarm {
+  readonly runtimeVersion?: RuntimeVersion | undefined;
+  readonly replacedSwarm?: HasSwarm['swarm'];
+}
 
 const timingRules = definePlannerRules({
   /** The runtime's rule `slowMessages` applies. Otherwise, it does not in any runtime version. */
   slowMessages: 8,
 });
 
-/** Returns the field with which a run, a repro or a trace records its runtime version, if the run depends on it. */
+/** Returns the field with which a run, a repro or a trace records its runtime version. */
 export function runtimeVersionOf(
-  scenario: VersionedScenario,
-  runtimeVersion: RuntimeVersion = scenario.runtimeVersion ?? RUNTIME_VERSION,
-  { faults = [], interventions = [] }: Added = {},
-): { readonly runtimeVersion?: RuntimeVersion } {
-  const { protocol } = scenario;
-  const hasNewDefaults = protocolsOf(protocol).some(({ formerOptions }) => formerOptions !== undefined);
-  const owners = [scenario, ...Object.values(scenario.parts ?? {})];
-  const needsConvergence = owners.some((owner) => historyCheckOf(owner)?.divergence !== undefined);
-  const addsNewShape = [...faults, ...interventions].some(isConstrainedPartition);
-  const hasSlowNodes = [...(scenario.faults ?? []), ...faults, ...interventions].some(isSlowdown);
-  const dependsOnIt =
-    (hasSlowNodes && !slowNodesSendAtOnce(scenario)) ||
-    clientsSkipSpares(scenario) ||
-    hasNewDefaults ||
-    addsNewShape ||
-    hasVersionedKeys(scenario) ||
-    needsConvergence ||
-    nodeKindOf(protocol).boot !== undefined ||
-    hasKeylessSeen(scenario);
-  return dependsOnIt ? { runtimeVersion } : {};
+  scenario: SelectedRules,
+  runtimeVersion: RuntimeVersion = scenario.runtimeVersion ?? defaultRuntimeOf(scenario),
+): { readonly runtimeVersion: RuntimeVersion } {
+  return { runtimeVersion };
+}
+
+/** Campaigns and saved seeds of handlers record only their planner, which must therefore keep their runs. */
+function defaultRuntimeOf({ replacedSwarm, swarm = replacedSwarm }: SelectedRules): RuntimeVersion {
+  return plannerRulesOf({ swarm }).exactFaults ? RUNTIME_VERSION : RULES_OF_1_6.runtimeVersion;
+}
+
+/**
+ * True if the rules `exactFaults` or `exactTraffic` may change a run. It errs on the side of true, but not for a single
+ * outage, a partition of named nodes or a network without limits.
+ */
+export function meetsExactRules(scenario: VersionedScenario, { faults = [], interventions = [] }: Added = {}): boolean {
+  const { network = {}, clients, script } = scenario;
+  const actions = [...(scenario.faults ?? []), ...faults, ...interventions].filter((action) => isFaultKind(action.do));
+  const hasSpecialLinks = network.bandwidth !== undefined || network.links !== undefined;
+  const hasScriptInOpenLoop = clients?.rate !== undefined && (script !== undefined || interventions.length > 0);
+  return hasSpecialLinks || hasScriptInOpenLoop || actions.length > 1 || !(actions as Fault[]).every(isPlainAlone);
+}
+
+function isPlainAlone(fault: Fault): boolean {
+  if (fault.every !== undefined || fault.times !== undefined || fault.rolling !== undefined) return false;
+  if (fault.do === 'partition') return 'isolate' in fault.shape || 'groups' in fault.shape;
+  return fault.do === 'crash' || fault.do === 'pause';
 }
 
 /** True if the scenario has the partition `constrained` or the target `failover`, which differ in earlier versions. */

@@ -30,7 +30,7 @@ export interface RunOptions extends Added {
   readonly bug?: string;
   /** Turns the planted bug off after the event with this number. Default: it stays on. */
   readonly bugUntil?: number;
-  /** The version of the rules by which programs run. Default: the latest. */
+  /** The version of the rules by which a run proceeds. Default: the scenario's. */
   readonly runtimeVersion?: RuntimeVersion;
   /** The execution mode. Both modes give the same run. */
   readonly executionMode?: ExecutionMode;
@@ -146,7 +146,7 @@ export interface ScenarioRun {
   readonly seed: string;
   readonly bug: string | undefined;
   readonly added: Added;
-  /** The version of the rules of the run. It is absent if nothing in the scenario depends on it. */
+  /** The version of the rules of the run. */
   readonly runtimeVersion?: RuntimeVersion;
   readonly verdict: RunVerdict;
   /** True if the outcome matches the scenario's `expects`. */

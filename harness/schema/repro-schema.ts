@@ -31,7 +31,7 @@ export const reproSchema = z.strictObject({
   seed: z.string().min(1).max(SEED_MAX).describe('The seed for all random choices that are not overridden'),
   bug: name.optional().describe('The planted bug to enable'),
   runtimeVersion: runtimeVersion.describe(
-    'The version of the rules by which programs run. Default: 1, the rules of repros that lack this field',
+    'The version of the rules by which a run proceeds. Default: 1, the rules of repros that lack this field',
   ),
   settings: z.record(name, z.string()).optional().describe('Scenario settings, as given with --set'),
   plan: planSchema

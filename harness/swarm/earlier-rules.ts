@@ -11,12 +11,13 @@ export const RUNTIME_WITH_SERVICE_TARGETS = 2;
 export const RULES_OF_1_0 = RELEASES['1.0.0'];
 export const RULES_OF_1_3 = RELEASES['1.3.0'];
 export const RULES_OF_1_4 = RELEASES['1.4.0'];
+export const RULES_OF_1_6 = RELEASES['1.6.0'];
 
 /** The versions of the rules that turn a scenario's seeds into runs. */
 export interface SeedRules {
   /** Absent if the scenario has no `swarm`. */
   readonly planner?: number;
-  /** Absent unless the scenario has programs, or a slow or standby node and no `swarm`. */
+  /** Absent unless the scenario has programs, or has no `swarm` and something that a version changes. */
   readonly runtimeVersion?: number;
   /** The runtime version that repeats a campaign of this scenario that records none. */
   readonly unrecordedRuntime?: number;

@@ -106,13 +106,20 @@ export const rulesOfPlanner = definePlannerRules({
   allFinalChecks: 10,
   /** The table of assumptions decides about storage faults, wiped disks and upgrades. */
   assumptions: 10,
+  /**
+   * Runs follow the runtime's rule of this name by default, and plans allow for it: an even cluster still gets a bare
+   * majority, a clock's jump stays, a thinned-out crash is not repeated, and no restart ends a written crash.
+   */
+  exactFaults: 11,
+  /** A selection loses several nodes only if they are a minority of each of their duties. */
+  minoritiesOfDuties: 11,
 });
 
 /** The rules by which seeds become plans. All of them are true for the default planner. */
 export type PlannerRules = ReturnType<typeof rulesOfPlanner>;
 
 /** The part of a scenario that selects its planner. */
-interface HasSwarm {
+export interface HasSwarm {
   readonly swarm?: { readonly planner?: PlannerVersion | undefined } | undefined;
 }
 

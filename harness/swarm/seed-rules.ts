@@ -1,11 +1,12 @@
 import { protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { isSlowdown, runtimeVersionOf } from '../run/runtime-version.js';
+import { isSlowdown, meetsExactRules, runtimeVersionOf } from '../run/runtime-version.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import {
   RULES_OF_1_0,
   RULES_OF_1_3,
   RULES_OF_1_4,
+  RULES_OF_1_6,
   RUNTIME_WITH_SERVICE_TARGETS,
   type SeedRules,
 } from './earlier-rules.js';
@@ -13,11 +14,13 @@ import { plannerOf } from './planner-version.js';
 
 export function seedRulesOf(scenario: Scenario): SeedRules {
   const hasPrograms = nodeKindOf(scenario.protocol).boot !== undefined;
-  // With a swarm, the planner selects the timing of slow nodes, and whether clients call standby nodes.
+  // With a swarm, the planner selects the timing of slow nodes, whether clients call standby nodes, and the exact rules.
   const hasVersionedTiming = scenario.swarm === undefined && scenario.faults?.some(isSlowdown) === true;
   const hasVersionedTargets = scenario.swarm === undefined && scenario.standby !== undefined;
+  const hasVersionedFaults = scenario.swarm === undefined && meetsExactRules(scenario);
   return {
     ...(scenario.swarm !== undefined && { planner: plannerOf(scenario) }),
+    ...(hasVersionedFaults && { ...runtimeVersionOf(scenario), unrecordedRuntime: RULES_OF_1_6.runtimeVersion }),
     ...(hasVersionedTargets && { ...runtimeVersionOf(scenario), unrecordedRuntime: RULES_OF_1_4.runtimeVersion }),
     ...(hasVersionedTiming && { ...runtimeVersionOf(scenario), unrecordedRuntime: RULES_OF_1_3.runtimeVersion }),
     ...(hasPrograms && {

@@ -1,4 +1,4 @@
-import { kindOf } from '../../engine/faults/fault.js';
+import { kindOf, repeatsUntilEnd } from '../../engine/faults/fault.js';
 import { UsageError, type Fault, type Micros, type Violation } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings, type Settings } from '../schema/settings.js';
@@ -74,5 +74,6 @@ function whyNotSteady({ clients, faults = [], history }: Scenario): string | nul
 
 function isTimed(fault: Fault): boolean {
   const isTemporaryRepair = kindOf(fault).repairs === true && fault.for !== undefined;
-  return fault.when === undefined && (fault.times ?? 1) === 1 && fault.rolling === undefined && !isTemporaryRepair;
+  const isRepeated = (fault.times ?? 1) > 1 || repeatsUntilEnd(fault);
+  return fault.when === undefined && !isRepeated && fault.rolling === undefined && !isTemporaryRepair;
 }

@@ -118,9 +118,7 @@ export const scenarios: readonly ScenarioDefinition[] = [
       'Deduplication state must be stored with the effect and shared by every consumer that may get the message. Use ' +
       'one database, or always route a message to the same consumer, as the other scenarios do.',
     options: { sticky: false },
-    faults: [
-      { do: 'pause', target: 'subject', when: { mark: 'received', nth: 5 }, for: '700ms', times: 3, every: '900ms' },
-    ],
+    faults: [{ do: 'pause', target: 'subject', when: { mark: 'received', nth: 5 }, for: '700ms', times: 3 }],
     expects: { violation: 'at most once' },
   },
   {

@@ -78,6 +78,7 @@ export const versionScenarios: readonly ScenarioInput[] = [
     options: { versions: 'timestamps' },
     // End the run before the third client's merge.
     until: '450ms',
+    script: concurrentPuts.script.slice(0, -3),
     expects: { violation: 'No Lost Write' },
   },
   {

@@ -7,7 +7,7 @@ import { allAreAnswered, baseScenario, customers } from './workload.js';
 const crashes = {
   ...baseScenario,
   faults: [
-    { do: 'crash', target: 'payment', when: { mark: 'charged', nth: 10 }, for: '100ms', times: 4, every: '400ms' },
+    { do: 'crash', target: 'payment', when: { mark: 'charged', nth: 10 }, for: '100ms', times: 4 },
   ] as ScenarioInput['faults'],
 };
 

@@ -1,4 +1,4 @@
-import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
+import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import type { ScenarioRun, Settings } from '../../harness/index.js';
 import type { Published } from '../../harness/schema/published-schema.js';
 import { findDepartures, type Departure } from '../../diagnosis/explain/departures.js';
@@ -38,7 +38,7 @@ export function pageParts(
   const unrecovered = unrecoveredParts(run);
   const departures = findDepartures(run);
   const lostCommits = lostCommitsOf(run);
-  const current = run.scenario.runtimeVersion ?? RUNTIME_VERSION;
+  const current = runtimeVersionOf(run.scenario).runtimeVersion;
   const used = run.runtimeVersion ?? current;
   const about = {
     summary,

@@ -15,6 +15,7 @@ import { violationInStep } from '../../harness/run/unrepeated.js';
 import { atFullLength, type SwarmPlan } from '../../harness/swarm/swarm-plan.js';
 import type { AttemptOptions, SeenViolation } from '../strategies/strategy.js';
 import { isSampledForCorruptions } from './check-tally.js';
+import { isSameRun, runOfHang, type HungRun } from './hung-runs.js';
 import type { LastingSymptoms } from './symptom-samples.js';
 
 export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, AttemptOptions {
@@ -24,6 +25,7 @@ export interface PlanOptions extends Pick<RunOptions, 'seed' | 'bug' | 'host'>, 
   readonly lasting?: LastingSymptoms;
   /** Receives the run's violation, so that the caller cannot lose it by discarding the run. */
   readonly seen?: SeenViolation[];
+  readonly hung?: readonly HungRun[] | undefined;
 }
 
 /** Runs and checks a plan. A run that passes is replaced by one of full length if it has ended too early. */
@@ -31,7 +33,9 @@ export function runPlan(scenario: Scenario, plan: SwarmPlan, options: PlanOption
   // Only the failure of a plan with an early end is sure to be repeated, and then followed to the end.
   const continuesBriefly = options.continuesBriefly === true && plan.endOnRecoveryFrom !== undefined;
   const claiming = withTrialClaim(scenario, plan.added);
-  const first = runScenario(claiming, runOptionsOf(scenario, plan, options, continuesBriefly));
+  const runOptions = runOptionsOf(scenario, plan, options, continuesBriefly);
+  const hang = options.hung?.find(({ run }) => isSameRun(run, { ...plan.added, seed: options.seed }));
+  const first = hang === undefined ? runScenario(claiming, runOptions) : runOfHang(claiming, runOptions, hang);
   const isTooShort = isSuperseded(first, plan) || (hasEndedEarly(first, plan) && first.stalls.length > 0);
   const run = isTooShort
     ? runScenario(claiming, runOptionsOf(scenario, atFullLength(plan), options, continuesBriefly))

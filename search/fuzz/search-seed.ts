@@ -20,6 +20,7 @@ import type {
   SeenViolation,
   Strategy,
 } from '../strategies/strategy.js';
+import type { HungRun } from './hung-runs.js';
 import { isConclusion } from './judge-seed.js';
 import { runPlan } from './run-plan.js';
 import { runProbe } from './run-probe.js';
@@ -53,6 +54,12 @@ export interface FuzzOptions {
    * @internal
    */
   readonly announcesSteps?: boolean | undefined;
+  /**
+   * The runs of this seed that are known to hang, and that are therefore not made again.
+   *
+   * @internal
+   */
+  readonly hung?: readonly HungRun[] | undefined;
   /**
    * Replaces the strategy that the portfolio gives the seed, so that two portfolios can be compared on the same runs.
    *
@@ -97,7 +104,7 @@ export function searchSeed(
     (plan: SwarmPlan): ScenarioRun => {
       const planned = extended(plan.added, { seed });
       const runSample = (sampleSeed: string): void => {
-        const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps']);
+        const shared = definedFields(options, ['bug', 'onRun', 'announcesSteps', 'hung']);
         const own = { settings: options.settings, host: probeHost ?? {}, reach: new ReachRecord(scenario) };
         const ofSample: SeenViolation[] = [];
         searchSeed(scenario, sampleSeed, { ...shared, ...own, seen: ofSample, isSample: true }, online, probeHost);

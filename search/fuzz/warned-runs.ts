@@ -1,6 +1,7 @@
 import type { ScenarioRun, Settings, Warning } from '../../harness/index.js';
 import { strictProperty } from '../../harness/warnings/warning.js';
 import { makeRepro, reproOf, type Repro } from '../../diagnosis/repro/repro.js';
+import { HANDLERS_RETURN } from './hung-runs.js';
 
 /** The runs of a campaign that had a warning with one cause. The message and the repro are those of the first. */
 export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause'> {
@@ -17,7 +18,9 @@ export function reproOfWarning(run: ScenarioRun, warning: Warning, settings: Set
     if (failed.verdict === 'ok') return reproOfWarning(failed, warning, settings);
     if (claim === undefined) return makeRepro(failed, settings);
     // With the claim, the search that confirms a fix fails under that fault too.
-    return { ...makeRepro(failed, { ...settings, ...claim }), fuzzed: true };
+    const repro: Repro = { ...makeRepro(failed, { ...settings, ...claim }), fuzzed: true };
+    const { digest: _, ...unfinished } = repro;
+    return repro.property === HANDLERS_RETURN ? unfinished : repro;
   }
   const { scenario, seed, bug, runtimeVersion, result, added } = run;
   // A repro runs at full length.

@@ -7,7 +7,7 @@ import type { Lesson } from './lesson.js';
 import { missingIn } from './missing.js';
 import { readRepro } from '../../diagnosis/index.js';
 import { optionsOf, scenarioOf } from '../../diagnosis/repro/run-repro.js';
-import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
+import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 
 /**
  * Executes every run in a lesson and checks that it contains the events, nodes and messages that the steps refer to.
@@ -48,7 +48,7 @@ function modelOf(run: string, own: ReadonlyMap<string, Scenario>): RunModel {
   const scenario = scenarioOf(withSettings(known, settings), repro);
   const options = {
     ...optionsOf(repro),
-    runtimeVersion: repro.runtimeVersion ?? scenario.runtimeVersion ?? RUNTIME_VERSION,
+    ...runtimeVersionOf(scenario, repro.runtimeVersion),
   };
   const checked = runScenario(scenario, { ...options, trace: 'states', ...PURPOSE.verdict });
   const { trace, history } = checked.result;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, type AnyProtocol, type Fault, type RequestRef } from '../../engine/index.js';
-import { familyOf } from '../../engine/faults/fault.js';
+import { familyOf, isEndless } from '../../engine/faults/fault.js';
 import { defineScenario, protocolNamed, withSettings, type Scenario, type ScenarioInput } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { drawSwarm } from '../../search/strategies/draw-swarm.js';
@@ -39,8 +39,12 @@ describe('the plans of the dense planner', () => {
 
   it('end every temporary fault before the recovery is measured', () => {
     for (const { added, endOnRecoveryFrom = 8_000_001 } of plansOf(generic())) {
-      for (const fault of (added.faults ?? []).filter((one) => !isPermanent(one)))
-        expect((fault.at ?? fault.when!.until!) + (fault.after ?? 0) + fault.for!).toBeLessThan(endOnRecoveryFrom);
+      for (const fault of (added.faults ?? []).filter((one) => !isPermanent(one))) {
+        expect(isEndless(fault)).toBe(false);
+        expect((fault.at ?? fault.when!.until!) + (fault.after ?? 0) + (fault.for ?? 0)).toBeLessThan(
+          endOnRecoveryFrom,
+        );
+      }
     }
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { isEndless } from '../../engine/faults/fault.js';
 import { defineProtocol, type Fault } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import { runScenario, type Scenario, type SystemDefinition } from '../../harness/index.js';
@@ -67,7 +68,7 @@ describe('the swarm of a composed system', () => {
     const lasting = (permanent: boolean): Fault[] =>
       plansOf(beforeRaft({ progress: '500ms', swarm: permanent ? { permanent } : {} }), 40)
         .flatMap(({ faults = [] }) => faults)
-        .filter((fault) => fault.for === undefined);
+        .filter(isEndless);
     expect(lasting(false)).toEqual([]);
     expect(lasting(true).length).toBeGreaterThan(0);
     for (const fault of lasting(true)) expect(fault).toMatchObject({ whom: [expect.stringMatching(/^db\d?-\d$/)] });

@@ -44,7 +44,7 @@ describe('every way into a scenario has the rules of the command', () => {
   it.each(readdirSync(QUESTIONS))('the question %s, which the command can open too', (file) => {
     const repro = JSON.parse(readFileSync(new URL(file, QUESTIONS), 'utf8'));
     const scenario = withSettings(named(repro.scenario), repro.settings ?? {});
-    expect(repro.runtimeVersion).toBe(runtimeVersionOf(scenario, undefined, repro).runtimeVersion);
+    expect(repro.runtimeVersion).toBe(runtimeVersionOf(scenario).runtimeVersion);
   });
 
   it('a lesson', () => {

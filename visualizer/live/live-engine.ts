@@ -6,7 +6,7 @@ import {
   type TraceFile,
   type Violation,
 } from '../../engine/index.js';
-import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
+import { runtimeVersionOf, type SelectedRules } from '../../harness/run/runtime-version.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../diagnosis/index.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
@@ -408,8 +408,14 @@ export class LiveEngine {
 }
 
 /** Returns the first seed of a scenario, with the rules that the command would give it. */
-function reproOf(scenario: string, { runtimeVersion = RUNTIME_VERSION }: Pick<Scenario, 'runtimeVersion'>): string {
-  return JSON.stringify({ format: REPRO_FORMAT, version: REPRO_VERSION, scenario, seed: '1', runtimeVersion });
+function reproOf(scenario: string, definition: SelectedRules): string {
+  return JSON.stringify({
+    format: REPRO_FORMAT,
+    version: REPRO_VERSION,
+    scenario,
+    seed: '1',
+    ...runtimeVersionOf(definition),
+  });
 }
 
 /**

@@ -1,12 +1,14 @@
 import type { Repro } from '../../diagnosis/repro/repro.js';
+import { scenarioOf } from '../../diagnosis/repro/run-repro.js';
 import { hasKeylessSeen } from '../../engine/clients/keyless-seen.js';
-import { RUNTIME_VERSION, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
+import type { RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { RELEASES } from '../../engine/releases.js';
 import {
   clientsSkipSpares,
   hasVersionedKeys,
   isConstrainedPartition,
   isSlowdown,
+  meetsExactRules,
   runtimeVersionOf,
 } from '../../harness/run/runtime-version.js';
 import type { Scenario } from '../../harness/schema/scenario.js';
@@ -17,8 +19,8 @@ export type RunSource = 'link' | 'lesson';
 /**
  * Returns the runtime version by which the visualizer executes a repro.
  *
- * A run records its version only if it depends on it. A link without one is therefore either written by hand, or older
- * than a rule that now affects it. It gets the latest version that keeps its course. For example, a link to a scenario
+ * Up to release 1.6, a run recorded its version only if it depended on it. A link without one is therefore either written
+ * by hand, or older than a rule that now affects it. It gets the latest version that keeps its course. For example, a link to a scenario
  * with standby nodes gets version 8, because clients avoid those nodes from version 9 on. A rule that only corrects a
  * verdict, such as Paxos's way of counting votes, always applies.
  */
@@ -28,9 +30,8 @@ export function rulesOfLink(
   source: RunSource = 'link',
 ): { readonly runtimeVersion: RuntimeVersion } {
   if (repro.runtimeVersion !== undefined) return { runtimeVersion: repro.runtimeVersion };
-  const dependsOnVersion = runtimeVersionOf(scenario, undefined, repro).runtimeVersion !== undefined;
   // Only a stored run has a digest. The command replays it by version 1 too.
-  if (dependsOnVersion && repro.digest !== undefined) return { runtimeVersion: 1 };
+  if (repro.digest !== undefined) return { runtimeVersion: 1 };
   return { runtimeVersion: scenario.runtimeVersion ?? versionThatKeepsCourse(scenario, repro, source) };
 }
 
@@ -42,5 +43,9 @@ function versionThatKeepsCourse(scenario: Scenario, repro: Repro, source: RunSou
   if (mayBeOlder && added.some(isConstrainedPartition)) return RELEASES['1.2.0'].runtimeVersion;
   // The positions in a lesson depend on the timing of slow nodes too.
   if ([...(scenario.faults ?? []), ...added].some(isSlowdown)) return RELEASES['1.3.0'].runtimeVersion;
-  return mayBeOlder && clientsSkipSpares(scenario) ? RELEASES['1.4.0'].runtimeVersion : RUNTIME_VERSION;
+  if (mayBeOlder && clientsSkipSpares(scenario)) return RELEASES['1.4.0'].runtimeVersion;
+  // A link that only names a scenario means that scenario as it runs today.
+  const hasOwnActions = added.length > 0 || repro.plan !== undefined;
+  const isOfEarlierRun = source === 'link' && hasOwnActions && meetsExactRules(scenarioOf(scenario, repro), repro);
+  return isOfEarlierRun ? RELEASES['1.6.0'].runtimeVersion : runtimeVersionOf(scenario).runtimeVersion;
 }

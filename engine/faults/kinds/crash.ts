@@ -34,9 +34,14 @@ export const crash: NodeFaultKind<{
   lasts: () => true,
   disables: () => true,
   kills: true,
+  ignores: ({ unsynced }, { hasDisks, hasPrograms }) => ({
+    unsynced: unsynced === 'lost' && !hasDisks && !hasPrograms && 'without "disk", no write is unsynced',
+  }),
   draw: () => ({}),
-  begin({ scope, disk, unsynced }, node, event, { lifecycle, nodes, noteDataLoss }) {
-    const wasUp = nodes.isUp(node);
+  begin({ scope, disk, unsynced }, node, event, { lifecycle, nodes, noteDataLoss, rules }) {
+    const isUp = nodes.isUp(node);
+    const end = isUp || rules.exactFaults ? lifecycle.outages.add(node, 'crash') : null;
+    if (isUp) lifecycle.outages.startAfterwards(node, 'restart');
     // Only the loss of a machine explains the loss of writes, so a program's scope is then not left to the seed.
     const impliedScope = unsynced === 'lost' ? 'machine' : undefined;
     lifecycle.crash(node, event, 'crash', undefined, scope ?? impliedScope, unsynced);
@@ -44,11 +49,6 @@ export const crash: NodeFaultKind<{
       noteDataLoss(node);
       lifecycle.wipe(node, event);
     }
-    if (!wasUp) return null;
-    const incarnation = nodes.incarnation[node];
-    return (end) => {
-      // Something else may have restarted the node in the meantime.
-      if (nodes.incarnation[node] === incarnation) lifecycle.start(node, 'restart', end);
-    };
+    return end;
   },
 };

@@ -36,6 +36,10 @@ export const disk: NodeFaultKind<DiskFault> = {
     `The disk of ${listed(nodes)} ${isEnd ? 'works again' : `has a fault (${how})`}`,
   lasts: ({ how }) => how === 'full' || how === 'slow',
   disables: ({ how }) => how !== 'slow',
+  ignores({ how }) {
+    const damagesNothing = (how === 'full' || how === 'slow') && `a ${how} disk damages nothing`;
+    return { field: damagesNothing, noticed: damagesNothing, syncLatency: how !== 'slow' && 'it needs how: slow' };
+  },
   draw: ({ random }) => ({ how: random.pick(DISK_FAULTS) }),
   begin({ how, field, noticed = true, syncLatency = SLOW_SYNC }, node, event, { lifecycle, layers, noteDataLoss }) {
     if (how === 'full') {

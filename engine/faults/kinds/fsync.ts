@@ -15,6 +15,7 @@ export const fsync: NodeFaultKind<{ readonly file?: string }> = {
   sentence: ({ file }, nodes) => `fail the next sync${file === undefined ? '' : ` of ${file}`} on ${nodes}`,
   caption: (_, { nodes, isEnd, listed }) =>
     isEnd ? `The syncs of ${listed(nodes)} work again` : `The next sync of ${listed(nodes)} will fail`,
+  usesDuration: () => true,
   draw: () => ({}),
   begin: ({ file = '*' }, node, _event, { failNextSync }) => failNextSync(node, file),
 };

@@ -17,7 +17,6 @@ export const holdSyncs: NodeFaultKind = {
   needsDisks: true,
   lasts: () => true,
   begin({ for: duration = FOREVER }: { readonly for?: Micros }, node, _, { lifecycle }) {
-    lifecycle.syncs.hold(node, duration);
-    return () => undefined;
+    return lifecycle.syncs.hold(node, duration);
   },
 };

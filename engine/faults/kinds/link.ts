@@ -38,6 +38,9 @@ export const link: NetworkFaultKind<LinkFault> = {
     return `${messages}${route} ${effects.length === 0 ? 'travel normally again' : listed(effects)}`;
   },
   lasts: () => true,
+  ignores: ({ rule }, { hasDatagrams }) => ({
+    'rule.duplicate': !hasDatagrams && rule.duplicate !== 0 && 'a connection never duplicates a message',
+  }),
   draw: ({ random, target, types }) => ({
     ...random.weighted<Omit<LinkFault, 'rule'>>([
       // This includes the clients' links. When held messages are released, a new request can overtake old news.
@@ -74,13 +77,13 @@ export const link: NetworkFaultKind<LinkFault> = {
       endpoints: [...(from ?? []), ...(to ?? [])],
       resolved: definedFields({ from: from && selectorOf(from.map(nameOf)), to: to && selectorOf(to.map(nameOf)) }),
       unmatched: (from?.length === 0 || to?.length === 0) && 'link: nobody there at one of its ends',
-      begin(_, { links, releaseHeld }) {
+      begin(_, { links, rulesChanged }) {
         for (const one of rules) links.addRule(one);
         // A new rule can also release held messages.
-        releaseHeld();
+        rulesChanged();
         return () => {
           for (const one of rules) links.removeRule(one);
-          releaseHeld();
+          rulesChanged();
         };
       },
     };

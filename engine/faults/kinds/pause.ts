@@ -1,6 +1,6 @@
 import type { NodeFaultKind } from '../fault-kind.js';
 
-/** Freezes the node. Its timers and messages wait until it resumes. */
+/** Freezes the node. Its timers and messages wait until it resumes. A node that is down does not start. */
 export const pause: NodeFaultKind = {
   family: 'pause',
   fields: {},
@@ -8,10 +8,8 @@ export const pause: NodeFaultKind = {
   lasts: () => true,
   disables: () => true,
   draw: () => ({}),
-  begin(_, node, event, { lifecycle, layers }) {
+  begin(_, node, event, { lifecycle }) {
     lifecycle.pause(node, event);
-    return layers.add(`pause ${node}`, true, (isStillPaused, end) => {
-      if (isStillPaused === undefined) lifecycle.resume(node, end);
-    });
+    return lifecycle.outages.add(node, 'pause');
   },
 };

@@ -18,6 +18,10 @@ export const reset: NetworkFaultKind<ResetFault> = {
   },
   caption: ({ from, to, keep }, { isEnd }) =>
     `A connection from ${from as string} to ${to as string} ${isEnd ? 'was reset' : `is reset${keptInWords(keep)}`}`,
+  ignores: ({ keep }, { hasPrograms }) => ({
+    keep: !hasPrograms && keep !== 0 && 'handlers exchange whole messages, and a reset loses all that are in flight',
+    connection: !hasPrograms && 'only the connections of programs have names',
+  }),
   draw: ({ random, target }) => ({ from: target, keep: random.pick([0, 0.5, 1]) }),
   simplify: ({ keep = 0 }) =>
     (keep === 0 ? [] : keep === 0.5 || keep === 1 ? [0] : [0, 0.5]).map((one) => ({ keep: one })),

@@ -1,6 +1,6 @@
 import type { NodeFaultKind } from '../fault-kind.js';
 
-/** Starts a crashed node again. A running node crashes first. */
+/** Starts a crashed node again. A running node crashes first. A standby or stopped node stays off. */
 export const restart: NodeFaultKind = {
   family: 'crash',
   fields: {},
@@ -8,9 +8,11 @@ export const restart: NodeFaultKind = {
   restarts: true,
   kills: true,
   undoes: (_, earlier) => earlier.do === 'crash' || earlier.do === 'failover',
-  begin(_, node, event, { lifecycle }) {
+  begin(_, node, event, { lifecycle, nodes, rules }) {
     lifecycle.crash(node, event, 'crash');
-    lifecycle.start(node, 'restart', event);
+    lifecycle.outages.forget(node, ['crash', 'shutdown']);
+    if (!nodes.hasStarted(node) && rules.exactFaults) lifecycle.outages.settle(node, event);
+    else lifecycle.start(node, 'restart', event);
     return null;
   },
 };

@@ -7,9 +7,9 @@ export const resume: NodeFaultKind = {
   caption: null,
   repairs: true,
   undoes: (_, earlier) => earlier.do === 'pause',
-  begin(_, node, event, { lifecycle, layers }) {
-    layers.clear(`pause ${node}`);
-    lifecycle.resume(node, event);
+  begin(_, node, event, { lifecycle: { outages } }) {
+    outages.forget(node, ['pause']);
+    outages.settle(node, event);
     return null;
   },
 };

@@ -20,20 +20,26 @@ export const shutdown: NodeFaultKind<{ readonly grace?: Micros } & Upgrade> = {
   caption: (_, { nodes, isEnd, listed }) =>
     isEnd ? `The shutdown of ${listed(nodes)} is over` : `SIGTERM is sent to ${listed(nodes)}`,
   disables: () => true,
+  usesDuration: () => true,
   draw: () => ({}),
-  begin(fault, node, event, { lifecycle, nodes, versions }, prolong) {
+  begin(fault, node, event, { lifecycle, nodes, versions, rules }, prolong) {
     const { grace = DEFAULT_GRACE, options = null } = fault;
     const version = versionOf(fault, versions);
-    const install = (cause: number): void => lifecycle.upgrades.install(node, version, options, cause);
+    const install = (cause: number): void => void lifecycle.upgrades.install(node, version, options, cause);
     if (!nodes.isUp(node)) {
       install(event);
-      return null;
+      const hasDuration = (fault as { readonly for?: Micros }).for !== undefined;
+      return hasDuration && rules.exactFaults ? lifecycle.outages.add(node, 'shutdown') : null;
     }
+    const endOutage = rules.exactFaults ? lifecycle.outages.add(node, 'shutdown') : null;
     const release = prolong();
     lifecycle.shutdowns.begin(node, grace, event, (ended) => {
       install(ended);
       release();
     });
-    return (end) => lifecycle.shutdowns.restart(node, (version ?? options) === null ? 'restart' : 'upgrade', end);
+    return (end) => {
+      lifecycle.shutdowns.restart(node, (version ?? options) === null ? 'restart' : 'upgrade', end);
+      endOutage?.(end);
+    };
   },
 };

@@ -12,7 +12,7 @@ export const UPGRADE_FIELDS = {
   version: { type: 'name', description: "The protocol version to restart with, from the scenario's versions" },
 } as const;
 
-/** Restarts the node with new options, or with one of the protocol's `versions`. */
+/** Restarts the node with new options, or with one of the protocol's `versions`. With `for`, the change is undone afterwards. */
 export const upgrade: NodeFaultKind<Upgrade & { readonly rollback?: boolean }> = {
   family: 'membership',
   fields: {
@@ -23,10 +23,17 @@ export const upgrade: NodeFaultKind<Upgrade & { readonly rollback?: boolean }> =
     rollback === true ? `roll back ${nodes}` : `upgrade ${nodes}${version === undefined ? '' : ` to ${version}`}`,
   caption: null,
   restarts: true,
-  begin(fault, node, event, { lifecycle, versions }) {
-    if (fault.rollback === true) lifecycle.upgrades.rollBack(node, event);
-    else lifecycle.upgrades.install(node, versionOf(fault, versions), fault.options ?? null, event);
-    return null;
+  usesDuration: () => true,
+  ignores({ rollback }) {
+    const reason = rollback === true && 'a rollback restores the first version and options';
+    return { options: reason, version: reason };
+  },
+  begin(fault, node, event, { lifecycle: { upgrades }, versions, rules }) {
+    const undo =
+      fault.rollback === true
+        ? upgrades.rollBack(node, event)
+        : upgrades.install(node, versionOf(fault, versions), fault.options ?? null, event);
+    return rules.exactFaults ? undo : null;
   },
 };
 

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { makeRepro, readRepro, type Repro } from '../../../diagnosis/index.js';
 import { reproText } from '../../../diagnosis/repro/repro-text.js';
 import { UsageError } from '../../../engine/errors.js';
-import { RUNTIME_VERSION } from '../../../engine/programs/runtime-version.js';
+import { runtimeVersionOf } from '../../../harness/run/runtime-version.js';
 import { runScenario, type Scenario } from '../../../harness/index.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../../harness/schema/repro-schema.js';
 import { continuedScript } from '../../../harness/script/continued-script.js';
@@ -73,7 +73,13 @@ async function runOf(file: string): Promise<{ readonly repro: string; readonly s
     if (repro.file !== undefined) await loadScenarioOf(repro, loadScenario);
     return { repro: reproText(repro), source: repro.file === undefined ? undefined : storedPath(repro.file) };
   }
-  const { name: scenario, runtimeVersion = RUNTIME_VERSION } = await loadOnce(file, {}, loadScenario);
-  const repro = { format: REPRO_FORMAT, version: REPRO_VERSION, scenario, seed: '1', runtimeVersion };
+  const loaded = await loadOnce(file, {}, loadScenario);
+  const repro = {
+    format: REPRO_FORMAT,
+    version: REPRO_VERSION,
+    scenario: loaded.name,
+    seed: '1',
+    ...runtimeVersionOf(loaded),
+  };
   return { repro: JSON.stringify(repro), source: file };
 }

@@ -24,7 +24,7 @@ export interface CampaignKey {
    * version 1 of the campaign file, when only planner 1 existed. Both cases compare as planner 1.
    */
   readonly planner?: number;
-  /** The runtime version, if the scenario has programs. Earlier releases did not always record it. */
+  /** The runtime version, unless the planner implies it. Earlier releases did not always record it. */
   readonly runtimeVersion?: number;
   /** The runtime version that repeats a campaign of this scenario that records none. */
   readonly unrecordedRuntime?: number;
@@ -94,7 +94,7 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
     return `ran with planner ${plannerIn(found)}, not planner ${plannerIn(wanted)}, so its seeds have different faults`;
   const [foundRuntime, wantedRuntime] = [runtimeIn(found, wanted), runtimeIn(wanted, found)];
   if (foundRuntime !== wantedRuntime)
-    return `ran with --set ${RUNTIME_SETTING}=${foundRuntime}, not ${wantedRuntime}, so its programs follow other rules`;
+    return `ran with --set ${RUNTIME_SETTING}=${foundRuntime}, not ${wantedRuntime}, so its runs follow other rules`;
   return null;
 }
 

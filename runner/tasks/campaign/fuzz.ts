@@ -373,7 +373,7 @@ async function resumeFrom(file: CampaignFile, task: Task): Promise<Pick<Campaign
     );
   if (key.runtimeVersion !== runtimeVersion)
     task.log(
-      `The saved campaign keeps the earlier rules for its programs. To repeat one of its seeds, add --set ${RUNTIME_SETTING}=${key.runtimeVersion}.`,
+      `The saved campaign keeps the earlier rules for its runs. To repeat one of its seeds, add --set ${RUNTIME_SETTING}=${key.runtimeVersion}.`,
     );
   if (key.code !== undefined && reads === undefined)
     task.log(

@@ -1,5 +1,6 @@
-import { definedFields } from '../../../collections/maps.js';
+import { append, definedFields } from '../../../collections/maps.js';
 import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
+import { isSameRun, type HungRun } from '../../../search/fuzz/hung-runs.js';
 import type { Repro } from '../../../diagnosis/index.js';
 import type { FuzzOptions, SeedOutcome } from '../../../search/index.js';
 import type { FileReads, ReadLog } from '../../input/loading/file-reads.js';
@@ -48,6 +49,8 @@ export class SeedRunner {
    * retried in a fresh worker. That run also announces its steps, which the repro of a hung schedule needs.
    */
   private readonly suspects = new Set<string>();
+  /** The runs that have hung under an unclaimed fault, by their seed. */
+  private readonly hung = new Map<string, HungRun[]>();
   private unrunnable = 0;
   private hasWarnedOfLeak = false;
   /** The seeds and the duration of recent batches. Each new batch halves the weight of the earlier ones. */
@@ -77,8 +80,10 @@ export class SeedRunner {
     const isAlone = this.suspects.has(first);
     const next = seeds.findIndex((seed, i) => i > 0 && (isAlone || this.lost.has(seed) || this.suspects.has(seed)));
     const some = next === -1 ? seeds : seeds.slice(0, next);
+    // After one hang under an unclaimed fault, more are likely, and each would only repeat its warning.
+    const isImpatient = this.hung.size > 0 && !isAlone && this.task.executor.cluster === undefined;
     try {
-      const outcomes = await this.submit(some, isAlone);
+      const outcomes = await this.submit(some, isAlone, isImpatient);
       if (isAlone && outcomes.length > 0) this.cleared(first);
       return await this.pastKnownCauses(outcomes);
     } catch (error) {
@@ -86,14 +91,23 @@ export class SeedRunner {
       if (!isWorkerLost(error)) throw error;
 
       // The results of this batch were lost with the worker, so the seeds before the failing one must be run again.
-      const seed = some[error.seedIndex]!;
-      const hasRepro = error instanceof RunawayHandler && !error.outOfMemory && error.run?.isPartial !== true;
-      const isProven = this.suspects.has(seed) || error instanceof FatalJob || hasRepro;
-      if (!isProven) this.suspects.add(seed);
-      else if (error instanceof RunawayHandler) await this.recordRunaway(seed, error);
-      else this.recordCrash(seed, error);
+      await this.noteLoss(some[error.seedIndex]!, error, isImpatient);
       return this.run(seeds);
     }
+  }
+
+  private async noteLoss(
+    seed: string,
+    error: RunawayHandler | OutOfMemory | WorkerFailure | FatalJob,
+    wasImpatient: boolean,
+  ): Promise<void> {
+    const isRunaway = error instanceof RunawayHandler;
+    const hasRepro = isRunaway && !error.outOfMemory && error.run?.isPartial !== true;
+    const isProven = this.suspects.has(seed) || error instanceof FatalJob || hasRepro;
+    if (isProven && isRunaway && (await this.leaveToJudge(seed, error))) return;
+    if (!isProven || (wasImpatient && hasRepro)) this.suspects.add(seed);
+    else if (isRunaway) await this.recordRunaway(seed, error);
+    else this.recordCrash(seed, error);
   }
 
   private async pastKnownCauses(outcomes: readonly SeedOutcome[]): Promise<readonly SeedOutcome[]> {
@@ -102,10 +116,17 @@ export class SeedRunner {
     return Promise.all(outcomes.map((outcome) => pastKnownCauses(outcome, setAside, this.task)));
   }
 
-  private async submit(seeds: readonly string[], isolated: boolean): Promise<readonly SeedOutcome[]> {
+  private async submit(
+    seeds: readonly string[],
+    isolated: boolean,
+    isImpatient: boolean,
+  ): Promise<readonly SeedOutcome[]> {
     const { scenario: target, settings, bug } = this.key;
     const { executor, signal } = this.task;
+    const hung = seeds.flatMap((seed) => this.hung.get(seed) ?? []);
     const optional = {
+      ...(hung.length > 0 && { hung }),
+      ...(isImpatient && { isImpatient }),
       ...definedFields(this.options, ['stored', 'coverageId', 'both', 'warnings']),
       ...(bug !== undefined && { bug }),
       ...(isolated && { announcesSteps: true }),
@@ -132,6 +153,18 @@ export class SeedRunner {
     return outcomes;
   }
 
+  /** Lets the judge decide about a hang under an unclaimed fault, when its seed runs again. Returns false for others. */
+  private async leaveToJudge(seed: string, error: RunawayHandler): Promise<boolean> {
+    const { run, message } = error;
+    // A run that hangs although it was not to be made again is not the one that was announced.
+    if (run === undefined || this.hung.get(seed)?.some((known) => isSameRun(known.run, run)) === true) return false;
+    const { mayBeExcused } = await import('../../workers/pool/runaway-seed.js');
+    if (!(await mayBeExcused(this.key.scenario, this.key.settings, error))) return false;
+    append(this.hung, seed, { run, message });
+    this.suspects.delete(seed);
+    return true;
+  }
+
   private async recordRunaway(seed: string, error: RunawayHandler): Promise<void> {
     const { scenario, settings, bug } = this.key;
     const { runawayOutcome } = await import('../../workers/pool/runaway-seed.js');
@@ -153,7 +186,8 @@ export class SeedRunner {
   /** Records that a suspected seed ran normally in a fresh worker. This suggests that memory is leaking across runs. */
   private cleared(seed: string): void {
     this.suspects.delete(seed);
-    if (this.hasWarnedOfLeak) return;
+    // A worker that was impatient may have given up on a step that is only slow.
+    if (this.hasWarnedOfLeak || this.hung.size > 0) return;
     this.hasWarnedOfLeak = true;
     this.task.log(
       `splitbrain: a worker died in seed ${seed}, which passes in a fresh worker; the protocol may be leaking memory through a variable outside its nodes`,

@@ -99,7 +99,7 @@ export type RemoteJob = Extract<Job, { kind: (typeof REMOTE_KINDS)[number] }>;
 /** True if the job belongs on a remote worker. The others are short, depend on each other, or use local files. */
 export function isRemote(job: Job): job is RemoteJob {
   return job.kind === 'seeds'
-    ? job.swarm && job.stored === undefined
+    ? job.swarm && job.stored === undefined && job.hung === undefined
     : (REMOTE_KINDS as readonly string[]).includes(job.kind);
 }
 

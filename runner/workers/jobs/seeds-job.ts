@@ -58,7 +58,7 @@ export async function executeSeeds(
             stored,
             onRun,
             announcesSteps: job.announcesSteps,
-            ...definedFields(job, ['both', 'warnings']),
+            ...definedFields(job, ['both', 'warnings', 'hung']),
             ...bug,
           })
         : plainSeed(one, seed, job, host);

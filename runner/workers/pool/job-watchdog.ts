@@ -20,7 +20,7 @@ export const POLL_MS = Math.min(250, HANG_MS / 4);
 export class JobWatchdog {
   private readonly memory: MemoryWatch;
   private readonly stopping: StepWatch;
-  private readonly steps = new StepWatch(HANG_MS);
+  private readonly steps: StepWatch;
   private readonly hashing = new StepWatch(HASHING_MS);
   private readonly loading = new StepWatch(LOADING_MS);
   private readonly share = new ShareOfProcess();
@@ -34,6 +34,7 @@ export class JobWatchdog {
   ) {
     const { residentPerHeap, stoppingMs } = budgetOf(job);
     this.memory = new MemoryWatch(residentPerHeap);
+    this.steps = new StepWatch(job.kind === 'seeds' && job.isImpatient === true ? HANG_MS / 10 : HANG_MS);
     this.stopping = new StepWatch(stoppingMs);
   }
 

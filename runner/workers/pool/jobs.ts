@@ -42,6 +42,7 @@ import type { TimerRule } from '../../tasks/study/mark-timer.js';
 import type { OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import type { Measurements } from '../../tasks/study/measured.js';
 import type { SeedRules } from '../../../harness/swarm/earlier-rules.js';
+import type { HungRun } from '../../../search/fuzz/hung-runs.js';
 import type { PlannedRun } from '../../../search/strategies/strategy.js';
 import type { PassedRuns } from '../../../search/invariants/doubt-invariants.js';
 import type { DoubtedInvariant } from '../../../search/invariants/doubted-invariant.js';
@@ -122,6 +123,10 @@ export type Job =
       readonly stored?: readonly Repro[];
       /** See `FuzzOptions.announcesSteps`. */
       readonly announcesSteps?: boolean;
+      /** See `FuzzOptions.hung`. */
+      readonly hung?: readonly HungRun[];
+      /** Gives up on a step after a tenth of the usual time. The caller must confirm a hang that decides a verdict. */
+      readonly isImpatient?: boolean;
       /** See `FuzzOptions.both`. */
       readonly both?: boolean;
       /** See `FuzzOptions.warnings`. */

@@ -1,6 +1,8 @@
 import type { Settings } from '../../../harness/index.js';
-import { scenarioOf } from '../../../diagnosis/repro/run-repro.js';
 import { runtimeVersionOf } from '../../../harness/run/runtime-version.js';
+import { hasSafetyTrial } from '../../../harness/judge/storage-trials.js';
+import { NO_ADDITIONS } from '../../../harness/swarm/swarm-plan.js';
+import { HANDLERS_RETURN } from '../../../search/fuzz/hung-runs.js';
 import { drawSwarm } from '../../../search/strategies/draw-swarm.js';
 import { NO_FAULTS } from '../../../search/fuzz/fault-tally.js';
 import type { SeedOutcome } from '../../../search/index.js';
@@ -11,6 +13,17 @@ import { addedBy } from '../../../harness/run/added.js';
 import { strategyOf } from '../../../search/strategies/portfolio.js';
 import type { PlannedRun } from '../../../search/strategies/strategy.js';
 import { loadOnce } from '../../input/loading/loaded-scenarios.js';
+
+/** True if the judge must be asked about a hang, because its plan has a storage fault that nobody has claimed. */
+export async function mayBeExcused(
+  target: string,
+  settings: Settings,
+  { run, property }: RunawayHandler,
+): Promise<boolean> {
+  if (run === undefined || property !== HANDLERS_RETURN) return false;
+  const scenario = await loadOnce(target, settings, loadScenario);
+  return run.plan === undefined && hasSafetyTrial(scenario, { ...NO_ADDITIONS, added: addedBy(run) });
+}
 
 /**
  * Builds the outcome for a seed in which a handler hung or kept running after the run had ended. This function runs on
@@ -28,7 +41,7 @@ export async function runawayOutcome(
   const run: PlannedRun = error.run ?? { ...(strategy.plan ?? drawSwarm)(scenario, seed).added, seed };
   const { property } = error;
   const planned = { ...scenario, plan: run.plan ?? scenario.plan };
-  const version = runtimeVersionOf(scenarioOf(scenario, run), scenario.runtimeVersion, run);
+  const version = runtimeVersionOf(scenario);
   return {
     seed,
     strategy: strategy.name,

@@ -4,6 +4,7 @@ import { resolveTarget } from '../../../engine/faults/resolve-target.js';
 import type { Role } from '../../../engine/index.js';
 import { nodeNames } from '../../../engine/nodes/node-names.js';
 import { NodeTable } from '../../../engine/nodes/nodes.js';
+import { engineRules } from '../../../engine/programs/runtime-version.js';
 import { nodeId } from '../../../engine/protocol/shape.js';
 import { Choices } from '../../../engine/random/choices.js';
 import { workloadClients } from '../../../engine/clients/client-phase.js';
@@ -55,6 +56,7 @@ export class RequestTargets {
       clients: Array.from({ length: workloadClients(config.clients) }, (_, i) => `c${i + 1}`),
       zones: config.zones ?? {},
       choices: new Choices(config.seed),
+      rules: engineRules(config.runtimeVersion),
       scope: 'clients',
     });
     const own = nodes.ids.filter((_, index) => selected.includes(index));

@@ -18,10 +18,25 @@ export interface Victims {
 }
 
 /**
+ * Returns the victims of a plan that knows no duties. Several nodes of a selection are therefore left to the walks. In a
+ * campaign without walks, the judge excuses an outage that takes too many of one duty.
+ *
  * @param nodes the nodes of the run, which may be fewer than the scenario's
- * @param tried the nodes that a trial may lose.
  */
-export function victimsOf(scenario: Scenario, nodes = nodesOf(scenario), tried?: readonly string[]): Victims {
+export function victimsOf(scenario: Scenario, nodes = nodesOf(scenario)): Victims {
+  const victims = victimsAmongPeers(scenario, nodes);
+  const losesOnlyOne = selectsByDuty(scenario) && hasProfiledOutages(scenario);
+  return losesOnlyOne ? { ...victims, countMax: Math.min(1, victims.countMax) } : victims;
+}
+
+/** True if `swarm.permanent` selects nodes whose duties may differ. */
+export function selectsByDuty(scenario: Scenario): boolean {
+  const { outages, mayHaveDuties } = descriptionOf(scenario);
+  return plannerRulesOf(scenario).minoritiesOfDuties && mayHaveDuties && outages.selected !== undefined;
+}
+
+/** @param tried the nodes that a trial may lose */
+export function victimsAmongPeers(scenario: Scenario, nodes: readonly string[], tried?: readonly string[]): Victims {
   const { outages, peerGroups } = descriptionOf(scenario);
   if (outages.mode === 'none') return { countMax: 0 };
   const countMax = Math.max(0, minorityOf(nodes) - outages.alreadyLost);
@@ -39,9 +54,14 @@ export function victimsOf(scenario: Scenario, nodes = nodesOf(scenario), tried?:
  * which know that from a profiling run.
  */
 function seeminglyReplaceable(scenario: Scenario): string[] {
-  const { peerGroups, mayHaveDuties, whyNoWalk, hasEndings } = descriptionOf(scenario);
-  const hasWalks = whyNoWalk === null && hasEndings && scenario.swarm?.strategies === undefined;
-  return mayHaveDuties && hasWalks ? [] : peerGroups.filter(({ length }) => length >= FEW_NODES).flat();
+  const { peerGroups, mayHaveDuties } = descriptionOf(scenario);
+  if (mayHaveDuties && hasProfiledOutages(scenario)) return [];
+  return peerGroups.filter(({ length }) => length >= FEW_NODES).flat();
+}
+
+function hasProfiledOutages(scenario: Scenario): boolean {
+  const { whyNoWalk, hasEndings } = descriptionOf(scenario);
+  return whyNoWalk === null && hasEndings && scenario.swarm?.strategies === undefined;
 }
 
 export function randomVictims({ among }: Victims, count: number): NodeSelector {
@@ -85,6 +105,7 @@ function runningTargets(
   const { target } = clients;
   if (typeof target !== 'object' || target.isPinned || !plannerRulesOf(scenario).runningTargets) return undefined;
   // Clients whose selector matches no node ask any node, which the scenario has not allowed.
-  const hasChoice = (namedBy(scenario, target.nodes)?.size ?? 0) > Math.max(1, victimsOf(scenario).countMax);
+  const lostMax = victimsAmongPeers(scenario, nodesOf(scenario)).countMax;
+  const hasChoice = (namedBy(scenario, target.nodes)?.size ?? 0) > Math.max(1, lostMax);
   return hasChoice ? { not: [{ not: target.nodes }, { not: running }] } : undefined;
 }

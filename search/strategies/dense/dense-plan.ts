@@ -160,11 +160,13 @@ function drawFaults(draws: SeededDraws, frame: PlanFrame, outline: PlanOutline) 
   const { hasParts, hasProcesses, hasOutages, isPermanent, isLone } = outline;
   const isSerial = hasManyRounds(frame) && random.chance(0.35);
   const episodes = hasOutages ? outages(frame) : (hasParts ? systemFaults : clusterFaults)(frame, isSerial);
-  const candidates = loneFailover(draws, frame) ?? (hasProcesses ? withFewerRestarts(draws, episodes) : episodes);
+  const rules = plannerRulesOf(scenario);
+  const candidates =
+    loneFailover(draws, frame) ?? (hasProcesses ? withFewerRestarts(draws, episodes, rules) : episodes);
   const losesBackend = hasParts && descriptionOf(scenario).outages.selected === undefined;
   const outage = isPermanent ? (losesBackend ? outageOfBackend : permanentOutage)(frame) : [];
   const sampled = random.sample(isLone ? [] : candidates, (scenario.swarm?.faultsMax ?? Infinity) - outage.length);
-  const mayInterrupt = plannerRulesOf(scenario).interruptingCrashes && !hasOutages;
+  const mayInterrupt = rules.interruptingCrashes && !hasOutages;
   return { temporary: mayInterrupt ? withInterruptingCrashes(draws, frame, sampled) : sampled, outage };
 }
 

@@ -1,9 +1,10 @@
 import { kindOf, type FaultKindName } from '../../../engine/faults/fault.js';
 import { ANY_NODE } from '../../../engine/faults/node-selector.js';
 import { targeted } from '../../../engine/faults/target-key.js';
-import type { Action, Micros, PartitionShape, Trigger, NodeSelector } from '../../../engine/index.js';
+import type { Action, Fault, Micros, PartitionShape, Trigger, NodeSelector } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { ifAllowed, type PlanFrame } from '../../../harness/swarm/plan-frame.js';
+import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 
 /** One of the faults that make up a disturbance. Its times are relative to the start of the disturbance. */
 export interface DisturbanceFault {
@@ -58,7 +59,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     ofKind('slow', 0.1),
     ofKind('clock', clockFaultWeight),
     ofKind('disk', 1),
-    [ifAllowed(frame, 'membership', 1), () => singleFault(targeted({ do: 'restart', target }), duration)],
+    [ifAllowed(frame, 'membership', 1), () => restart(frame, target, duration)],
     ofKind('shutdown', 3),
     ofKind('failover', 3),
     ofKind('fsync', 3),
@@ -76,10 +77,38 @@ export function singleFault(action: Action, duration: Micros): Disturbance {
   return { duration, parts: (lasts) => [{ action, offset: 0, lasts }] };
 }
 
-function drawAction({ random, types, workTime }: PlanFrame, name: FaultKindName, target: NodeSelector): Action {
+/** False for a fault whose duration would have no effect, or would undo a jump that the planner means to stay. */
+export function takesDuration({ scenario }: PlanFrame, action: Action): boolean {
+  const isJump = action.do === 'clock' && action.driftPpm === undefined;
+  return action.do !== 'restart' && !(isJump && plannerRulesOf(scenario).exactFaults);
+}
+
+/** A `restart` would also end the scenario's own outages, and a very short crash does not. */
+function restart({ scenario }: PlanFrame, target: NodeSelector, duration: Micros): Disturbance {
+  const mayEndOwnFault = plannerRulesOf(scenario).exactFaults && scenario.faults?.some(isUndoneByRestart) === true;
+  if (!mayEndOwnFault) return singleFault(targeted({ do: 'restart', target }), duration);
+  return { duration, parts: () => [{ action: targeted({ do: 'crash', target }), offset: 0, lasts: 1 }] };
+}
+
+function isUndoneByRestart(fault: Fault): boolean {
+  return fault.do === 'shutdown' || kindOf({ do: 'restart' }).undoes!({}, fault);
+}
+
+/**
+ * The halves of an even cluster both lack a majority. Most bugs need one side that goes on, so two of three such
+ * partitions leave a bare majority instead.
+ */
+function withBareMajority({ scenario, random, nodes }: PlanFrame, action: Action): Action {
+  const isTie = action.do === 'partition' && 'halves' in action.shape && nodes.length % 2 === 0 && nodes.length > 2;
+  if (!isTie || !plannerRulesOf(scenario).exactFaults || random.chance(1 / 3)) return action;
+  return { ...action, shape: { isolate: { random: nodes.length / 2 - 1, of: 'all' } } };
+}
+
+function drawAction(frame: PlanFrame, name: FaultKindName, target: NodeSelector): Action {
+  const { random, types, workTime } = frame;
   const kind = kindOf({ do: name });
   const fields = kind.draw!({ random, target, types, workTime });
-  return { do: name, ...('begin' in kind && targeted({ target })), ...fields } as Action;
+  return withBareMajority(frame, { do: name, ...('begin' in kind && targeted({ target })), ...fields } as Action);
 }
 
 function timedTarget({ random }: PlanFrame, victim: string): NodeSelector {

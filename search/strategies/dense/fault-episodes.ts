@@ -3,7 +3,7 @@ import type { Fault, Micros, Trigger } from '../../../engine/index.js';
 import { ANY_MARK } from '../../../engine/faults/triggers.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
 import { asynchronousFaults, isAsynchronous } from './asynchronous-faults.js';
-import { drawDisturbance, type Disturbance } from './disturbances.js';
+import { drawDisturbance, takesDuration, type Disturbance } from './disturbances.js';
 import { networkFaults } from './network-faults.js';
 import type { PlanFrame, RunKind } from '../../../harness/swarm/plan-frame.js';
 
@@ -138,7 +138,8 @@ function repeated(frame: PlanFrame, rule: Rule): Fault[] {
  * @param at the time of injection, or the time from which the rule's event is awaited
  * @param deadline the time after which the event is no longer awaited
  */
-function episode({ random, end }: PlanFrame, rule: Rule, at: Micros, deadline: Micros): Fault[] {
+function episode(frame: PlanFrame, rule: Rule, at: Micros, deadline: Micros): Fault[] {
+  const { random, end } = frame;
   const { when, disturbances, delayMax, times } = rule;
   const delay = Math.floor(delayMax * random.unit());
   const nth = random.chance(0.5) ? 1 : random.integer(2, 4);
@@ -154,7 +155,7 @@ function episode({ random, end }: PlanFrame, rule: Rule, at: Micros, deadline: M
       return {
         ...action,
         ...(trigger === null ? { at: at + after } : { when: trigger, ...(after > 0 && { after }) }),
-        ...(action.do !== 'restart' && { for: lasts }),
+        ...(takesDuration(frame, action) && { for: lasts }),
         ...(times > 1 && { times }),
       };
     });

@@ -1,5 +1,6 @@
 import type { Fault } from '../../../engine/index.js';
 import { familyOf } from '../../../engine/faults/fault.js';
+import type { PlannerRules } from '../../../harness/swarm/planner-version.js';
 import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 
 /** The possible limits on the number of crashes in one run. */
@@ -9,7 +10,7 @@ const CRASHES_MAX = [2, 2, 4, 4, 8, 24];
  * Thins out the crashes of a plan for programs. Every restart loads the program's packages again, so a plan with a
  * hundred crashes would take as long as dozens of other seeds.
  */
-export function withFewerRestarts(draws: SeededDraws, faults: readonly Fault[]): Fault[] {
+export function withFewerRestarts(draws: SeededDraws, faults: readonly Fault[], rules: PlannerRules): Fault[] {
   const crashesMax = draws.pick('crashes', CRASHES_MAX);
   const isCrash = (fault: Fault): boolean => ['crash', 'failover'].includes(familyOf(fault));
   const crashes = faults.filter(isCrash);
@@ -21,6 +22,8 @@ export function withFewerRestarts(draws: SeededDraws, faults: readonly Fault[]):
     if (!isCrash(fault)) return [fault];
     if (!kept.includes(fault)) return [];
     const { times = 1, ...once } = fault;
-    return [Math.min(times, timesMax) > 1 ? { ...once, times: Math.min(times, timesMax) } : once];
+    if (Math.min(times, timesMax) > 1) return [{ ...once, times: Math.min(times, timesMax) }];
+    const { every: _, ...withoutInterval } = once;
+    return [rules.exactFaults ? withoutInterval : once];
   });
 }

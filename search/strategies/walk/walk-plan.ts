@@ -7,12 +7,10 @@ import type { Added } from '../../../harness/index.js';
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { withConditions } from '../additions/conditions.js';
 import { withTail } from '../additions/late-messages.js';
-import { victimsOf } from '../additions/permanent-outage.js';
 import { faultPeriodOf, trafficOf } from '../../../harness/swarm/plan-frame.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { plannerRulesOf } from '../../../harness/swarm/planner-version.js';
 import { afterOwnTimeline } from '../plan-of.js';
-import { neededNodes } from '../probes/needed-nodes.js';
 import { observe } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import { drawTimeout } from '../probes/reaction-times.js';
@@ -26,6 +24,7 @@ import { withAdditions } from './walk-additions.js';
 import type { WalkFrame } from './walk-frame.js';
 import { withStorageFaults } from './walk-storage.js';
 import { drawsTrait, walkTuningOf } from './walk-tuning.js';
+import { drawVictims } from './walk-victims.js';
 
 /** The faults and settings of one walk. All its faults have ended at the frame's `end`. */
 export interface WalkPlan {
@@ -65,9 +64,8 @@ function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly s
   const { scenario } = context;
   const { roundTrip, points } = observe(context);
   const { limit } = faultPeriodOf(scenario);
-  const { faults: allowed, hasEndings, hasWorkload, peerGroups } = descriptionOf(scenario);
-  const needed = hasEndings ? neededNodes(context) : [];
-  const tried = peerGroups.flat().filter((node) => !needed.includes(node));
+  const { faults: allowed, hasWorkload } = descriptionOf(scenario);
+  const victims = drawVictims(context, nodes, random);
   const protocol = protocolOfNode(scenario.protocol, nodes[0]!);
   const { types, isDatagram: hasDatagramNetwork } = trafficOf({ ...scenario, protocol });
   // The packets of processes are datagrams to the engine, but TCP hides their loss, duplication and reordering.
@@ -85,7 +83,7 @@ function drawFrame(context: SearchContext, random: PlanRandom, nodes: readonly s
     tuning: walkTuningOf(scenario),
     allowed,
     nodes,
-    victims: victimsOf(scenario, nodes, tried),
+    victims,
     leaderLabel: hasWorkload ? 'reply:ok' : (labelsOf(points.filter(({ isSteady }) => isSteady))[0] ?? '*'),
     labels: nodeKindOf(protocol).declaresMessages ? types : labelsOf(points),
     recoveryLabels: labelsOf(points).filter((label) => !healthyLabels.includes(label)),

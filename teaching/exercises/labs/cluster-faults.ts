@@ -40,6 +40,11 @@ export const unreliableLinks: Faults = [
 
 export const changingPartitions: Faults = [{ do: 'partition', shape: { halves: true }, for: '790ms', ...every(800) }];
 
+/** The halves of four nodes would both lack a majority nearly all the time, so this leaves three together. */
+export const changingOutsider: Faults = [
+  { do: 'partition', shape: { isolate: { random: 1, of: 'all' } }, for: '790ms', ...every(800) },
+];
+
 /**
  * Isolates each leader some time after its election, and reconnects its predecessor at that moment. An isolated leader
  * still gets requests, so the logs diverge.

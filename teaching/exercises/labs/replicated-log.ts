@@ -2,7 +2,7 @@ import { lateVotes } from '../election.js';
 import type { Exercise } from '../exercise.js';
 import { LAB_SEEDS } from '../goal-seeds.js';
 import {
-  changingPartitions,
+  changingOutsider,
   leadersInMinority,
   outdatedLongLog,
   overwrittenLongLog,
@@ -56,7 +56,7 @@ arrives? Is an entry safe once a majority has it? Is the entry at an index still
     underFaults('replicates correctly when a leader is in a minority', 5, leadersInMinority),
     underFaults('elects a node whose log is up to date', 3, outdatedLongLog, impatient),
     underFaults('repairs logs that have diverged', 3, overwrittenLongLog, impatient),
-    underFaults('tolerates partitions of four nodes', 4, [...shortTenures(200, 5, 20, 0), ...changingPartitions]),
+    underFaults('tolerates partitions of four nodes', 4, [...shortTenures(200, 5, 20, 0), ...changingOutsider]),
     underFaults('keeps committed entries when leaders change quickly', 3, shortTenures(0, 0, 40, 40), {
       think: between(10, 400),
     }),

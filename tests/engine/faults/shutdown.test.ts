@@ -18,7 +18,7 @@ describe('a shutdown of handlers', () => {
     ]);
   });
 
-  it('waits for a paused node, but only for the grace period', () => {
+  it('waits for a paused node, but only for the grace period, and starts it after the pause', () => {
     const pause: Fault = { do: 'pause', whom: 'n1', at: ms(5), for: ms(20) };
     expect(lifecycle(pause, { do: 'shutdown', whom: 'n1', at: ms(10), options: {} })).toEqual([
       '25 n1 halt: terminated by SIGTERM',
@@ -26,12 +26,12 @@ describe('a shutdown of handlers', () => {
     ]);
     expect(lifecycle(pause, { do: 'shutdown', whom: 'n1', at: ms(10), grace: ms(5) })).toEqual([
       '15 n1 crash: SIGKILL after the grace period',
-      '15 n1 start: restart',
+      '25 n1 start: restart',
     ]);
   });
 
   it('does not start a node that another fault keeps down', () => {
-    const pause: Fault = { do: 'pause', whom: 'n1', at: ms(5) };
+    const pause: Fault = { do: 'pause', whom: 'n1', at: ms(5), for: ms(30) };
     const crash: Fault = { do: 'crash', whom: 'n1', at: ms(20), for: ms(50) };
     const expected = ['20 n1 crash: undefined', '70 n1 start: restart'];
     expect(lifecycle(pause, crash, { do: 'shutdown', whom: 'n1', at: ms(10) })).toEqual(expected);

@@ -92,7 +92,7 @@ describe('a crash', () => {
 
   it('loses the inbox and any messages that arrive while the node is down', () => {
     const faults: Fault[] = [
-      { do: 'pause', whom: 'n2', at: 10_500 },
+      { do: 'pause', whom: 'n2', at: 10_500, for: ms(15) },
       { do: 'crash', whom: 'n2', at: 20_500, for: ms(10) },
     ];
     const result = runQuiet({ protocol: sender, nodes: 2, faults });

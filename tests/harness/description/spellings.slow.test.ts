@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { runRepro } from '../../../diagnosis/index.js';
+import { isPermanentCrash } from '../../../engine/faults/fault.js';
 import { defineProtocol, ms, seconds } from '../../../engine/index.js';
 import { descriptionOf } from '../../../harness/description/system-description.js';
 import { defineScenario, runScenario, withSettings } from '../../../harness/index.js';
+import { lostNodesOf } from '../../../harness/judge/trial-warnings.js';
 import { mainGaps } from '../../../report/main-gaps.js';
 import { fuzzSeed } from '../../../search/index.js';
+import { drawSwarm } from '../../../search/strategies/draw-swarm.js';
 import { scenarioOf as ofPrograms } from '../../runtime/programs.js';
 
 const CLIENTS = { count: 3, target: 'random', think: '30ms', timeout: '200ms', operations: [{ request: 'ask' }] };
@@ -77,6 +80,44 @@ describe.each([
   it('get none if they need three', () => expect(firstReport(withQuorum(3), 40)).toBeNull());
 });
 
+describe('a selection of two proposers and their acceptors', () => {
+  const proposers = ['p', 'q'];
+  function selection(acceptors, size, swarm = {}) {
+    const nodes = [...proposers, ...acceptors];
+    const protocol = quorum({ size, proposers, acceptors });
+    const clients = { ...CLIENTS, target: { nodes: proposers } };
+    return defineScenario({ ...WORLD, protocol, nodes, clients, swarm: { permanent: nodes, ...swarm } });
+  }
+
+  /** Returns the different sets of nodes that the plans of some seeds leave down. */
+  function lossesOf(scenario): string[][] {
+    const plans = [];
+    for (let seed = 1; seed <= 60; seed++) {
+      fuzzSeed(scenario, String(seed), { settings: {}, onRun: (run) => run.seed === String(seed) && plans.push(run) });
+      plans.push({ ...drawSwarm(scenario, String(seed)).added, seed: String(seed) });
+    }
+    const lasting = plans.filter(({ faults = [] }) => faults.some(isPermanentCrash));
+    return lasting.map((plan) => lostNodesOf(runScenario(scenario, { ...plan, warnings: false })));
+  }
+
+  it('loses any one node, but never two of four acceptors', () => {
+    const losses = lossesOf(selection(LETTERS.slice(0, 4), 3));
+    expect(losses.filter(({ length }) => length > 1)).toEqual([]);
+    expect(losses.flat()).toEqual(expect.arrayContaining(['p', 'a']));
+  });
+
+  it('loses two of five acceptors, but not together with a proposer', () => {
+    const pairs = lossesOf(selection(LETTERS, 3)).filter(({ length }) => length > 1);
+    expect(pairs).not.toEqual([]);
+    expect(LETTERS).toEqual(expect.arrayContaining(pairs.flat()));
+    expect(firstReport(selection(LETTERS, 4))).toEqual({ failure: 'progress' });
+  });
+
+  it.each([{}, { planner: 10 }, { strategies: 'dense' }])('may need three of four acceptors with %j', (swarm) => {
+    expect(firstReport(selection(LETTERS.slice(0, 4), 3, swarm))).toBeNull();
+  });
+});
+
 describe.each([[['p1', 'p2', 'p3', 'a1', 'a2', 'a3']], [['u', 'v', 'w', 'x', 'y', 'z']]])('among %j', (nodes) => {
   const withDuties = (size, proposerCount, swarm) => {
     const proposers = nodes.slice(0, proposerCount);
@@ -85,7 +126,8 @@ describe.each([[['p1', 'p2', 'p3', 'a1', 'a2', 'a3']], [['u', 'v', 'w', 'x', 'y'
     return defineScenario({ ...WORLD, protocol, nodes, clients, swarm: { strategies: 'walk', ...swarm } });
   };
 
-  it.each([{}, { permanent: nodes }])('two of three acceptors need not be survived with %j', (swarm) => {
+  // From planner 11 on, a walk does not draw such an outage for a selection.
+  it.each([{}, { permanent: nodes, planner: 10 }])('two of three acceptors need not be survived with %j', (swarm) => {
     const scenario = withSettings(withDuties(2, 3, swarm), { 'clients.target': 'random' });
     expect(firstReport(scenario)).toBeNull();
     expect(shownGaps(scenario, 60).join()).toContain(`service while most of ${nodes[3]}, ${nodes[4]} and ${nodes[5]}`);

@@ -1,0 +1,51 @@
+import type { FieldContext } from '../../engine/faults/fault-kind.js';
+import { fieldContextOf, ignoredFieldsOf } from '../../engine/faults/ignored-fields.js';
+import type { NotChecked, RunResult } from '../../engine/index.js';
+import type { Scenario } from '../schema/scenario.js';
+
+const NO_EFFECT = 'it has no effect: ';
+
+/**
+ * Lists the fields that a scenario's author has written, and that change nothing. An explicit plan has none, because
+ * most of its fields were drawn.
+ */
+export function ignoredFields(scenario: Scenario, { unmatchedLinks = [] }: Partial<RunResult> = {}): NotChecked[] {
+  if (scenario.plan !== undefined) return [];
+  const { faults = [], swarm } = scenario;
+  const own = fieldContextOf(scenario);
+  // Some seeds of a swarm have disks, and in some its faults keep a role from being filled.
+  const context = { ...own, hasDisks: own.hasDisks || swarm !== undefined };
+  const ofFaults = faults.flatMap((fault, i) =>
+    ignoredFieldsOf(fault, context).map(({ field, reason }) =>
+      entry(`"${field}" of fault ${i + 1} (${fault.do})`, reason),
+    ),
+  );
+  const ofLinks = swarm === undefined ? unmatchedLinks.map((index) => unmatchedLink(scenario, index)) : [];
+  return [...ofFaults, ...ignoredSettings(scenario, context), ...ofLinks];
+}
+
+/** Reads the scenario's input, because the environment of a run may also have settings that were drawn. */
+function ignoredSettings({ input: { network = {}, clients } }: Scenario, context: FieldContext): NotChecked[] {
+  const needsConnections = !context.hasConnections && 'it needs transport: connection';
+  const reasons = {
+    'network.retransmit': network.retransmit !== undefined && needsConnections,
+    'network.notice': network.notice !== undefined && needsConnections,
+    'network.duplicate': (network.duplicate ?? 0) > 0 && !context.hasDatagrams && 'a connection never duplicates',
+    'clients.think': clients?.think !== undefined && clients.rate !== undefined && 'clients.rate decides the times',
+  };
+  return Object.entries(reasons).flatMap(([field, reason]) => (reason === false ? [] : entry(`"${field}"`, reason)));
+}
+
+/** @param index counts the links that `regions` has put first too */
+function unmatchedLink({ network, input }: Scenario, index: number): NotChecked {
+  const regionalLinks = (network?.links?.length ?? 0) - (input.network?.links?.length ?? 0);
+  return entry(`entry ${index - regionalLinks + 1} of "network.links"`, 'no node had its role');
+}
+
+function entry(check: string, reason: string): NotChecked {
+  return { check, reason: NO_EFFECT + reason };
+}
+
+export function isIgnoredField({ reason }: NotChecked): boolean {
+  return reason.startsWith(NO_EFFECT);
+}

@@ -37,6 +37,7 @@ export { set } from './models/set.js';
 export { multiRegister, transactionalRegister } from './models/several-registers.js';
 export { exchanger, writeSnapshot } from './models/interval-sequential.js';
 export { uniqueIds } from './models/unique-ids.js';
+export { writeOnce } from './models/write-once.js';
 
 // Weaker consistency levels.
 export { consistency, type ConsistencyResult, type LevelVerdict } from './consistency/consistency.js';

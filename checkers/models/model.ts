@@ -206,6 +206,12 @@ export interface Model<State = unknown> extends ModelDefinition<State> {
    * @internal
    */
   readonly tellsOperationsApart?: boolean | undefined;
+  /**
+   * True if only the first update of an object has an effect, so that no result need depend on the later ones.
+   *
+   * @internal
+   */
+  readonly keepsFirstUpdate?: boolean;
 }
 
 /** A model with any state type. */

@@ -12,6 +12,7 @@ import { set } from './set.js';
 import { exchanger, writeSnapshot } from './interval-sequential.js';
 import { multiRegister, transactionalRegister } from './several-registers.js';
 import { uniqueIds } from './unique-ids.js';
+import { writeOnce } from './write-once.js';
 
 /** The built-in models. */
 export const models: readonly AnyModel[] = Object.freeze([
@@ -34,6 +35,7 @@ export const models: readonly AnyModel[] = Object.freeze([
   transactionalRegister,
   writeSnapshot,
   exchanger,
+  writeOnce,
 ]);
 
 /** Thrown when a name does not refer to a model. */

@@ -17,6 +17,7 @@ import {
   stack,
   transactionalRegister,
   uniqueIds,
+  writeOnce,
   writeSnapshot,
   type AnyModel,
 } from '../../checkers/index.js';
@@ -193,6 +194,10 @@ export const planted: readonly Planted[] = [
   ]),
   ...faults(uniqueIds, 'unique-ids', [
     ['id issued twice', [take('generate', 1), take('generate', 2)], take('generate', 3), take('generate', 1)],
+  ]),
+  ...faults(writeOnce, undefined, [
+    ['second value chosen', [['propose', 1, 1]], ['propose', 2, 1], ['propose', 2, 2]],
+    ['decision reversed', [take('begin', 'abort')], take('outcome', 'abort'), take('outcome', 'commit')],
   ]),
   ...faults(multiRegister, undefined, [
     ['half of a write', [both(1), both(2)], ['read', ['x', 'y'], { x: 2, y: 2 }], ['read', ['x', 'y'], { x: 2, y: 1 }]],

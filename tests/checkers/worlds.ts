@@ -18,6 +18,7 @@ import {
   stack,
   transactionalRegister,
   uniqueIds,
+  writeOnce,
   writeSnapshot,
   type AnyModel,
 } from '../../checkers/index.js';
@@ -321,6 +322,13 @@ export const worlds: Readonly<Record<string, World>> = {
     start: () => null,
     ask: () => ({ f: 'generate', input: null }),
     act: (state: Value, _f, _input, fresh) => [state, fresh],
+    lie: (draw) => draw(5),
+  },
+  'write-once': {
+    model: writeOnce,
+    start: () => null,
+    ask: (draw, fresh) => (draw(2) === 0 ? { f: 'learn', input: null } : { f: 'propose', input: fresh }),
+    act: (chosen: Value, _f, input: Value) => [chosen ?? input, chosen ?? input],
     lie: (draw) => draw(5),
   },
   'multi-register': {

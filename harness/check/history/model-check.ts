@@ -167,7 +167,8 @@ function corruptionsFor(model: AnyModel): ModelCorruptions {
       isOwn || hasSpans(model)
         ? withInventedReply(history)
         : withMisplacedValue(history, (one) => (isUpdate(one) ? model.rule(one.f)!.writes?.(one) : undefined)),
-    updateRemovals: (history) => withoutEachRequest(history, mayUpdate, isUpdate),
+    updateRemovals: (history) =>
+      model.keepsFirstUpdate === true ? [] : withoutEachRequest(history, mayUpdate, isUpdate),
   };
 }
 

@@ -108,6 +108,7 @@ describe('models', () => {
       'transactional-register',
       'write-snapshot',
       'exchanger',
+      'write-once',
     ]);
     for (const model of models) {
       expect(modelNamed(model.name)).toBe(model);

@@ -50,9 +50,11 @@ function drawDonor({ random, world, earlier }: Donors): View {
   return random.pick(earlier.length > 0 && random.chance(0.5) ? earlier : running);
 }
 
-function drawValue({ pattern, value }: Read, donors: Donors): unknown {
+function drawValue({ node, pattern, value }: Read, donors: Donors): unknown {
   const { random } = donors;
   const known = [...valuesAt(drawDonor(donors), pattern), ...donors.valuesOf(pattern.join('.'))];
+  // A follower that names itself as the leader makes a split brain, although no correct run need have that value.
+  if (donors.world.nodes.some(({ id }) => id === value)) known.push(node);
   const others = known.filter((other) => other !== value);
   const isEmpty = value === null || value === undefined;
   return others.length > 0 && (isEmpty || random.chance(0.5)) ? random.pick(others) : nearbyValue(value, random);

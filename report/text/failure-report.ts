@@ -3,6 +3,7 @@ import { briefStoryLines, type BriefStory } from './explain-screen.js';
 import { copyLines, label, prose } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import { violationLines } from './run-screen.js';
+import { captionLines } from './story-lines.js';
 import type { Terminal } from './terminal.js';
 
 /** The violation may take this many lines, most of which are the drawing of a long counterexample. */
@@ -26,7 +27,7 @@ export function failureReport(
   if (omitted > 0) violation.push(terminal.paint('dim', `    … ${omitted} more lines; replay shows them`));
   return [
     ...violation,
-    ...briefStoryLines(explanation, terminal),
+    ...(shown.captions ? captionLines(shown.captions, terminal, false) : briefStoryLines(explanation, terminal)),
     ...(shown.settingNotes ?? []).flatMap((note) => prose('note', note, terminal)),
     ...details,
     ...shown.files.map((file) => label('wrote', file, terminal)),

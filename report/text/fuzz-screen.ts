@@ -101,7 +101,9 @@ function headline(report: Summary, terminal: Terminal, shown: number): string {
   const rate = runs < ENOUGH_RUNS ? '' : ` (${rateText(runs / Math.max(0.001, seconds))})`;
   const effort = `${many(runs, 'run')} in ${seconds.toFixed(1)} s${rate}`;
   const small = failed === shown ? failures[0]?.small : undefined;
-  const shrunk = small === undefined ? '' : paint('dim', `, ${shrunkText(small)}`);
+  // The scenario's own network may have lost a message, although the repro has no fault.
+  const shrunk =
+    small === undefined || small.faults + small.operations === 0 ? '' : paint('dim', `, ${shrunkText(small)}`);
   return `${verdictMark(report, terminal)} ${paint('bold', scenario)}   ${effort}   ${outcomes(report).join(', ')}${shrunk}`;
 }
 

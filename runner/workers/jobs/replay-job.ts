@@ -32,11 +32,11 @@ import { planSchema } from '../../../harness/schema/schema.js';
 import type { Job, JobResults } from '../pool/jobs.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import { locatedInFile } from '../../input/files/located-in-file.js';
-import type { ReplayReport } from '../../../report/json/reports.js';
+import type { ReplayReport, RunReport } from '../../../report/json/reports.js';
 import { fileLines } from '../../../report/reproduce.js';
 import { runWithBreakpoint } from './breakpoint.js';
 import { executionModeNote, reconciled, silently } from './execution-mode-note.js';
-import { reportOf } from './report-of.js';
+import { reportOf, theoremNotes } from './report-of.js';
 import { drawableOutputs, forPage, type Outputs } from './run-outputs.js';
 import { refuseHistory } from '../../input/files/refuse-history.js';
 import { scenarioOfScript } from '../../input/files/script-file.js';
@@ -317,11 +317,23 @@ async function replayRepro(
     ...(failure === 'gone' && !needsSearch ? await resultOfPass(loaded, run, host) : { failure }),
     digest: run.result.digest,
     recorded: repro.digest ?? null,
-    run: { ...report, origin: originOf(repro), notes: report.notes.filter((note) => !omitted.has(note)) },
+    run: {
+      ...report,
+      ...(await storyOfTheorem(run, common)),
+      origin: originOf(repro),
+      notes: report.notes.filter((note) => !omitted.has(note)),
+    },
     ...(needsSearch && {
       searchFrom: { ...repro, settings: { ...withCurrentRules(repro.settings), ...job.settings } },
     }),
   };
+}
+
+/** A violation that no protocol can avoid has no faulty line to show, so it is told like an introduction. */
+async function storyOfTheorem(run: ScenarioRun, options: RunOptions): Promise<Pick<RunReport, 'captions'>> {
+  if (theoremNotes(run).length === 0) return {};
+  const { introductionCaptions } = await import('./introduction-captions.js');
+  return introductionCaptions(run, options);
 }
 
 /**

@@ -108,7 +108,7 @@ function settingNotesOf(run: ScenarioRun): Pick<RunReport, 'settingNotes'> {
 }
 
 /** Says that no protocol can avoid a violation. The visualizer leaves this to its last caption. */
-function theoremNotes({ violations: [violation], scenario, bug }: ScenarioRun): string[] {
+export function theoremNotes({ violations: [violation], scenario, bug }: ScenarioRun): string[] {
   const invariant = scenario.protocol.invariants?.find(({ name }) => name === violation?.property);
   return bug === undefined && invariant?.impossibility !== undefined ? [invariant.impossibility] : [];
 }

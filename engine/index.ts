@@ -21,6 +21,7 @@ export type {
   StateLine,
   StateNotation,
 } from './protocol/given-state.js';
+export type { ProtocolService, ReplyService, StateService } from './protocol/service.js';
 export { invariant, type Invariant } from './protocol/invariant.js';
 export { agreedLeader, type AgreedLeaderOptions } from './election/agreed-leader.js';
 export type {

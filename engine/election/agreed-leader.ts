@@ -62,6 +62,10 @@ export function agreedLeader<P>(
   return invariant({
     name: 'Agreed Leader',
     says: 'In the end, exactly one node leads, and all running nodes name it.',
+    service: {
+      says: 'follows a leader that it can reach',
+      provider: (node) => (options.nodes?.includes(node.id) === false ? null : leaderOf(node)),
+    },
     isCheckedByRuntime: true,
     whileDown: true,
     settlingTime: within,

@@ -2,6 +2,7 @@ import type { EndedOperation } from '../clients/final-reads-config.js';
 import type { ElectionRule } from '../programs/election-rules.js';
 import type { Micros } from '../time.js';
 import type { NodeView, World } from './node.js';
+import type { StateService } from './service.js';
 import type { DeepReadonly, OptionsOf } from './shape.js';
 
 /**
@@ -24,6 +25,12 @@ export interface Invariant<P, Memory = unknown> {
    * @internal
    */
   readonly impossibility?: string;
+  /**
+   * For a liveness property, the service that it demands of each node. It is the default of the protocol's `service`.
+   *
+   * @internal
+   */
+  readonly service?: StateService<P>;
   /** Creates the invariant's initial memory. It is called once per run, or once per group of nodes. */
   memory(): Memory;
   /**

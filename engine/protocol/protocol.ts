@@ -10,6 +10,7 @@ import type { Node, NodeView, Start, World } from './node.js';
 import { NO_STATE, NOTHING } from './nothing.js';
 import type { AnyRequest, Backend, CallResult, Port } from './ports.js';
 import type { RequestKinds } from './request-kinds.js';
+import type { ProtocolService } from './service.js';
 import type {
   BugOf,
   DeepReadonly,
@@ -225,6 +226,8 @@ interface ProtocolCore<P> {
    * @param nodes the number of nodes in each copy of the part
    */
   guarantee?(options: DeepReadonly<OptionsOf<P>>, nodes: number): Guarantee | null | undefined;
+  /** The condition under which `splitbrain cap` counts a node as served. A store needs none, nor does `agreedLeader`. */
+  readonly service?: ProtocolService<P>;
   /** Declarations for `splitbrain explore`, such as symmetric nodes and lists that are sets. */
   readonly exploration?: Exploration<P>;
   /** A notation and checks for the states that a scenario gives with `state`. */

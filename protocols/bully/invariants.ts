@@ -21,6 +21,7 @@ const SETTLING = 5;
  */
 const oneCoordinator: Invariant<Bully> = invariant({
   name: 'one coordinator',
+  isMain: true,
   says: 'Any two nodes in state Normal or Reorganization have the same coordinator.',
   source: 'Garcia-Molina 1982, Assertion 1',
   memory: () => ({ hasCoordinator: false, disagreeSince: null as Micros | null }),

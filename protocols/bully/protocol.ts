@@ -105,6 +105,10 @@ export const bully = defineProtocol<Bully>({
     if (s === 'Normal') return { name: c === id ? 'leader' : 'follower' };
     return { name: s === 'Down' ? 'recovering' : s.toLowerCase() };
   },
+  service: {
+    says: 'follows a coordinator that it can reach',
+    provider: ({ volatile: { s, c } }) => (s === 'Normal' ? c : null),
+  },
   exploration: {
     // The algorithm assumes that a live node answers a call within `callMs`.
     clock: { tickMs: 25, delayTicksMax: 0 },

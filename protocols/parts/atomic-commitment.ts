@@ -158,6 +158,23 @@ function timeToDecide(timeoutMs: number): Micros {
   return LONG_ENOUGH_TIMEOUTS * ms(timeoutMs) + RETRANSMIT_TIME_MAX;
 }
 
+/** Returns the reason why a transaction with these No voters cannot begin, or null if it can. */
+export function whyNoTransaction(members: readonly NodeId[], no: readonly NodeId[] | null): string | null {
+  if (members.length < 2) return 'a transaction takes two nodes at least';
+  const stranger = no?.find((voter) => !members.includes(voter));
+  return stranger === undefined ? null : `${stranger} is to vote No, but is no member`;
+}
+
+export function isCommit(decision: Decision): boolean {
+  return decision === 'commit';
+}
+
+/** An abort that only a partition has caused is a refusal, and no service. */
+export const COMMITMENT_SERVICE = {
+  says: 'commits a transaction that all would accept',
+  answers: { begin: isCommit },
+} as const;
+
 /** The declarations that exploration needs for the invariants of {@link atomicCommitment}. */
 export const COMMITMENT_EXPLORATION = {
   unchecked: { 'AC4 non-triviality': 'it assumes that no timer fires early' },
@@ -183,6 +200,7 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
   return [
     property({
       name: 'AC1 agreement',
+      isMain: true,
       says: 'No two nodes reach different decisions on the same transaction.',
       source: `${SOURCE}, AC1`,
       vacuous: withoutDecision,

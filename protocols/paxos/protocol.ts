@@ -95,6 +95,7 @@ export const paxos = defineProtocol<Paxos>({
     if (durable.isProposerOnly) return { name: durable.outcome === null ? 'proposer' : 'learner' };
     return { name: durable.outcome === null ? 'acceptor' : 'learner', term: showBallot(durable.acceptor.maxBal) };
   },
+  service: { says: 'answers a proposal', answers: { propose: () => true } },
   exploration: {
     mergesIncarnations: true,
     sets: ['volatile.votes'],

@@ -1,5 +1,5 @@
 import { defineProtocol, type NodeId } from '../../engine/index.js';
-import { COMMITMENT_EXPLORATION } from '../parts/atomic-commitment.js';
+import { COMMITMENT_EXPLORATION, COMMITMENT_SERVICE, whyNoTransaction } from '../parts/atomic-commitment.js';
 import { POSITIVE, PROBABILITY, TIME_OR_NULL } from '../parts/option-rules.js';
 import { bugs } from './bugs.js';
 import { invariants } from './invariants.js';
@@ -49,7 +49,8 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
   onRequest: {
     begin(node, { ref: txn, args }) {
       const no = args.no ?? null;
-      if (node.peers.length === 0) return node.fail(txn, 'a transaction takes two nodes at least');
+      const refusal = whyNoTransaction(node.members, no);
+      if (refusal !== null) return node.fail(txn, refusal);
       if (!votesYes(node, no)) return node.reply(txn, 'abort'); // The coordinator votes first, so no other node is involved yet.
       write(node, txn, 'start');
       enter(node, txn, { coordinator: node.id, up: [...node.members], phase: 'votes', awaited: [...node.peers] });
@@ -130,6 +131,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
     return { name: 'participant' };
   },
   // A tick is one timeout, within which every message arrives.
+  service: COMMITMENT_SERVICE,
   exploration: { ...COMMITMENT_EXPLORATION, options: { timeoutMs: 50 }, clock: { tickMs: 50, delayTicksMax: 0 } },
   invariants,
   bugs,

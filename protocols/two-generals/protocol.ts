@@ -87,6 +87,7 @@ export const twoGenerals = defineProtocol<TwoGenerals>({
   roles: ['general-a', 'general-b', 'attack', 'retreat'],
   marks: ['attack', 'retreat'],
   role: ({ id, members, volatile }) => ({ name: volatile.plan ?? (id === members[0] ? 'general-a' : 'general-b') }),
+  service: { says: 'decides at dawn', provider: ({ id, volatile }) => (volatile.plan === null ? null : id) },
   exploration: { clock: { tickMs: 1_000, delayTicksMax: 0 }, bounds: { nodes: 2 } },
   invariants: [coordinatedAttack],
 });

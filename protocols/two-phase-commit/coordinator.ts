@@ -1,6 +1,7 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
+import { whyNoTransaction } from '../parts/atomic-commitment.js';
 import { armTimeout, isAcknowledged, sendDecision, votesYes } from './both-roles.js';
-import { findRecord, forget, logDecision, writeRecord } from './log.js';
+import { findRecord, forget, logDecision, noteKey, writeRecord } from './log.js';
 import type { CommitNode, Decision, LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 /* The coordinator (section 7.4), from the request for votes to the last acknowledgement. */
@@ -12,15 +13,17 @@ import type { CommitNode, Decision, LogRecord, Transaction, TwoPhaseCommit } fro
  *
  * @param no The nodes that must vote No, or null if votes are random.
  */
-export function begin(node: CommitNode, txn: Transaction, no: readonly NodeId[] | null): void {
-  if (node.peers.length === 0) return node.fail(txn, 'a transaction takes two nodes at least');
+export function begin(node: CommitNode, txn: Transaction, no: readonly NodeId[] | null, key?: string): void {
+  const refusal = whyNoTransaction(node.members, no);
+  if (refusal !== null) return node.fail(txn, refusal);
   // The coordinator votes first, so no other node is involved yet.
   if (!votesYes(node, no)) return node.reply(txn, 'abort');
   // Under presumed abort, an unknown transaction counts as aborted, so the start record need not be forced.
   const isForced = node.options.presume !== 'abort';
   writeRecord(node, txn, { state: 'start', coordinator: node.id }, isForced);
   node.volatile.awaited.set(txn, [...node.peers]);
-  node.broadcast({ type: 'VoteReq', txn, no });
+  noteKey(node, txn, key);
+  node.broadcast({ type: 'VoteReq', txn, no, ...(key !== undefined && { key }) });
   armTimeout(node, txn);
 }
 

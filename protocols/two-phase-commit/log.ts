@@ -1,4 +1,5 @@
 import type { NodeId, PicturedNode } from '../../engine/index.js';
+import { remember } from '../parts/maps.js';
 import type { CommitNode, Decision, LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 /* The distributed transaction (DT) log of section 7.4, which every node keeps in both of its roles. */
@@ -14,6 +15,14 @@ export function recordsOf({
   volatile,
 }: Pick<PicturedNode<TwoPhaseCommit>, 'durable' | 'volatile'>): ReadonlyMap<Transaction, Readonly<LogRecord>> {
   return new Map([...durable.log, ...(volatile?.unforced ?? [])]);
+}
+
+/** A client asks for an outcome soon after the decision, so only the latest keys are kept. */
+const KEYS_MAX = 100;
+
+/** Remembers the key that a client has given to a transaction, if it has given one. */
+export function noteKey({ volatile }: CommitNode, txn: Transaction, key: string | undefined): void {
+  if (key !== undefined) remember((volatile.named ??= new Map()), key, txn, KEYS_MAX);
 }
 
 /** @param isForced True if the record must reach the disk, so that it survives a crash. */

@@ -1,6 +1,6 @@
 import type { MessageOfType, NodeId } from '../../engine/index.js';
 import { armTimeout, isAcknowledged, sendDecision, votesYes } from './both-roles.js';
-import { findRecord, forget, logDecision, writeRecord } from './log.js';
+import { findRecord, forget, logDecision, noteKey, writeRecord } from './log.js';
 import type { CommitNode, Decision, LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 /* A participant (section 7.4), from its vote to its acknowledgement of the decision. */
@@ -10,9 +10,10 @@ import type { CommitNode, Decision, LogRecord, Transaction, TwoPhaseCommit } fro
 /** Step 2: vote. A node that votes Yes becomes uncertain, and a node that votes No aborts at once. */
 export function onVoteReq(
   node: CommitNode,
-  { txn, no }: MessageOfType<TwoPhaseCommit, 'VoteReq'>,
+  { txn, no, key }: MessageOfType<TwoPhaseCommit, 'VoteReq'>,
   coordinator: NodeId,
 ): void {
+  noteKey(node, txn, key);
   // Another participant's DecisionReq may have arrived first, and made this node abort.
   const hasAborted = findRecord(node, txn) !== undefined;
   if (hasAborted) {

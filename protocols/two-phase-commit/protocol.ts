@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../engine/index.js';
-import { COMMITMENT_EXPLORATION } from '../parts/atomic-commitment.js';
+import { COMMITMENT_EXPLORATION, COMMITMENT_SERVICE, isCommit } from '../parts/atomic-commitment.js';
 import { POSITIVE, PROBABILITY, TIME_OR_NULL } from '../parts/option-rules.js';
 import { bugs } from './bugs.js';
 import {
@@ -68,11 +68,20 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     }
   },
 
-  requests: { begin: { 'no?': 'array' }, outcome: { txn: 'string' } },
+  requests: {
+    begin: { 'no?': 'array' },
+    beginNamed: { key: 'string', 'no?': 'array' },
+    outcome: { 'txn?': 'string', 'key?': 'string' },
+    newKey: {},
+  },
+  addedRequests: ['newKey', 'beginNamed'],
   onRequest: {
+    newKey: (node, { ref }) => node.reply(ref, ref),
     begin: (node, { ref, args }) => begin(node, ref, args.no ?? null),
+    beginNamed: (node, { ref, args }) => begin(node, ref, args.no ?? null, args.key),
     outcome(node, { ref, args }) {
-      const state = findRecord(node, args.txn)?.state ?? 'unknown';
+      const txn = args.key === undefined ? args.txn : node.volatile.named?.get(args.key);
+      const state = (txn === undefined ? undefined : findRecord(node, txn))?.state ?? 'unknown';
       node.reply(ref, state === 'start' || state === 'yes' ? 'undecided' : state);
     },
   },
@@ -116,6 +125,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     if (records.some(({ coordinator }) => coordinator === id)) return { name: 'coordinator' };
     return { name: records.some(({ state }) => state === 'yes') ? 'uncertain' : 'participant' };
   },
+  service: { ...COMMITMENT_SERVICE, answers: { begin: isCommit, beginNamed: isCommit } },
   exploration: {
     bounds: { nodes: 3 },
     sets: ['volatile.awaited.*', 'volatile.unflushed.*'],

@@ -4,7 +4,7 @@ import type { Decision } from '../parts/atomic-commitment.js';
 export type { Decision } from '../parts/atomic-commitment.js';
 
 /** A transaction is identified by the request that began it. */
-export type Transaction = RequestRef<TwoPhaseCommit, 'begin'>;
+export type Transaction = RequestRef<TwoPhaseCommit, 'begin' | 'beginNamed'>;
 
 /**
  * A transaction's latest record in the distributed transaction (DT) log. `start` means that the coordinator is
@@ -62,10 +62,12 @@ export interface TwoPhaseCommit {
      * without failures.
      */
     restarted: boolean;
+    /** The transactions that clients have named, by key. Absent until the node hears of one. */
+    named?: Map<string, Transaction>;
   };
   messages: {
     /** `no` lists the nodes that must vote No, or is null if votes are random. */
-    VoteReq: { txn: Transaction; no: NodeId[] | null };
+    VoteReq: { txn: Transaction; no: NodeId[] | null; key?: string };
     Yes: { txn: Transaction };
     No: { txn: Transaction };
     Commit: { txn: Transaction };
@@ -88,8 +90,12 @@ export interface TwoPhaseCommit {
      * random.
      */
     begin: { args: { no?: NodeId[] }; result: Decision };
-    /** Returns the transaction's outcome as known to this node. */
-    outcome: { args: { txn: Transaction }; result: Decision | 'undecided' | 'unknown' };
+    /** Like `begin`, and names the transaction for `outcome`. No other transaction may have this key. */
+    beginNamed: { args: { key: string; no?: NodeId[] }; result: Decision };
+    /** Returns a key that no other request gets. */
+    newKey: { args: object; result: string };
+    /** Returns the outcome, as known to this node, of the transaction with this ID or this key. */
+    outcome: { args: { txn?: Transaction; key?: string }; result: Decision | 'undecided' | 'unknown' };
   };
   bugs:
     | 'forgets-decision'

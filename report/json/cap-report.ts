@@ -11,8 +11,15 @@ const available = z.object({ reads: answered, writes: answered });
 export const capRowShape = z.object({
   store: z.string(),
   configuration: z.string(),
+  kind: z
+    .enum(['store', 'one-shot', 'no data', 'no model'])
+    .describe(
+      'Only a store has reads, lost writes, uptime, convergence and a PACELC class. The service of the other kinds counts as writes',
+    ),
+  safety: z.string().describe('The property that was checked: linearizable, or the names of invariants'),
+  service: z.string().describe('The end of the sentence "A node is served if it …"'),
   class: z.enum(['AP', 'CP', 'read-only', 'neither', 'inadequate', 'depends on the bound', 'undecided']),
-  pacelc: z.string().describe('The PACELC class, such as PC/EC'),
+  pacelc: z.string().describe('The PACELC class, such as PC/EC; empty unless the kind is store'),
   noFault: available,
   majority: available.describe('The worst availability on the larger side of any partition, within the time bound'),
   minority: available.describe('The worst availability on the smaller side of any partition, within the time bound'),
@@ -30,6 +37,7 @@ export const capRowShape = z.object({
   cuts: objects({
     cut: z.string(),
     sides: z.string(),
+    groups: listOf(strings).describe('The nodes on each side, as in `sides`'),
     all: listOf(available).describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
     bySide: listOf(available),
     uptimeBySide: listOf(z.number().min(0).max(1).nullable()).describe(

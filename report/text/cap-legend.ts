@@ -5,7 +5,7 @@ export const CLASSES: Readonly<Record<CapRow['class'], string>> = {
   AP: 'always available, but may return inconsistent results',
   CP: 'no consistency violation was found, but not always available',
   'read-only': 'always available for reads, but not for writes',
-  neither: 'not always available, and consistency was violated',
+  neither: 'some nodes were not served, and yet the property was violated',
   inadequate: 'always available and no violation was found, which means the workload was too weak',
   'depends on the bound': 'the class changes if requests are given more time',
   undecided: 'the runs support no class',
@@ -35,12 +35,17 @@ export const PARTITIONS_LEGEND =
   'All: both sides together. Converged: the time from healing until all nodes agreed. ' +
   'Contended: operations during the partition on a key that the other side wrote.';
 
+/** Explains the table of partitions of a protocol that is no store. */
+export const SERVICE_LEGEND =
+  '✓: no violation was found. ✗: the property was violated. ?: too hard to check. ' +
+  'The percentages are those of the service, in the run in which the partition began at the worst moment.';
+
 function boundText({ rows, boundUs }: CapListing): string {
   return `within ${durationText(boundUs)}, for the worst of ${counted(rows[0]?.seeds.length ?? 0, 'seed')} per partition`;
 }
 
 export function shortLegend(listing: CapListing): string {
-  return `An answer counts if it came ${boundText(listing)}. --full adds the percentages, the PACELC labels, each partition and any counterexample.`;
+  return `An answer counts if it came ${boundText(listing)}. --full adds the percentages, each partition, any counterexample, and the PACELC label of a store.`;
 }
 
 /** Explains the columns of the summary, and then each label that occurs in it, with one string per paragraph. */
@@ -56,5 +61,6 @@ export function summaryLegend(listing: CapListing): string[] {
     'Lost writes: acknowledged additions that later went missing; – if the store can only overwrite values.',
     'The class is the worst result over all partitions. See docs/guides/cap.md for the method.',
   ];
-  return [columns.join(' '), ...labels.map(([label, meaning]) => `${label}: ${meaning}.`)];
+  const hasStores = rows.some(({ kind }) => kind === 'store');
+  return [...(hasStores ? [columns.join(' ')] : []), ...labels.map(([label, meaning]) => `${label}: ${meaning}.`)];
 }

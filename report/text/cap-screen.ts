@@ -1,16 +1,16 @@
 import { percentAnswered } from '../../scenarios/cap/availability.js';
-import type { CapAnswer } from '../../scenarios/cap/cap.js';
 import { EACH_ALONE } from '../../scenarios/cap/cuts.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
 import {
   classSentences,
+  exceptionSentences,
   faultFreeSentences,
-  rangeSentences,
-  rangeText,
-  sidesSentence,
-  sideWords,
+  openingSentence,
+  termSentences,
+  verdictWords,
 } from './cap-answer.js';
-import { CLASSES, PARTITIONS_LEGEND, shortLegend, summaryLegend } from './cap-legend.js';
+import { PARTITIONS_LEGEND, SERVICE_LEGEND, shortLegend, summaryLegend } from './cap-legend.js';
+import { rangeText, servedWords, sideWords, type Classified } from './cap-sides.js';
 import type { Terminal } from './terminal.js';
 import { aligned, dimParagraph, durationText, hangingParagraph, joinedBlocks, paragraph, prose } from './layout.js';
 import { table } from './table.js';
@@ -19,6 +19,8 @@ import { table } from './table.js';
 const ONE_LINE_COLUMNS_MIN = 118;
 const WEAK_WORKLOAD =
   'no violation was found in the control store, so this workload is too weak to classify the others';
+
+export const MARKS = { refuted: '✗', 'not refuted': '✓', undecided: '?' } as const;
 
 /** The columns of the table that follow a store and its configuration, by their headings. */
 type ResultColumns = Readonly<Record<string, (row: CapRow) => string>>;
@@ -39,51 +41,100 @@ const IN_NUMBERS: ResultColumns = {
   'lost writes': (row) => lossesText(row) ?? '–',
 };
 
-/** Formats the class of a built-in store's default configuration, which `cap` prints as soon as it is known. */
-export function capAnswerScreen(answer: CapAnswer, terminal: Terminal): string {
-  const { store, configuration, class: name } = answer;
-  const sides = `In its default configuration (${configuration}), ${sidesSentence(answer)}.`;
-  return [...headlines(`${store}: ${name} (${CLASSES[name]})`, terminal), ...paragraph(sides, 2, terminal)].join('\n');
+/** The columns of the table in which every kind of protocol has a row. */
+export const OVERVIEW_COLUMNS: Readonly<Record<string, (row: Classified) => string>> = {
+  'property checked': (row) => row.safety,
+  verdict: verdictWords,
+  'served in a partition': servedWords,
+  class: (row) => row.class,
+};
+
+/**
+ * Formats the answer that `cap` prints as soon as it is known: one sentence and, for several subjects, their table.
+ *
+ * @param isAll true if nothing follows, so that even a single subject needs the table
+ */
+export function capOpening(answers: readonly Classified[], terminal: Terminal, isAll = false): string {
+  const sentence = headlines(openingSentence(answers), terminal);
+  if (answers.length === 1 && !isAll) return sentence.join('\n');
+  return joinedBlocks([
+    sentence,
+    overviewLines(answers, answers, terminal),
+    indented(overviewNotes(answers), terminal),
+  ]);
+}
+
+/** Returns the paragraphs that explain a table with `OVERVIEW_COLUMNS`. */
+export function overviewNotes(rows: readonly Classified[]): string[] {
+  return [
+    ...termSentences(rows),
+    ...classSentences(rows),
+    ...rows.flatMap((row) => notesOf(row, rows)),
+    ...exceptionSentences(rows),
+  ];
 }
 
 /**
- * Formats the output of `cap`: the class of each store, the notes that limit it, and a table with one row per store.
+ * Formats the rest of the output of `cap`: a table of the stores, and one of the other protocols.
  *
- * @param isFull true for percentages and labels with their legend, and each store's partitions and counterexample
- * @param answered the answers that are already on the screen
+ * @param isFull true for percentages and labels with their legend, and each row's partitions and counterexample
+ * @param opening the subjects of `capOpening`. Whatever its table has explained is not repeated.
  */
 export function capScreen(
   listing: CapListing,
   terminal: Terminal,
   isFull = false,
-  answered: readonly CapAnswer[] = [],
+  opening: readonly Classified[] = [],
 ): string {
   const { rows, control } = listing;
-  const indented = (text: string): string[] => paragraph(text, 2, terminal);
-  const isSettled = ({ store, class: name }: CapRow): boolean =>
-    answered.some((answer) => answer.store === store && answer.class === name);
-  const unsettledStores = new Set(rows.filter((row) => !isSettled(row)).map(({ store }) => store));
-  const classes = classSentences(rows.filter(({ store }) => unsettledStores.has(store)));
+  const shown = opening.length > 1 ? opening : [];
+  const isNew = (row: CapRow): boolean => !isAmong(row, shown);
+  const stores = rows.filter(({ kind }) => kind === 'store');
+  const others = rows.filter((row) => row.kind !== 'store' && isNew(row));
+  const explained = shown.length > 0 ? classSentences(shown) : [];
+  const notes = [
+    ...(shown.length === 0 && others.length > 0 ? termSentences(others) : []),
+    ...(isFull ? [] : classSentences(rows).filter((sentence) => !explained.includes(sentence))),
+    ...rows.filter(isNew).flatMap((row) => notesOf(row, rows)),
+    ...exceptionSentences([...stores, ...others], rows),
+    ...(isFull ? [] : faultFreeSentences(stores)),
+  ];
   const blocks = [
-    [
-      ...(control ? [] : [`${terminal.paint('red', '✗')} ${WEAK_WORKLOAD}`]),
-      ...classes.flatMap((text) => headlines(text, terminal)),
-      ...rows.flatMap((row) => notesOf(row, rows.length)).flatMap(indented),
-    ],
-    storeLines(rows, isFull ? IN_NUMBERS : IN_WORDS, terminal),
-    [...rangeSentences(rows), ...(isFull ? [] : faultFreeSentences(rows))].flatMap(indented),
-    isFull ? summaryLegend(listing).flatMap(indented) : dimParagraph(shortLegend(listing), 2, terminal),
+    control ? [] : [`${terminal.paint('red', '✗')} ${WEAK_WORKLOAD}`],
+    stores.length === 0 ? [] : storeLines(stores, isFull ? IN_NUMBERS : IN_WORDS, terminal),
+    others.length === 0 ? [] : overviewLines(others, rows, terminal),
+    indented(notes, terminal),
+    isFull ? indented(summaryLegend(listing), terminal) : dimParagraph(shortLegend(listing), 2, terminal),
     ...(isFull ? rows.map((row) => details(row, terminal)) : []),
   ];
-  return joinedBlocks(blocks);
+  return rows.length === 0 ? joinedBlocks(blocks.slice(0, 1)) : joinedBlocks(blocks);
+}
+
+export function isAmong({ store, configuration }: Classified, rows: readonly Classified[]): boolean {
+  return rows.some((row) => row.store === store && row.configuration === configuration);
 }
 
 function headlines(text: string, terminal: Terminal): string[] {
   return hangingParagraph(text, terminal).map((line) => terminal.paint('bold', line));
 }
 
-function notesOf({ store, configuration, notes = [] }: CapRow, rowCount: number): readonly string[] {
-  return rowCount === 1 || notes.length === 0 ? notes : [`${store} (${configuration}): ${notes.join(' ')}`];
+function indented(paragraphs: readonly string[], terminal: Terminal): string[] {
+  return paragraphs.flatMap((text) => paragraph(text, 2, terminal));
+}
+
+/** Returns the name of a row, with its configuration if the name alone is ambiguous. */
+export function labelOf({ store, configuration }: Classified, all: readonly Classified[]): string {
+  return all.filter((row) => row.store === store).length > 1 ? `${store} (${configuration})` : store;
+}
+
+function notesOf(row: Classified, all: readonly Classified[]): readonly string[] {
+  const { notes = [] } = row;
+  return all.length === 1 || notes.length === 0 ? notes : [`${labelOf(row, all)}: ${notes.join(' ')}`];
+}
+
+function overviewLines(rows: readonly Classified[], all: readonly Classified[], terminal: Terminal): string[] {
+  const cells = rows.map((row) => [labelOf(row, all), ...Object.values(OVERVIEW_COLUMNS).map((cellOf) => cellOf(row))]);
+  return table(['protocol', ...Object.keys(OVERVIEW_COLUMNS)], cells, terminal);
 }
 
 /** In a narrow terminal, each store's name and configuration get a line of their own, above its results. */
@@ -111,10 +162,37 @@ function lossesText({ losses }: CapRow): string | undefined {
 
 function details(row: CapRow, terminal: Terminal): string[] {
   const { paint } = terminal;
+  const lines = [
+    `  ${paint('bold', row.store)}   ${row.configuration}`,
+    ...(row.kind === 'store' ? storeDetails(row, terminal) : serviceDetails(row, terminal)),
+  ];
+  const found = row.cuts.find(({ evidence }) => evidence !== null);
+  if (found !== undefined) {
+    lines.push('', `  ${paint('dim', `${evidenceTitle(found)}:`)}`);
+    lines.push(...found.evidence!.text.split('\n').map((line) => `  ${line}`));
+  }
+  return lines;
+}
+
+function partitionCells({ verdict, cut, sides }: CapRow['cuts'][number]): string[] {
+  return [MARKS[verdict], cut, cut === EACH_ALONE ? '' : sides];
+}
+
+function serviceDetails({ cuts }: CapRow, terminal: Terminal): string[] {
+  const rows = cuts.map((cut) => [
+    ...partitionCells(cut),
+    ...cut.bySide.map(servedText),
+    cut.all.map(servedText).join('   '),
+  ]);
+  return [
+    ...table(['', 'partition', 'connected', 'first side', 'second', 'all (1×, 2×, 4× bound)'], rows, terminal),
+    ...paragraph(SERVICE_LEGEND, 2, terminal),
+  ];
+}
+
+function storeDetails(row: CapRow, terminal: Terminal): string[] {
   const cuts = row.cuts.map((cut) => [
-    cut.verdict === 'refuted' ? '✗' : cut.verdict === 'undecided' ? '?' : '✓',
-    cut.cut,
-    cut.cut === EACH_ALONE ? '' : cut.sides,
+    ...partitionCells(cut),
     ...cut.bySide.map(answeredText),
     cut.uptimeBySide.map((uptime) => (uptime === null ? '–' : Math.round(100 * uptime))).join(', '),
     cut.all.map(answeredText).join('   '),
@@ -123,8 +201,7 @@ function details(row: CapRow, terminal: Terminal): string[] {
     cut.contended,
   ]);
   const { readSlope, writeSlope, refuted } = row.else;
-  const lines = [
-    `  ${paint('bold', row.store)}   ${row.configuration}`,
+  return [
     ...table(
       [
         '',
@@ -157,12 +234,6 @@ function details(row: CapRow, terminal: Terminal): string[] {
       terminal,
     ),
   ];
-  const found = row.cuts.find(({ evidence }) => evidence !== null);
-  if (found !== undefined) {
-    lines.push('', `  ${paint('dim', `${evidenceTitle(found)}:`)}`);
-    lines.push(...found.evidence!.text.split('\n').map((line) => `  ${line}`));
-  }
-  return lines;
 }
 
 export function evidenceTitle({ cut, evidence }: CapRow['cuts'][number]): string {
@@ -172,4 +243,9 @@ export function evidenceTitle({ cut, evidence }: CapRow['cuts'][number]): string
 /** Formats the percentages of reads and writes that were answered: `100/0`. A dash means that none was sent. */
 export function answeredText({ reads, writes }: CapRow['noFault']): string {
   return [reads, writes].map((one) => (one.asked === 0 ? '–' : percentAnswered(one))).join('/');
+}
+
+/** Formats the percentage of service of a protocol that is no store. */
+export function servedText({ writes }: CapRow['noFault']): string {
+  return writes.asked === 0 ? '–' : `${percentAnswered(writes)} %`;
 }

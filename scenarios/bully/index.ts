@@ -1,6 +1,7 @@
 import { bully } from '../../protocols/bully/protocol.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { marksOnce } from '../shared/liveness-properties.js';
+import { eachReply } from '../shared/reply-checks.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
 import { bullyComplexity } from './experiments/complexity.js';
 import { bullyIntro } from './intro.js';
@@ -8,6 +9,10 @@ import { bullyIntro } from './intro.js';
 const partition = [
   { do: 'partition', shape: { isolate: ['n4', 'n5'] }, at: '1s', for: '2s' },
 ] as const satisfies ScenarioInput['faults'];
+
+const carriesNoData = eachReply('elect only acknowledges', ['elect'], ({ output }) =>
+  output === true ? null : 'and not true',
+);
 
 export const scenarios = scenariosOf(bully, [
   {
@@ -201,6 +206,7 @@ export const scenarios = scenariosOf(bully, [
       { do: 'crash', target: { random: 2 }, at: '500ms', for: '330ms', times: 8, every: '510ms' },
       { do: 'crash', target: 'leader', at: '700ms', for: '90ms', times: 6, every: '770ms' },
     ],
+    check: { ...carriesNoData, requireInput: false },
     swarm: { families: ['crash'], disk: false, requests: [{ request: 'elect' }] },
   },
   {

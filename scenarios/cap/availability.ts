@@ -99,7 +99,8 @@ export function isTotal({ ok }: Answered): boolean {
   return ok === 1;
 }
 
-function shares({ asked, ok, failed }: Answered): Answered {
+/** Converts the counts `ok` and `failed` to fractions. */
+export function shares({ asked, ok, failed }: Answered): Answered {
   return asked === 0 ? { asked, ok: 0, failed: 0 } : { asked, ok: ok / asked, failed: failed / asked };
 }
 

@@ -1,5 +1,6 @@
 import { kv, type Judgement } from '../../checkers/index.js';
 import { checkSingleOperations } from '../../checkers/verdict/check.js';
+import { definedFields } from '../../collections/maps.js';
 import {
   type Distribution,
   type Fault,
@@ -8,9 +9,10 @@ import {
   Simulation,
   type SimulationInput,
 } from '../../engine/index.js';
-import { type PinnedOperation, pinnedOperationsOf } from './availability.js';
+import { availability, type Period, type PinnedOperation, pinnedOperationsOf } from './availability.js';
 import type { Cut } from './cuts.js';
 import type { Adding, CapStore } from './store.js';
+import type { CutOutcome } from './subject.js';
 
 /*
  * The timeline of every CAP run, in microseconds. It is the same for all stores:
@@ -55,6 +57,12 @@ export function capRunOf(result: RunResult, nodes: number): CapRun {
     probes: pinnedOperationsOf(result, nodes),
     check: (evidence) => checkSingleOperations(result.history, kv, 'linearizable', { evidence }),
   };
+}
+
+/** A store serves a node if it answers the requests that are sent to it in `MEASURED_WINDOW`. */
+export function storeOutcome({ probes, check }: CapRun): CutOutcome {
+  const served: CutOutcome['served'] = (nodes, bound) => availability(probes, MEASURED_WINDOW, bound, nodes);
+  return { check, served, probes, operations: probes.length };
 }
 
 export const KEYS = 3;
@@ -103,6 +111,7 @@ export function capConfig(store: CapStore, nodes: number, seed: string, workload
     digest: 'header',
     nodes,
     options: store.options(nodes),
+    ...definedFields(store, ['bug']),
     seed,
     network: {
       latency: NODE_LATENCY,
@@ -171,9 +180,13 @@ export function runCut(config: SimulationInput, { sides, oneWay, nodes }: Cut): 
   });
 }
 
-export function partitionOf([first, second]: readonly (readonly string[])[], oneWay: boolean, at = CUT_AT): Fault {
+export function partitionOf(
+  [first, second]: readonly (readonly string[])[],
+  oneWay: boolean,
+  { from, to }: Period = { from: CUT_AT, to: HEAL_AT },
+): Fault {
   const shape = oneWay ? { from: first!, to: second! } : { groups: [first!, second!] };
-  return { do: 'partition', shape, at, for: HEAL_AT - CUT_AT };
+  return { do: 'partition', shape, at: from, for: to - from };
 }
 
 /** Finds the leader at the start of the partition by running the same seed up to that point. */

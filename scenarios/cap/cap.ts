@@ -18,16 +18,20 @@ import {
   capRunOf,
   runCut,
   runToEnd,
+  storeOutcome,
   type CapRun,
   type CapWorkload,
 } from './cap-run.js';
 import type { CapStore } from './store.js';
+import { STORE_TERMS, type CapSubject, type CapTerms, type CutRun } from './subject.js';
 
 /** The results for one kind of partition, over all seeds. */
 export interface CutReport {
   readonly cut: CutName;
   /** A description of the two sides of the partition in the first run. */
   readonly sides: string;
+  /** The nodes on each side of the partition in the first run. */
+  readonly groups: readonly (readonly string[])[];
   /** The availability of the whole cluster in the worst run, with one entry per time bound. */
   readonly all: readonly Availability[];
   /** The availability of each side of the partition in the worst run, measured with the shortest time bound. */
@@ -55,8 +59,11 @@ export interface CutReport {
   readonly converged: Micros | null;
 }
 
-/** The result of `measureCap` for one store. */
-export interface CapReport {
+/**
+ * The result of `measureCap` for one store. `cap` describes other protocols in the same way: their service counts as
+ * `writes`, and they have no reads, losses or PACELC class.
+ */
+export interface CapReport extends CapTerms {
   readonly store: string;
   readonly configuration: string;
   readonly class: CapClass;
@@ -79,8 +86,8 @@ export interface CapReport {
   readonly notes?: readonly string[];
 }
 
-/** The part of a `CapReport` that says how a store behaves during partitions. */
-export type CapAnswer = Pick<CapReport, 'store' | 'configuration' | 'class' | 'cuts'>;
+/** The part of a `CapReport` that says how its subject behaves during partitions. */
+export type CapAnswer = CapTerms & Pick<CapReport, 'store' | 'configuration' | 'class' | 'cuts' | 'nodes' | 'notes'>;
 
 /** The results of the runs with one kind of partition. */
 export interface CutMeasurement {
@@ -107,9 +114,23 @@ export function measureCap(store: CapStore, seeds: readonly string[], progress: 
 }
 
 export function measureCut(store: CapStore, cut: CutName, seeds: readonly string[]): CutMeasurement {
-  const runs = seeds.map((seed) => oneRun(store, cut, seed, READS_AND_WRITES));
+  const subject: CapSubject = {
+    terms: STORE_TERMS,
+    runs: (name, seed) => [oneRun(store, name, seed, READS_AND_WRITES)],
+  };
+  const { report, runs } = measureSubject(subject, cut, seeds);
   const noFault = worst(runs.map(({ probes, nodes }) => availability(probes, CALM, BOUNDS[0], allNodes(nodes))));
-  return { report: cutReport(cut, runs), noFault };
+  return { report, noFault };
+}
+
+/** Measures the safety and the service of any subject under one kind of partition. */
+export function measureSubject(
+  subject: CapSubject,
+  cut: CutName,
+  seeds: readonly string[],
+): { readonly report: CutReport; readonly runs: readonly CutRun[] } {
+  const runs = seeds.flatMap((seed) => subject.runs(cut, seed));
+  return { report: cutReport(cut, runs), runs };
 }
 
 export function measureCosts(store: CapStore, seeds: readonly string[]): CapCosts {
@@ -125,7 +146,7 @@ export function measureCosts(store: CapStore, seeds: readonly string[]): CapCost
 export function capAnswerOf({ protocol, configuration }: CapStore, measurements: readonly CutMeasurement[]): CapAnswer {
   const cuts = measurements.map(({ report }) => report);
   const observed = cuts.map(({ all, verdict }) => ({ all, refuted: verdict === 'refuted' }));
-  return { store: protocol.name, configuration, class: classOf(observed), cuts };
+  return { ...STORE_TERMS, store: protocol.name, configuration, class: classOf(observed), cuts };
 }
 
 export function capReportOf(
@@ -146,21 +167,12 @@ export function capReportOf(
   };
 }
 
-/** A run with a partition. `nodes` and `sides` cover only the nodes that have clients. */
-export interface CutRun extends CapRun {
-  readonly seed: string;
-  readonly nodes: number;
-  readonly sides: readonly (readonly number[])[];
-  readonly description: string;
-}
-
 function oneRun(store: CapStore, name: CutName, seed: string, workload: CapWorkload): CutRun & { history: History } {
   const config = capConfig(store, nodesFor(name), `${seed} ${name}`, workload);
   const cut = cutOf(name, leaderBefore(store, config));
   const result = runCut(config, cut);
-  const names = cut.sides.map((side) => side.map((node) => `n${node + 1}`));
-  const description = sidesText(names, cut.oneWay);
-  return { ...cut, ...capRunOf(result, cut.nodes), history: result.history, seed, description };
+  const groups = cut.sides.map((side) => side.map((node) => `n${node + 1}`));
+  return { ...cut, ...storeOutcome(capRunOf(result, cut.nodes)), history: result.history, seed, groups };
 }
 
 function withoutFaults(store: CapStore): FaultFreeRuns {
@@ -183,7 +195,7 @@ function withoutFaults(store: CapStore): FaultFreeRuns {
   };
 }
 
-export function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
+function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
   const first = runs[0]!;
   const nodes = allNodes(first.nodes);
   const verdicts = runs.map((run) => run.check(false).verdict);
@@ -192,21 +204,22 @@ export function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
   const converged = runs.map(({ probes }) => convergenceIn(probes, HEAL_AT));
   return {
     cut,
-    sides: first.description,
-    all: BOUNDS.map((bound) => worst(runs.map((run) => duringCut(run, nodes, bound)))),
-    bySide: [0, 1].map((side) => worst(runs.map((run) => duringCut(run, run.sides[side]!)))),
+    sides: sidesText(first.groups, first.oneWay),
+    groups: first.groups,
+    all: BOUNDS.map((bound) => worst(runs.map((run) => run.served(nodes, bound)))),
+    bySide: [0, 1].map((side) => worst(runs.map((run) => run.served(run.sides[side]!, BOUNDS[0])))),
     uptimeBySide: [0, 1].map((side) => worstUptime(runs, side)),
-    byNode: nodes.map((node) => duringCut(first, [node])),
+    byNode: nodes.map((node) => first.served([node], BOUNDS[0])),
     verdict: refuted >= 0 ? 'refuted' : verdicts.includes('undecided') ? 'undecided' : 'not refuted',
-    operations: runs.reduce((total, { probes }) => total + probes.length, 0),
+    operations: runs.reduce((total, { operations }) => total + operations, 0),
     contended: runs.reduce((total, run) => total + contended(run), 0),
-    evidence: witness ? { seed: witness.seed, sides: witness.description, text: witness.check(true).text() } : null,
+    evidence: witness ? evidenceOf(witness) : null,
     converged: converged.includes(null) ? null : Math.max(...converged.map((time) => time ?? 0)),
   };
 }
 
-export function duringCut({ probes }: CapRun, nodes: readonly number[], bound: Micros = BOUNDS[0]): Availability {
-  return availability(probes, MEASURED_WINDOW, bound, nodes);
+function evidenceOf(run: CutRun): CutReport['evidence'] {
+  return { seed: run.seed, sides: sidesText(run.groups, run.oneWay), text: run.check(true).text() };
 }
 
 function worstUptime(runs: readonly CutRun[], side: number): number | null {
@@ -225,6 +238,9 @@ export function allNodes(nodes: number): number[] {
 
 /** Returns the lowest availability, separately for reads and writes. */
 export function worst(all: readonly Availability[]): Availability {
+  // If each write follows a read, a side that answers no read gets no write. Another run's writes must not fill that gap.
+  const silent = all.find(({ reads, writes }) => reads.asked + writes.asked > 0 && reads.ok + writes.ok === 0);
+  if (silent !== undefined && (silent.reads.asked === 0 || silent.writes.asked === 0)) return silent;
   const least = (kind: 'reads' | 'writes') =>
     all
       .map((one) => one[kind])

@@ -1,133 +1,151 @@
 import type { HostServices } from '../../engine/index.js';
 import { editAdvice } from '../../harness/check/edit-advice.js';
+import { nameList } from '../../harness/reach/gaps.js';
 import { nodesOf, type Scenario } from '../../harness/schema/scenario.js';
-import { availability, isTotal, percentAnswered, type Availability } from './availability.js';
-import { allNodes, cutReport, duringCut, type CapReport, type CutRun } from './cap.js';
-import { classOf } from './classify.js';
-import { cutOf, CUTS, EACH_ALONE, type Cut, type CutName } from './cuts.js';
+import { isTotal, percentAnswered } from './availability.js';
+import { measureSubject, type CapReport, type CutReport } from './cap.js';
+import { BOUND } from './cap-run.js';
+import { classOf, type CapClass } from './classify.js';
+import { isComplete } from './cuts.js';
 import { lostAdditions, totalLosses } from './losses.js';
 import { pacelcOf } from './pacelc.js';
-import { BOUND, CALM, FAULT_FREE_END } from './cap-run.js';
-import { EARLY_END, ScenarioProber } from './scenario-prober.js';
+import type { CanFail } from './safety.js';
+import { ScenarioProber } from './scenario-prober.js';
+import { PartitionedSites, type ScenarioSubject } from './scenario-subject.js';
+import type { CapTerms, CutRun } from './subject.js';
+import { subjectOf } from './subject-of.js';
 
-const BLIND_ADVICE = '; write $unique values, and read the same keys';
 const HARD_ADVICE = '; write $unique values, or raise clients.keys to 3';
+
+type Costs = Pick<CapReport, 'pacelc' | 'losses' | 'lossesBy'>;
+
+interface FoundClass {
+  readonly class: CapClass;
+  readonly notes: readonly string[];
+}
+
+const UNDECIDED: FoundClass = { class: 'undecided', notes: [] };
+
+const NO_COSTS: Costs = {
+  pacelc: { class: 'undecided', readSlope: 0, writeSlope: 0, medians: [], refuted: false },
+  losses: null,
+  lossesBy: 'only a store has writes to lose',
+};
 
 /**
  * Measures a scenario as `measureCap` measures a built-in store. The scenario was not written for this purpose, so
  * the class is `undecided` unless the runs support it.
  *
- * @throws UsageError if the scenario has no suitable check, or serves no reads or no writes
+ * @throws UsageError if the scenario has no safety property or no service, or serves nothing even without faults
  */
-export function classifyScenario(scenario: Scenario, seeds: readonly string[], host: HostServices = {}): CapReport {
-  const prober = new ScenarioProber(scenario, seeds[0]!, host);
-  const { baseline, called, sites, check } = prober;
-  const { cuts, runs } = partitionAllWays(prober, seeds);
-  const pacelc = pacelcOf(prober, seeds);
-  const noFault = availability(baseline.probes, { ...CALM, to: FAULT_FREE_END }, BOUND, allNodes(called.length));
+export function classifyScenario(
+  scenario: Scenario,
+  seeds: readonly string[],
+  host: HostServices,
+  canFail: CanFail,
+): CapReport {
+  const subject = subjectOf(scenario, seeds[0]!, host, canFail);
+  const { terms, problems, noFault } = subject;
+  const partitioned = new PartitionedSites(subject);
+  const cuts = partitioned.possibleCuts(seeds).map((cut) => measureSubject(partitioned, cut, seeds).report);
+  const runs = partitioned.allRuns;
+  const { pacelc, ...losses } = subject instanceof ScenarioProber ? costsOf(subject, runs, seeds) : NO_COSTS;
   const isRefutedByCut = cuts.some(({ verdict }) => verdict === 'refuted');
-  const isRefutedWithoutCut = pacelc.refuted || baseline.check(false).verdict === 'violation';
+  const isRefutedWithoutCut = pacelc.refuted || subject.baseline.check(false).verdict === 'violation';
   const refuted = isRefutedByCut || isRefutedWithoutCut;
   // A broken invariant casts no doubt on a counterexample, but a node that has died distorts the availability.
-  const isSound = refuted && !prober.problems.has('no-exceptions') && !prober.problems.has(EARLY_END);
-  const problems = [...prober.problems.values()];
-  const doubts = problems.length === 0 || isSound ? availabilityDoubts(runs, noFault, called) : problems;
-  const isBlind = !refuted && !check.noticesStaleReads(baseline.result.history);
-  if (isBlind) doubts.push(`the check would not notice stale reads${editAdvice(scenario, BLIND_ADVICE)}`);
+  const isSound = refuted && !problems.distortsService;
+  const doubts = problems.all.length === 0 || isSound ? availabilityDoubts(runs, subject) : problems.all;
+  const blindness = refuted ? undefined : subject.blindness();
+  if (blindness !== undefined) doubts.push(blindness);
   if (!refuted && cuts.some(({ verdict }) => verdict === 'undecided'))
     doubts.push(`a history was too hard to check${editAdvice(scenario, HARD_ADVICE)}`);
-  const elseClass = isRefutedWithoutCut ? 'neither' : isBlind ? 'undecided' : 'C';
+  const elseClass = isRefutedWithoutCut ? 'neither' : blindness === undefined ? 'C' : 'undecided';
+  const found = doubts.length > 0 ? UNDECIDED : classUnder(cuts, terms, refuted);
   return {
+    ...terms,
     store: scenario.name,
-    configuration: `${sites.length} sites`,
-    class: doubts.length > 0 ? 'undecided' : classOf(cuts.map(({ all }) => ({ all, refuted }))),
+    configuration: `${subject.sites.length} sites`,
+    class: found.class,
     pacelc: { ...pacelc, class: pacelc.class === 'C' ? elseClass : pacelc.class, refuted: isRefutedWithoutCut },
     noFault,
     cuts,
-    ...lossesOf(runs, prober),
+    ...losses,
     seeds,
     runs: runs.length,
-    nodes: called,
+    nodes: subject.called,
     notes: [
       ...doubts.map((doubt) => `Undecided: ${doubt}.`),
-      ...(refuted && !isRefutedByCut ? ['Linearizability was refuted only in a run without a partition.'] : []),
-      ...(isSound ? problems.map((problem) => `Also, ${problem}.`) : []),
-      ...limitsOf(scenario, prober),
+      ...(refuted && !isRefutedByCut ? ['The property was violated only in a run without a partition.'] : []),
+      ...found.notes,
+      ...(isSound ? problems.all.map((problem) => `Also, ${problem}.`) : []),
+      ...limitsOf(scenario, subject),
     ],
   };
-}
-
-function partitionAllWays(
-  prober: ScenarioProber,
-  seeds: readonly string[],
-): Pick<CapReport, 'cuts'> & { runs: CutRun[] } {
-  const sites = prober.sites.length;
-  const isPossible: Partial<Record<CutName, boolean>> = {
-    'leader in the minority': seeds.every((seed) => prober.leader(seed) >= 0),
-    halves: sites % 2 === 0 && sites > 2,
-    bridge: sites > 2,
-  };
-  // With few sites, several kinds of partition coincide.
-  const runs = new Map<string, CutRun>();
-  const runOf = (seed: string, cut: Cut): CutRun => {
-    const key = JSON.stringify([seed, cut.sides, cut.oneWay]);
-    if (!runs.has(key)) runs.set(key, prober.partitioned(seed, cut));
-    return runs.get(key)!;
-  };
-  const runsOf = (name: CutName, seed: string): CutRun[] =>
-    (name === EACH_ALONE ? allNodes(sites) : [prober.leader(seed)]).map((site) =>
-      runOf(seed, cutOf(name, site, sites)),
-    );
-  const cuts = ([...CUTS, EACH_ALONE] as const)
-    .filter((name) => isPossible[name] ?? true)
-    .map((name) =>
-      cutReport(
-        name,
-        seeds.flatMap((seed) => runsOf(name, seed)),
-      ),
-    );
-  return { cuts, runs: [...runs.values()] };
 }
 
 /**
  * A store that rejects one request in twenty whatever the network does has not chosen consistency over availability.
  * Unanswered requests therefore count only if some node falls clearly below the level without faults.
  */
-function availabilityDoubts(runs: readonly CutRun[], noFault: Availability, called: readonly string[]): string[] {
-  const byNode = runs.flatMap((run) => called.map((node, i) => ({ node, ...duringCut(run, [i]) })));
-  for (const kind of ['reads', 'writes'] as const) {
-    const unasked = byNode.find((one) => one[kind].asked === 0);
+function availabilityDoubts(runs: readonly CutRun[], { terms, noFault, called }: ScenarioSubject): string[] {
+  const isStore = terms.kind === 'store';
+  const byNode = runs.flatMap((run) => called.map((node, i) => ({ node, ...run.served([i], BOUND) })));
+  for (const kind of isStore ? (['reads', 'writes'] as const) : (['writes'] as const)) {
+    // A late partition finds some requests of a one-shot protocol already answered.
+    const unasked = isStore ? byNode.find((one) => one[kind].asked === 0) : undefined;
     const asked = byNode.map((one) => one[kind]).filter((one) => one.asked > 0);
     const threshold = isTotal(noFault[kind]) ? 0.9 : noFault[kind].ok / 2;
     // Once reads are unavailable, the class does not depend on writes.
     if (asked.some(({ ok }) => ok < threshold)) return [];
     if (!asked.every(isTotal))
       return [
-        `some ${kind} were not answered, but the partitions may not be the cause: without faults, ${percentAnswered(noFault[kind])}% were answered`,
+        `some ${isStore ? kind : 'requests'} were not answered, but the partitions may not be the cause: without faults, ${percentAnswered(noFault[kind])}% were answered`,
       ];
     if (unasked !== undefined) return [`${unasked.node} got no ${kind} during a partition`];
   }
   return [];
 }
 
-function lossesOf(runs: readonly CutRun[], { check }: ScenarioProber): Pick<CapReport, 'losses' | 'lossesBy'> {
-  const { model } = check;
-  const counted = runs.flatMap(({ probes }) => (model && lostAdditions(probes, model)) ?? []);
-  if (counted.length < runs.length)
-    return { losses: null, lossesBy: 'not every write is a single addition to a list or a set' };
-  return { losses: totalLosses(counted), lossesBy: 'additions that no node returned at the end' };
+/**
+ * One leader on each side presumes two separate sides, so only complete splits decide whether an election is always served.
+ * In a bridge, a node may defer to a neighbour whose leader it cannot reach.
+ */
+function classUnder(cuts: readonly CutReport[], { kind }: CapTerms, refuted: boolean): FoundClass {
+  const classIn = (some: readonly CutReport[]): CapClass =>
+    classOf(
+      some.map(({ all }) => ({ all, refuted })),
+      kind === 'store',
+    );
+  const name = classIn(kind === 'no data' ? cuts.filter(isComplete) : cuts);
+  if (name === classIn(cuts)) return { class: name, notes: [] };
+  const unserved = cuts.filter((cut) => !isComplete(cut) && !isTotal(cut.all[0]!.writes)).map(({ cut }) => `"${cut}"`);
+  const note = `The class covers only complete splits. If some messages still cross, as in ${nameList(unserved, 'or')}, some nodes are not served.`;
+  return { class: name, notes: [note] };
 }
 
-function limitsOf(scenario: Scenario, { sites, silent, limits }: ScenarioProber): string[] {
+function costsOf(store: ScenarioProber, runs: readonly CutRun[], seeds: readonly string[]): Costs {
+  const { model } = store.check;
+  const pacelc = pacelcOf(store, seeds);
+  const counted = runs.flatMap(({ probes }) => (model && lostAdditions(probes, model)) ?? []);
+  if (counted.length < runs.length)
+    return { pacelc, losses: null, lossesBy: 'not every write is a single addition to a list or a set' };
+  return { pacelc, losses: totalLosses(counted), lossesBy: 'additions that no node returned at the end' };
+}
+
+function limitsOf(scenario: Scenario, { terms, sites, silent, unused, problems }: ScenarioSubject): string[] {
   const outside = nodesOf(scenario).filter((node) => !sites.flat().includes(node));
-  const unused = (['faults', 'script'] as const).filter((field) => (scenario[field]?.length ?? 0) > 0);
+  const silentTitle =
+    terms.kind === 'store'
+      ? 'Without clients, because they answer nothing'
+      : 'Not measured, because they are not served';
   const lists = {
-    'Not used from the scenario': unused,
+    'Not used from the scenario': unused.filter((field) => (scenario[field]?.length ?? 0) > 0),
     'Never partitioned': outside,
-    'Without clients, because they answer nothing even without faults': silent,
+    [`${silentTitle} even without faults`]: silent,
   };
   return [
     ...Object.entries(lists).flatMap(([title, names]) => (names.length > 0 ? `${title}: ${names.join(', ')}.` : [])),
-    ...limits.values(),
+    ...problems.limits.values(),
   ];
 }

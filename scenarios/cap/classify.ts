@@ -1,7 +1,8 @@
 import { type Availability, isTotal } from './availability.js';
 
 /**
- * A store's measured behaviour under partitions.
+ * The measured behaviour of a store under partitions. Other protocols have their own service in place of answers, and
+ * may have invariants in place of linearizability.
  *
  * - `AP`: every request is answered, and linearizability was violated.
  * - `CP`: some requests are not answered, and no violation was found.
@@ -24,18 +25,23 @@ export interface Observed {
  * Classifies a store for one time bound. It counts as available only if it answered every request under every
  * partition.
  */
-function classAt(observed: readonly Observed[], bound: number): Exclude<CapClass, 'depends on the bound'> {
-  const reads = observed.every(({ all }) => isTotal(all[bound]!.reads));
+function classAt(
+  observed: readonly Observed[],
+  bound: number,
+  hasReads: boolean,
+): Exclude<CapClass, 'depends on the bound'> {
   const writes = observed.every(({ all }) => isTotal(all[bound]!.writes));
+  const reads = hasReads ? observed.every(({ all }) => isTotal(all[bound]!.reads)) : writes;
   const refuted = observed.some((one) => one.refuted);
   if (reads && writes) return refuted ? 'AP' : 'inadequate';
   if (reads) return 'read-only';
   return refuted ? 'neither' : 'CP';
 }
 
-export function classOf(observed: readonly Observed[]): CapClass {
+/** @param hasReads false for a protocol that is no store, whose only service counts as `writes` */
+export function classOf(observed: readonly Observed[], hasReads = true): CapClass {
   const bounds = observed[0]?.all.length ?? 0;
-  const classes = new Set(Array.from({ length: bounds }, (_, bound) => classAt(observed, bound)));
+  const classes = new Set(Array.from({ length: bounds }, (_, bound) => classAt(observed, bound, hasReads)));
   const [first] = classes;
   return classes.size === 1 ? first! : 'depends on the bound';
 }

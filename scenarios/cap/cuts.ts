@@ -12,6 +12,11 @@ export function hasMinority({ cut }: { readonly cut: string }): boolean {
   return cut !== 'halves' && cut !== 'bridge';
 }
 
+/** True if this kind of partition splits the nodes into two sides between which no message passes. */
+export function isComplete({ cut }: { readonly cut: string }): boolean {
+  return cut !== 'one-way' && cut !== 'bridge';
+}
+
 /** A concrete partition. Nodes are identified by index. */
 export interface Cut {
   readonly name: CutName;

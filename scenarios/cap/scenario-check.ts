@@ -1,10 +1,11 @@
 import { HistoryError, operationsOf, type AnyModel, type Judgement, type Operation } from '../../checkers/index.js';
 import { canonical, isList } from '../../checkers/values.js';
+import { definedFields, getOrInsert } from '../../collections/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
-import { UsageError, type History, type RunResult, type Value } from '../../engine/index.js';
+import { UsageError, type History, type HistoryEvent, type RunResult, type Value } from '../../engine/index.js';
 import { inapplicableCheckError } from '../../harness/run/run.js';
 import type { Scenario } from '../../harness/schema/scenario.js';
-import { checkedPart, type HistoryCheck } from '../../harness/check/history/history-check.js';
+import { checkedPart, viewFor, type HistoryCheck } from '../../harness/check/history/history-check.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { withRetryEvidence } from '../../harness/check/history/retry-evidence.js';
 
@@ -12,6 +13,9 @@ import { withRetryEvidence } from '../../harness/check/history/retry-evidence.js
 export class ScenarioCheck {
   /** Undefined for transactions. */
   readonly model: AnyModel | undefined;
+  readonly property: string;
+  /** True if the model has a request that reads the whole object, as that of a store does. */
+  readonly hasReads: boolean;
   private readonly check: HistoryCheck;
 
   /** @throws UsageError if the check has no sequential specification */
@@ -28,10 +32,17 @@ export class ScenarioCheck {
     }
     this.check = check;
     this.model = check.model;
+    this.property = check.isTransactional === true ? 'strictly serializable' : 'linearizable';
+    this.hasReads = check.reads.names.length > 0;
   }
 
   covers(request: string): boolean {
     return !this.check.leaveOut.includes(request);
+  }
+
+  /** Returns all events of a run, in the form in which the check reads them. */
+  view(history: History): History {
+    return viewFor({ ...this.check, leaveOut: [] }, history).history;
   }
 
   judge(result: RunResult, evidence: boolean): Judgement {
@@ -52,7 +63,7 @@ export class ScenarioCheck {
    * equal, and a compare-and-set that found another value has been answered.
    */
   normalize(operation: Operation): Operation {
-    const { f, key = null, input, outcome, error = '' } = operation;
+    const { f, key = null, input, outcome } = operation;
     const steps = transactionSteps(operation);
     const isRead = steps?.every(([kind]) => kind === 'r' || kind === 'read') ?? this.model?.rule(f)?.pure === true;
     const effect = isRead && outcome === 'ok' ? this.model?.gathers?.(operation) : undefined;
@@ -61,9 +72,22 @@ export class ScenarioCheck {
       ...operation,
       f: isRead ? 'read' : f,
       key: canonical(object),
-      outcome: outcome === 'failed' && isServed({ type: 'fail', error }) ? 'ok' : outcome,
+      outcome: outcome === 'failed' && this.isAnswer(operation) ? 'ok' : outcome,
       ...(effect && 'shows' in effect && { output: shownBy(effect) }),
     };
+  }
+
+  /** True if a failed operation was answered correctly, as is a refusal that the model requires. */
+  isAnswer(failed: Operation): boolean {
+    const { f, error = '' } = failed;
+    return isServed({ type: 'fail', error }) || this.model?.rule(f)?.observed?.(failed) === true;
+  }
+
+  /** The control for a one-shot protocol: true if the check rejects some copy of a passing history that is made wrong. */
+  noticesCorruption(history: History): boolean {
+    for (const wrong of this.check.corruptions(checkedPart(this.check, history)))
+      if (this.apply(wrong, false).verdict === 'violation') return true;
+    return false;
   }
 
   /**
@@ -73,13 +97,14 @@ export class ScenarioCheck {
    */
   noticesStaleReads(history: History): boolean {
     const stale = [...history];
-    const frozen = new Map<unknown, Value>();
-    for (const operation of operationsOf(history)) {
+    const frozen = new Map<unknown, HistoryEvent>();
+    for (const operation of operationsOf(this.view(history))) {
       if (operation.outcome !== 'ok' || operation.call < history.length / 2) continue;
       const { f, key } = this.normalize(operation);
       if (f !== 'read') continue;
-      if (!frozen.has(key)) frozen.set(key, operation.output!);
-      stale[operation.return] = { ...history[operation.return]!, value: frozen.get(key)! };
+      const completion = history[operation.return]!;
+      const first = getOrInsert(frozen, key, () => completion);
+      stale[operation.return] = { ...completion, ...definedFields(first, ['value', 'reply']) };
     }
     return this.apply(stale, false).verdict === 'violation';
   }

@@ -1,3 +1,5 @@
+import { canonical, sameValue } from '../../checkers/values.js';
+import { groupBy } from '../../collections/maps.js';
 import {
   Simulation,
   UsageError,
@@ -9,18 +11,17 @@ import {
   type ScriptedOperation,
   type SimulationConfig,
 } from '../../engine/index.js';
-import { entryOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { formatDuration, US_PER_SECOND } from '../../engine/time.js';
-import { simulationConfig } from '../../harness/run/run.js';
+import { US_PER_SECOND } from '../../engine/time.js';
+import { editAdvice } from '../../harness/check/edit-advice.js';
 import type { Scenario } from '../../harness/schema/scenario.js';
-import { pinnedOperationsOf } from './availability.js';
-import { allNodes, type CutRun } from './cap.js';
-import { sidesText, type Cut } from './cuts.js';
+import { availability, pinnedOperationsOf, type Availability, type PinnedOperation } from './availability.js';
+import { allNodes } from './cap.js';
+import type { Cut } from './cuts.js';
 import {
   BOUND,
   BOUNDS,
-  CLIENT_LATENCY,
+  CALM,
   CUT_AT,
   END,
   FAULT_FREE_END,
@@ -31,19 +32,22 @@ import {
   READS_EVERY,
   runToEnd,
   START,
+  storeOutcome,
   type CapRun,
 } from './cap-run.js';
 import { contending } from './pacelc.js';
-import { ScenarioCheck } from './scenario-check.js';
+import { RunProblems } from './run-problems.js';
+import type { ScenarioCheck } from './scenario-check.js';
+import { callableNodes, calmConfig, leadingSite, withClients, type ScenarioSubject } from './scenario-subject.js';
 import { sitesOf } from './sites.js';
+import { STORE_TERMS, type CapTerms, type CutRun } from './subject.js';
 
 const CLIENTS_PER_NODE = 4;
 /** The same number of requests per second as for the built-in stores. */
 const RATE_PER_NODE = 8;
 /** With a longer timeout, a stalled client might send nothing while availability is measured. */
 const CLOSED_LOOP_TIMEOUT_MAX = 15 * US_PER_SECOND;
-export const EARLY_END = 'early end';
-const LEADER_ROLES: readonly unknown[] = ['leader', 'primary'];
+const BLIND_ADVICE = '; write $unique values, and read the same keys';
 
 interface ScenarioCapRun extends CapRun {
   readonly result: RunResult;
@@ -51,20 +55,18 @@ interface ScenarioCapRun extends CapRun {
   readonly reads: readonly ScriptedOperation[];
 }
 
-/** Runs the nodes and the operations of a scenario on the timeline, the network and the clients of `cap`. */
-export class ScenarioProber {
-  readonly check: ScenarioCheck;
+/** Runs the nodes and the operations of a store's scenario on the timeline, the network and the clients of `cap`. */
+export class ScenarioProber implements ScenarioSubject {
+  readonly terms: CapTerms;
   readonly sites: readonly (readonly string[])[];
-  /** The nodes that have clients. */
   readonly called: readonly string[];
-  /** The nodes that clients may call, but that answer nothing even without faults, such as witnesses. */
   readonly silent: readonly string[];
   /** A run without faults. */
   readonly baseline: ScenarioCapRun;
-  /** The first example of each violated property, and of an `EARLY_END`. */
-  readonly problems = new Map<string, string>();
-  /** The limits of the simulation that a run came near. */
-  readonly limits = new Map<string, string>();
+  /** True if the run without faults shows that the scenario is no store, and needs a `InstanceProber`. */
+  readonly isOneShot: boolean;
+  readonly problems = new RunProblems();
+  readonly unused = ['faults', 'script'] as const;
   /** The delay of the whole timeline, which gives the nodes time to start. The times of probes do not include it. */
   private readonly offset: Micros;
   private readonly leaders = new Map<string, number>();
@@ -72,59 +74,68 @@ export class ScenarioProber {
   /** @throws UsageError if the scenario cannot be measured */
   constructor(
     private readonly scenario: Scenario,
+    readonly check: ScenarioCheck,
     seed: string,
     private readonly host: HostServices,
   ) {
-    const { name, clients, groupSize, standby = [] } = scenario;
-    this.check = new ScenarioCheck(scenario);
-    if (clients?.operations.some(({ request }) => this.check.covers(request)) !== true)
+    const { name, clients } = scenario;
+    if (clients?.operations.some(({ request }) => check.covers(request)) !== true)
       throw new UsageError('cap', `${name}: cap needs reads and writes in clients.operations, got none`);
-    if (groupSize !== undefined || entryOf(scenario).copies.length > 1)
-      throw new UsageError('cap', `${name}: cap measures one store, but the clients call independent groups of nodes`);
+    this.terms = { ...STORE_TERMS, safety: check.property };
     this.offset = (clients.start ?? 0) + START;
-    const { system } = new Simulation(simulationConfig(scenario, { seed, host }));
-    const allowed = system.clients.targets().filter((node) => !standby.includes(node));
-    system.os?.close();
+    const allowed = callableNodes(scenario, seed, host);
     this.sites = sitesOf(scenario, allowed);
     const first = this.run(this.config(seed, allowed), allowed);
-    this.requireReadsAndWrites(first);
+    // A history that does not fit the model has the more helpful error.
+    const { verdict } = first.check(false);
+    const sendsReads = first.probes.some(({ f }) => f === 'read');
+    // The reads of a store that drops its writes never change either, but they are wrong.
+    this.isOneShot = sendsReads ? verdict === 'ok' && decidesOnce(first.probes) : !check.hasReads;
+    if (!this.isOneShot) this.requireAnswers(first, 'read');
+    this.requireAnswers(first, 'write');
     this.called = allowed.filter((node) => first.probes.some((one) => one.node === node && one.outcome === 'ok'));
     this.silent = allowed.filter((node) => !this.called.includes(node));
     this.baseline = this.silent.length === 0 ? first : this.run(this.config(seed, this.called), this.called);
   }
 
-  /** Returns the site that leads when the partition begins, or -1 if no node says that it leads. */
+  get noFault(): Availability {
+    return availability(this.baseline.probes, { ...CALM, to: FAULT_FREE_END }, BOUND, allNodes(this.called.length));
+  }
+
+  blindness(): string | undefined {
+    if (this.check.noticesStaleReads(this.baseline.result.history)) return undefined;
+    return `the check would not notice stale reads${editAdvice(this.scenario, BLIND_ADVICE)}`;
+  }
+
   leader(seed: string): number {
     if (!this.leaders.has(seed)) {
       const simulation = new Simulation({ ...this.config(seed, this.called), until: this.offset + CUT_AT });
-      const leads = (node: string): boolean => LEADER_ROLES.includes(simulation.role(node)?.name);
       this.leaders.set(
         seed,
-        simulation.runAndExamine(false, () => this.sites.findLastIndex((site) => site.some(leads))),
+        simulation.runAndExamine(false, () => leadingSite(simulation, this.sites)),
       );
     }
     return this.leaders.get(seed)!;
   }
 
-  /** @param cut a partition of the sites */
-  partitioned(seed: string, cut: Cut): CutRun {
+  partitioned(seed: string, cut: Cut): CutRun[] {
     const { called, offset } = this;
     const config = this.config(seed, called);
     const script = this.finalReads();
     const sides = cut.sides.map((side) => side.flatMap((site) => this.sites[site]!));
     const endpoints = sides.map((side) => withClients(side, called, CLIENTS_PER_NODE + Math.sign(script.length)));
-    const { probes, check } = this.run(
+    const run = this.run(
       {
         ...config,
         clients: { ...config.clients!, stop: offset + HEAL_AT },
-        faults: [partitionOf(endpoints, cut.oneWay, offset + CUT_AT)],
+        faults: [partitionOf(endpoints, cut.oneWay, { from: offset + CUT_AT, to: offset + HEAL_AT })],
         script,
         until: offset + END,
       },
       called,
     );
     const indices = sides.map((side) => allNodes(called.length).filter((i) => side.includes(called[i]!)));
-    return { probes, check, seed, nodes: called.length, sides: indices, description: sidesText(sides, cut.oneWay) };
+    return [{ ...storeOutcome(run), seed, nodes: called.length, sides: indices, groups: sides, oneWay: cut.oneWay }];
   }
 
   /** See `FaultFreeRuns`. */
@@ -143,7 +154,7 @@ export class ScenarioProber {
     // The delays begin with the clients, because they could otherwise change the outcome of the election.
     const slow = this.sites.map((site) => {
       const [from, to] = [site, this.sites.filter((other) => other !== site).flat()];
-      const ends = { from: withClients(from, called), to: withClients(to, called) };
+      const ends = { from: withClients(from, called, CLIENTS_PER_NODE), to: withClients(to, called, CLIENTS_PER_NODE) };
       return { do: 'link', ...ends, rule: { latency }, at: this.offset + START } as const;
     });
     return this.run({ ...this.config(seed, called), faults: slow }, called);
@@ -151,20 +162,9 @@ export class ScenarioProber {
 
   /** Builds a run without faults. Each client is in the site of its node. */
   private config(seed: string, called: readonly string[], latency = NODE_LATENCY): SimulationConfig {
-    const { finalPhase: _, network = {}, ...own } = simulationConfig(this.scenario, { seed, host: this.host });
-    const links = this.sites
-      .map((site) => withClients(site, called))
-      .map((site) => ({ from: site, to: site, latency: CLIENT_LATENCY }));
-    return {
-      ...own,
-      network: { ...network, latency, links, loss: 0, duplicate: 0, corrupt: 0 },
-      clients: this.clients(own.clients!, called),
-      faults: [],
-      script: [],
-      survivable: false,
-      continueAfterViolation: true,
-      until: this.offset + FAULT_FREE_END,
-    };
+    const sites = this.sites.map((site) => withClients(site, called, CLIENTS_PER_NODE));
+    const config = calmConfig(this.scenario, { seed, host: this.host }, sites, latency);
+    return { ...config, clients: this.clients(config.clients!, called), until: this.offset + FAULT_FREE_END };
   }
 
   private clients(own: ClientsConfig, called: readonly string[]): ClientsConfig {
@@ -208,50 +208,44 @@ export class ScenarioProber {
 
   private run(config: SimulationConfig, called: readonly string[]): ScenarioCapRun {
     const result = runToEnd(config);
-    this.noteProblems(result, config.seed);
+    this.problems.note(result, config.seed);
     const reads = new Map<unknown, ScriptedOperation>();
-    const probes = pinnedOperationsOf(result, called.length).flatMap((probe, i) => {
-      const { origin, invokedAt, returnedAt } = probe;
-      if (!this.check.covers(probe.f) || invokedAt < this.offset + START) return [];
-      const normal = this.check.normalize(probe);
-      if (normal.f === 'read' && reads.size < KEYS) reads.set(normal.key, result.operations[i]!);
-      const times = { invokedAt: invokedAt - this.offset, returnedAt: returnedAt && returnedAt - this.offset };
-      return { ...normal, ...times, origin, node: called[origin] };
-    });
+    const probes = pinnedOperationsOf({ ...result, history: this.check.view(result.history) }, called.length).flatMap(
+      (probe, i) => {
+        const { origin, invokedAt, returnedAt } = probe;
+        if (!this.check.covers(probe.f) || invokedAt < this.offset + START) return [];
+        const normal = this.check.normalize(probe);
+        if (normal.f === 'read' && reads.size < KEYS) reads.set(normal.key, result.operations[i]!);
+        const times = { invokedAt: invokedAt - this.offset, returnedAt: returnedAt && returnedAt - this.offset };
+        return { ...normal, ...times, origin, node: called[origin] };
+      },
+    );
     return { result, probes, reads: [...reads.values()], check: (evidence) => this.check.judge(result, evidence) };
   }
 
-  private noteProblems(
-    { violations, endingMessage, virtualTime, reportedNotChecked = [] }: RunResult,
-    seed: string,
-  ): void {
-    const note = (kind: string, text: string): void => void this.problems.set(kind, this.problems.get(kind) ?? text);
-    for (const { property, message } of violations) note(property, `seed ${seed} violated ${property}: ${message}`);
-    if (endingMessage !== '') note(EARLY_END, `seed ${seed} ended at ${formatDuration(virtualTime)}: ${endingMessage}`);
-    for (const { check, reason } of reportedNotChecked) this.limits.set(check, `Not checked: ${check} (${reason}).`);
-  }
-
-  private requireReadsAndWrites({ probes, check }: CapRun): void {
-    // A history that does not fit the model has the more helpful error.
-    check(false);
-    for (const kind of ['read', 'write']) {
-      const sent = probes.filter(({ f }) => (f === 'read') === (kind === 'read'));
-      if (sent.some(({ outcome }) => outcome === 'ok')) continue;
-      const got = sent.length === 0 ? `the clients sent no ${kind}` : `none of ${sent.length} ${kind}s succeeded`;
-      const cause = [...this.problems.values()][0] ?? sent[0]?.error;
-      throw new UsageError(
-        'cap',
-        `${this.scenario.name}: cap needs reads and writes, but without faults ${got}${cause ? ` (${cause})` : ''}`,
-        sent.length === 0
-          ? `add ${kind === 'read' ? 'a request that only reads' : 'a write'} to clients.operations`
-          : 'cap leaves out the script and the faults; if the nodes start slowly, raise clients.start',
-      );
-    }
+  private requireAnswers({ probes }: CapRun, kind: 'read' | 'write'): void {
+    const sent = probes.filter(({ f }) => (f === 'read') === (kind === 'read'));
+    if (sent.some(({ outcome }) => outcome === 'ok')) return;
+    const got = sent.length === 0 ? `the clients sent no ${kind}` : `none of ${sent.length} ${kind}s succeeded`;
+    const cause = this.problems.all[0] ?? sent[0]?.error;
+    throw new UsageError(
+      'cap',
+      `${this.scenario.name}: cap needs reads and writes, but without faults ${got}${cause ? ` (${cause})` : ''}`,
+      sent.length === 0
+        ? `add a ${kind} to clients.operations`
+        : 'cap leaves out the script and the faults; if the nodes start slowly, raise clients.start',
+    );
   }
 }
 
-/** Returns the nodes together with their clients. */
-function withClients(nodes: readonly string[], called: readonly string[], perNode = CLIENTS_PER_NODE): string[] {
-  const clients = allNodes(perNode * called.length).filter((i) => nodes.includes(called[i % called.length]!));
-  return [...nodes, ...clients.map((i) => `c${i + 1}`)];
+/** True if the results of the reads have stopped changing, although the clients keep sending different updates. */
+function decidesOnce(probes: readonly PinnedOperation[]): boolean {
+  const answered = probes.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
+  const late = groupBy(answered.slice(answered.length / 2), ({ key }) => key);
+  const isSettled = [...late.values()].every((ofKey) =>
+    ofKey.every(({ output }) => sameValue(output, ofKey[0]!.output)),
+  );
+  const hasDecided = answered.some(({ output }) => output !== null);
+  const updates = new Set(probes.filter(({ f }) => f !== 'read').map(({ input }) => canonical(input)));
+  return hasDecided && isSettled && updates.size > 1;
 }

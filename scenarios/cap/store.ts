@@ -15,6 +15,8 @@ export interface CapStore {
   readonly configuration: string;
   /** True for the configuration that is closest to the protocol's defaults, unless that is the first one listed. */
   readonly isDefault?: boolean;
+  /** The planted bug to enable. */
+  readonly bug?: string | undefined;
   /** Returns the protocol options for a cluster of the given size. */
   readonly options: (nodes: number) => Readonly<Record<string, unknown>>;
   /**

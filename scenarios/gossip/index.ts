@@ -5,6 +5,7 @@ import { scenariosOf } from '../shared/scenarios-of.js';
 import { rounds } from './experiments/rounds.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { read, write } from '../caching/workload.js';
+import { readsWrittenValues } from '../shared/reply-checks.js';
 
 const happyPath: ScenarioInput = {
   name: 'gossip/happy-path',
@@ -101,6 +102,7 @@ const stormy: ScenarioInput = {
   properties: [{ property: 'eventually', name: 'a read succeeds', holds: { event: 'ok', name: 'read' }, within: '5s' }],
   until: '12s',
   swarm: { options: { style: ['push', 'pull', 'push-pull'], staggered: [true, false] } },
+  check: readsWrittenValues,
 };
 
 export const scenarios = scenariosOf(gossip, [happyPath, staleRead, overtakenWrite, behindBalancer, stormy, rounds]);

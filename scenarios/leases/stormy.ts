@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { adding } from './workload.js';
+import { countsUp } from '../shared/reply-checks.js';
 
 const holders = ['a', 'b', 'c'];
 
@@ -33,6 +34,7 @@ export const stormy: ScenarioInput = {
     powerCutsAfter: ['granted'],
     permanent: holders,
   },
+  check: countsUp,
 };
 
 export const stormyClocks: ScenarioInput = {

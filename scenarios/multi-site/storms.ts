@@ -3,6 +3,7 @@ import { multiSite } from '../../protocols/multi-site/protocol.js';
 import type { ScenarioDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
 import { bothAreServed } from '../caching/workload.js';
 import { succeedsIfSent } from '../shared/liveness-properties.js';
+import { readsWrittenValues } from '../shared/reply-checks.js';
 
 /** A swarm's faults end by 80% of the run, which leaves 1.2 s for eight rounds of digests. */
 const until = '6s';
@@ -53,6 +54,7 @@ export const stormy: ScenarioDefinition = {
   properties: [succeedsIfSent('a write succeeds', 'write', '2s')],
   until,
   swarm: { options: { conflicts: ['crdt', 'crdt', 'crdt', 'version-vectors', 'last-writer-wins'] } },
+  check: readsWrittenValues,
 };
 
 export const stormyFailover: SystemDefinition = {

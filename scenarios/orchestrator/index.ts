@@ -3,6 +3,13 @@ import { oscillation } from './experiments/oscillation.js';
 import { recovery } from './experiments/recovery.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { cluster, work, WORKERS } from './cluster.js';
+import { eachReply } from '../shared/reply-checks.js';
+
+const namesItsPod = eachReply('a pod answers from one worker', ['work'], ({ node, output }, all) => {
+  if (output.worker !== node) return `but ${node} answered`;
+  const { worker } = all.find((other) => other.output?.pod === output.pod)!.output;
+  return worker === node ? null : `but that pod has answered from ${worker}`;
+});
 
 type Property = NonNullable<SystemDefinition['properties']>[number];
 
@@ -157,6 +164,7 @@ const stormy: SystemDefinition = {
   swarm: {
     options: { 'cluster/cacheDelayMs': [0, 450], 'cluster/metricDelayMs': [0, 600] },
   },
+  check: namesItsPod,
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

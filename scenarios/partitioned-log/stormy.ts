@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { mostlyQuick } from '../shared/key-value-workload.js';
 import { CLUSTER, producers } from './workload.js';
+import { growingNumbers } from '../shared/reply-checks.js';
 
 export const storm = {
   nodes: CLUSTER,
@@ -32,6 +33,7 @@ export const stormy: ScenarioInput = {
   teaches:
     'Only an in-sync replica may be elected, and changes to the in-sync replicas take effect only after the ' +
     'controller has recorded them. Fuzz this scenario with --bug to find the planted bugs.',
+  check: growingNumbers('offsets only grow', ({ partition, offset }) => ({ series: partition, number: offset })),
 };
 
 export const stormySmall: ScenarioInput = {

@@ -27,6 +27,7 @@ export const stormy: ScenarioInput = {
     { do: 'crash', target: { random: 1 }, at: '20ms', for: '5ms', times: 20, every: '17ms' },
     { do: 'partition', shape: { halves: true }, at: '60ms', for: '60ms', times: 3, every: '130ms' },
   ],
+  check: { consistency: 'linearizable', model: 'write-once' },
   progress: '1500ms',
   properties: [marksOnce('a value is chosen', 'learned', '1500ms')],
   swarm: { late: true, powerCutsAfter: ['promised', 'voted', 'began-phase-2'] },

@@ -1,6 +1,11 @@
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { peerToPeer } from '../../protocols/peer-to-peer/protocol.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
+import { eachReply } from '../shared/reply-checks.js';
+
+const reachesAnother = eachReply('a ping reaches another peer', ['ping'], ({ node, output }) =>
+  output.peer === node ? `but ${node} has sent that ping` : null,
+);
 
 const ping = (at: string, client: string, target: string) => ({ at, client, request: 'ping', args: {}, target });
 
@@ -75,5 +80,6 @@ export const scenarios = scenariosOf(peerToPeer, [
     progress: '3s',
     until: '8s',
     swarm: { options: true },
+    check: reachesAnother,
   },
 ]);

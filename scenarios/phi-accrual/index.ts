@@ -5,6 +5,7 @@ import { thresholds } from './experiments/thresholds.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { never } from '../shared/liveness-properties.js';
 import { discoveryThrough, lookups } from '../shared/membership-workload.js';
+import { listsItself } from '../shared/reply-checks.js';
 
 const secondCrash: ScenarioInput = {
   name: 'phi-accrual/second-crash',
@@ -78,6 +79,7 @@ const stormy: ScenarioInput = {
   progress: '4s',
   until: '14s',
   swarm: { options: { threshold: [3, 8], windowSize: [2, 5, 20] } },
+  check: listsItself,
 };
 
 export const scenarios = scenariosOf(phiAccrual, [

@@ -1,7 +1,19 @@
+import { compareText } from '../../checkers/values.js';
 import { appServer } from '../../protocols/app-server/protocol.js';
 import { pubSub } from '../../protocols/pub-sub/protocol.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import type { SystemDefinition } from '../../harness/schema/scenario.js';
+import { eachReply } from '../shared/reply-checks.js';
+
+/** The bindings never change, so all messages with one key match the same queues. A full queue rejects its copy. */
+const routesAlike = eachReply('equal keys are routed alike', ['publish'], (publish, all) => {
+  const matchedBy = ({ output }: typeof publish): string =>
+    [...output.queues, ...output.rejectedBy].sort(compareText).join(', ');
+  const first = all.find(({ key, outcome }) => key === publish.key && outcome === 'ok')!;
+  return matchedBy(publish) === matchedBy(first)
+    ? null
+    : `but an earlier message with its key matched ${matchedBy(first)}`;
+});
 
 export const stormy: SystemDefinition = {
   name: 'pub-sub/stormy',
@@ -84,4 +96,5 @@ export const stormy: SystemDefinition = {
       'broker/priorityMax': [0, 9],
     },
   },
+  check: routesAlike,
 };

@@ -2,6 +2,15 @@ import type { ScriptedRequest } from '../shared/scripted-workload.js';
 import { quadtree } from '../../protocols/quadtree/protocol.js';
 import { scenariosOf } from '../shared/scenarios-of.js';
 import { generic } from './generic.js';
+import { begunBefore, eachReply } from '../shared/reply-checks.js';
+
+/** The nodes choose the positions, so the clients know only which objects exist. */
+const findsAddedObjects = eachReply('queries return added objects', ['nearby'], (query, all) => {
+  const added = new Set(begunBefore(query, all, ['move']).map(({ key }) => key));
+  const found: string[] = query.output.map(({ key }: { key: string }) => key);
+  if (new Set(found).size < found.length) return 'which has an object twice';
+  return found.every((key) => added.has(key)) ? null : 'with an object that nobody had added';
+});
 
 function move(atMs: number, key: string, x: number, y: number): ScriptedRequest {
   return { at: `${atMs}ms`, client: 'c1', request: 'move', args: { key, x, y } };
@@ -72,5 +81,6 @@ export const scenarios = scenariosOf(quadtree, [
     })),
     until: '5s',
     swarm: {},
+    check: findsAddedObjects,
   },
 ]);

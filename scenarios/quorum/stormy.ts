@@ -1,6 +1,7 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { mostlyQuick } from '../shared/key-value-workload.js';
 import { succeedAtAll } from '../shared/liveness-properties.js';
+import { regularSiblings } from './sibling-check.js';
 import { contextualWorkload, registerWorkload, regularStore } from './workload.js';
 
 /**
@@ -23,8 +24,15 @@ const storm = {
 
 const inStorm = { antiEntropyMs: 200, handoffMs: 200, graceMs: 22_000, settledAfterMs: 24_000 };
 
-export const stormy: ScenarioInput = {
+const siblings = {
   ...storm,
+  options: { ...inStorm, versions: 'dotted' },
+  clients: { ...contextualWorkload, stop: '22s' },
+  swarm: { late: true },
+} satisfies Partial<ScenarioInput>;
+
+export const stormy: ScenarioInput = {
+  ...siblings,
   name: 'quorum/stormy',
   summary:
     'No write is lost despite frequent restarts, concurrent writes and deletes, and delayed, duplicated or lost ' +
@@ -33,9 +41,7 @@ export const stormy: ScenarioInput = {
     'This scenario checks the guarantees of an eventually consistent store: intersecting quorums see acknowledged ' +
     'writes, siblings are concurrent, no acknowledged write is lost, and replicas converge after the faults end. ' +
     'Fuzz it with --bug to find the planted bugs.',
-  options: { ...inStorm, versions: 'dotted' },
-  clients: { ...contextualWorkload, stop: '22s' },
-  swarm: { late: true },
+  check: { name: 'regular siblings', history: regularSiblings },
 };
 
 /** Each key acts as a register. There are no siblings, because timestamps order the writes. */
@@ -148,7 +154,7 @@ export const storms: readonly ScenarioInput[] = [
   },
   stormy,
   {
-    ...stormy,
+    ...siblings,
     nodes: 4,
     name: 'quorum/stormy-small',
     summary:
@@ -156,7 +162,6 @@ export const storms: readonly ScenarioInput[] = [
     teaches:
       'Read repair and hints only speed up convergence; anti-entropy alone is sufficient. This scenario is meant for ' +
       'fuzzing; without swarm testing it behaves like quorum/stormy.',
-    options: { ...inStorm, versions: 'dotted' },
-    swarm: { ...stormy.swarm, nodesMin: 3, options: true },
+    swarm: { ...siblings.swarm, nodesMin: 3, options: true },
   },
 ];

@@ -2,6 +2,7 @@ import { sagas } from '../../protocols/sagas/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { CLUSTER, customers, shopIsOpen } from './workload.js';
+import { salesWereOrdered } from './sales-check.js';
 
 /** All services crash, pause and are partitioned, and disks lose unsynced writes. */
 const storm = {
@@ -38,6 +39,7 @@ export const stormy: ScenarioDefinition = {
     'Orchestrated sagas run under repeated crashes, pauses and partitions. No money or stock is lost or taken twice.',
   teaches: 'Each service needs only its own disk and a way to retry messages until they are acknowledged.',
   options: { ...options, style: 'orchestrated' },
+  check: salesWereOrdered,
 };
 
 export const stormyChoreographed: ScenarioDefinition = {

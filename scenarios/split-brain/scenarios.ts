@@ -2,6 +2,7 @@ import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { twoAgainstThree } from '../shared/fault-plans.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { CLUSTER, clients, partitioned } from './workload.js';
+import { countsUp } from '../shared/reply-checks.js';
 
 export const noQuorum = partitioned(
   {
@@ -126,6 +127,7 @@ export const stormy: ScenarioInput = {
     late: true,
     powerCutsAfter: ['became-leader'],
   },
+  check: countsUp,
 };
 
 export const stormySmall: ScenarioInput = {

@@ -5,6 +5,7 @@ import { detectionTime } from './experiments/detection-time.js';
 import { slowNodes } from './experiments/slow-nodes.js';
 import { never } from '../shared/liveness-properties.js';
 import { discoveryThrough, lookups } from '../shared/membership-workload.js';
+import { listsItself } from '../shared/reply-checks.js';
 
 const noRemoval = never('no running member is removed', { mark: 'member-down' });
 
@@ -82,6 +83,7 @@ export const scenarios = scenariosOf(swim, [
         piggybackMax: [1, 6],
       },
     },
+    check: listsItself,
   },
   detectionTime,
   slowNodes,

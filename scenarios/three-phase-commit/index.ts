@@ -14,4 +14,5 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   defined.slowNetwork,
   againstTwoPhaseCommit,
   defined.stormy,
+  defined.stormyReplies,
 ];

@@ -2,6 +2,7 @@ import { threePhaseCommit } from '../../protocols/three-phase-commit/protocol.js
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { oneTransaction } from '../two-phase-commit/parts.js';
+import { eachReply } from '../shared/reply-checks.js';
 
 /** A single transaction, coordinated by n1, in which all nodes vote Yes. */
 const one = {
@@ -144,4 +145,22 @@ export const stormy: ScenarioDefinition = {
   // An abort also counts as a reply, so the `progress` check alone would accept a protocol that always aborts.
   properties: [marksOnce('a transaction commits', 'commit', '2s')],
   swarm: { families: ['crash'], disk: true },
+};
+
+export const stormyReplies: ScenarioDefinition = {
+  ...stormy,
+  name: 'three-phase-commit/stormy-replies',
+  summary: 'The faults of three-phase-commit/stormy, with clients that know whether a node will vote No.',
+  teaches:
+    'The invariants see only the logs. Here the replies are checked too: nobody is told of a commit after a No vote.',
+  clients: {
+    ...stormy.clients!,
+    operations: [
+      { request: 'begin', args: {}, weight: 4 },
+      { request: 'begin', args: { no: ['$node'] } },
+    ],
+  },
+  check: eachReply('a No vote aborts', ['begin'], ({ args, output }) =>
+    args.no !== undefined && output !== 'abort' ? `although ${args.no} voted No` : null,
+  ),
 };

@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { capShape } from '../../report/json/cap-report.js';
+import { writeFilesOf } from '../docs/shown-output.js';
+import { fencesOf } from '../tidy/repository.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -45,8 +47,45 @@ it('cap summarizes all partitions, and explains the labels that it prints with -
        check: { consistency: linearizable, model: kv } }`,
   );
   const { stdout } = await place.run(['cap', file, '--seeds', '1', '--full']);
-  expect(stdout).toMatch(/^home: read-only /);
+  expect(stdout).toMatch(/^In a partition, both sides answer reads, but .*: home is read-only\.\n/);
   expect(stdout).toMatch(/✗ +majority and minority/);
   expect(stdout).toMatch(/read-only +P–\/E– +100\/100 +100\/0–100 +100\/0 /);
   expect(stdout.match(/(?<=^ {2})(read-only|neither|[A-Z][A-Z–?])(?=: )/gm)).toEqual(['read-only', 'P–', 'E–']);
+});
+
+it('cap classifies the election of "Getting started" as it stands, and again after its fix', async () => {
+  const page = 'docs/getting-started.md';
+  writeFilesOf(fencesOf(page, readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8')), place);
+  const firstLineOf = async (folder: string): Promise<string | undefined> =>
+    (await place.run(['cap', `${folder}/scenario.ts`, '--seeds', '1'])).stdout.split('\n')[0];
+  const source = (name: string): string => readFileSync(place.path(`election/${name}.ts`), 'utf8');
+  place.write('fixed/scenario.ts', source('scenario'));
+  place.write('fixed/protocol.ts', source('protocol').replace('votes.length / 2', 'node.members.length / 2'));
+  place.write('blind/scenario.ts', source('scenario'));
+  place.write('blind/protocol.ts', source('protocol').replace("if (role !== 'leader')", "if (role !== 'Leader')"));
+  expect(await firstLineOf('election')).toBe(
+    'In a partition, both sides are served, so "One Leader" is violated: election is AP.',
+  );
+  expect(await firstLineOf('fixed')).toBe(
+    'In a partition, the minority is not served, so "One Leader" holds: election is CP.',
+  );
+  expect(await firstLineOf('blind')).toMatch(/^election: undecided/);
+});
+
+it.each([
+  ['bully', ['AP', 'CP']],
+  ['bully --set options.quorum=true', ['CP']],
+  ['paxos --bug keeps-own-value', ['neither']],
+  ['2pc --bug presumes-abort-after-yes', ['neither']],
+])('cap %s measures the classes %j', async (line, classes) => {
+  const { stdout, status } = await place.run(['cap', ...line.split(' '), '--seeds', '1', '--json']);
+  expect([capShape.parse(JSON.parse(stdout)).rows.map((row) => row.class), status]).toEqual([classes, 0]);
+});
+
+it.each([
+  ['--bug reads-local', 'needs the name of the protocol'],
+  ['raft --bug reads-locale', 'raft has no planted bug "reads-locale"'],
+  ['bulli', 'unknown store or protocol "bulli"'],
+])('cap refuses %s', async (line, message) => {
+  expect((await place.run(['cap', ...line.split(' ')])).stderr).toContain(message);
 });

@@ -56,8 +56,16 @@ describe('fuzz', () => {
     expect(await outputOf('fuzz two-generals')).toMatch(/✗ .* the two generals theorem: no protocol can avoid it/);
   });
 
+  it('tells the story of the lost messenger, and does not claim that the run had no faults', async () => {
+    const output = await outputOf('fuzz two-generals');
+    expect(output).toMatch(/sends a messenger .* The network loses .*acknowledgement 3.* Dawn breaks.* attacks alone/);
+    expect(output).not.toMatch(/without faults|0 faults/);
+  });
+
   it('leads with agreement for two-phase commit, followed by the assumptions and the gaps', async () => {
-    expect(await outputOf('fuzz 2pc --runs 2')).toMatch(/ checked AC1 agreement, .* assumes .* not checked /);
+    expect(await outputOf('fuzz 2pc --runs 2')).toMatch(
+      / checked linearizable, AC1 agreement, .* assumes .* not checked /,
+    );
   });
 
   it('mentions storage faults and assumptions in its help', async () => {

@@ -130,11 +130,11 @@ describe('the advice to edit a scenario', () => {
   const REPLIES = 'no check compares the replies that the clients got';
 
   it.each([
-    'fuzz paxos --runs 2',
-    'fuzz paxos --runs 2 --full --set nodes=3',
-    'run paxos/stormy',
-    'run paxos/stormy --seeds 2',
-    'run paxos/stormy --json',
+    'fuzz paxos/lossy-disks --runs 2',
+    'fuzz paxos/lossy-disks --runs 2 --full --set nodes=3',
+    'run paxos/lossy-disks',
+    'run paxos/lossy-disks --seeds 2',
+    'run paxos/lossy-disks --json',
   ])('is left out by %s, which still states the limit', async (line) => {
     const { stdout } = await place.run(line.split(' '));
     expect(stdout).toContain(REPLIES);
@@ -142,7 +142,7 @@ describe('the advice to edit a scenario', () => {
   });
 
   it('is left out when a run of a built-in scenario is replayed', async () => {
-    await place.run('run paxos/stormy --trace paxos.jsonl'.split(' '));
+    await place.run('run paxos/lossy-disks --trace paxos.jsonl'.split(' '));
     const { stdout } = await place.run('replay paxos.jsonl --full'.split(' '));
     expect(stdout).toContain(REPLIES);
     expect(stdout).not.toMatch(EDIT_ADVICE);
@@ -153,7 +153,7 @@ describe('the advice to edit a scenario', () => {
     async (line) => {
       place.write(
         'copy.js',
-        "import { scenarioNamed } from 'splitbrain/scenarios';\nexport default scenarioNamed('paxos/stormy');",
+        "import { scenarioNamed } from 'splitbrain/scenarios';\nexport default scenarioNamed('paxos/lossy-disks');",
       );
       expect((await place.run(line.split(' '))).stdout).toContain(`${REPLIES} (add "check")`);
     },

@@ -41,7 +41,7 @@ describe('the name of a protocol', () => {
 
   it('leaves standard output to the JSON', async () => {
     const { stdout } = await place.run(['verify', '2pc', '--seeds', '1', '--set', 'until=1s', '--json']);
-    expect(JSON.parse(stdout)).toMatchObject({ scenario: 'two-phase-commit/stormy' });
+    expect(JSON.parse(stdout)).toMatchObject({ scenario: 'two-phase-commit/stormy-replies' });
   });
 
   it.each([

@@ -66,7 +66,7 @@ describe('terminal output', () => {
   });
   it.each([
     ['run raft/leader-crash', 'permanent'],
-    ['fuzz paxos --runs 8 --workers 1', 'lasting partitions'],
+    ['fuzz paxos/lossy-disks --runs 8 --workers 1', 'lasting partitions'],
   ])('for a passing %s has at most twelve lines', async (line, minorGap) => {
     const brief = (await place.run(line.split(' '))).stdout.trimEnd().split('\n');
     expect(brief[0]).toMatch(/^✓/);

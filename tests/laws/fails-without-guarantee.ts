@@ -82,19 +82,39 @@ export function replacesHandlers(handlers: {
 
 /** Returns a sabotage in which requests with these names are processed as usual but never get a successful reply. */
 export function swallowsReplies(...requests: readonly string[]): Sabotage {
+  return altersReplies((request, reply) => (requests.includes(request) ? NO_REPLY : reply));
+}
+
+const NO_REPLY = Symbol('no reply');
+
+/** Returns the reply to send in place of a node's own. */
+export type AlterReply = (request: string, reply: unknown) => unknown;
+
+/** Returns a sabotage that passes each successful reply through a function. */
+export function altersReplies(alter: AlterReply): Sabotage {
   return (protocol) => {
     // Different runs reuse the same request references. Each run overwrites an entry before reading it, so the runs
     // stay independent.
     const names = new Map<string, string>();
-    const onRequest = wrapAll(protocol.onRequest, (handler) => (node, request: { ref: string; name: string }) => {
-      names.set(request.ref, request.name);
-      handler(node, request as never);
-    });
+    const naming =
+      (handler: Handler): Handler =>
+      (node, request: { ref: string; name: string }) => {
+        names.set(request.ref, request.name);
+        handler(node, request as never);
+      };
+    const onRequest = wrapAll(protocol.onRequest, naming);
+    const onAnyRequest = protocol.onAnyRequest && { onAnyRequest: naming(protocol.onAnyRequest as Handler) as never };
     return overridesNode<object>((node) => ({
       reply(ref, result) {
-        if (!requests.includes(names.get(ref) ?? '')) node.reply(ref, result);
+        const altered = alter(names.get(ref) ?? '', result);
+        if (altered !== NO_REPLY) node.reply(ref, altered as never);
       },
-    }))({ ...protocol, onRequest });
+      relay(ref, outcome) {
+        if (outcome.outcome !== 'ok') return node.relay(ref, outcome);
+        const value = alter(names.get(ref) ?? '', outcome.value);
+        if (value !== NO_REPLY) node.relay(ref, { ...outcome, value: value as never });
+      },
+    }))({ ...protocol, onRequest, ...onAnyRequest });
   };
 }
 
@@ -119,6 +139,7 @@ export function overridesNode<P>(overrides: (node: Node<P>) => Partial<Node<P>>)
   return (protocol) => ({
     ...protocol,
     ...(protocol.onStart && { onStart: wrap(protocol.onStart as Handler) as never }),
+    ...(protocol.onAnyRequest && { onAnyRequest: wrap(protocol.onAnyRequest as Handler) as never }),
     ...(protocol.onDisk && { onDisk: wrapAll(protocol.onDisk, wrap) }),
     ...(protocol.onConnection && { onConnection: wrapAll(protocol.onConnection, wrap) }),
     ...(protocol.onResult && { onResult: wrapAll(protocol.onResult, wrap) }),

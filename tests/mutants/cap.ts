@@ -71,5 +71,5 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('worst-seed', 'cap', '(low.asked === 0 || one.ok < low.ok)', '(low.asked === 0 || one.ok > low.ok)'),
   mutant('refuted-by-any-seed', 'cap', "refuted >= 0 ? 'refuted'", "refuted > 0 ? 'refuted'"),
-  mutant('the-cut-is-made', 'cap-run', 'for: HEAL_AT - CUT_AT', 'for: 1'),
+  mutant('the-cut-is-made', 'cap-run', 'for: to - from', 'for: 1'),
 ];

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import type { CapListing, CapRow } from '../../report/json/cap-report.js';
-import { capAnswerScreen, capScreen } from '../../report/text/cap-screen.js';
+import { capOpening, capScreen } from '../../report/text/cap-screen.js';
 import { silentTerminal } from '../../report/text/terminal.js';
-import type { CapAnswer } from '../../scenarios/cap/cap.js';
 
 const PARTITIONS = ['majority and minority', 'leader in the minority', 'halves', 'one-way', 'bridge'];
 
@@ -15,6 +14,7 @@ function store(majority: Record<string, CapRow['noFault']>, fields: Partial<CapR
   const cuts = PARTITIONS.map((cut) => ({
     cut,
     sides: '{n1 n2} | {n3}',
+    groups: [['n1', 'n2'], ['n3']],
     all: [],
     bySide: [majority[cut] ?? answering(1), answering(0)],
     uptimeBySide: [1, 0],
@@ -28,6 +28,9 @@ function store(majority: Record<string, CapRow['noFault']>, fields: Partial<CapR
   return {
     store: 'kv',
     configuration: 'plain',
+    kind: 'store',
+    safety: 'linearizable',
+    service: 'answers reads and writes',
     class: 'CP',
     pacelc: 'PC/EC',
     noFault: answering(1),
@@ -48,11 +51,53 @@ function screenOf(rows: CapRow[], { isFull = false, control = true } = {}): stri
   return capScreen(listing, silentTerminal(120), isFull).replaceAll(/\s+/g, ' ');
 }
 
-it('leads with the class of each store, and leaves the partitions and the legend to --full', () => {
-  const rows = [store({}), store({}, { configuration: 'leases' }), store({}, { configuration: 'local', class: 'AP' })];
-  expect(screenOf(rows)).toMatch(/^kv \(2 of 3 configurations\): CP \(no consistency [^)]*\) kv \(local\): AP /);
+function openingOf(rows: CapRow[]): string {
+  return capOpening(rows, silentTerminal(120)).replaceAll(/\s+/g, ' ');
+}
+
+/** Returns an election whose sides have these fractions of service in every partition. */
+function election(first: number, second: number, fields: Partial<CapRow> = {}): CapRow {
+  const served = (ok: number): CapRow['noFault'] => ({ ...answering(ok), reads: { asked: 0, ok: 0, failed: 0 } });
+  const cuts = store({}).cuts.map((cut) => ({ ...cut, bySide: [served(first), served(second)] }));
+  return store(
+    {},
+    { store: 'vote', kind: 'no data', safety: 'One Leader', service: 'has a leader', pacelc: '', cuts, ...fields },
+  );
+}
+
+it.each([
+  [store({}), 'the minority stops answering, so no read is stale: kv is CP.'],
+  [
+    store({}, { class: 'neither' }),
+    'the minority stops answering, and yet some reads are stale: kv is neither CP nor AP.',
+  ],
+  [election(1, 1, { class: 'AP' }), 'both sides are served, so "One Leader" is violated: vote is AP.'],
+  [election(1, 0.5), 'some nodes are not served, so "One Leader" holds: vote is CP.'],
+  [
+    election(0, 0, { kind: 'one-shot' }),
+    'neither side is served, so no two replies contradict each other: vote is CP.',
+  ],
+])('begins with one plain sentence for a single subject: %#', (row, ending) => {
+  expect(openingOf([row])).toBe(`In a partition, ${ending}`);
+});
+
+it('begins with one table for several subjects, and says what it could not linearize', () => {
+  const opening = openingOf([store({}), election(1, 1, { class: 'AP' })]);
+  expect(opening).toContain(' kv linearizable held the majority CP vote One Leader violated both sides AP ');
+  expect(opening).toContain('no data to linearize in vote,');
+  expect(opening).toContain('answers reads and writes (kv), or has a leader (vote).');
+});
+
+it('calls a protocol "CA" only if it is safe and serves neither side', () => {
+  expect(screenOf([election(0, 0)])).toContain('People call vote "CA"');
+  expect(screenOf([election(0, 0, { class: 'neither' }), election(1, 0)])).not.toContain('"CA"');
+});
+
+it('leaves the partitions and the legend to --full', () => {
+  const rows = [store({}), store({}, { configuration: 'local', class: 'AP' })];
   expect(screenOf(rows)).not.toMatch(/bridge|PC: /);
   expect(screenOf(rows, { isFull: true })).toMatch(/PC: .*kv local .*bridge/);
+  expect(screenOf([election(1, 0)], { isFull: true })).toMatch(/✓ bridge .* 100 % 0 %/);
 });
 
 it('uses words, and leaves the pairs of percentages and the PACELC labels to --full', () => {
@@ -64,32 +109,31 @@ it('uses words, and leaves the pairs of percentages and the PACELC labels to --f
   expect(screenOf(rows, { isFull: true })).toContain('P–/E– 100/100 100/50 100/0');
 });
 
-it('answers for a default configuration with what each side did, and does not repeat that class', () => {
-  const row = store({ 'one-way': answering(0) });
-  const terminal = silentTerminal(120);
-  expect(capAnswerScreen(row as CapAnswer, terminal).replaceAll(/\s+/g, ' ')).toMatch(
-    /^kv: CP .*\(plain\), the majority answered everything \(but nothing in the partition "one-way"\), and the minority answered nothing\.$/,
+it('says "nothing" if a side answered no read, and so got no write', () => {
+  const stalled = { ...answering(0), writes: { asked: 0, ok: 0, failed: 0 } };
+  expect(screenOf([store(Object.fromEntries(PARTITIONS.map((cut) => [cut, stalled])))])).toContain(
+    ' CP nothing nothing ',
   );
-  const listing = { rows: [row], boundUs: 1e6, settlingUs: 5e6, control: true };
-  expect(capScreen(listing, terminal, false, [row as CapAnswer])).not.toContain('kv: CP');
 });
 
-it('puts the reasons to doubt a class before the table', () => {
+it('gives the reasons to doubt a class', () => {
   const undecided = store({}, { class: 'undecided', notes: ['Undecided: n1 threw.'] });
-  expect(screenOf([undecided], { control: false })).toMatch(/^✗ .* too weak .* Undecided: n1 threw\. store /);
+  expect(screenOf([undecided], { control: false })).toMatch(/^✗ .* too weak .* Undecided: n1 threw\./);
 });
 
-it('explains a range by the partition that gives its lower end', () => {
+it('marks a side whose service differs in some partition, and names that partition', () => {
   const rows = [store({ 'leader in the minority': answering(1, 0.3), halves: answering(0) })];
   const screen = screenOf(rows);
-  expect(screen).toContain(' CP everything at best nothing ');
+  expect(screen).toContain(' CP everything* nothing ');
   expect(screenOf(rows, { isFull: true })).toContain(' 100/30–100 ');
-  expect(screen).toContain('the majority answered 30 % of the writes in the partition "leader in the minority",');
-  expect(screenOf([store({ halves: answering(0) })])).not.toContain('the majority answered');
+  expect(screen).toContain(
+    '* kv: in the partition "leader in the minority", the majority answers 100 % of reads and 30 %',
+  );
+  expect(screenOf([store({ halves: answering(0) })])).not.toContain('*');
 });
 
 it("blames the minority's messages only if the majority does better without them", () => {
   const oneWay = { 'one-way': answering(0) };
-  expect(screenOf([store(oneWay)])).toMatch(/0 % of the reads and writes in the partition "one-way".* can still send/);
-  expect(screenOf([store({ ...oneWay, 'leader in the minority': answering(0) })])).not.toContain('can still send');
+  expect(screenOf([store(oneWay)])).toMatch(/"one-way", the majority answers nothing.* can send but not receive/);
+  expect(screenOf([store({ ...oneWay, 'leader in the minority': answering(0) })])).not.toContain('can send but');
 });

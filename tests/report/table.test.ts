@@ -37,6 +37,7 @@ it.each([80, 120])('the table of cap fits %i columns, with each result on one li
   const rows = capStores.map(({ protocol, configuration }) => ({
     store: protocol.name,
     configuration,
+    kind: 'store',
     class: 'read-only',
     pacelc: 'PA/EL',
     else: { class: 'L' },
@@ -44,13 +45,11 @@ it.each([80, 120])('the table of cap fits %i columns, with each result on one li
     majority: answered,
     minority: answered,
     losses: { lost: 123, acknowledged: 1234 },
-    cuts: [answered, silent].map((side) => ({ cut: 'one-way', bySide: [side, side] })),
+    cuts: [answered, silent].map((side) => ({ cut: 'one-way', groups: [['n1', 'n2'], ['n3']], bySide: [side, side] })),
     seeds: ['1'],
   }));
   const listing = { rows, boundUs: 1e6, settlingUs: 5e6, control: true } as unknown as CapListing;
   const lines = capScreen(listing, silentTerminal(columns)).split('\n');
   expect(widest(lines)).toBeLessThanOrEqual(columns);
-  expect(lines.filter((line) => /read-only .* everything at best .* 123 of 1234$/.test(line))).toHaveLength(
-    capStores.length,
-  );
+  expect(lines.filter((line) => /read-only .* everything\* .* 123 of 1234$/.test(line))).toHaveLength(capStores.length);
 });

@@ -152,6 +152,11 @@ it('the worst result is taken from the seeds that had requests', () => {
     expect(worst(seeds)).toEqual({ reads: some, writes: all });
 });
 
+it('a run in which a side answered no read, and so got no write, is not credited with the writes of another run', () => {
+  const silent = { reads: { asked: 4, ok: 0, failed: 0 }, writes: { asked: 0, ok: 0, failed: 0 } };
+  expect(worst([{ reads: all, writes: all }, silent])).toEqual(silent);
+});
+
 describe('cuts', () => {
   it.each(CUTS)('%s: every node is on a side, and the leader is on the intended side', (name) => {
     for (const leader of [-1, 0, 2, 3]) {
@@ -225,7 +230,7 @@ describe('measured', () => {
   });
 
   it('the HTML report shows every partition with its counterexample', () => {
-    const page = capPage([reportOf('control')]);
+    const page = capPage([reportOf('control')], []);
     expect(page.match(/class="cut"/g)).toHaveLength(CUTS.length);
     expect(page.match(/<pre>not linearizable|<pre>✗ not linearizable/g)).toHaveLength(CUTS.length);
     expect(page).toContain('With a delay of 40 ms between nodes, the median read takes');

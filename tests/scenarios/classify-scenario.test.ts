@@ -4,6 +4,7 @@ import { defineScenario } from '../../harness/index.js';
 import { quorum } from '../../protocols/quorum/protocol.js';
 import { classifyScenario } from '../../scenarios/cap/classify-scenario.js';
 import { pacelcOf } from '../../scenarios/cap/pacelc.js';
+import { ScenarioCheck } from '../../scenarios/cap/scenario-check.js';
 import { ScenarioProber } from '../../scenarios/cap/scenario-prober.js';
 import { sitesOf } from '../../scenarios/cap/sites.js';
 
@@ -46,7 +47,7 @@ const scenarioOf = (fields) =>
     ...sending(GET, { request: 'write' }),
     ...fields,
   });
-const classify = (fields) => classifyScenario(scenarioOf(fields), ['1']);
+const classify = (fields) => classifyScenario(scenarioOf(fields), ['1'], {}, () => true);
 const ALL = ['get', 'write', 'cas', 'txn'];
 const TRANSACTIONS = {
   check: { isolation: 'read-committed' },
@@ -101,7 +102,7 @@ it.each(
 )('a store with R = $r and W = $w is not EC, with seed $seed', ({ seed, r, w }) => {
   const workload = sending({ request: 'read' }, { request: 'write' });
   const scenario = scenarioOf({ protocol: quorum, nodes: 3, options: { r, w }, clocks: 'true', ...workload });
-  expect(pacelcOf(new ScenarioProber(scenario, seed, {}), [seed]).class).toBe('neither');
+  expect(pacelcOf(new ScenarioProber(scenario, new ScenarioCheck(scenario), seed, {}), [seed]).class).toBe('neither');
 });
 
 it('a node that never answers gets no clients', () => {

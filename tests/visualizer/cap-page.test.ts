@@ -13,6 +13,9 @@ const answered = { reads: half, writes: { asked: 10, ok: 1, failed: 0 } };
 /** A report in which every free-text field contains markup. */
 const REPORT: CapReport = {
   store: EVIL,
+  kind: 'store',
+  safety: EVIL,
+  service: EVIL,
   configuration: `" onclick="window.broken = 3" ${EVIL}`,
   class: 'neither',
   pacelc: { class: 'neither', readSlope: 2, writeSlope: 0, refuted: true },
@@ -21,6 +24,7 @@ const REPORT: CapReport = {
     {
       cut: 'halves',
       sides: `${EVIL}{n1} | {n2}`,
+      groups: [[EVIL], ['n2']],
       all: [answered, answered, answered],
       bySide: [answered, answered],
       byNode: [answered, answered],
@@ -45,10 +49,10 @@ describe.skipIf(browserMissing)('the cap --html page', () => {
   afterAll(() => browser.close());
 
   it('escapes names and evidence, and makes no network requests', async () => {
-    const opened = await openPage(browser, capPage([REPORT]));
+    const opened = await openPage(browser, capPage([REPORT], [REPORT]));
     const { page } = opened;
-    await page.locator('summary').click();
-    expect(await page.locator('pre').textContent()).toBe(EVIL);
+    await page.locator('summary').last().click();
+    expect(await page.locator('pre').allTextContents()).toEqual([EVIL, EVIL]);
     expect(await page.locator('tbody th').first().textContent()).toContain('<script>');
     expect(await page.locator('img, script, [onclick]').count()).toBe(0);
     expect(await page.evaluate('window.broken')).toBeUndefined();
@@ -57,7 +61,7 @@ describe.skipIf(browserMissing)('the cap --html page', () => {
   });
 
   it('shows errors and timeouts separately, per-node results, and the number of operations checked', async () => {
-    const opened = await openPage(browser, capPage([REPORT]));
+    const opened = await openPage(browser, capPage([REPORT], [REPORT]));
     const figures = (await opened.page.locator('details table').textContent())!;
     expect(figures).toContain('n1 50/100, n2 50/100');
     expect(figures).toContain('reads 3 errors and 2 timeouts out of 10, writes 0 errors and 0 timeouts out of 10');
@@ -65,9 +69,39 @@ describe.skipIf(browserMissing)('the cap --html page', () => {
     await opened.close();
   });
 
+  it("begins with the table of all kinds of protocol, and draws who is served in each row's partition", async () => {
+    const service = (ok: number) => ({ reads: { asked: 0, ok: 0, failed: 0 }, writes: { asked: 10, ok, failed: 0 } });
+    const cut = {
+      ...REPORT.cuts[0]!,
+      cut: 'majority and minority',
+      groups: [['b', 'c'], ['a']],
+      bySide: [service(1), service(0)],
+      byNode: [service(0), service(1), service(1)],
+      verdict: 'not refuted',
+      evidence: null,
+    } as const;
+    const terms = { kind: 'no data', safety: 'One Leader', service: 'has a leader' } as const;
+    const election: CapReport = {
+      ...REPORT,
+      ...terms,
+      store: 'vote',
+      class: 'CP',
+      nodes: ['a', 'b', 'c'],
+      cuts: [cut],
+    };
+    const opened = await openPage(browser, capPage([election], [election]));
+    const cells = opened.page.locator('.overview td');
+    expect((await cells.allTextContents()).slice(1)).toEqual(['One Leader', 'held', 'the majority', 'CP']);
+    expect(await cells.locator('svg').getAttribute('aria-label')).toBe(
+      'vote: b served, c served; cut off from a not served',
+    );
+    expect(await opened.page.locator('table').count()).toBe(1);
+    await opened.close();
+  });
+
   it('has no accessibility violations', async () => {
-    const opened = await openPage(browser, capPage([REPORT]));
-    await opened.page.locator('summary').click();
+    const opened = await openPage(browser, capPage([REPORT], [REPORT]));
+    await opened.page.locator('summary').last().click();
     expect(await accessibilityViolations(opened.page)).toEqual([]);
     await opened.close();
   });

@@ -1,11 +1,13 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { percentAnswered, type Answered } from '../../../scenarios/cap/availability.js';
-import type { CapReport, CutReport } from '../../../scenarios/cap/cap.js';
+import type { CapAnswer, CapReport, CutReport } from '../../../scenarios/cap/cap.js';
 import type { Pacelc } from '../../../scenarios/cap/pacelc.js';
 import { BOUNDS, CUT_AT, HEAL_AT, SETTLING } from '../../../scenarios/cap/cap-run.js';
+import { exceptionSentences, openingSentence } from '../../text/cap-answer.js';
 import { CLASSES } from '../../text/cap-legend.js';
-import { answeredText, evidenceTitle } from '../../text/cap-screen.js';
+import { answeredText, evidenceTitle, isAmong, MARKS, overviewNotes } from '../../text/cap-screen.js';
 import { durationText } from '../../text/layout.js';
+import { Overview, PictureLegend } from './cap-overview.js';
 import style from './cap-page.css?raw';
 import { pageText } from '../page.js';
 import { Plot, PlotLegend } from '../plots/plot.js';
@@ -20,24 +22,38 @@ const ELSE: Readonly<Record<Pacelc['class'], string>> = {
   undecided: 'undecided',
 };
 
-const MARKS: Readonly<Record<CutReport['verdict'], string>> = { refuted: '✗', 'not refuted': '✓', undecided: '?' };
-
 /**
- * Renders the results of the `cap` command as a table, with one row for each store and one chart for each network
- * partition.
+ * Renders the results of the `cap` command: the table with which the command begins, and then one row for each store,
+ * with one chart for each network partition.
+ *
+ * @param opening the rows of the first table
  */
-export function capPage(reports: readonly CapReport[]): string {
-  const cuts = [...new Set(reports.flatMap((report) => report.cuts.map(({ cut }) => cut)))];
+export function capPage(reports: readonly CapReport[], opening: readonly CapAnswer[]): string {
+  const stores = reports.filter(({ kind }) => kind === 'store');
+  const others = reports.filter((report) => report.kind !== 'store' && !isAmong(report, opening));
   const body = (
     <main>
       <h1>{TITLE}</h1>
-      <Introduction seeds={reports[0]?.seeds.length ?? 0} />
-      <table class="stores">
-        <TableHeader columns={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
-        {reports.map((report) => (
-          <Store report={report} columns={cuts} />
-        ))}
-      </table>
+      {opening.length > 0 && (
+        <>
+          <p class="answer">{openingSentence(opening)}</p>
+          <Overview rows={opening} all={opening} />
+          <PictureLegend rows={opening} />
+          {overviewNotes(opening).map((note) => (
+            <p>{note}</p>
+          ))}
+        </>
+      )}
+      {others.length > 0 && (
+        <>
+          <h2 class="section">Other configurations</h2>
+          <Overview rows={others} all={reports} />
+          {exceptionSentences(others, reports).map((note) => (
+            <p>{note}</p>
+          ))}
+        </>
+      )}
+      {stores.length > 0 && <Stores reports={stores} />}
       <dl>
         {Object.entries(CLASSES).map(([name, says]) => (
           <div>
@@ -49,6 +65,22 @@ export function capPage(reports: readonly CapReport[]): string {
     </main>
   );
   return pageText({ title: TITLE, style, body });
+}
+
+function Stores({ reports }: { readonly reports: readonly CapReport[] }): JSX.Element {
+  const cuts = [...new Set(reports.flatMap((report) => report.cuts.map(({ cut }) => cut)))];
+  return (
+    <>
+      <h2 class="section">The stores in each partition</h2>
+      <Introduction seeds={reports[0]!.seeds.length} />
+      <table class="stores">
+        <TableHeader columns={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
+        {reports.map((report) => (
+          <Store report={report} columns={cuts} />
+        ))}
+      </table>
+    </>
+  );
 }
 
 function Introduction({ seeds }: { readonly seeds: number }): JSX.Element {

@@ -22,7 +22,7 @@ const PREFERENCES = {
   run: [checksUnderFaults, named('intro'), survivesFaults],
   story: [named('intro'), checksUnderFaults, survivesFaults],
   open: [named('intro'), checksUnderFaults, survivesFaults],
-  fuzz: [named('stormy'), survivesFaults],
+  fuzz: [named('stormy-replies'), named('stormy'), survivesFaults],
   explore: [named('happy-path')],
   capacity: [hasRate],
 } satisfies Record<string, readonly Preference[]>;

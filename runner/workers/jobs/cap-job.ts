@@ -10,8 +10,12 @@ import {
 } from '../../../scenarios/cap/cap.js';
 import { classifyScenario } from '../../../scenarios/cap/classify-scenario.js';
 import { capStores } from '../../../scenarios/cap/store.js';
+import { doubtInvariants } from '../../../search/invariants/doubt-invariants.js';
 import type { LoadScenario } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
+
+/** The most runs in which an invariant gets altered states, to show that it can fail. */
+const CONTROL_RUNS = 10;
 
 /** Makes one measurement for `cap`. A built-in store needs no host services, because its handlers never hang. */
 export async function executeCap(
@@ -20,7 +24,7 @@ export async function executeCap(
   host: HostServices,
 ): Promise<CutMeasurement | CapCosts | CapReport> {
   if (job.kind === 'cap-scenario') return measureScenario(job, load, host);
-  const store = capStores[job.store]!;
+  const store = { ...capStores[job.store]!, bug: job.bug };
   return job.kind === 'cap-cut' ? measureCut(store, job.cut, job.seeds) : measureCosts(store, job.seeds);
 }
 
@@ -32,7 +36,7 @@ async function measureScenario(
   const loaded = await load(target);
   if (loaded.kind === 'experiment') throw new UsageError('cap', `expected a scenario, got the experiment ${target}`);
   const scenario = await applySettings(loaded, settings);
-  const report = await inMacrotask(() => classifyScenario(scenario, seeds, host));
-  const words = Object.entries(settings).map(([key, value]) => `${key.replace(/^(env|options)\./, '')}=${value}`);
-  return { ...report, configuration: words.join(' ') || report.configuration };
+  const canFail = (only: string): boolean =>
+    doubtInvariants(scenario, { runs: CONTROL_RUNS, only }, host).every(({ wasSeenToFail }) => wasSeenToFail);
+  return inMacrotask(() => classifyScenario(scenario, seeds, host, canFail));
 }

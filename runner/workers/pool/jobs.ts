@@ -196,12 +196,14 @@ export type Job =
       readonly kind: 'cap-cut';
       /** Index of the store in `capStores`. */
       readonly store: number;
+      readonly bug?: string | undefined;
       readonly cut: CutName;
       readonly seeds: readonly string[];
     }
   | {
       readonly kind: 'cap-costs';
       readonly store: number;
+      readonly bug?: string | undefined;
       readonly seeds: readonly string[];
     }
   | {

@@ -54,6 +54,7 @@ const MODELS = {
   'transactional-register': model('transactions', ask('txn', [readStep('x'), ['w', 'x', '$unique']])),
   'write-snapshot': model('snapshot', put('write-snapshot')),
   exchanger: model('exchanger', put('exchange')),
+  'write-once': model('write-once', put('propose')),
 };
 
 const transfers = ['ab', 'ba'].map(([from, to]) => ask('transfer', { from, to, amount: 30 }));

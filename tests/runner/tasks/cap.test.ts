@@ -20,7 +20,9 @@ async function stepsOf(name: string, isControlRefuted = true): Promise<string[]>
     return Promise.resolve({ report, noFault: AVAILABILITY });
   };
   const options = { executor: { submit, concurrency: 1 } as unknown as Executor, workers: 1 };
-  await measureStores([name], ['1'], {}, options, (answer) => steps.push(`${answer.class}: ${answer.configuration}`));
+  await measureStores([name], ['1'], {}, options, ([answer]) =>
+    steps.push(`${answer!.class}: ${answer!.configuration}`),
+  );
   return steps;
 }
 

@@ -71,6 +71,32 @@ it.each(FORMS.slice(1, 3))('verify and cap accept $form', async ({ target }) => 
   expect((await place.run(['cap', ...target, ...cluster, '--full'])).stdout).toContain('cannot be linearized');
 });
 
+describe('a log of failures', () => {
+  const LOG =
+    'node,start,end\na,2024-01-01T00:00:00Z,2024-01-01T00:00:01Z\na,2024-01-01T00:00:03Z,2024-01-01T00:00:04Z\n';
+
+  it('is imported with the model of its base', async () => {
+    await expectStatus(
+      0,
+      'import',
+      place.write('log.csv', LOG),
+      '--scenario',
+      'shop/model.yaml',
+      '--out',
+      'to/log.yaml',
+    );
+    expect(await expectStatus(0, 'run', 'to/log.yaml')).toContain('linearizable (shelf');
+  });
+
+  it('is studied with a model', async () => {
+    const protocols = [{ protocol: './stock.mjs', check: BY_MODEL, options: { oversell: true } }];
+    const fields = { trace: { file: '../log.csv' }, protocols, nodes: 1, clients: STOCK_FIELDS.clients, seeds: 1 };
+    place.write('log.csv', LOG);
+    const study = place.write('shop/study.yaml', JSON.stringify({ name: 'shop', ...fields }));
+    expect(await expectStatus(1, 'study', study, '--out', 'results')).toContain('linearizable');
+  });
+});
+
 it('workers load the model', async () => {
   await expectStatus(0, 'fuzz', 'shop/model.yaml', '--runs', '20', '--workers', '2');
   await expectStatus(1, 'fuzz', 'shop/model.yaml', '--runs', '20', '--workers', '2', ...BROKEN);
@@ -116,6 +142,7 @@ it.each([
   [{ ...BY_MODEL, model: './missing.mjs' }, 'missing.mjs'],
   [{ ...BY_MODEL, model: './rule.mjs' }, 'model'],
   [{ history: './model.mjs' }, 'function'],
+  [[BY_MODEL], 'for several rules, use properties'],
   [{ ...BY_MODEL, consistency: 'causal' }, 'Only linearizable and sequential'],
 ])('%j is refused', async (check, text) => {
   writeStockYaml(place, 'shop/bad.yaml', { check });

@@ -23,6 +23,9 @@ type Field = keyof typeof EXPORTS;
 
 const FIELDS = Object.keys(EXPORTS) as Field[];
 
+const NO_FUNCTION = 'expected a mapping, got a function; to check the history with it, write check: { history: … }';
+const NO_LIST = 'expected a mapping, got a list; for several rules, use properties, or a function in check.history';
+
 /** The schema of a field that holds a string or a user's code. JSON Schemas have only the string. */
 export function ownCode<Code>(
   isCode: (value: unknown) => boolean,
@@ -34,6 +37,17 @@ export function ownCode<Code>(
 /** Lists the files that a `check` names. It need not be valid. */
 export function filesOfCheck(check: unknown): string[] {
   return isRecord(check) ? FIELDS.map((field) => check[field]).filter(isCodeFile) : [];
+}
+
+/** Returns the fields of a `check` that name files, with their paths changed for a scenario in another folder. */
+export function movedFilesOfCheck(check: unknown, moved: (file: string) => string): Record<string, string> {
+  const fields = Object.entries(isRecord(check) ? check : {});
+  return Object.fromEntries(fields.flatMap(([field, file]) => (isCodeFile(file) ? [[field, moved(file)]] : [])));
+}
+
+/** True if a `check` holds a model or a function, which YAML can only name by its file. */
+export function holdsCode(check: unknown): boolean {
+  return isRecord(check) && FIELDS.some((field) => EXPORTS[field].isOne(check[field]));
 }
 
 /** @throws UsageError unless the file has exactly one suitable export */
@@ -73,6 +87,8 @@ export function withCheckFiles<Data extends CheckOwner>(
   };
   const resolved = <Owner extends CheckOwner>(owner: Owner, path: Path): Owner => {
     const check = owner?.check;
+    if (typeof check === 'function' || Array.isArray(check))
+      problems.push({ path: [...path, 'check'], message: Array.isArray(check) ? NO_LIST : NO_FUNCTION });
     if (!isRecord(check)) return owner;
     const field = FIELDS.find((one) => one in check);
     const value = field && loaded(field, check[field], path);

@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
+import { holdsCode, movedFilesOfCheck } from '../../../harness/check/history/check-files.js';
 import { UsageError } from '../../../engine/errors.js';
 import { formatDuration, type Micros } from '../../../engine/time.js';
 import { onOneLine } from '../../../report/text/record-screen.js';
@@ -30,7 +31,7 @@ export async function baseScenario(name = DEFAULT_BASE): Promise<Scenario> {
  * @throws UsageError if they would not lead to the same code
  */
 export function protocolFields(base: Scenario, out: string, name = DEFAULT_BASE): object {
-  const moved = (file: string): string => relativePath(dirname(resolve(out)), resolve(name, '..', file));
+  const moved = moverOf(name, out);
   if (isYaml(name)) {
     const { protocol, ...fields } = parse(readText(name)) as Record<string, unknown>;
     if (typeof protocol === 'string') return { protocol: isCode(protocol) ? moved(protocol) : protocol };
@@ -48,6 +49,26 @@ export function protocolFields(base: Scenario, out: string, name = DEFAULT_BASE)
     `a YAML scenario cannot refer to the protocol within ${name}`,
     "use a YAML base that names the protocol's file, as in `protocol: ./protocol.ts`",
   );
+}
+
+/**
+ * Returns a check of a base scenario as a scenario in `out` must write it.
+ *
+ * @throws UsageError if the check holds code that has no file of its own
+ */
+export function writableCheck(check: ScenarioInput['check'], out: string, name = DEFAULT_BASE): ScenarioInput['check'] {
+  if (!holdsCode(check)) return check;
+  if (isYaml(name)) return { ...check!, ...movedFilesOfCheck(parse(readText(name)).check, moverOf(name, out)) };
+  throw new UsageError(
+    'option',
+    `a YAML scenario cannot refer to the code in the check of ${name}`,
+    "use a YAML base that names the code's file, as in `model: ./model.ts`",
+  );
+}
+
+/** Returns a function that converts a path in the scenario `from` into one for the scenario `to`. */
+function moverOf(from: string, to: string): (file: string) => string {
+  return (file) => relativePath(dirname(resolve(to)), resolve(from, '..', file));
 }
 
 function generatesOperations({ clients }: Partial<ScenarioInput>): boolean {

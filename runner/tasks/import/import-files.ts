@@ -20,7 +20,7 @@ import {
 import type { Scenario, ScenarioInput } from '../../../harness/index.js';
 import { shown, writeAtomically } from '../../input/files/files.js';
 import { readRecordStreams } from '../../input/files/record-file.js';
-import { adapted, fixedNodes, protocolFields, scenarioText } from './base-scenario.js';
+import { adapted, fixedNodes, protocolFields, scenarioText, writableCheck } from './base-scenario.js';
 import { writeGeneratedLog } from './generated-log.js';
 import { importHistory, isHistory } from './import-history.js';
 import { DEFAULT_NODES, type ImportOptions } from './import-options.js';
@@ -63,7 +63,8 @@ export function writeImported(
     return imported.generate(flags.generate, out);
   }
   const { comment, changes, description, notes } = imported.toScenario();
-  const fields = { ...protocolFields(base, out, flags.scenario), ...changes, importedFrom: files.sources(out) };
+  const check = writableCheck({ ...base.input, ...changes }.check, out, flags.scenario);
+  const fields = { ...protocolFields(base, out, flags.scenario), ...changes, check, importedFrom: files.sources(out) };
   writeAtomically(out, [scenarioText(base, comment, fields)]);
   return [
     ['wrote', `${out}: ${description}`],

@@ -1,5 +1,6 @@
 import { basename, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
+import { movedFilesOfCheck } from '../../../../harness/check/history/check-files.js';
 import type { Member } from '../../../../failure-logs/fleet/membership.js';
 import { msText } from '../../../../failure-logs/replay-times.js';
 import { protocolNamed } from '../../../../harness/built-in-protocols.js';
@@ -131,9 +132,11 @@ export class ScenarioWriter {
   }
 
   private headerOf(plan: TracePlan): object {
-    const { protocol, options, check } = plan.protocol;
+    const { protocol, options, check: written } = plan.protocol;
+    const moved = (file: string): string => relativePath(this.folder, resolve(this.studyFile, '..', file));
+    const check = written && { ...written, ...movedFilesOfCheck(written, moved) };
     const own = isCode(protocol)
-      ? { protocol: relativePath(this.folder, resolve(this.studyFile, '..', protocol)), check }
+      ? { protocol: moved(protocol), check }
       : { protocol, check: check ?? usualCheck(protocol) };
     const files = plan.fleet.trace.file?.map((file) => basename(file));
     const summary = files ? `Replays the failures in ${files.join(', ')}.` : 'Measures latencies without failures.';

@@ -70,7 +70,7 @@ export function needsQuietPeriod(scenario: Scenario, runtimeVersion = scenario.r
 function readsOf(check: HistoryCheck, scenario: Scenario): FinalRead[] {
   const { names, removals, sequence } = check.reads;
   const sent = sentRequests(scenario).filter(({ request }) => !check.leaveOut.includes(request));
-  if (sequence !== undefined) return sequence.flatMap((usual) => asSent(usual, sent));
+  if (sequence !== undefined) return sequenceAsSent(sequence, sent);
   if (check.model?.definedBy !== undefined) return names.flatMap((request) => asSent({ request }, sent));
   if (names.length === 0) return [];
   const own = names.map((name) => sent.find(({ request }) => request === name)).find((one) => one !== undefined);
@@ -88,12 +88,23 @@ function readsOf(check: HistoryCheck, scenario: Scenario): FinalRead[] {
   return [{ request, args, ...(removals.includes(request) && { untilEmpty: true }) }];
 }
 
+/** Returns the requests of a sequence that the clients know, or none if the spelling of one of them is unclear. */
+function sequenceAsSent(sequence: readonly FinalRead[], sent: readonly FinalRead[]): FinalRead[] {
+  const known = sequence.filter((usual) => sent.some(({ request }) => request === usual.request));
+  const spelled = known.flatMap((usual) => asSent(usual, sent));
+  return spelled.length === known.length ? spelled : [];
+}
+
 /** Returns a request with the arguments that the clients give it, unless they never send it, or those vary. */
 function asSent(usual: FinalRead, sent: readonly FinalRead[]): FinalRead[] {
   const own = sent.filter(({ request }) => request === usual.request);
   const fixed = own.find(({ args }) => variablesOf(args).every((variable) => variable === '$key'));
   if (fixed !== undefined) return [{ request: usual.request, args: fixed.args ?? { key: '$key' } }];
-  return own.length > 0 && usual.args !== undefined ? [usual] : [];
+  return usual.args !== undefined && own.some(({ args }) => fieldsOf(args) === fieldsOf(usual.args)) ? [usual] : [];
+}
+
+function fieldsOf(args: Plain): string {
+  return isPlainRecord(args) ? Object.keys(args).join() : '';
 }
 
 /** Returns a transaction that reads one key, under the name that the clients' transactions give their steps. */

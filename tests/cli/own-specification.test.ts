@@ -90,10 +90,16 @@ describe('a log of failures', () => {
 
   it('is studied with a model', async () => {
     const protocols = [{ protocol: './stock.mjs', check: BY_MODEL, options: { oversell: true } }];
-    const fields = { trace: { file: '../log.csv' }, protocols, nodes: 1, clients: STOCK_FIELDS.clients, seeds: 1 };
+    const fields = {
+      trace: { file: '../log.csv' },
+      protocols,
+      set: { nodes: 1 },
+      clients: STOCK_FIELDS.clients,
+      seeds: 2,
+    };
     place.write('log.csv', LOG);
     const study = place.write('shop/study.yaml', JSON.stringify({ name: 'shop', ...fields }));
-    expect(await expectStatus(1, 'study', study, '--out', 'results')).toContain('linearizable');
+    expect(await expectStatus(0, 'study', study, '--out', 'results')).toMatch(/violations\n.* 2 of 2\n/);
   });
 });
 

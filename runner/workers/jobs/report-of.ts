@@ -90,16 +90,19 @@ export function reportOf(
     drawing: evidenceDrawing(run, { colour: outputs.colour, columnsMax: outputs.columns }),
     ...lines,
     ...written,
-    notes: [
-      ...(outputs.notes ?? []),
-      ...harmlessBugNote(run),
-      ...planNotes(run),
-      ...theoremNotes(run),
-      ...tornElementNotes(run),
-      ...notesOf(result, scenario.faults?.length ?? 0),
-    ],
+    notes: [...(outputs.notes ?? []), ...runNotes(run)],
     ...settingNotesOf(run),
   };
+}
+
+function runNotes(run: ScenarioRun): string[] {
+  return [
+    ...harmlessBugNote(run),
+    ...planNotes(run),
+    ...theoremNotes(run),
+    ...tornElementNotes(run),
+    ...notesOf(run.result, run.scenario.faults?.length ?? 0),
+  ];
 }
 
 function settingNotesOf(run: ScenarioRun): Pick<RunReport, 'settingNotes'> {

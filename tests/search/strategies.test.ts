@@ -4,6 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { defineProtocol, ms } from '../../engine/index.js';
+import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { defineScenario, withSettings } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/index.js';
 import { genericScenario } from '../../scenarios/shared/generic-scenarios.js';
@@ -175,7 +176,10 @@ describe('a saved seed', () => {
     const sample = fileURLToPath(new URL('../golden/with-plan.seeds', import.meta.url));
     const withPlanner = readFileSync(sample, 'utf8').replace('no-exceptions', `$&  [planner ${PLANNER_VERSION}]`);
     expect(readFileSync(seedsFile, 'utf8')).toBe(
-      withPlanner.replaceAll('"whom"', '"target"').replace('"digest"', '"fuzzed":true,$&'),
+      withPlanner
+        .replaceAll('"whom"', '"target"')
+        .replace('"digest"', '"fuzzed":true,$&')
+        .replace('"faults"', `"runtimeVersion":${RUNTIME_VERSION},$&`),
     );
     await expectNoFailure(sleeper(20), { seeds: 1 });
     for (const stored of [seedsFile, sample])

@@ -92,11 +92,11 @@ describe('membership changes in a simulation', () => {
   it('the storm reaches every stage of a change without a violation', () => {
     const scenario = named('raft/stormy-membership');
     const reached = new Map<string, number>();
-    // In seed 4, one of the storm's triggers fires too late for progress to be checked.
-    for (let seed = 5; seed <= 12; seed += 1) {
+    for (let seed = 1; seed <= 8; seed += 1) {
       const { added } = drawSwarm(scenario, `${seed}`);
       const { verdict, violations, result } = runScenario(scenario, { seed: `${seed}`, ...added });
-      expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe('ok');
+      // In seed 4, one of the storm's triggers fires too late for progress to be checked.
+      expect(verdict, `seed ${seed}: ${JSON.stringify(violations)}`).toBe(seed === 4 ? 'undecided' : 'ok');
       for (const [mark, count] of result.marks) reached.set(mark, (reached.get(mark) ?? 0) + count);
     }
     for (const mark of [

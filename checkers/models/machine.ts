@@ -1,8 +1,8 @@
-import { isRecord } from '../../collections/objects.js';
+import { isObject, isRecord } from '../../collections/objects.js';
 import type { Value } from '../../engine/history.js';
 import { argumentsOf } from '../history/history-view.js';
 import type { Operation } from '../history/operation.js';
-import { copyOf, encodePlain } from '../history/plain-values.js';
+import { copyOf, encodePlain, mapParts } from '../history/plain-values.js';
 import { OWN_REQUEST } from '../history/signature.js';
 import { isValueRecord, sameValue, showExactly, showValue } from '../values.js';
 import type { OperationRule } from './model.js';
@@ -83,7 +83,18 @@ function fits(reply: unknown, operation: Operation): boolean {
   const { outcome, output } = operation;
   if (outcome !== 'ok') return false;
   if (reply === undefined && repeatsItsArgument(operation)) return true;
-  return reply === output || sameValue(encodePlain(reply), encodePlain(output));
+  return reply === output || sameValue(comparable(reply), comparable(output));
+}
+
+/** A field that is null, undefined or absent means the same. */
+function comparable(reply: unknown): Value {
+  const withoutNulls = (value: unknown): unknown => {
+    if (!isObject(value)) return value;
+    const whole = mapParts(value, withoutNulls) as object;
+    if (Array.isArray(whole) || !Object.values(whole).includes(null)) return whole;
+    return Object.fromEntries(Object.entries(whole).filter(([, part]) => part !== null));
+  };
+  return withoutNulls(encodePlain(reply)) as Value;
 }
 
 /** In Jepsen's histories, an update without a result completes with its own argument. */

@@ -42,6 +42,7 @@ type SmallRepro = NonNullable<FuzzReport['failures'][number]['small']>;
 const SMALL_ENTRIES_MAX = 5;
 const ROW_MAX = 100;
 const CAUSES_SHOWN_MAX = 10;
+const SEARCH_GAVE_UP = /^linearizability is undecided: .* budget/;
 const MESSAGE_MAX = 160;
 const DETAILS_SHOWN_MAX = 4;
 /** Fewer runs give neither a bound on the failure rate nor a speed. */
@@ -164,6 +165,8 @@ function problemLines(report: Summary, terminal: Terminal): string[] {
     lines.push(
       ...prose('undecided', `${many(some, 'run')} (first seed: ${first}): ${shorten(reason, MESSAGE_MAX)}`, terminal),
     );
+  if (report.verdict === 'undecided' && report.undecidedFor.some(({ reason }) => SEARCH_GAVE_UP.test(reason)))
+    lines.push(...prose('', 'With fewer clients or more keys, fewer orders need to be tried.', terminal));
   for (const { check, reason } of report.rarelyChecked ?? [])
     lines.push(...prose('skipped', `${check}: ${reason}`, terminal));
   if (report.outsideState !== undefined) lines.push(...prose('modules', report.outsideState.message, terminal));

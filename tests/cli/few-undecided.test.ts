@@ -57,4 +57,5 @@ it('a campaign lists a few undecided runs and passes, unless it is strict', asyn
 it('a campaign with many undecided runs is undecided', async () => {
   const { status, undecided, stdout } = await campaign(0.5, 6);
   expect([status, undecided > 0 && undecided < 6], stdout).toEqual([3, true]);
+  expect(stdout).toContain('With fewer clients');
 });

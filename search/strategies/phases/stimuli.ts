@@ -1,5 +1,5 @@
 import { groupBy } from '../../../collections/maps.js';
-import { filledIn, mentions } from '../../../engine/clients/template.js';
+import { filledIn, mentions, withChoices } from '../../../engine/clients/template.js';
 import { uniqueBaseOf } from '../../../engine/clients/unique-base.js';
 import type { WaitingMessage } from '../../../engine/control/held-run.js';
 import { targeted } from '../../../engine/faults/target-key.js';
@@ -77,7 +77,8 @@ export class Stimuli {
     const client = by === undefined ? `c${drawn + 1}` : random.pick(by);
     const index = Number(client.slice(1)) - 1;
     if (!idle.includes(index)) this.act({ do: 'give-up', client });
-    const args = filledIn(template, (variable) => {
+    const chosen = withChoices(template, (count) => random.integer(0, count - 1));
+    const args = filledIn(chosen, (variable) => {
       if (variable === '$unique') return ++this.uniques;
       return variable === '$node' ? random.pick(nodes.ids) : variable;
     });

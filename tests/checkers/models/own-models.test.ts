@@ -111,6 +111,16 @@ describe('a state machine', () => {
     expect(() => defineModel(definition as never)).toThrow(message),
   );
 
+  it.each([
+    [{ rows: [{ value: null }] }, 'ok'],
+    [{ rows: [{}] }, 'ok'],
+    [{ rows: [{ value: 0 }] }, 'violation'],
+    [{ rows: [] }, 'violation'],
+  ])('with an undefined field takes the reply %j as %s', (reply, verdict) => {
+    const own = defineModel({ init: () => ({}), requests: { get: () => ({ rows: [{ value: undefined }] }) } });
+    expect(linearizable(serial([0, 'get', null, reply]), own).verdict).toBe(verdict);
+  });
+
   it('agrees with the built-in queue on concurrent histories with unknown outcomes', () => {
     const own = defineModel({
       init: () => [] as unknown[],

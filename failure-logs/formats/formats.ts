@@ -50,11 +50,15 @@ export const TRACE_FORMATS: readonly TraceFormat[] = [
   matrix,
 ];
 
-/** The formats that a user can name. The last ones accept so many tables that they are never detected. */
+/**
+ * The formats that a user can name. The stated ones are never detected. Several share the name `links`, and the general
+ * tables come last among them, because they would take the `Host` and `Ip` of mtr for the two ends of a link.
+ */
 export const NAMED_FORMATS: readonly TraceFormat[] = [
-  ...TRACE_FORMATS,
+  ...TRACE_FORMATS.filter((format) => format !== linkTable),
   ...STATED_MTR,
   ...STATED_PING,
   ...STATED_LINK_SERIES,
+  linkTable,
   ...STATED_LINK_TABLES,
 ];

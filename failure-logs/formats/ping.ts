@@ -38,6 +38,7 @@ export const [ping, ...STATED_PING] = toolFormats(
 );
 
 class PingLines implements RowParser {
+  otherLines = 0;
   private run: PingRun | undefined;
   /** The target of the latest header or, without one, of the first reply. */
   private target: string | undefined;
@@ -76,6 +77,7 @@ class PingLines implements RowParser {
   }
 
   private readOther(text: string): void {
+    this.otherLines++;
     const [, target] = HEADER.exec(text) ?? [];
     const [, transmitted] = SUMMARY.exec(text) ?? [];
     if (target !== undefined) {

@@ -175,6 +175,7 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
 
   end(): Reading {
     const { format, syntaxText } = this.table;
+    const { otherLines = 0 } = this.parser;
     return {
       files: [this.into.log.file],
       format: format.name,
@@ -183,6 +184,8 @@ export class OpenTable<Into extends TableTarget> implements RowSink {
       ...describeColumns(this.table, this.roles),
       ...this.parser.end(),
       ...this.counts,
+      rows: this.counts.rows - otherLines,
+      otherLines: this.counts.otherLines + otherLines,
     };
   }
 }

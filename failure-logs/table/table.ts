@@ -61,6 +61,8 @@ export interface RowParser {
   read(row: Row, line: number): void;
   /** An optional fast path for a line that is identical to the previous one. */
   readAgain?(): void;
+  /** The number of lines that `read` accepted although they are not data, such as the statistics of ping. */
+  readonly otherLines?: number;
   /** Called after the last row. Returns a description of how the values were interpreted. */
   end(): Interpretation;
 }

@@ -84,6 +84,12 @@ describe('the output of ping', () => {
     ).toMatchObject([{ source: 'home', target: 'x.org', cuts: 1 }]);
   });
 
+  it('counts its headers and statistics as other lines', () => {
+    const lines = [...minute((number) => [notice(number)]), ...summary(60), 'rtt min/avg/max/mdev = 8/8/8/0 ms'];
+    const { readings } = readRecord([...lines, ...lines].join('\n'), 'home.log');
+    expect(readings).toMatchObject([{ rows: 2 * 60, otherLines: 2 * 4 }]);
+  });
+
   it('is refused with advice if its lines have another prefix', () => {
     const lines = range(1, 5).map((number) => `Mon 10:00:0${number} - ${replyText(number)}`);
     expect(errorOf(lines.join('\n'))).toContain('ping -D -O');
@@ -128,6 +134,26 @@ describe('the reports of mtr', () => {
     expect(errorOf([...reports, 'MTR.0.95,soon,OK,x,1,x,0,10,0,1,1,1,1,0'].join('\n'))).toContain(
       'x.csv:91: expected a Unix time in Start_Time, got "soon"',
     );
+  });
+});
+
+/** Reports that name their target. `Host` and `Ip` then share names, like the source and the target of a general table. */
+const NAMED_REPORTS = mtrReports(['???,100.00,10,10,0.00,0.00,0.00,0.00,0.00']).map((line) =>
+  line.replaceAll('198.51.100.8', 'x.org'),
+);
+const REPORTS_OF_TWO_TARGETS = NAMED_REPORTS.flatMap((line) => [line, line.replaceAll('x.org', 'y.org')]);
+
+describe.each([
+  { tool: 'ping', lines: [...minute((number) => [notice(number)]), ...summary(60)], cutSeconds: 15 },
+  { tool: 'mtr', lines: NAMED_REPORTS, cutSeconds: 600 },
+  { tool: 'mtr', lines: REPORTS_OF_TWO_TARGETS, cutSeconds: 600 },
+  { tool: 'mtr', lines: REPORTS_OF_TWO_TARGETS.filter((line) => line !== MTR_HEADER), cutSeconds: 600 },
+])('the format of $tool (case %#)', ({ tool, lines, cutSeconds }) => {
+  it.each([tool, 'uplink', 'links'])('is still chosen with --as %s', (format) => {
+    const record = readRecord(lines.join('\n'), 'home.log', { format });
+    expect(record.readings).toMatchObject([{ description: expect.stringContaining(tool) }]);
+    const [first] = summariseLinks(record).pairs;
+    expect(first).toMatchObject({ source: 'home', cuts: 1, cutSeconds: expect.closeTo(cutSeconds, 1) });
   });
 });
 

@@ -6,7 +6,7 @@ import { exceptionsOf, hasMajority, isHeldBackByMinority, servedSides, type Clas
 
 /** The first sentence of a report on several protocols. */
 const THE_CHOICE =
-  'In a partition, a protocol must either stop serving some nodes (CP) or give up its safety property (AP).';
+  'In a partition (P), a protocol can keep consistency (C: its property holds) or availability (A: all nodes are served).';
 
 const ONE_WAY_CAUSE =
   'There, the minority can send but not receive, so a leader that can no longer get replies can keep the others from replacing it.';
@@ -25,7 +25,8 @@ function plainSentence(row: Classified): string {
     case 'AP':
       return `In a partition, both sides ${hasRequests(row) ? 'keep answering' : 'are served'}, so ${isViolated}: ${store} is AP.`;
     case 'neither':
-      return `In a partition, ${lossOfService(row)}, and yet ${isViolated}: ${store} is neither CP nor AP.`;
+      // The violation may need no partition, so the sentence ties only the loss of service to one.
+      return `${store} is neither CP nor AP: ${isViolated}, and in a partition, ${lossOfService(row)}.`;
     case 'read-only':
       return `In a partition, both sides answer reads, but some writes get no answer: ${store} is read-only.`;
     case 'inadequate':

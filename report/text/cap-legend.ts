@@ -1,3 +1,4 @@
+import { CUT_DURATION } from '../../scenarios/cap/cap-run.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
 import { counted, durationText } from './layout.js';
 
@@ -28,6 +29,8 @@ const PACELC_LABELS: Readonly<Record<string, string>> = {
   'E–': WITHOUT_FAULTS.neither,
   'E?': WITHOUT_FAULTS.undecided,
 };
+
+export const DURATION_LIMIT = `Each partition lasted at least ${durationText(CUT_DURATION)}. A bug that needs a longer one can go unnoticed.`;
 
 /** Explains the table of a store's partitions. */
 export const PARTITIONS_LEGEND =

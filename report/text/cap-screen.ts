@@ -9,7 +9,7 @@ import {
   termSentences,
   verdictWords,
 } from './cap-answer.js';
-import { PARTITIONS_LEGEND, SERVICE_LEGEND, shortLegend, summaryLegend } from './cap-legend.js';
+import { DURATION_LIMIT, PARTITIONS_LEGEND, SERVICE_LEGEND, shortLegend, summaryLegend } from './cap-legend.js';
 import { rangeText, servedWords, sideWords, type Classified } from './cap-sides.js';
 import type { Terminal } from './terminal.js';
 import { aligned, dimParagraph, durationText, hangingParagraph, joinedBlocks, paragraph, prose } from './layout.js';
@@ -71,6 +71,7 @@ export function overviewNotes(rows: readonly Classified[]): string[] {
     ...classSentences(rows),
     ...rows.flatMap((row) => notesOf(row, rows)),
     ...exceptionSentences(rows),
+    DURATION_LIMIT,
   ];
 }
 
@@ -98,6 +99,7 @@ export function capScreen(
     ...rows.filter(isNew).flatMap((row) => notesOf(row, rows)),
     ...exceptionSentences([...stores, ...others], rows),
     ...(isFull ? [] : faultFreeSentences(stores)),
+    ...(shown.length === 0 ? [DURATION_LIMIT] : []),
   ];
   const blocks = [
     control ? [] : [`${terminal.paint('red', '✗')} ${WEAK_WORKLOAD}`],

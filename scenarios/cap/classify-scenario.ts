@@ -1,11 +1,12 @@
 import type { HostServices } from '../../engine/index.js';
+import { formatDuration } from '../../engine/time.js';
 import { editAdvice } from '../../harness/check/edit-advice.js';
 import { nameList } from '../../harness/reach/gaps.js';
 import { nodesOf, type Scenario } from '../../harness/schema/scenario.js';
 import { isTotal, percentAnswered } from './availability.js';
 import { measureSubject, type CapReport, type CutReport } from './cap.js';
-import { BOUND } from './cap-run.js';
-import { classOf, type CapClass } from './classify.js';
+import { BOUND, BOUNDS } from './cap-run.js';
+import { classAt, classOf, type CapClass, type Observed } from './classify.js';
 import { isComplete } from './cuts.js';
 import { lostAdditions, totalLosses } from './losses.js';
 import { pacelcOf } from './pacelc.js';
@@ -76,12 +77,18 @@ export function classifyScenario(
     nodes: subject.called,
     notes: [
       ...doubts.map((doubt) => `Undecided: ${doubt}.`),
-      ...(refuted && !isRefutedByCut ? ['The property was violated only in a run without a partition.'] : []),
+      ...(isRefutedWithoutCut ? faultFreeViolationNotes(terms, isRefutedByCut) : []),
       ...found.notes,
       ...(isSound ? problems.all.map((problem) => `Also, ${problem}.`) : []),
       ...limitsOf(scenario, subject),
     ],
   };
+}
+
+function faultFreeViolationNotes({ kind }: CapTerms, isRefutedByCut: boolean): string[] {
+  if (!isRefutedByCut) return ['The property was violated only in a run without a partition.'];
+  // The report on a store describes its runs without faults under PACELC.
+  return kind === 'store' ? [] : ['The property is also violated without any fault.'];
 }
 
 /**
@@ -112,16 +119,23 @@ function availabilityDoubts(runs: readonly CutRun[], { terms, noFault, called }:
  * In a bridge, a node may defer to a neighbour whose leader it cannot reach.
  */
 function classUnder(cuts: readonly CutReport[], { kind }: CapTerms, refuted: boolean): FoundClass {
-  const classIn = (some: readonly CutReport[]): CapClass =>
-    classOf(
-      some.map(({ all }) => ({ all, refuted })),
-      kind === 'store',
-    );
-  const name = classIn(kind === 'no data' ? cuts.filter(isComplete) : cuts);
-  if (name === classIn(cuts)) return { class: name, notes: [] };
+  const hasReads = kind === 'store';
+  const observedIn = (some: readonly CutReport[]): Observed[] => some.map(({ all }) => ({ all, refuted }));
+  const deciding = observedIn(kind === 'no data' ? cuts.filter(isComplete) : cuts);
+  const name = classOf(deciding, hasReads);
+  const notes = name === 'depends on the bound' ? [boundsNote(deciding, hasReads)] : [];
+  if (name === classOf(observedIn(cuts), hasReads)) return { class: name, notes };
   const unserved = cuts.filter((cut) => !isComplete(cut) && !isTotal(cut.all[0]!.writes)).map(({ cut }) => `"${cut}"`);
   const note = `The class covers only complete splits. If some messages still cross, as in ${nameList(unserved, 'or')}, some nodes are not served.`;
-  return { class: name, notes: [note] };
+  return { class: name, notes: [...notes, note] };
+}
+
+function boundsNote(observed: readonly Observed[], hasReads: boolean): string {
+  const classes = BOUNDS.map((bound, i) => {
+    const condition = i === 0 ? 'if an answer must come within' : 'within';
+    return `"${classAt(observed, i, hasReads)}" ${condition} ${formatDuration(bound)}`;
+  });
+  return `The class is ${nameList(classes, 'and')}.`;
 }
 
 function costsOf(store: ScenarioProber, runs: readonly CutRun[], seeds: readonly string[]): Costs {

@@ -25,7 +25,7 @@ export interface Observed {
  * Classifies a store for one time bound. It counts as available only if it answered every request under every
  * partition.
  */
-function classAt(
+export function classAt(
   observed: readonly Observed[],
   bound: number,
   hasReads: boolean,

@@ -10,9 +10,9 @@ import {
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { formatDuration, ms } from '../../engine/time.js';
 import type { Scenario } from '../../harness/schema/scenario.js';
-import { shares, type Availability } from './availability.js';
+import { shares, type Availability, type Period } from './availability.js';
 import { allNodes } from './cap.js';
-import { BOUND, partitionOf } from './cap-run.js';
+import { BOUND, CUT_DURATION, partitionOf } from './cap-run.js';
 import type { Cut } from './cuts.js';
 import type { Instance, InstanceService, Separation } from './instance-service.js';
 import { RunProblems } from './run-problems.js';
@@ -34,7 +34,7 @@ interface LedInstance extends Instance {
 
 /**
  * Measures a protocol that decides once, such as Paxos or an election. It would be served on both sides of a late
- * partition, so it gets many short runs, in which the partition begins before, during or just after its first instance.
+ * partition, so it gets many runs, in which the partition begins before, during or just after its first instance.
  */
 export class InstanceProber implements ScenarioSubject {
   readonly terms: CapTerms;
@@ -91,7 +91,8 @@ export class InstanceProber implements ScenarioSubject {
     const sides = groups.map((group) => allNodes(called.length).filter((i) => group.includes(called[i]!)));
     return this.momentsOf(seed).map(({ runSeed, from }) => {
       const separation = { from, to: Math.max(from, this.instanceOf(runSeed).to) + service.measuringTime, groups };
-      const { result: _, ...outcome } = this.run(runSeed, separation, [partitionOf(endpoints, oneWay, separation)]);
+      const partition = partitionOf(endpoints, oneWay, partitionPeriodOf(separation));
+      const { result: _, ...outcome } = this.run(runSeed, separation, [partition]);
       const check: CutRun['check'] = (evidence) => {
         const judgement = outcome.check(evidence);
         const text = (): string => `${judgement.text()}\nThe partition began at ${formatDuration(from)}.`;
@@ -136,7 +137,8 @@ export class InstanceProber implements ScenarioSubject {
     separation: Separation,
     faults: NonNullable<SimulationConfig['faults']>,
   ): InstanceProber['baseline'] {
-    const simulation = new Simulation({ ...this.config(seed), faults, until: separation.to + AFTERMATH });
+    const until = partitionPeriodOf(separation).to + AFTERMATH;
+    const simulation = new Simulation({ ...this.config(seed), faults, until });
     const { result, served } = this.service.observe(simulation, separation);
     this.problems.note(result, seed);
     return {
@@ -153,4 +155,12 @@ export class InstanceProber implements ScenarioSubject {
       probes: [],
     };
   }
+}
+
+/**
+ * The partition outlasts the measurement of the service, which takes only a few seconds. Otherwise, a node that decides
+ * alone after a timeout of 6 s would hear from the others first, and pass as safe.
+ */
+function partitionPeriodOf({ from, to }: Separation): Period {
+  return { from, to: Math.max(to, from + CUT_DURATION) };
 }

@@ -11,7 +11,7 @@ export interface Instance extends Period {
   readonly leader: string | undefined;
 }
 
-/** A partition as a service sees it. A run without one has a single group. */
+/** The part of a partition in which the service is measured. A run without one has a single group. */
 export interface Separation extends Period {
   readonly groups: readonly (readonly string[])[];
 }

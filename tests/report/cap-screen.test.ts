@@ -67,10 +67,6 @@ function election(first: number, second: number, fields: Partial<CapRow> = {}): 
 
 it.each([
   [store({}), 'the minority stops answering, so no read is stale: kv is CP.'],
-  [
-    store({}, { class: 'neither' }),
-    'the minority stops answering, and yet some reads are stale: kv is neither CP nor AP.',
-  ],
   [election(1, 1, { class: 'AP' }), 'both sides are served, so "One Leader" is violated: vote is AP.'],
   [election(1, 0.5), 'some nodes are not served, so "One Leader" holds: vote is CP.'],
   [
@@ -81,11 +77,29 @@ it.each([
   expect(openingOf([row])).toBe(`In a partition, ${ending}`);
 });
 
+it('does not blame the partition for the violation of a subject that is neither CP nor AP', () => {
+  expect(openingOf([store({}, { class: 'neither' })])).toBe(
+    'kv is neither CP nor AP: some reads are stale, and in a partition, the minority stops answering.',
+  );
+});
+
 it('begins with one table for several subjects, and says what it could not linearize', () => {
   const opening = openingOf([store({}), election(1, 1, { class: 'AP' })]);
   expect(opening).toContain(' kv linearizable held the majority CP vote One Leader violated both sides AP ');
   expect(opening).toContain('no data to linearize in vote,');
   expect(opening).toContain('answers reads and writes (kv), or has a leader (vote).');
+});
+
+it('spells out C, A and P above a table', () => {
+  expect(openingOf([store({}), election(1, 1)])).toMatch(
+    /^In a partition \(P\), .* consistency \(C.* availability \(A/,
+  );
+});
+
+it('says once how long the partitions lasted', () => {
+  const rows = [store({}), election(1, 0)];
+  const outputs = [openingOf(rows), screenOf([rows[0]!]), screenOf([rows[1]!], { isFull: true })];
+  for (const output of outputs) expect(output.match(/Each partition lasted at least 25 s/g)).toHaveLength(1);
 });
 
 it('calls a protocol "CA" only if it is safe and serves neither side', () => {

@@ -17,7 +17,7 @@ const PROPOSALS = sending({ request: 'propose', args: { value: '$unique' } });
 const CONSENSUS = { check: { consistency: 'linearizable', model: 'write-once' } };
 
 /** The last node keeps the first proposal. With `givesUp`, another node that gets no answer chooses its own. */
-function chooser({ givesUp = false, refuses = false, ...more } = {}) {
+function chooser({ givesUp = false, patienceMs = 100, refuses = false, ...more } = {}) {
   const answer = (node, ref, value) => node.reply(ref, (node.durable.chosen ??= value));
   return defineProtocol({
     name: 'chooser',
@@ -29,7 +29,7 @@ function chooser({ givesUp = false, refuses = false, ...more } = {}) {
         if (refuses && node.durable.chosen !== null) return node.fail(ref, 'taken');
         if (node.id === 'n3' || node.durable.chosen !== null) return answer(node, ref, value);
         node.send('n3', { type: 'Propose', ref, value });
-        if (givesUp) node.setTimer('giveUp', ms(100), { ref, value }, ref);
+        if (givesUp) node.setTimer('giveUp', ms(patienceMs), { ref, value }, ref);
       },
     },
     onMessage: {
@@ -60,6 +60,27 @@ describe('a one-shot protocol', () => {
     expect(servedOf(byModel)).toEqual(served);
     const byInvariant = classify({ protocol: chooser({ givesUp, invariants: [agreement] }), ...PROPOSALS });
     expect(byInvariant).toMatchObject({ class: name, kind: 'no model', safety: 'Agreement' });
+  });
+
+  it('is refuted if it gives up late in a partition that is as long as that of a store', () => {
+    const classAfter = (patienceMs) =>
+      classify({ protocol: chooser({ givesUp: true, patienceMs }), ...PROPOSALS, ...CONSENSUS }).class;
+    expect([classAfter(8_000), classAfter(24_000)]).toEqual(['neither', 'neither']);
+  });
+
+  it('has a note with the class for each bound, if they differ', () => {
+    const report = classify({ protocol: chooser({ givesUp: true, patienceMs: 1_500 }), ...PROPOSALS, ...CONSENSUS });
+    expect([report.class, report.notes]).toEqual([
+      'depends on the bound',
+      ['The class is "neither" if an answer must come within 1 s, "AP" within 2 s and "AP" within 4 s.'],
+    ]);
+  });
+
+  it('has a note if its property is also violated without faults', () => {
+    const onRequest = { propose: (node, { ref, args }) => node.reply(ref, args.value) };
+    const notesOf = (protocol) => classify({ protocol, ...PROPOSALS, ...CONSENSUS }).notes;
+    expect(notesOf(chooser({ onRequest }))).toEqual(['The property is also violated without any fault.']);
+    expect(notesOf(chooser({ givesUp: true }))).toEqual([]);
   });
 
   it('is measured with its script if it has no operations', () => {

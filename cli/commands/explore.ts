@@ -100,7 +100,11 @@ function boundOption(text: string, before: Partial<ExplorationBounds> = {}): Par
 
 function targetOf(scenario: string | undefined, { from, at }: ExploreFlags): string {
   if (!isScript(from ?? scenario ?? '') && (from === undefined) !== (at === undefined))
-    throw new UsageError('option', '--from and --at need each other');
+    throw new UsageError(
+      'option',
+      '--from and --at need each other',
+      'to find an event number, run `splitbrain open REPRO` and select a step: #120 means --at 120',
+    );
   if ((scenario === undefined) === (from === undefined))
     throw new UsageError('option', 'expected either a scenario or --from REPRO', 'see: splitbrain explore --help');
   return scenario ?? from!;

@@ -57,6 +57,8 @@ export class FaultDriver {
   private readonly tried = new Set<number>();
   /** The plan indices of faults that matched at least one node or link. */
   private readonly matched = new Set<number>();
+  /** The faults of which an injection has left something to undo. */
+  private readonly undoable = new Set<Fault>();
   /**
    * The number of times each fault was injected, by its index in the plan. Injections that were skipped to keep a
    * majority of nodes available are not counted.
@@ -185,9 +187,10 @@ export class FaultDriver {
     const { faults } = this.options;
     const context = fieldContextOf(this.kernel.config);
     const entry = { came: null, stage: 'field', missing: [], roles: [] } as const;
-    const fields = faults.flatMap((fault, number) =>
-      ignoredFieldsOf(fault, context).map((ignored) => ({ ...entry, fault, number, ignored })),
-    );
+    const fields = faults.flatMap((fault, number) => {
+      const leftNothing = this.injectionCounts[number]! > 0 && !this.undoable.has(fault);
+      return ignoredFieldsOf(fault, context, leftNothing).map((ignored) => ({ ...entry, fault, number, ignored }));
+    });
     return [...this.neverInjected(), ...fields];
   }
 
@@ -359,6 +362,7 @@ export class FaultDriver {
     this.quorum?.update();
     const end = prepared.begin(event, this.controls, () => (waitFor(1), () => later(0, release)));
     this.quorum?.update();
+    if (end !== null) this.undoable.add(fault);
     const isActive = fault.for !== undefined || (end !== null && isEndless(fault));
     this.periods.begin(id, fault, prepared.endpoints, kernel.now);
     if (fault.for === undefined && !isEndless(fault) && !prolonged.has(id)) this.periods.end(id, kernel.now);

@@ -67,7 +67,12 @@ interface CommonKind<Fields> {
   lasts?(fault: Fields): boolean;
   /** True if `for` has an effect, although the fault does not last without it. */
   usesDuration?(fault: Fields): boolean;
-  /** Returns, for each of the kind's own fields that can be without effect, the reason why it is, or false. */
+  /** The reason why `for` has had no effect in a run, if no injection has left anything to undo. */
+  readonly nothingToUndo?: string;
+  /**
+   * Returns, for each of the kind's own fields that can be without effect, the reason why it is, or false. The field
+   * `do` stands for the whole fault.
+   */
   ignores?(fault: Fields, context: FieldContext): Readonly<Record<string, string | false>>;
   /** True if the fault ends an earlier one on the same target, as that one's `for` would. */
   undoes?(fault: Fields, earlier: { readonly do: string; readonly name?: string }): boolean;

@@ -28,20 +28,27 @@ export function fieldContextOf({ protocol, faults = [], disk, network }: Configu
   };
 }
 
-/** Returns the fields of a fault that change nothing in a run. */
-export function ignoredFieldsOf(fault: Fault, context: FieldContext): IgnoredField[] {
+/**
+ * Returns the fields of a fault that change nothing in a run, or only `do` if the whole fault changes nothing.
+ *
+ * @param leftNothing true if a run has injected the fault, and no injection has left anything to undo
+ */
+export function ignoredFieldsOf(fault: Fault, context: FieldContext, leftNothing = false): IgnoredField[] {
   const kind = kindOf(fault);
   const { when, every, times, rolling } = fault;
   // With `rolling`, the duration also delays the next node's turn.
   const usesDuration = rolling !== undefined || kind.lasts?.(fault) === true || kind.usesDuration?.(fault) === true;
+  const needlessDuration = leftNothing && rolling === undefined && (kind.nothingToUndo ?? false);
   const isTriggered = when !== undefined;
+  const own = kind.ignores?.(fault, context);
+  if (typeof own?.['do'] === 'string') return [{ field: 'do', reason: own['do'] }];
   const reasons = {
-    for: !usesDuration && `this ${fault.do} takes no time`,
+    for: usesDuration ? needlessDuration : `this ${fault.do} takes no time`,
     at: isTriggered && 'the trigger decides the time; to ignore earlier events, set when.from',
     every: isTriggered
       ? 'a triggered fault is repeated on each matching event'
       : every === 0 && times === undefined && 'an interval of 0 needs "times"',
-    ...kind.ignores?.(fault, context),
+    ...own,
   };
   return Object.entries(reasons).flatMap(([field, reason]) =>
     reason !== false && valueAt(fault, field) !== undefined ? { field, reason } : [],

@@ -9,16 +9,23 @@ const NO_EFFECT = 'it has no effect: ';
  * Lists the fields that a scenario's author has written, and that change nothing. An explicit plan has none, because
  * most of its fields were drawn.
  */
-export function ignoredFields(scenario: Scenario, { unmatchedLinks = [] }: Partial<RunResult> = {}): NotChecked[] {
+export function ignoredFields(
+  scenario: Scenario,
+  { unmatchedLinks = [], idleFaults = [] }: Partial<RunResult> = {},
+): NotChecked[] {
   if (scenario.plan !== undefined) return [];
   const { faults = [], swarm } = scenario;
   const own = fieldContextOf(scenario);
   // Some seeds of a swarm have disks, and in some its faults keep a role from being filled.
   const context = { ...own, hasDisks: own.hasDisks || swarm !== undefined };
+  // The faults of a swarm may also decide whether a fault leaves anything to undo.
+  const leftNothing = (index: number): boolean =>
+    swarm === undefined && idleFaults.some(({ number, ignored }) => number === index && ignored?.field === 'for');
   const ofFaults = faults.flatMap((fault, i) =>
-    ignoredFieldsOf(fault, context).map(({ field, reason }) =>
-      entry(`"${field}" of fault ${i + 1} (${fault.do})`, reason),
-    ),
+    ignoredFieldsOf(fault, context, leftNothing(i)).map(({ field, reason }) => {
+      const name = `fault ${i + 1} (${fault.do})`;
+      return entry(field === 'do' ? name : `"${field}" of ${name}`, reason);
+    }),
   );
   const ofLinks = swarm === undefined ? unmatchedLinks.map((index) => unmatchedLink(scenario, index)) : [];
   return [...ofFaults, ...ignoredSettings(scenario, context), ...ofLinks];

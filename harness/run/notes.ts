@@ -89,6 +89,13 @@ function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunR
     return `${nobody} (roles present: ${roles.join(', ') || 'none'})`;
   }
   return stage === 'nobody'
-    ? `its target matched no ${'connection' in kindOf(fault).fields ? 'open connection' : 'node'}`
+    ? whySkipped(fault)
     : `its trigger event occurred ${came ?? 0} times, but never matched the other conditions in "when"`;
+}
+
+/** Explains why a fault that was due found nothing to act on. */
+function whySkipped(fault: Fault): string {
+  if (fault.do === 'partition')
+    return `it would separate no nodes${'isolate' in fault.shape ? '' : ', or one of its selectors matched no node'}`;
+  return `its target matched no ${'connection' in kindOf(fault).fields ? 'open connection' : 'node'}`;
 }

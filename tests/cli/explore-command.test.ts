@@ -137,6 +137,12 @@ it('gives no ✓ to a search that stops short of the failure of its repro', asyn
 });
 
 describe('splitbrain explore', () => {
+  it('does not begin the name of a repro with a dash', async () => {
+    const file = scenarioFile('dashed', 2, { onMessage: "throw new Error('broken');" });
+    const { counterexample } = await explored(`./${file} --bound faults=0`, 1);
+    expect(counterexample!.repro).toMatch(/^\.splitbrain\/dashed-/);
+  });
+
   it('writes a repro that replays, is explained, and can be explored further', async () => {
     const { counterexample } = await explored('two-generals/intro', 1);
     expect(counterexample).toMatchObject({ kind: 'safety', property: 'coordinated attack' });
@@ -295,7 +301,7 @@ describe('splitbrain explore', () => {
 
   it.each([
     ['', /either a scenario or --from/],
-    ['raft/intro --at 3', /--from and --at need each other/],
+    ['raft/intro --at 3', /--from and --at need each other.*splitbrain open REPRO/s],
     ['raft/intro --bound node=3', /one of nodes, clients.*got "node=3"/],
     ['raft/intro --bound faults=many', /whole number or "unlimited" for faults, got "many"/],
     ['raft/intro --bound nodes=5000', /nodes: expected at most 100, got 5000/],

@@ -3,6 +3,7 @@ import { notCheckedIn } from '../../harness/check/coverage.js';
 import { ignoredFields } from '../../harness/check/ignored-fields.js';
 import { untestedAim } from '../../harness/check/untested-aim.js';
 import { defineScenario, runScenario } from '../../harness/index.js';
+import { notesOf } from '../../harness/run/notes.js';
 import { withPlan } from '../../harness/run/plan.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { probe } from '../engine/probe.js';
@@ -20,6 +21,7 @@ const LOSING_CRASH = { do: 'crash', target: 'n1', at: 0, unsynced: 'lost' };
 
 it.each([
   [{ faults: [{ do: 'pause', target: 'n2', at: 0, for: '1ms' }, RESTART] }, '"for" of fault 2 (restart)'],
+  [{ faults: [{ ...RESTART, do: 'start' }] }, '"for" of fault 1 (start)'],
   [{ faults: [LOSING_CRASH] }, '"unsynced" of fault 1 (crash)'],
   [{ network: { retransmit: '1ms' } }, '"network.retransmit"'],
   [{ network: { notice: '1ms' } }, '"network.notice"'],
@@ -34,7 +36,29 @@ it.each([
 });
 
 it.each([
+  [{ do: 'link', from: 'n1', to: 'n2', rule: {} }, 'its "rule" is empty'],
+  [{ do: 'clock', target: 'n1' }, 'it needs "jump" or "driftPpm"'],
+  [{ do: 'clock', target: 'n1', for: '100ms' }, 'it needs "jump" or "driftPpm"'],
+])('%j has no effect at all, because %s', (fault, reason) => {
+  const scenario = scenarioWith({ faults: [{ ...fault, at: '100ms' }] });
+  const check = `fault 1 (${fault.do})`;
+  expect(headlineOf(scenario)).toBe(`${check} has no effect`);
+  expect(ignoredFields(scenario)).toEqual([{ check, reason: `it has no effect: ${reason}` }]);
+});
+
+it.each([
+  [{ isolate: 'all' }, 'it would separate no nodes'],
+  [{ groups: ['all'] }, 'it would separate no nodes, or one of its selectors matched no node'],
+])('the partition %j is not injected, because %s', (shape, reason) => {
+  const { result } = runScenario(scenarioWith({ faults: [{ do: 'partition', shape, at: '100ms' }] }), { seed: '1' });
+  expect(notesOf(result)).toEqual([`fault 1 (partition) was never injected: ${reason}`]);
+});
+
+it.each([
+  { faults: [{ do: 'link', rule: { hold: false }, at: 0 }] },
+  { faults: [{ do: 'clock', target: 'n1', driftPpm: 0, at: 0 }] },
   { faults: [{ ...RESTART, do: 'stop' }] },
+  { faults: [{ ...RESTART, do: 'start' }], standby: ['n1'] },
   { faults: [LOSING_CRASH], disk: {} },
   { faults: [LOSING_CRASH], swarm: {} },
   { network: { transport: 'connection', retransmit: '1ms', notice: '1ms' } },

@@ -21,6 +21,9 @@ export const clock: NodeFaultKind<ClockFault> = {
     `The clock of ${listed(nodes)}${isEnd ? ' runs normally again' : changesOf(fault)}`,
   lasts: ({ driftPpm }) => driftPpm !== undefined,
   usesDuration: ({ jump }) => jump !== undefined,
+  ignores: ({ driftPpm, jump }) => ({
+    do: driftPpm === undefined && jump === undefined && 'it needs "jump" or "driftPpm"',
+  }),
   draw: ({ random }) =>
     random.chance(0.4)
       ? { jump: random.integer(-5_000, 5_000) * US_PER_MS }

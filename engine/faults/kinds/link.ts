@@ -39,6 +39,7 @@ export const link: NetworkFaultKind<LinkFault> = {
   },
   lasts: () => true,
   ignores: ({ rule }, { hasDatagrams }) => ({
+    do: Object.keys(definedFields(rule)).length === 0 && 'its "rule" is empty',
     'rule.duplicate': !hasDatagrams && rule.duplicate !== 0 && 'a connection never duplicates a message',
   }),
   draw: ({ random, target, types }) => ({

@@ -1,17 +1,19 @@
 import type { NodeFaultKind } from '../fault-kind.js';
 
-/** Starts a standby or stopped node. With `for`, it is stopped afterwards. */
+/** Starts a standby or stopped node. With `for`, it is stopped afterwards, unless it was already running. */
 export const start: NodeFaultKind = {
   family: 'membership',
   fields: {},
   caption: null,
   repairs: true,
   usesDuration: () => true,
+  nothingToUndo: 'its target was already running',
   undoes: (_, earlier) => earlier.do === 'stop' || earlier.do === 'crash' || earlier.do === 'failover',
-  begin(_, node, event, { lifecycle, nodes }) {
+  begin(_, node, event, { lifecycle, nodes, rules }) {
+    const wasUp = nodes.isUp(node);
     // A node that is still running may have a shutdown ahead.
-    if (!nodes.isUp(node)) lifecycle.outages.forget(node, ['crash', 'shutdown']);
+    if (!wasUp) lifecycle.outages.forget(node, ['crash', 'shutdown']);
     lifecycle.join(node, event);
-    return (end) => void lifecycle.leave(node, end);
+    return wasUp && rules.exactFaults ? null : (end) => void lifecycle.leave(node, end);
   },
 };

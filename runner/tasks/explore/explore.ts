@@ -98,7 +98,9 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
     const source = { ...(await sourceOf(target, options, task)), allowsDeadlock: options.deadlock === false };
     checkFolder(out);
     mkdirSync(out, { recursive: true });
-    const name = joinPath(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);
+    // A path such as ../store.yaml would give a leading dash, which commands read as an option.
+    const stem = namePart([target, source.bug ?? []].flat().join(' ')).replace(/^-+/, '');
+    const name = joinPath(out, `${stem}-explored`);
     const end = new Deadline(timeMs);
     const deadline = isSeries(options) ? new Deadline((1 - SAMPLE_FRACTION) * timeMs) : end;
     const checkpoint = findCheckpoint(name, resume);

@@ -94,26 +94,42 @@ const REPAIRS = {
 const OUTAGES = ['crash', 'shutdown', 'stop', 'pause'];
 
 /** Returns the faults that are in effect at a time, oldest first. */
-function activeAt(plan, time) {
+function activeAt(plan, time, { isStandby = false }: Partial<Cast> = {}) {
   let active = [];
+  let hasJoined = !isStandby;
+  let isDown = isStandby;
+  const updateStatus = (): void => {
+    const outages = active.filter((fault) => OUTAGES.includes(fault.do));
+    // A pause keeps a node as it is, whether up or down.
+    if (outages.length === 0) isDown = !hasJoined;
+    else if (outages.some((fault) => fault.do !== 'pause')) isDown = true;
+  };
   for (let now = 0; now <= time; now += PERIOD) {
     const ended = active.filter((fault) => fault.at + fault.for === now);
     active = active.filter((fault) => !ended.includes(fault));
     if (ended.some((fault) => fault.do === 'start')) active.push({ do: 'stop' });
+    isDown ||= ended.some((fault) => fault.do === 'upgrade');
+    updateStatus();
     const begun = plan.filter(({ at }) => at === now);
     for (const fault of begun) {
+      if (fault.do === 'start' && !isDown) continue;
       const isRepaired = (other) => REPAIRS[fault.do]?.includes(other.do) && (fault.name ?? other.name) === other.name;
-      active = active.filter((other) => !isRepaired(other));
-      if (fault.do !== 'shutdown' || fault.for !== undefined) active.push(fault);
+      active = [...active.filter((other) => !isRepaired(other)), fault];
+      hasJoined ||= fault.do === 'start';
+      // An upgrade restarts the node, which a pause delays.
+      isDown ||= fault.do === 'upgrade';
+      updateStatus();
     }
+    active = active.filter((fault) => fault.do !== 'shutdown' || fault.for !== undefined);
     // The operator stops the old member after a round trip.
     if (begun.some((fault) => fault.do === 'replace')) active.push({ do: 'stop' });
+    updateStatus();
   }
   return active;
 }
 
 function expectedAt(plan, time, cast) {
-  const active = activeAt(plan, time);
+  const active = activeAt(plan, time, cast);
   const ofKind = (kind) => active.filter((fault) => fault.do === kind);
   const rule = Object.assign({ latency: { constant: LATENCY } }, ...ofKind('link').map((fault) => fault.rule));
   const hasJoined = !cast.isStandby || plan.some((fault) => fault.do === 'start' && fault.at <= time);

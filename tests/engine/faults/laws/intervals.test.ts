@@ -105,6 +105,21 @@ describe('adjacent outages', () => {
   });
 });
 
+describe('the end of a start', () => {
+  const start = { do: 'start', target: 'n1', at: ms(200), for: ms(200) };
+  const runsAfterwards = (more = {}): boolean =>
+    observe({ protocol: witness, nodes: 2 }, [start], more).some(({ what, time }) => what === 'tick' && time > ms(600));
+
+  it('stops a node only if the start found it down', () => {
+    expect(runsAfterwards()).toBe(true);
+    expect(runsAfterwards({ standby: ['n1'] })).toBe(false);
+  });
+
+  it('also stops a node that was already running in runtime version 9', () => {
+    expect(runsAfterwards({ runtimeVersion: 9 })).toBe(false);
+  });
+});
+
 it('the law notices the faults of runtime version 9', () => {
   const plan = [
     { do: 'crash', target: 'n1', at: ms(200), for: ms(400) },

@@ -14,8 +14,8 @@ import { multiRegister, transactionalRegister } from './several-registers.js';
 import { uniqueIds } from './unique-ids.js';
 import { writeOnce } from './write-once.js';
 
-/** The built-in models. */
-export const models: readonly AnyModel[] = Object.freeze([
+/** The built-in models. Later releases may add to the end. */
+export const builtInModels: readonly AnyModel[] = Object.freeze([
   register,
   casRegister,
   multiRegister,
@@ -38,6 +38,9 @@ export const models: readonly AnyModel[] = Object.freeze([
   writeOnce,
 ]);
 
+/** @deprecated Use `builtInModels`. This list never grows, because programs may rely on its entries. */
+export const models: readonly AnyModel[] = Object.freeze(builtInModels.slice(0, builtInModels.indexOf(exchanger) + 1));
+
 /** Thrown when a name does not refer to a model. */
 export class UnknownModelError extends CheckError {
   override readonly name = 'UnknownModelError';
@@ -45,7 +48,7 @@ export class UnknownModelError extends CheckError {
   readonly hint: string;
 
   constructor(given: string, others: readonly string[] = []) {
-    const names = [...models.map((model) => model.name), ...others];
+    const names = [...builtInModels.map((model) => model.name), ...others];
     super(`unknown model '${given}'; expected ${names.join(', ')}`);
     const near = nearestName(given, names);
     this.hint = near === undefined ? 'Run splitbrain list to see the models.' : `Did you mean ${near}?`;
@@ -61,7 +64,7 @@ export class UnknownModelError extends CheckError {
 export function modelNamed(name: string, others?: readonly string[]): AnyModel {
   const permits = /^semaphore:([1-9]\d{0,8})$/.exec(name)?.[1];
   if (permits !== undefined) return semaphoreOf(Number(permits));
-  const model = models.find((one) => one.name === name);
+  const model = builtInModels.find((one) => one.name === name);
   if (model === undefined) throw new UnknownModelError(name, others);
   return model;
 }

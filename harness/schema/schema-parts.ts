@@ -145,3 +145,11 @@ export const linkRule = {
 export const types = z.array(name).optional().describe('Applies only to messages of these types');
 
 export const runtimeVersion = z.literal(versionsOf('runtimeVersion')).optional();
+
+/** The schema of a field that holds a string or a user's code. JSON Schemas have only the string. */
+export function ownCode<Code>(
+  isCode: (value: unknown) => boolean,
+  what: string,
+): z.ZodUnion<[typeof name, z.ZodCustom<Code, Code>]> {
+  return z.union([name, z.custom<Code>(isCode, `expected ${what}`)]);
+}

@@ -1,4 +1,4 @@
-import { CUT_DURATION } from '../../scenarios/cap/cap-run.js';
+import { CUT_DURATION } from '../../scenarios/cap/cuts.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
 import { counted, durationText } from './layout.js';
 

@@ -10,7 +10,7 @@ import {
   type SimulationInput,
 } from '../../engine/index.js';
 import { availability, type Period, type PinnedOperation, pinnedOperationsOf } from './availability.js';
-import type { Cut } from './cuts.js';
+import { CUT_DURATION, type Cut } from './cuts.js';
 import type { Adding, CapStore } from './store.js';
 import type { CutOutcome } from './subject.js';
 
@@ -30,8 +30,6 @@ export const START = 1_500 * MS;
 export const CUT_AT = 4_000 * MS;
 /** The time that a store gets to adapt to the partition. Requests sent in this period are not counted. */
 export const SETTLING = 5_000 * MS;
-/** The duration of a partition. That of a protocol that is no store is longer if its service cannot be measured sooner. */
-export const CUT_DURATION = 25_000 * MS;
 export const HEAL_AT = CUT_AT + CUT_DURATION;
 export const READS_EVERY = 200 * MS;
 export const END = HEAL_AT + 10_000 * MS;

@@ -1,3 +1,8 @@
+import { US_PER_SECOND, type Micros } from '../../engine/time.js';
+
+/** The duration of a partition. That of a protocol that is no store is longer if its service cannot be measured sooner. */
+export const CUT_DURATION: Micros = 25 * US_PER_SECOND;
+
 /**
  * The kinds of partition. They are measured separately, because a store's behaviour depends on which side has the
  * majority and the leader.

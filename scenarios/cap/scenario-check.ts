@@ -5,7 +5,8 @@ import { isServed } from '../../engine/clients/is-served.js';
 import { UsageError, type History, type HistoryEvent, type RunResult, type Value } from '../../engine/index.js';
 import { inapplicableCheckError } from '../../harness/run/run.js';
 import type { Scenario } from '../../harness/schema/scenario.js';
-import { checkedPart, viewFor, type HistoryCheck } from '../../harness/check/history/history-check.js';
+import { viewFor } from '../../harness/check/history/check-view.js';
+import { checkedPart, type HistoryCheck } from '../../harness/check/history/history-check.js';
 import { historyCheckOf } from '../../harness/check/history/history-checks.js';
 import { withRetryEvidence } from '../../harness/check/history/retry-evidence.js';
 

@@ -1,7 +1,7 @@
 import {
   CheckError,
   isolationLevels,
-  models,
+  builtInModels,
   workloadOf,
   type EvidenceData,
   type IsolationLevel,
@@ -58,7 +58,7 @@ export class DroppedHistory {
       );
       return { file, models: [], levels: [...new Set([usualIsolationLevel(hasTimes), ...levels, 'all'])] };
     }
-    const fitting = models.map(({ name }) => name).filter((name) => this.fits(name));
+    const fitting = builtInModels.map(({ name }) => name).filter((name) => this.fits(name));
     if (fitting.length > 0)
       return { file, models: fitting, levels: [...new Set([...CONSISTENCY_LEVELS, ...LEVEL_NAMES]), 'all'] };
     const names = [...new Set(history.map(({ f }) => f))].slice(0, 8).join(', ');

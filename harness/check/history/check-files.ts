@@ -1,10 +1,8 @@
-import { z } from 'zod';
 import { isModel } from '../../../checkers/models/model.js';
 import { isRecord, type UnknownRecord } from '../../../collections/objects.js';
 import { UsageError } from '../../../engine/errors.js';
 import { isCodeFile } from '../../code-file.js';
 import type { Path, Problem } from '../../schema/problems.js';
-import { name } from '../../schema/schema-parts.js';
 
 /** Returns the exports of a file that a scenario names. @throws UsageError if it cannot be loaded */
 export type CodeFiles = (written: string) => UnknownRecord;
@@ -25,14 +23,6 @@ const FIELDS = Object.keys(EXPORTS) as Field[];
 
 const NO_FUNCTION = 'expected a mapping, got a function; to check the history with it, write check: { history: … }';
 const NO_LIST = 'expected a mapping, got a list; for several rules, use properties, or a function in check.history';
-
-/** The schema of a field that holds a string or a user's code. JSON Schemas have only the string. */
-export function ownCode<Code>(
-  isCode: (value: unknown) => boolean,
-  what: string,
-): z.ZodUnion<[typeof name, z.ZodCustom<Code, Code>]> {
-  return z.union([name, z.custom<Code>(isCode, `expected ${what}`)]);
-}
 
 /** Lists the files that a `check` names. It need not be valid. */
 export function filesOfCheck(check: unknown): string[] {

@@ -4,7 +4,7 @@ import {
   HistoryError,
   isolationLevels,
   modelNamed,
-  models,
+  builtInModels,
   register,
   workloadNamed,
   workloadOf,
@@ -35,12 +35,10 @@ import { signatureOfModel } from '../../../checkers/models/model.js';
 import { definedFields } from '../../../collections/maps.js';
 import { asServed } from './as-served.js';
 import { allowsUnknownStart, withUnknownStart } from './given-values.js';
-import { viewFor } from './history-check.js';
+import { refuseIfDoubtful, viewFor } from './check-view.js';
 import { gapsOf, historyLimits } from './history-limits.js';
-import { convergence } from './model-check.js';
-import { refuseIfDoubtful } from './run-history.js';
 import { fatesOf, runNoteOf, type RunNote } from './run-note.js';
-import { deadlineOf } from './workload-check.js';
+import { convergence, deadlineOf } from './settling.js';
 
 /** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
 interface Recorded<T> {
@@ -181,7 +179,7 @@ function checkByModel(read: ReadHistory, asked: Settled): CheckedView {
       : KINDS.includes(model as TransactionKind);
   if (ofTransactions) return viewed(signatureOf({}, TRANSACTION), (view) => checkAsTransactions(view, asked));
   if (model === undefined && !isEmpty(read)) {
-    const names = [...models, ...workloads].map(({ name }) => name).join(', ');
+    const names = [...builtInModels, ...workloads].map(({ name }) => name).join(', ');
     const hint = `pass --model with a file that exports a model, or with one of: ${names}`;
     throw new UsageError('model', 'no model was given for the operations', hint);
   }

@@ -6,8 +6,7 @@ import { WorkloadFindings } from '../../../checkers/workloads/workload.js';
 import { copyOf } from '../../../checkers/history/plain-values.js';
 import { UsageError, type History } from '../../../engine/index.js';
 import { excerpt } from '../../schema/problems.js';
-import { name } from '../../schema/schema-parts.js';
-import { ownCode } from './check-files.js';
+import { name, ownCode } from '../../schema/schema-parts.js';
 import { commonFields, type HistoryCheckKind } from './history-check.js';
 import { withInventedReply, withoutUpdates, withRepeatedReply, withSwappedReplies } from './history-corruptions.js';
 

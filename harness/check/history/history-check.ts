@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import type { AnyModel, Judgement, OnlineAnswer, Operation, StalenessBound } from '../../../checkers/index.js';
-import { viewOf, type ViewedHistory } from '../../../checkers/history/history-view.js';
 import type { Signature } from '../../../checkers/history/signature.js';
 import type { NodeReply } from '../../../engine/clients/request-fates.js';
 import type { FinalRead } from '../../../engine/clients/final-reads-config.js';
@@ -9,6 +8,7 @@ import type { Path, Problem } from '../../schema/problems.js';
 import { name } from '../../schema/schema-parts.js';
 import type { ServedHistory } from './as-served.js';
 import type { UpdateRemoval } from './history-corruptions.js';
+import { viewFor } from './check-view.js';
 
 /** A scenario's or a part's `check`, parsed. Other code asks it for a capability, and never looks at its settings. */
 export interface HistoryCheck {
@@ -164,12 +164,4 @@ export const REMOVALS: readonly string[] = ['dequeue', 'pop', 'extract-min'];
 /** Returns the operations that a check examines, in the form in which it reads them. */
 export function checkedPart(check: HistoryCheck, whole: History): History {
   return viewFor(check, whole).history;
-}
-
-/** Like `checkedPart`, and also returns the guesses that the conversion needed. */
-export function viewFor(
-  { leaveOut, signature, ignoreArgs }: Pick<HistoryCheck, 'leaveOut' | 'signature' | 'ignoreArgs'>,
-  whole: History,
-): ViewedHistory {
-  return viewOf(leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f)), signature, ignoreArgs);
 }

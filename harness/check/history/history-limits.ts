@@ -7,7 +7,8 @@ import { counted } from '../../../checkers/values.js';
 import type { Doubt } from '../../../checkers/history/view-doubts.js';
 import { isServed } from '../../../engine/clients/is-served.js';
 import type { History, HistoryEvent, NotChecked } from '../../../engine/index.js';
-import { viewFor, type HistoryCheck } from './history-check.js';
+import { viewFor } from './check-view.js';
+import type { HistoryCheck } from './history-check.js';
 
 /** The levels that promise nothing except within one client's session. */
 const SESSION_LEVELS = ['session', 'read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'];

@@ -15,20 +15,12 @@ import { HistoryView } from '../../../checkers/history/history-view.js';
 import { invoked, completed } from '../../../checkers/history/operation.js';
 import { isModel, isPure, signatureOfModel } from '../../../checkers/models/model.js';
 import { hasSpans } from '../../../checkers/models/steps.js';
-import { checkSingleOperations, type OperationsOptions } from '../../../checkers/verdict/check.js';
-import type { HistoryEvent, Micros, Plain } from '../../../engine/index.js';
-import { duration } from '../../schema/schema-parts.js';
+import { checkSingleOperations } from '../../../checkers/verdict/check.js';
+import type { HistoryEvent, Plain } from '../../../engine/index.js';
+import { duration, ownCode } from '../../schema/schema-parts.js';
 import { selfCheckFields } from '../../schema/self-check-schema.js';
-import { ownCode } from './check-files.js';
 import { checkLinearizability } from './run-linearizability.js';
-import {
-  commonFields,
-  REMOVALS,
-  type HistoryCheck,
-  type HistoryCheckKind,
-  type Reads,
-  type SettlingFacts,
-} from './history-check.js';
+import { commonFields, REMOVALS, type HistoryCheck, type HistoryCheckKind, type Reads } from './history-check.js';
 import {
   withInventedReply,
   withMisplacedValue,
@@ -39,6 +31,7 @@ import {
 } from './history-corruptions.js';
 import { withUnknownStart } from './given-values.js';
 import type { History } from '../../../engine/history.js';
+import { convergence } from './settling.js';
 
 const schema = z.strictObject({
   consistency: z
@@ -187,11 +180,4 @@ function readsOf({ operations, definedBy }: AnyModel): Reads {
   if (best === undefined) return { names: [], removals: [] };
   const names = [best, ...(operations[best]!.also ?? [])];
   return { names, removals: REMOVALS.includes(best) ? names : [] };
-}
-
-/** Returns the options that say from when on reads must agree. */
-export function convergence(settle: Micros | undefined, { settledAt, quietSince }: SettlingFacts): OperationsOptions {
-  if (settledAt !== undefined) return { settleUs: 0, quietSinceUs: settledAt };
-  // Replicas cannot be expected to converge while faults are active.
-  return settle === undefined || quietSince === undefined ? {} : { settleUs: settle, quietSinceUs: quietSince };
 }

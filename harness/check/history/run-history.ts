@@ -1,10 +1,10 @@
-import type { Doubt } from '../../../checkers/history/view-doubts.js';
-import { HistoryError, type Judgement } from '../../../checkers/index.js';
+import type { Judgement } from '../../../checkers/index.js';
 import type { History, Micros, ProcessId, RunResult } from '../../../engine/index.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
 import { busyFraction } from '../load/cpu-load.js';
 import { asServed } from './as-served.js';
-import { checkedPart, viewFor, type HistoryCheck, type JudgeOptions, type SettlingFacts } from './history-check.js';
+import { refuseIfDoubtful, viewFor } from './check-view.js';
+import { checkedPart, type HistoryCheck, type JudgeOptions, type SettlingFacts } from './history-check.js';
 import { quietSince } from './quiet-since.js';
 
 /**
@@ -45,12 +45,6 @@ export function checkRunHistory(
   const { judgement } = judgeWhenSettled(check, { whole, history, result, needsQuietPeriod }, { evidence, served });
   refuseIfDoubtful(doubts, judgement);
   return judgement;
-}
-
-/** @throws HistoryError if a verdict may rest on a guess of the conversion */
-export function refuseIfDoubtful(doubts: readonly Doubt[], judgement: Judgement | null): void {
-  const decisive = doubts.filter(({ isFatal }) => isFatal === true || judgement?.verdict === 'violation');
-  if (decisive.length > 0) throw new HistoryError(decisive.map(({ problem }) => problem));
 }
 
 /** One of a run's histories, before and after `checkedPart`. */

@@ -1,87 +1,47 @@
-import { z } from 'zod';
-import { decodePlain, encodePlain } from '../../../checkers/history/plain-values.js';
+import { decodePlain } from '../../../checkers/history/plain-values.js';
+import { isRecord } from '../../../collections/objects.js';
 import type { RequestFate, RunFates } from '../../../engine/clients/request-fates.js';
-import type { History, HistoryEvent, RunResult } from '../../../engine/index.js';
-import { hasData } from './as-served.js';
-import { checkedPart, type HistoryCheck } from './history-check.js';
-import { judgeWhenSettled } from './run-history.js';
+import type { History } from '../../../engine/index.js';
 
-const time = z.union([z.number(), z.literal(Infinity)]).optional();
-const names = z.array(z.string()).optional();
+type Guard<T> = (value: unknown) => value is T;
 
-/** Everything beyond its events that the check of a run has used. Indices are those of invocations. */
-const noteSchema = z.object({
-  /** Marks the field as ours, because another tool's history may have one with its name. */
-  by: z.literal('splitbrain'),
-  model: z.string().optional(),
-  consistency: z.string().optional(),
-  isTransactional: z.boolean().optional(),
-  staleness: z.object({ versions: z.number().optional(), us: z.number().optional() }).optional(),
-  given: names,
-  leaveOut: names,
-  ignoreArgs: names,
-  settle: time,
-  settledAt: time,
-  quietSince: time,
-  neverArrived: z.array(z.int()).optional(),
-  lostReplies: z.array(z.tuple([z.int(), z.unknown()])).optional(),
-});
+const isText = (value: unknown): value is string => typeof value === 'string';
+const isNumber = (value: unknown): value is number => typeof value === 'number';
+const isLostReply = (value: unknown): value is [number, unknown] => Array.isArray(value) && isNumber(value[0]);
+const listOf =
+  <T>(isItem: Guard<T>): Guard<T[]> =>
+  (value): value is T[] =>
+    Array.isArray(value) && value.every(isItem);
+
+/**
+ * Everything beyond its events that the check of a run has used. Indices are those of invocations. This is no schema,
+ * because loading the library for schemas would slow the start of `check`.
+ */
+const FIELDS = {
+  model: isText,
+  consistency: isText,
+  isTransactional: (value: unknown): value is boolean => typeof value === 'boolean',
+  staleness: (value: unknown): value is { versions?: number; us?: number } =>
+    isRecord(value) && Object.values(value).every(isNumber),
+  given: listOf(isText),
+  leaveOut: listOf(isText),
+  ignoreArgs: listOf(isText),
+  settle: isNumber,
+  settledAt: isNumber,
+  quietSince: isNumber,
+  neverArrived: listOf(isNumber),
+  lostReplies: listOf(isLostReply),
+};
 
 /** The field `run` of a history file's first event, with which the command `check` gives the verdict of the run. */
-export type RunNote = z.output<typeof noteSchema>;
+export type RunNote = { [Field in keyof typeof FIELDS]?: (typeof FIELDS)[Field] extends Guard<infer T> ? T : never };
 
-/** The run that a history file comes from. */
-interface NotedRun {
-  readonly check: HistoryCheck | undefined;
-  readonly result: RunResult;
-  readonly needsQuietPeriod: boolean;
-}
-
-/** @param events the run's history, renumbered and with the events of the nemesis */
-export function withRunNote(events: History, { check, result, needsQuietPeriod }: NotedRun): History {
-  const [first] = events;
-  if (first === undefined) return events;
-  const settings = check && {
-    ...check.repetition,
-    leaveOut: check.leaveOut,
-    ignoreArgs: check.ignoreArgs,
-    settle: check.settle,
-  };
-  const whole = result.history;
-  const ofRun = check?.divergence !== undefined && {
-    whole,
-    history: checkedPart(check, whole),
-    result,
-    needsQuietPeriod,
-  };
-  const settling = ofRun && judgeWhenSettled(check, ofRun, { evidence: false }).settling;
-  const note = { by: 'splitbrain', ...settings, ...settling, ...unknownOutcomes(events, result) };
-  return events.with(0, { ...first, run: encodePlain(note) });
-}
-
-/** Returns what the nodes know about the operations with an unknown outcome. */
-function unknownOutcomes(events: History, { history, activity }: RunResult): Partial<RunNote> {
-  if (activity?.fates === undefined) return {};
-  const indices = events.filter(({ process }) => process !== 'nemesis').map(({ index }) => index);
-  const unanswered = new Map<HistoryEvent['process'], number>();
-  for (const { type, process, index } of history) {
-    if (type === 'invoke') unanswered.set(process, index);
-    else if (type !== 'info') unanswered.delete(process);
-  }
-  const note = { neverArrived: [] as number[], lostReplies: [] as [number, unknown][] };
-  for (const index of unanswered.values()) {
-    const { accepted, replies } = activity.fates.byInvocation.get(index)!;
-    const reply = replies.findLast(hasData);
-    if (accepted <= 0) note.neverArrived.push(indices[index]!);
-    else if (reply !== undefined) note.lostReplies.push([indices[index]!, reply.value]);
-  }
-  return note;
-}
-
-/** Returns undefined unless a run has written the history. */
+/** Returns undefined unless a run has written the history. Another tool's history may have a field with that name. */
 export function runNoteOf(history: History): RunNote | undefined {
-  const run = history[0]?.run;
-  return run === undefined ? undefined : noteSchema.safeParse(run).data;
+  const run: unknown = history[0]?.run;
+  if (!isRecord(run) || run['by'] !== 'splitbrain') return undefined;
+  const isValid = Object.entries(FIELDS).every(([field, fits]) => run[field] === undefined || fits(run[field]));
+  return isValid ? (run as RunNote) : undefined;
 }
 
 /** A file has no times for the lost replies, so they are taken to be sent last. */

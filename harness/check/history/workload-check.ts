@@ -3,13 +3,14 @@ import type { Operation } from '../../../checkers/index.js';
 import { definedFields } from '../../../collections/maps.js';
 import { checkWorkload } from '../../../checkers/verdict/check.js';
 import { workloadNamed, workloads } from '../../../checkers/workloads/registry.js';
-import type { History, Micros } from '../../../engine/index.js';
+import type { History } from '../../../engine/index.js';
 import { duration, name } from '../../schema/schema-parts.js';
 import { unknownName } from '../../schema/unknown-name.js';
 import { hasData } from './as-served.js';
-import { commonFields, REMOVALS, type HistoryCheckKind, type SettlingFacts } from './history-check.js';
+import { commonFields, REMOVALS, type HistoryCheckKind } from './history-check.js';
 import { withBrokenWatch, withLostReply, withoutUpdates, withTornRead } from './history-corruptions.js';
 import { quietSince } from './quiet-since.js';
+import { deadlineOf } from './settling.js';
 
 const schema = z.strictObject({
   workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
@@ -74,11 +75,3 @@ export const workloadCheck: HistoryCheckKind<typeof schema> = {
     };
   },
 };
-
-/** Returns the time from which the reads of a workload are final, if it is known. */
-export function deadlineOf(
-  settle: Micros | undefined,
-  { settledAt, quietSince: from }: SettlingFacts,
-): Micros | undefined {
-  return settledAt ?? (settle === undefined || from === undefined ? undefined : from + settle);
-}

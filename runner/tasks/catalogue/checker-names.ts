@@ -1,7 +1,7 @@
-import { consistencyLevels, isolationLevels, models, workloads } from '../../../checkers/index.js';
+import { consistencyLevels, isolationLevels, builtInModels, workloads } from '../../../checkers/index.js';
 
 /** The values accepted by `check --model`. */
-export const MODELS = [...models, ...workloads].map(({ name, summary }) => ({ name, summary }));
+export const MODELS = [...builtInModels, ...workloads].map(({ name, summary }) => ({ name, summary }));
 
 /** The values accepted by `check --consistency`. */
 export const CONSISTENCY = [

@@ -98,12 +98,12 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
     const source = { ...(await sourceOf(target, options, task)), allowsDeadlock: options.deadlock === false };
     checkFolder(out);
     mkdirSync(out, { recursive: true });
-    // A path such as ../store.yaml would give a leading dash, which commands read as an option.
-    const stem = namePart([target, source.bug ?? []].flat().join(' ')).replace(/^-+/, '');
-    const name = joinPath(out, `${stem}-explored`);
+    const stem = `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`;
+    // A path such as ../store.yaml would give the repro a leading dash, which commands read as an option.
+    const name = joinPath(out, stem.replace(/^-+/, ''));
     const end = new Deadline(timeMs);
     const deadline = isSeries(options) ? new Deadline((1 - SAMPLE_FRACTION) * timeMs) : end;
-    const checkpoint = findCheckpoint(name, resume);
+    const checkpoint = findCheckpoint(joinPath(out, stem), resume);
     const searched = await searchInTime(source, { ...checkpoint, deadline }, options, task);
     const isClean = searched.violations.length === 0 && searched.main.counterexample === undefined;
     const facts = isClean

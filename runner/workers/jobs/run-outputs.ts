@@ -22,9 +22,9 @@ import {
   type ScenarioRun,
   type Settings,
 } from '../../../harness/index.js';
-import { viewFor } from '../../../harness/check/history/history-check.js';
+import { viewFor } from '../../../harness/check/history/check-view.js';
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
-import { withRunNote } from '../../../harness/check/history/run-note.js';
+import { withRunNote } from '../../../harness/check/history/write-run-note.js';
 import { needsQuietPeriod } from '../../../harness/run/final-reads.js';
 import { previewRun } from '../../../harness/run/run.js';
 import { traceLayout } from '../../../harness/run/trace-layout.js';

@@ -3,7 +3,7 @@ import {
   casRegister,
   kv,
   linearizable,
-  models,
+  builtInModels,
   OnlineLinearizability,
   queue,
   register,
@@ -157,7 +157,7 @@ test('keeps only pending operations in memory, and gives up if there are too man
 });
 
 test('every model can be checked online', () => {
-  for (const model of models) {
+  for (const model of builtInModels) {
     const online = new OnlineLinearizability(model);
     expect(online.feed({ index: 0, time: 0, process: 0, type: 'invoke', f: 'unheard-of', value: null })).toBe('ok');
     expect(online.feed({ index: 1, time: 1, process: 0, type: 'ok', f: 'unheard-of', value: null })).toBe('gave-up');

@@ -6,7 +6,7 @@ import {
   kv,
   kvText,
   modelNamed,
-  models,
+  builtInModels,
   register,
   semaphoreOf,
   UnknownModelError,
@@ -88,7 +88,7 @@ describe("a model's declarations are true", () => {
 
 describe('models', () => {
   test('are found by name, and each has a summary', () => {
-    expect(models.map((model) => model.name)).toEqual([
+    expect(builtInModels.map((model) => model.name)).toEqual([
       'register',
       'cas-register',
       'multi-register',
@@ -110,7 +110,7 @@ describe('models', () => {
       'exchanger',
       'write-once',
     ]);
-    for (const model of models) {
+    for (const model of builtInModels) {
       expect(modelNamed(model.name)).toBe(model);
       expect(model.summary).not.toBe('');
     }

@@ -3,7 +3,7 @@ import {
   certificateFault,
   defineModel,
   linearizable,
-  models,
+  builtInModels,
   operationsOf,
   type AnyModel,
 } from '../../../checkers/index.js';
@@ -43,7 +43,9 @@ describe('one planted violation is found, by the monitor and by the search', () 
   });
 
   test('every model has planted violations', () => {
-    const without = models.filter((model) => model.name !== 'kv-text' && !planted.some((one) => one.model === model));
+    const without = builtInModels.filter(
+      (model) => model.name !== 'kv-text' && !planted.some((one) => one.model === model),
+    );
     expect(without.map((model) => model.name)).toEqual([]);
   });
 });

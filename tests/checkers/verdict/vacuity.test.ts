@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   CONSISTENCY_LEVELS,
   modelNamed,
-  models,
+  builtInModels,
   modelWith,
   workloadNamed,
   workloads,
@@ -39,7 +39,7 @@ const FAILED = 'the only write failed, so the history shows nothing about the st
 
 test('an empty history is not checked, by any model, level or workload', () => {
   const reason = 'the history has no operations';
-  for (const { name } of models) expect(ofModel(name, []), name).toBe(reason);
+  for (const { name } of builtInModels) expect(ofModel(name, []), name).toBe(reason);
   for (const level of [...CONSISTENCY_LEVELS, 'all'])
     expect(checkSingleOperations([], modelNamed('kv'), level).verdict, level).toBe('undecided');
   for (const consistency of [...LEVELS, 'all' as const])

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { models, workloads, writeJepsen, writeJsonl } from '../../../checkers/index.js';
+import { builtInModels, workloads, writeJepsen, writeJsonl } from '../../../checkers/index.js';
 import { canonical } from '../../../checkers/values.js';
 import { defineProtocol, type Plain } from '../../../engine/index.js';
 import { checkHistory } from '../../../harness/check/history/check-history.js';
 import { historyCheckOf } from '../../../harness/check/history/history-checks.js';
 import { readHistoryText } from '../../../harness/check/history/history-text.js';
-import { withRunNote } from '../../../harness/check/history/run-note.js';
+import { withRunNote } from '../../../harness/check/history/write-run-note.js';
 import { defineScenario, runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { loadBalancer } from '../../../protocols/load-balancer/protocol.js';
 import { fuzzSeed } from '../../../search/index.js';
@@ -126,12 +126,12 @@ function verdictsOfFiles({ scenario, result }: ScenarioRun): string[] {
 }
 
 it('has a row for every model and workload', () => {
-  expect(Object.keys(ROWS.models).sort()).toEqual(models.map(({ name }) => name).sort());
+  expect(Object.keys(ROWS.models).sort()).toEqual(builtInModels.map(({ name }) => name).sort());
   expect(Object.keys(ROWS.workloads).sort()).toEqual(workloads.map(({ name }) => name).sort());
 });
 
 it('every built-in model and workload declares what it reads', () => {
-  const rules = models.flatMap(({ name, operations }) =>
+  const rules = builtInModels.flatMap(({ name, operations }) =>
     Object.entries(operations).map(([f, rule]) => ({ name, f, rule })),
   );
   expect(rules.filter(({ rule }) => rule.signature === undefined)).toEqual([]);

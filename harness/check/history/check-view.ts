@@ -1,0 +1,19 @@
+import { viewOf, type ViewedHistory } from '../../../checkers/history/history-view.js';
+import type { Doubt } from '../../../checkers/history/view-doubts.js';
+import { HistoryError, type Judgement } from '../../../checkers/index.js';
+import type { History } from '../../../engine/index.js';
+import type { HistoryCheck } from './history-check.js';
+
+/** Returns the operations that a check examines, in its form, and the guesses that the conversion needed. */
+export function viewFor(
+  { leaveOut, signature, ignoreArgs }: Pick<HistoryCheck, 'leaveOut' | 'signature' | 'ignoreArgs'>,
+  whole: History,
+): ViewedHistory {
+  return viewOf(leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f)), signature, ignoreArgs);
+}
+
+/** @throws HistoryError if a verdict may rest on a guess of the conversion */
+export function refuseIfDoubtful(doubts: readonly Doubt[], judgement: Judgement | null): void {
+  const decisive = doubts.filter(({ isFatal }) => isFatal === true || judgement?.verdict === 'violation');
+  if (decisive.length > 0) throw new HistoryError(decisive.map(({ problem }) => problem));
+}

@@ -76,7 +76,6 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   },
   addedRequests: ['newKey', 'beginNamed'],
   onRequest: {
-    newKey: (node, { ref }) => node.reply(ref, ref),
     begin: (node, { ref, args }) => begin(node, ref, args.no ?? null),
     beginNamed: (node, { ref, args }) => begin(node, ref, args.no ?? null, args.key),
     outcome(node, { ref, args }) {
@@ -84,6 +83,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
       const state = (txn === undefined ? undefined : findRecord(node, txn))?.state ?? 'unknown';
       node.reply(ref, state === 'start' || state === 'yes' ? 'undecided' : state);
     },
+    newKey: (node, { ref }) => node.reply(ref, ref),
   },
 
   onMessage: {

@@ -53,7 +53,7 @@ until: 8s
   expect(stdout).toMatch(/a second message with body.order 22[^]*digest 9d195f6c2027126a/);
 });
 
-const RECORDED_RUNTIME = /,"runtimeVersion":\d,"unrecordedRuntime":\d/;
+const RECORDED_RUNTIME = /,"runtimeVersion":\d+,"unrecordedRuntime":\d+/;
 
 test('a campaign that records no runtime version continues to call services', async () => {
   place.write('idle.mjs', 'export const get = (_, { host }) => splitbrain.mark(host);');

@@ -3,6 +3,10 @@
  * directly from the modules that define them.
  */
 
+import { exchanger } from './models/interval-sequential.js';
+import type { AnyModel } from './models/model.js';
+import { builtInModels } from './models/registry.js';
+
 export type { Standpoint } from './linearizability/frontier-summary.js';
 export { weakIsolation, type WeakIsolationResult } from './transactions/weak-isolation.js';
 export {
@@ -43,3 +47,6 @@ export {
   /** @deprecated Use `transactions`, which returns a verdict for the requested level. */
   breaks,
 } from './transactions/transactions.js';
+
+/** @deprecated Use `builtInModels`. This list never grows, because programs may rely on its entries. */
+export const models: readonly AnyModel[] = Object.freeze(builtInModels.slice(0, builtInModels.indexOf(exchanger) + 1));

@@ -25,7 +25,7 @@ export {
   type ModelOptions,
   type OperationRule,
 } from './models/model.js';
-export { builtInModels, modelNamed, models, UnknownModelError } from './models/registry.js';
+export { builtInModels, modelNamed, UnknownModelError } from './models/registry.js';
 export { appendList } from './models/append-list.js';
 export { priorityQueue, queue, stack } from './models/containers.js';
 export { counter } from './models/counter.js';

@@ -38,9 +38,6 @@ export const builtInModels: readonly AnyModel[] = Object.freeze([
   writeOnce,
 ]);
 
-/** @deprecated Use `builtInModels`. This list never grows, because programs may rely on its entries. */
-export const models: readonly AnyModel[] = Object.freeze(builtInModels.slice(0, builtInModels.indexOf(exchanger) + 1));
-
 /** Thrown when a name does not refer to a model. */
 export class UnknownModelError extends CheckError {
   override readonly name = 'UnknownModelError';

@@ -1,14 +1,18 @@
 import { viewOf, type ViewedHistory } from '../../../checkers/history/history-view.js';
+import type { Signature } from '../../../checkers/history/signature.js';
 import type { Doubt } from '../../../checkers/history/view-doubts.js';
 import { HistoryError, type Judgement } from '../../../checkers/index.js';
 import type { History } from '../../../engine/index.js';
-import type { HistoryCheck } from './history-check.js';
+
+/** The settings by which a check reads a history. */
+interface Reading {
+  readonly leaveOut: readonly string[];
+  readonly signature: Signature;
+  readonly ignoreArgs: readonly string[];
+}
 
 /** Returns the operations that a check examines, in its form, and the guesses that the conversion needed. */
-export function viewFor(
-  { leaveOut, signature, ignoreArgs }: Pick<HistoryCheck, 'leaveOut' | 'signature' | 'ignoreArgs'>,
-  whole: History,
-): ViewedHistory {
+export function viewFor({ leaveOut, signature, ignoreArgs }: Reading, whole: History): ViewedHistory {
   return viewOf(leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f)), signature, ignoreArgs);
 }
 

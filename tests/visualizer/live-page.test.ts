@@ -309,7 +309,9 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await card.click();
     await expect.poll(() => page.locator('h1').innerText()).toBe('Two Generals: Lossy messengers');
     await page.keyboard.press('End');
-    await expect.poll(() => page.url()).toMatch(/#scenario=two-generals\/lossy-messengers&seed=1&view=stage&at=[1-9]/);
+    await expect
+      .poll(() => page.url())
+      .toMatch(/#scenario=two-generals\/lossy-messengers&seed=1&runtimeVersion=10&view=stage&at=[1-9]/);
     const [address, instant] = [page.url(), await page.locator('.clock').innerText()];
     await page.goto('about:blank');
     await page.goto(address);

@@ -74,6 +74,8 @@ async function pageChunks(): Promise<readonly OutputChunk[]> {
       format: 'cjs',
       exports: 'named',
       minify: true,
+      // No bundler reads this code again.
+      comments: { annotation: false },
       chunkFileNames: '[name].js',
       codeSplitting: { groups: [{ name: 'start-up', tags: ['$initial'] }] },
     },

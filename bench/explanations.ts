@@ -9,7 +9,6 @@ import { loadScenario } from '../host/input/loading/load.js';
 import { loadOnce } from '../host/input/loading/loaded-scenarios.js';
 import { inMacrotask } from '../programs/index.js';
 import { exitWithUsage, positiveOption, print, progress, settingsOrUsage } from './terminal/command-line.js';
-import { STORAGE_HELD_OUT_DRAFTS, STORAGE_TUNING_DRAFTS } from './first-drafts/drafts.js';
 import { decisiveEditStep, editedLibrary, libraryBugsIn, type LibraryBug } from './explanations/library-bugs.js';
 import { groupOf, groupOfDraft, groupsNamed, plantedBugsIn, type PlantedBug } from './explanations/planted-bugs.js';
 import { scoreOf, type Score, type ScoredSuspect } from './explanations/score.js';
@@ -18,12 +17,6 @@ import { witnessRepro } from './explanations/witness-repro.js';
 
 const USAGE = `usage: npm run bench -- explanations [catalogue | library | PROTOCOL | FOLDER …]
   [--only tuning|held-out] [--bug NAME] [--repros .splitbrain/explanations] [--seconds 3] [--json]`;
-
-/** A frozen planner finds the same failures in every release, so that only the explainer moves the results. */
-const swarmSettings = { 'swarm.planner': '6' };
-/** Earlier planners do not draw the faults that the storage protocols claim to tolerate. */
-const STORAGE_SETTINGS = { 'swarm.planner': '10' };
-const STORAGE_DRAFTS = [...STORAGE_TUNING_DRAFTS, ...STORAGE_HELD_OUT_DRAFTS];
 
 interface Measurement extends Partial<Score> {
   /** The event at which the failure last needs the bug. Null if no failure that needs it was found. */
@@ -64,8 +57,7 @@ async function measure(planted: PlantedBug | LibraryBug): Promise<Row> {
 }
 
 async function measureHandlers(planted: PlantedBug, stem: string): Promise<Measurement> {
-  const settings = STORAGE_DRAFTS.includes(planted.protocol) ? STORAGE_SETTINGS : swarmSettings;
-  const found = await shrunkRepro({ ...planted, swarmSettings: settings }, `${stem}.json`, options.seconds);
+  const found = await shrunkRepro(planted, `${stem}.json`, options.seconds);
   const repro = found ?? (await witnessRepro(planted));
   if (repro === null) return { step: null };
   const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, loadScenario);
@@ -76,7 +68,7 @@ async function measureHandlers(planted: PlantedBug, stem: string): Promise<Measu
 
 async function measureLibrary(planted: LibraryBug, stem: string): Promise<Measurement> {
   const scenario = await editedLibrary(planted, planted.edit.wrong, stem);
-  const repro = await shrunkRepro({ scenarios: [scenario], swarmSettings }, `${stem}.json`, options.seconds);
+  const repro = await shrunkRepro({ scenarios: [scenario] }, `${stem}.json`, options.seconds);
   if (repro === null) return { step: null };
   const step = await decisiveEditStep(planted, repro, `${stem}.switched`);
   return { step, ...(step !== null && (await inMacrotask(() => scoreOf(scenario, repro, step)))) };

@@ -14,8 +14,7 @@ import { print, progress, settingsOrUsage } from './terminal/command-line.js';
 import { table } from './terminal/report.js';
 import { timedCommand } from './timing/timed-command.js';
 
-const USAGE =
-  'usage: npm run bench -- reports [SET | PROTOCOL …] [--checkout DIR]… [--planner N] [--out .splitbrain/reports]';
+const USAGE = 'usage: npm run bench -- reports [SET | PROTOCOL …] [--checkout DIR]…  [--out .splitbrain/reports]';
 const SLOWEST_FRACTION = 0.1;
 
 interface Failure {
@@ -67,7 +66,7 @@ function measure({ draft, bug, seed }: Failure, checkout: string): Measurement {
   const folder = join(options.out, basename(checkout), `${draft}.${bug}`);
   return stored(folder, () => {
     progress(`${basename(checkout)}: ${draft} ${bug}`);
-    const seedFlags = ['--seed', seed, '--runs', '1', '--set', `swarm.planner=${options.planner}`];
+    const seedFlags = ['--seed', seed, '--runs', '1'];
     const words = [scenarioFileOf(draft), '--bug', bug, ...seedFlags, '--workers', '1', '--out', folder];
     const search = timedCommand(checkout, checkout, ['fuzz', '--no-shrink', '--json', ...words]);
     const whole = timedCommand(checkout, checkout, ['fuzz', ...words]);

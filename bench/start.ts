@@ -16,8 +16,7 @@ const USAGE =
   'usage: npm run bench -- start [--against DIR [--only run|readme|applications|raft|hangs|etcd|yjs] [--rounds N]]';
 const SHORT_ROUNDS = 10;
 const RUN = ['run', 'raft/leader-crash'];
-/** The planner is pinned, so that both checkouts find the same failure. */
-const README = ['fuzz', 'raft/leader-crash', '--bug', 'counts-votes-not-voters', '--set', 'swarm.planner=4'];
+const README = ['fuzz', 'raft/leader-crash', '--bug', 'counts-votes-not-voters'];
 const APPLICATIONS = [
   'bench/applications/orm.yaml',
   'bench/applications/cache.yaml',
@@ -43,17 +42,8 @@ function seconds(checkout: string, words: readonly string[]): number {
   }
 }
 
-function campaign(checkout: string, target: string, runs: number, planner = 4): number {
-  return seconds(checkout, [
-    'fuzz',
-    target,
-    '--runs',
-    `${runs}`,
-    '--set',
-    `swarm.planner=${planner}`,
-    '--keep-going',
-    '--no-shrink',
-  ]);
+function campaign(checkout: string, target: string, runs: number): number {
+  return seconds(checkout, ['fuzz', target, '--runs', `${runs}`, '--keep-going', '--no-shrink']);
 }
 
 function warmSeed(checkout: string, file: string): number {
@@ -109,9 +99,7 @@ function besideCheckout(other: string, names: readonly string[] | undefined, rou
       () => measure(ROOT),
     );
   const library = (name: string, goal: number, file: string): string[][] => [
-    compared(`${LIBRARY_SEEDS} seeds of ${name}`, goal, rounds, (checkout) =>
-      campaign(checkout, file, LIBRARY_SEEDS, 6),
-    ),
+    compared(`${LIBRARY_SEEDS} seeds of ${name}`, goal, rounds, (checkout) => campaign(checkout, file, LIBRARY_SEEDS)),
   ];
   const parts: Readonly<Record<string, () => string[][]>> = {
     run: () => [compared(RUN.join(' '), 0.6, SHORT_ROUNDS, (checkout) => seconds(checkout, RUN))],

@@ -1,7 +1,6 @@
 // Prints bugs by search strategies, with the median CPU time to the first failure: `npm run bench -- strategies`.
 import { parseArgs } from 'node:util';
 import { withSettings, type Settings } from '../harness/index.js';
-import { PLANNER_VERSION } from '../harness/versions/planner-version.js';
 import { inMacrotask } from '../programs/index.js';
 import { timeToFailure, type BenchmarkHost, type RunSeed } from '../analysis/search/benchmark/time-to-failure.js';
 import { fuzzSeed } from '../analysis/search/fuzz/fuzz-seed.js';
@@ -51,11 +50,8 @@ const host: BenchmarkHost = {
 
 /** Each campaign has its own copy of the scenario, so that it pays for its own profiling runs. */
 async function campaign(subject: Subject, strategy: string, prefix: string, seconds: number): Promise<number> {
-  const settings: Settings = {
-    'swarm.planner': String(PLANNER_VERSION),
-    ...(strategy !== PORTFOLIO && { 'swarm.strategies': strategy }),
-  };
-  const scenario = withSettings(subject.scenario, settings);
+  const settings: Settings = strategy === PORTFOLIO ? {} : { 'swarm.strategies': strategy };
+  const scenario = { ...withSettings(subject.scenario, settings) };
   const credited = [strategy, ...FOLLOW_UPS.map(({ name }) => name)];
   const run: RunSeed = (index) => {
     const outcome = fuzzSeed(scenario, `${prefix}-${index + 1}`, {

@@ -158,5 +158,3 @@ export type { Breach, Judged, Judgement, JudgementReport } from './verdict/judge
 // Budgets and errors, shared by all checkers.
 export { DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from './budget.js';
 export { CheckError } from './check-error.js';
-
-export * from './deprecated.js';

@@ -203,7 +203,7 @@ export function checkAction(action: { readonly do: string }, what: string): void
   const kind = kindOf(action);
   const values: Readonly<Record<string, unknown>> = action;
   if ('begin' in kind && (values['target'] === undefined) === (values['whom'] === undefined)) {
-    const problem = values['target'] === undefined ? '"target" is missing' : '"whom" is an older name for "target"';
+    const problem = values['target'] === undefined ? '"target" is missing' : 'it has both "target" and "whom"';
     throw new UsageError('fault-plan', `${what}: ${problem}`, "select the nodes once, as in target: 'n1'");
   }
   if (values['for'] !== undefined) checkTime(values['for'], 'fault-plan', `${what}, "for"`);

@@ -10,7 +10,6 @@ import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';
 import type { DocumentObserver } from './programs/document-observer.js';
-import type { RuntimeVersion } from './programs/runtime-version.js';
 import type { AnyProtocol } from './protocol/protocol.js';
 import type { CodeUse, ProbedLine, StackFrame, StuckLine } from '../base/stack-frames.js';
 import type { Micros } from './time.js';
@@ -219,8 +218,6 @@ export interface SimulationConfig {
    * Disables the planted bug after the step that contains the event with this id. By default, the bug stays enabled.
    */
   readonly bugUntil?: number;
-  /** The version of the rules by which a run proceeds. Default: the latest. */
-  readonly runtimeVersion?: RuntimeVersion;
   /**
    * Keeps the result of every operation, for a comparison with other runs.
    *
@@ -277,8 +274,6 @@ export interface SimulationConfig {
   readonly budget?: Budget;
   /** Default `direct`. */
   readonly executionMode?: ExecutionMode;
-  /** @deprecated Use `executionMode`. */
-  readonly speed?: ExecutionMode;
   /** How much to record in `RunResult.trace`. Default `off`. */
   readonly trace?: TraceLevel;
   /**
@@ -313,26 +308,6 @@ export interface SimulationConfig {
   readonly interventions?: readonly Intervention[];
   /** Continues the run after a violation. Default false. */
   readonly continueAfterViolation?: boolean;
-  /**
-   * The violation messages stored in a trace from an early release, in order. Early releases included these messages in
-   * the digest. If this field is set, the run computes the digest the same way, so that `replay` can still verify such
-   * a trace.
-   *
-   * @internal
-   */
-  readonly legacyMessages?: readonly string[];
-  /**
-   * Turns off the rule `slowMessages`, for the seeds of a planner that was released without it.
-   *
-   * @internal
-   */
-  readonly slowNodesSendAtOnce?: boolean;
-  /**
-   * Turns off the rule `clientsSkipSpares`, for the same reason.
-   *
-   * @internal
-   */
-  readonly clientsCallSpares?: boolean;
   /**
    * The period that the `total` of each part covers. Default: from 0 to `until`.
    *

@@ -164,7 +164,6 @@ export { clone } from './content/clone.js';
 export { fromJson, toJson } from './content/plain.js';
 export { happenedBefore, vectorClocks, type VectorClock } from './trace/vector-clock.js';
 
-export * from './deprecated.js';
 export type { ReplicaPosition } from './protocol/position.js';
 export type { ClusterConfiguration, LogEntryId } from './protocol/configuration.js';
 export type { ChangeRequest, MembershipConfig } from './membership/membership-config.js';

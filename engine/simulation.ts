@@ -220,16 +220,6 @@ export class Simulation {
     return this.travel?.branches ?? [];
   }
 
-  /** @deprecated Use `branch`. */
-  get future(): RunBranch | null {
-    return this.branch;
-  }
-
-  /** @deprecated Use `branches`. */
-  get futures(): readonly RunBranch[] {
-    return this.branches;
-  }
-
   // Inspection. These members do not change the run.
 
   /** A read-only view of the current state of all nodes. */

@@ -50,5 +50,3 @@ export {
   type Table,
 } from './experiment/experiment.js';
 export type { BarChart, Chart, ChartAxis, ChartValue, LineChart } from './experiment/chart.js';
-
-export * from './deprecated.js';

@@ -92,7 +92,7 @@ function dryRun(line: string, start: Pick<CommandContext, 'project' | 'base' | '
   const files = new PreviewFiles();
   const execution = runLine(
     line,
-    { ...start, cwd: WORKING_DIRECTORY, outputs: { 1: 1, 2: 2 }, isLast: true, hasExactShell: true, scripts: [] },
+    { ...start, cwd: WORKING_DIRECTORY, outputs: { 1: 1, 2: 2 }, isLast: true, scripts: [] },
     {
       onlyLogs: true,
       print() {},

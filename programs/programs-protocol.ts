@@ -10,7 +10,6 @@ import {
   type Role,
 } from '../engine/index.js';
 import { UNKNOWN_ROLE, ANY_MESSAGE, ANY_PORT, type Machine, type Packet } from '../engine/programs/operating-system.js';
-import type { RuntimeVersion } from '../engine/programs/runtime-version.js';
 import type { NodeKind } from '../engine/protocol/node-kind.js';
 import { consensusChecks } from './consensus-checks.js';
 import { convergenceChecks } from './convergence/convergence-checks.js';
@@ -117,7 +116,7 @@ export function programsProtocol<State extends object>(
         return nodes.filter((node, i) => upstreams[i] !== undefined || upstreams.includes(node));
       },
       ...((table.recording !== undefined || table.all.some((program) => 'prepare' in program)) && {
-        prepare: (machine, version) => prepare(definition as ProgramsDefinition, table, machine, version),
+        prepare: (machine) => prepare(definition as ProgramsDefinition, table, machine),
       }),
       client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, table)),
     } satisfies NodeKind,
@@ -141,12 +140,7 @@ export function programsProtocol<State extends object>(
   return defineProtocol<ProgramsShape<State>>(protocol as never);
 }
 
-function prepare(
-  definition: ProgramsDefinition,
-  table: ProgramTable,
-  machine: Machine,
-  runtimeVersion: RuntimeVersion | undefined,
-): void {
+function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine): void {
   const { name: node } = machine;
   const { extension } = table;
   const env = machine.options() as Preparation['env'];
@@ -155,7 +149,6 @@ function prepare(
     node,
     env,
     recorded,
-    runtimeVersion,
     programs: new Map(machine.members().map((name) => [name, table.programOf(name)])),
     simulate(server, command, defaults) {
       // A service that needs a preparation of its own could depend on this one.

@@ -1,5 +1,4 @@
 import type { FaultModel, Invariant } from '../engine/index.js';
-import type { RuntimeVersion } from '../engine/programs/runtime-version.js';
 import type { DeviceClass, Host } from './system/host.js';
 import type { SimulatedProcess } from './javascript/process/simulated-process.js';
 import type { BuiltInProgram } from './program.js';
@@ -71,7 +70,6 @@ export interface Preparation {
   readonly node: string;
   readonly env: Environment;
   readonly recorded: RecordedState | undefined;
-  readonly runtimeVersion: RuntimeVersion | undefined;
   /** The programs of all nodes. */
   readonly programs: ReadonlyMap<string, StartableProgram>;
   /**

@@ -48,7 +48,7 @@ export function scenarioNamed(name: string): Scenario | Experiment {
   if (found !== undefined) return found;
   const [protocol = ''] = name.split('/');
   const behind = FRONT_PARTS.find((front) => name === genericName(protocol, front));
-  const generic = name === genericName(protocol, behind) ? genericScenario(protocol, {}, behind) : null;
+  const generic = name === genericName(protocol, behind) ? genericScenario(protocol, behind) : null;
   if (generic !== null) return generic;
   const names = definitions.map((definition) => definition.name);
   throw new UsageError('unknown-scenario', `unknown scenario ${JSON.stringify(name)}`, hintFor(name, names));

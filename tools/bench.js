@@ -21,7 +21,6 @@ const BENCHMARKS = {
   'first-drafts': { measures: 'how often a default campaign finds the bugs of the benchmark protocols' },
   spellings: { measures: 'the bugs that a campaign still reports after a harmless edit of the scenario' },
   weights: { measures: "each strategy's failures per CPU second, and whether other weights would find more bugs" },
-  planners: { measures: 'the bugs that each planner finds in the same CPU time' },
   invariants: { measures: 'the slips in invariants that a campaign notices, and the cost of that', runsSource: true },
   explanations: { measures: 'how often the report of a failure shows the faulty step and line' },
   stalls: { measures: 'how often the report of a stall names the blocking field or the loop' },

@@ -35,8 +35,8 @@ function listedExports(file) {
 }
 
 /**
- * The bundler writes a new export list for each entry point, which lacks the `@deprecated` comments and the `type`
- * modifiers of the original lists. Without its modifier, a class that is only a type would seem to exist at run time.
+ * The bundler writes a new export list for each entry point, which lacks the comments and the `type` modifiers of the
+ * original lists. Without its modifier, a class that is only a type would seem to exist at run time.
  * @type {import('rolldown').Plugin}
  */
 const restoreExportLists = {

@@ -9,7 +9,7 @@ export const folderOrder = {
     'membership', 'network', 'byzantine', 'faults', 'election', 'control', 'clients', 'parts', 'bridge', 'kernel',
   ],
   harness: [
-    'wording', 'versions', 'faults', 'load', 'fields', 'history', 'schema', 'swarm', 'description', 'liveness', 'check',
+    'wording', 'stored', 'faults', 'load', 'fields', 'history', 'schema', 'swarm', 'description', 'liveness', 'check',
     'instances', 'warnings', 'run', 'timeline', 'experiment', 'reach', 'judge', 'script', 'model-trace',
   ],
   visualizer: [

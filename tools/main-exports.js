@@ -1,5 +1,5 @@
-// The typedoc plugin that divides each page of the API reference into main, advanced and deprecated exports. The main
-// ones are those on docs/reference/api.md.
+// The typedoc plugin that divides each page of the API reference into main and advanced exports. The main ones are
+// those on docs/reference/api.md.
 
 import { readFileSync } from 'node:fs';
 
@@ -20,8 +20,7 @@ export async function load(app) {
     for (const { name: path, children = [] } of project.children ?? []) {
       if (!path.startsWith('splitbrain')) continue;
       for (const exported of children) {
-        const other = exported.isDeprecated() ? 'Deprecated' : 'Advanced';
-        const text = main.has(`${path} ${exported.name.toLowerCase()}`) ? 'Main exports' : other;
+        const text = main.has(`${path} ${exported.name.toLowerCase()}`) ? 'Main exports' : 'Advanced';
         // A function's comment belongs to its signature.
         const commented = exported.comment ? exported : (exported.signatures?.[0] ?? exported);
         (commented.comment ??= new Comment()).blockTags.push(new CommentTag('@group', [{ kind: 'text', text }]));

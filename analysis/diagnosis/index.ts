@@ -24,5 +24,3 @@ export { mermaidOf } from './explain/mermaid.js';
 export { neededParts, type Needed } from './explain/needed.js';
 export { sufficientSets, type SufficientSet } from './explain/sufficient.js';
 export { turningPoint, type FailingShare, type TurningPoint } from './explain/turning-point.js';
-
-export * from './deprecated.js';

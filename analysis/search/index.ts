@@ -7,5 +7,3 @@ export type { FaultOutcome, FaultTotals } from './fuzz/fault-tally.js';
 export { verifyScenario, type Difference, type Poison, type VerifyResult } from './fuzz/verify.js';
 export type { WarnedRuns } from './fuzz/warned-runs.js';
 export type { CellRun, MatrixCell, RequestMatrix } from './fuzz/request-matrix.js';
-
-export * from './deprecated.js';

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { definedFields } from '../../base/maps.js';
 import { readRepro, shrink, tryRepro, writtenOut, type Repro } from '../../analysis/diagnosis/index.js';
 import { reproText } from '../../analysis/diagnosis/repro/repro-text.js';
-import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { SHRINK_RUNS } from '../../host/tasks/defaults.js';
 import { inMacrotask } from '../../base/node/macrotask.js';
 import { fuzzSeed } from '../../analysis/search/fuzz/fuzz-seed.js';
@@ -14,8 +14,6 @@ export interface BrokenSystem {
   readonly scenarios: readonly Scenario[];
   /** The planted bug to enable. Without it, the scenarios themselves are broken. */
   readonly bug?: string | undefined;
-  /** Settings of the swarm, for the scenarios that have one. */
-  readonly swarmSettings?: Settings;
 }
 
 /**
@@ -35,15 +33,11 @@ export async function shrunkRepro(planted: BrokenSystem, file: string, seconds: 
 }
 
 async function findAndShrink(system: BrokenSystem, seconds: number): Promise<Repro | null> {
-  const { bug, scenarios, swarmSettings = {} } = system;
-  const searched = scenarios.map((written) => {
-    const settings = written.swarm === undefined ? {} : swarmSettings;
-    return { scenario: withSettings(written, settings), settings };
-  });
+  const { bug, scenarios } = system;
   const isLate = deadline(seconds);
   for (let seed = 1; !isLate(); seed++) {
-    for (const { scenario, settings } of searched) {
-      const options = { settings, ...definedFields({ bug }) };
+    for (const scenario of scenarios) {
+      const options = { settings: {}, ...definedFields({ bug }) };
       const { repro, strategy } = await inMacrotask(() => fuzzSeed(scenario, String(seed), options));
       if (repro === null) continue;
       const { bug: _, ...withoutBug } = repro;

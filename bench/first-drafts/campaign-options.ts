@@ -1,28 +1,24 @@
-import { PLANNER_VERSION } from '../../harness/versions/planner-version.js';
 import { FUZZ_RUNS } from '../../analysis/search/fuzz/default-runs.js';
 import { positiveOption } from '../terminal/command-line.js';
 import { DRAFT_SETS } from './drafts.js';
 
 export interface CampaignOptions {
   readonly drafts: readonly string[];
-  readonly planner: string;
   readonly campaigns: number;
   readonly runs: number;
   readonly twins: boolean;
 }
 
 interface ParsedArguments {
-  readonly values: { planner: string; campaigns: string; runs: string; twins: boolean };
+  readonly values: { campaigns: string; runs: string; twins: boolean };
   readonly positionals: readonly string[];
 }
 
 export const CAMPAIGN_USAGE =
-  `[${Object.keys(DRAFT_SETS).join(' | ')} | PROTOCOL …] ` +
-  `[--planner ${PLANNER_VERSION}] [--campaigns 5] [--runs ${FUZZ_RUNS}] [--twins]`;
+  `[${Object.keys(DRAFT_SETS).join(' | ')} | PROTOCOL …] ` + ` [--campaigns 5] [--runs ${FUZZ_RUNS}] [--twins]`;
 
 /** The options for `parseArgs`. */
 export const CAMPAIGN_FLAGS = {
-  planner: { type: 'string', default: String(PLANNER_VERSION) },
   campaigns: { type: 'string', default: '5' },
   runs: { type: 'string', default: String(FUZZ_RUNS) },
   twins: { type: 'boolean', default: false },
@@ -39,7 +35,6 @@ export function campaignOptionsOf({ values, positionals }: ParsedArguments): Cam
   const targets = selectedNames(positionals, Object.entries(DRAFT_SETS).flat(2));
   return {
     drafts: [...new Set(targets.flatMap((target) => DRAFT_SETS[target] ?? target))],
-    planner: values.planner,
     campaigns: Math.ceil(positiveOption('campaigns', values.campaigns)),
     runs: Math.ceil(positiveOption('runs', values.runs)),
     twins: values.twins,

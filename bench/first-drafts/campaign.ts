@@ -1,4 +1,4 @@
-import { withSettings, type Scenario } from '../../harness/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { loadScenario } from '../../host/input/loading/load.js';
 import { loadOnce } from '../../host/input/loading/loaded-scenarios.js';
 import { FUZZ_RUNS } from '../../analysis/search/fuzz/default-runs.js';
@@ -42,17 +42,17 @@ export async function subjectsOfDraft(draft: string, { twins }: CampaignOptions)
 
 /** Runs the seeds of `fuzz --seed FIRST`. Each campaign has its own copy of the scenario, and so makes its own probes. */
 function runCampaign({ scenario: written, bug }: Subject, first: number, options: SeriesOptions): Campaign {
-  const settings = { 'swarm.planner': options.planner };
-  const scenario = withSettings(written, settings);
+  // Each campaign has its own copy of the scenario, so that it pays for its own profiling runs.
+  const scenario = { ...written };
   const startNs = clock.nowNs();
   let failure: SeedOutcome | undefined;
   let warning: SeedOutcome | undefined;
   const withoutBug = (seed: string): SeedOutcome | undefined =>
-    bug === undefined ? undefined : fuzzSeed(scenario, seed, { settings });
+    bug === undefined ? undefined : fuzzSeed(scenario, seed, { settings: {} });
   let runs = 0;
   while (runs < options.runs && failure === undefined) {
     const seed = String(first + runs++);
-    const outcome = fuzzSeed(scenario, seed, { settings, ...(bug && { bug }) });
+    const outcome = fuzzSeed(scenario, seed, { settings: {}, ...(bug && { bug }) });
     const isFirstWarning = warning === undefined && outcome.warnings !== undefined;
     if (outcome.verdict === 'violation') {
       if (withoutBug(seed)?.verdict !== 'violation') failure = outcome;

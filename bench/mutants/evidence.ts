@@ -15,9 +15,6 @@ export interface Evidence {
   readonly property: string;
 }
 
-/** A released planner never changes, so the stored seeds keep their plans. */
-const PLANNER: Settings = { 'swarm.planner': '9' };
-
 /** The benchmark's campaigns use lower seeds. */
 const FIRST_SEED = 1_000_001;
 
@@ -61,7 +58,7 @@ export function searchOf(
 ): (seed: number) => Evidence | undefined {
   const mutated = mutate(withClaims(written, 'none'), mutant, (node) => node.mark(SYNC_MARK));
   const marks = [...(mutated.protocol.marks ?? []), ...(mutant.kind === 'forgets' ? [] : [SYNC_MARK])];
-  const settings = { ...PLANNER, ...settingsOf(search, written) };
+  const settings = settingsOf(search, written);
   const scenario = withSettings({ ...mutated, protocol: { ...mutated.protocol, marks } }, settings);
   return (seed) => {
     const { verdict, property } = fuzzSeed(scenario, String(seed), { settings, bug: MUTANT_BUG });

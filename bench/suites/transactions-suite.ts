@@ -1,5 +1,4 @@
 import { readHistory, transactions, writeJsonl, type WeakLevel } from '../../checkers/index.js';
-import { weakIsolation } from '../../checkers/transactions/weak-isolation.js';
 import { Choices } from '../../engine/random/choices.js';
 import type { HistoryEvent, Value } from '../../engine/history.js';
 import type { BenchSuite, BenchTask } from './suites.js';
@@ -46,7 +45,7 @@ function weak(level: WeakLevel, history: readonly HistoryEvent[], operations: nu
     name: `${level}, ${operations.toLocaleString('en')} operations on registers, ${PROCESSES} clients`,
     unit: 'operation',
     run() {
-      const { verdict } = weakIsolation(history, level);
+      const { verdict } = transactions(history, { consistency: level });
       if (verdict !== 'ok') throw new Error(`expected ok for a serial history, got ${verdict}`);
       return operations;
     },

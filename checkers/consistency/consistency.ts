@@ -14,10 +14,8 @@ import {
   CONSISTENCY_LEVELS,
   consistencyNamed,
   impliesConsistency,
-  currentName,
   LEVEL_NAMES,
   type ConsistencyLevel,
-  type CurrentLevel,
 } from './levels.js';
 import type { Unjudged } from './finding.js';
 import { LevelChecker } from './level-checker.js';
@@ -111,8 +109,7 @@ export function consistency(history: History, model: AnyModel, options: Consiste
 }
 
 function checkLevels(history: History, model: AnyModel, options: ConsistencyOptions): ConsistencyResult {
-  const asked = options.levels ?? CONSISTENCY_LEVELS;
-  const levels = [...new Set(asked.map((name) => currentName(consistencyNamed(name))))];
+  const levels = [...new Set((options.levels ?? CONSISTENCY_LEVELS).map(consistencyNamed))];
   const operations = operationsOf(history);
   assertKnownOperations(model, operations);
   const clients =
@@ -121,10 +118,10 @@ function checkLevels(history: History, model: AnyModel, options: ConsistencyOpti
     readsAndWrites(model, operations, options.levels);
   const budget = { ...DEFAULT_BUDGET, ...options.budget };
   const judge = new LevelChecker(history, model, operations, clients, budget, options);
-  const verdicts = new Map<CurrentLevel, OwnVerdict>();
+  const verdicts = new Map<ConsistencyLevel, LevelVerdict>();
   // Start with the weakest level. If a level is violated, so is every stronger level, and the same minimal evidence
   // applies.
-  for (const level of [...new Set(LEVEL_NAMES.map(currentName))].reverse()) {
+  for (const level of LEVEL_NAMES.toReversed()) {
     if (!levels.includes(level)) continue;
     const below = [...verdicts.values()].find(
       (weaker) => weaker.verdict === 'violation' && impliesConsistency(level, weaker.level),
@@ -134,7 +131,7 @@ function checkLevels(history: History, model: AnyModel, options: ConsistencyOpti
       below === undefined ? checkLevel(level) : { level, verdict: 'violation', follows: below.follows ?? below.level },
     );
   }
-  const settled = levels.map((level) => resolveByStrongerLevel(verdicts.get(level) as OwnVerdict, verdicts));
+  const settled = levels.map((level) => resolveByStrongerLevel(verdicts.get(level) as LevelVerdict, verdicts));
   const holding = settled.filter(({ verdict }) => verdict === 'ok').map(({ level }) => level);
   const measurable = clients !== undefined && clients.weight <= budget.steps ? clients : undefined;
   return {
@@ -145,10 +142,8 @@ function checkLevels(history: History, model: AnyModel, options: ConsistencyOpti
         : 'ok',
     model: model.name,
     operations: operations.filter((operation) => counts(model, operation)).length,
-    levels: asked.map((name) => underRequestedName(name, asked, settled)),
-    strongest: consistencyLattice
-      .strongestOf(holding)
-      .map((level) => (asked.includes(level) ? level : asked.find((name) => currentName(name) === level)!)),
+    levels: settled,
+    strongest: consistencyLattice.strongestOf(holding),
     staleness:
       measurable instanceof CollectionHistory
         ? measureElementStaleness(measurable)
@@ -161,7 +156,7 @@ function checkLevels(history: History, model: AnyModel, options: ConsistencyOpti
     ...(judge.linearizability !== undefined && { linearizability: judge.linearizability }),
   };
 
-  function checkLevel(level: CurrentLevel): OwnVerdict {
+  function checkLevel(level: ConsistencyLevel): LevelVerdict {
     const meter = new BudgetMeter(budget, options.shouldStop);
     const verdict = verdictOf(level, judge.judge(level, meter), meter);
     if (verdict.unjudged === 'operations') return verdict;
@@ -169,7 +164,7 @@ function checkLevels(history: History, model: AnyModel, options: ConsistencyOpti
     return { ...verdict, spent: { steps, memoryBytes } };
   }
 
-  function verdictOf(level: CurrentLevel, outcome: LevelOutcome, meter: BudgetMeter): OwnVerdict {
+  function verdictOf(level: ConsistencyLevel, outcome: LevelOutcome, meter: BudgetMeter): LevelVerdict {
     if (outcome === 'ok') return { level, verdict: 'ok' };
     if ('unjudged' in outcome) return { level, verdict: 'undecided', ...outcome };
     if (options.evidence === false) return { level, verdict: 'violation' };
@@ -179,24 +174,6 @@ function checkLevels(history: History, model: AnyModel, options: ConsistencyOpti
         : evidenceOf(outcome, level, meter, (part) => judge.again(level, part, meter));
     return { level, verdict: 'violation', ...(evidence !== undefined && { evidence }) };
   }
-}
-
-type OwnVerdict = LevelVerdict & { readonly level: CurrentLevel };
-
-/**
- * Returns a level's verdict, labelled with the name that the caller used. If the caller asked for a level under both
- * its alias and its current name, the entry for the alias carries no evidence and refers to the other entry.
- */
-function underRequestedName(
-  name: ConsistencyLevel,
-  asked: readonly ConsistencyLevel[],
-  settled: readonly OwnVerdict[],
-): LevelVerdict {
-  const present = currentName(name);
-  const own = settled.find(({ level }) => level === present) as OwnVerdict;
-  if (name === present || !asked.includes(present)) return { ...own, level: name };
-  const { verdict, unjudged } = own;
-  return { level: name, verdict, follows: present, ...(unjudged !== undefined && { unjudged }) };
 }
 
 const ANY_OPERATIONS: readonly ConsistencyLevel[] = ['strict-linearizable', 'linearizable', 'sequential'];
@@ -220,7 +197,7 @@ function readsAndWrites(
 }
 
 /** Resolves an undecided level to `ok` if a stronger level holds. */
-function resolveByStrongerLevel(verdict: OwnVerdict, all: ReadonlyMap<CurrentLevel, OwnVerdict>): OwnVerdict {
+function resolveByStrongerLevel(verdict: LevelVerdict, all: ReadonlyMap<ConsistencyLevel, LevelVerdict>): LevelVerdict {
   if (verdict.verdict !== 'undecided') return verdict;
   const above = [...all.values()].find(
     ({ level, verdict: v }) => v === 'ok' && impliesConsistency(level, verdict.level),

@@ -17,7 +17,7 @@ import { CounterHistory } from './counters/counter-history.js';
 import { checkCounters } from './counters/counter-levels.js';
 import type { Finding, FindingResult, Unjudged } from './finding.js';
 import type { LevelOutcome } from './level-outcome.js';
-import type { CurrentLevel, WeakLevel } from './levels.js';
+import type { ConsistencyLevel, WeakLevel } from './levels.js';
 import { RegisterHistory } from './registers/register-history.js';
 import { RepeatedValues } from './registers/repeated-values.js';
 import { Saturation } from './registers/saturation.js';
@@ -57,7 +57,7 @@ export class LevelChecker {
    *
    * @param meter is not used for `linearizable`, which tracks its own budget.
    */
-  judge(level: CurrentLevel, meter: BudgetMeter): LevelOutcome {
+  judge(level: ConsistencyLevel, meter: BudgetMeter): LevelOutcome {
     const { clients } = this;
     this.longest = undefined;
     if (this.options.shouldStop?.() === true) return { unjudged: 'stopped' };
@@ -137,7 +137,7 @@ export class LevelChecker {
    * Checks the history, or a sub-history of it, against a level. Memory charged during the check is released
    * afterwards.
    */
-  again(level: CurrentLevel, part: ClientHistory, whole: BudgetMeter): Finding | Unjudged | undefined {
+  again(level: ConsistencyLevel, part: ClientHistory, whole: BudgetMeter): Finding | Unjudged | undefined {
     const meter = whole.part();
     const found = meter.take(part.weight) ?? this.checkPart(level, part, meter);
     meter.release();
@@ -145,7 +145,7 @@ export class LevelChecker {
   }
 
   private checkPart(
-    level: CurrentLevel,
+    level: ConsistencyLevel,
     part: ClientHistory,
     meter: BudgetMeter,
   ): Finding | Unjudged | 'nothing' | undefined {
@@ -156,7 +156,7 @@ export class LevelChecker {
   }
 
   private checkRegisters(
-    level: CurrentLevel,
+    level: ConsistencyLevel,
     part: RegisterHistory,
     meter: BudgetMeter,
   ): Finding | Unjudged | 'nothing' | undefined {

@@ -2,8 +2,7 @@ import { Lattice, UnknownLevel } from '../lattice.js';
 
 /**
  * The consistency levels for single-object operations, strongest first. Each entry has a description (`says`), the
- * defining paper (`source`) and the names used elsewhere (`names`). An entry with `oldNameOf` is an alias, kept for
- * compatibility.
+ * defining paper (`source`) and the names used elsewhere (`names`).
  */
 export const consistencyLevels = Object.freeze({
   'strict-linearizable': {
@@ -23,12 +22,6 @@ export const consistencyLevels = Object.freeze({
     says: 'each client sees the operations it depends on in one order that respects causality',
     source: 'Ahamad et al., 1995; CM of Bouajjani et al., POPL 2017',
     names: 'causal (jepsen.io), causal memory, CM',
-  },
-  /** @deprecated Use `causal`. */
-  'causal-memory': {
-    says: 'an alias of causal',
-    source: 'Ahamad et al., 1995',
-    oldNameOf: 'causal',
   },
   'causal-convergence': {
     says: 'a read sees every write it depends on, and all clients order the writes of a key in the same way',
@@ -95,39 +88,30 @@ interface ConsistencyLevelAbout {
   readonly says: string;
   readonly source: string;
   readonly names?: string;
-  readonly oldNameOf?: string;
 }
 
 /** The name of a consistency level. */
 export type ConsistencyLevel = keyof typeof consistencyLevels;
 
-/** A consistency level, excluding deprecated aliases. */
-export type CurrentLevel = Exclude<ConsistencyLevel, 'causal-memory'>;
-
 /** The levels that need no total order of all operations and can be checked in polynomial time. */
-export type WeakLevel = Exclude<CurrentLevel, 'strict-linearizable' | 'linearizable' | 'sequential'>;
+export type WeakLevel = Exclude<ConsistencyLevel, 'strict-linearizable' | 'linearizable' | 'sequential'>;
 
-/** All level names, including aliases, strongest first. */
+/** All level names, strongest first. */
 export const LEVEL_NAMES = Object.freeze(Object.keys(consistencyLevels)) as readonly ConsistencyLevel[];
 
 /**
- * The levels that are checked if none is named, including aliases, strongest first. `strict-linearizable` is not among
+ * The levels that are checked if none is named, strongest first. `strict-linearizable` is not among
  * them, because even most linearizable stores do not promise it.
  */
 export const CONSISTENCY_LEVELS: readonly ConsistencyLevel[] = Object.freeze(
   LEVEL_NAMES.filter((level) => level !== 'strict-linearizable'),
 );
 
-/** Resolves an alias to the level's current name. */
-export function currentName(level: ConsistencyLevel): CurrentLevel {
-  return level === 'causal-memory' ? consistencyLevels[level].oldNameOf : level;
-}
-
 /**
  * The implications between levels. `tests/checkers/consistency/consistency-oracle.slow.test.ts` verifies them on random
  * histories.
  */
-export const consistencyLattice = new Lattice<CurrentLevel>({
+export const consistencyLattice = new Lattice<ConsistencyLevel>({
   'strict-linearizable': ['linearizable'],
   linearizable: ['sequential', 'strong-eventual', 'regular'],
   sequential: ['causal', 'causal-convergence'],
@@ -149,7 +133,7 @@ export const consistencyLattice = new Lattice<CurrentLevel>({
 
 /** Returns true if every history that satisfies `stronger` also satisfies `weaker`. A level implies itself. */
 export function impliesConsistency(stronger: ConsistencyLevel, weaker: ConsistencyLevel): boolean {
-  return consistencyLattice.isImplied(currentName(weaker), currentName(stronger));
+  return consistencyLattice.isImplied(weaker, stronger);
 }
 
 /** Thrown when a name does not refer to a consistency level. */

@@ -17,9 +17,6 @@ export interface FrontierSummary {
   readonly shown: readonly { readonly state: string; readonly tookEffect: readonly number[] }[];
 }
 
-/** @deprecated Use `FrontierSummary`. */
-export type Standpoint = FrontierSummary;
-
 const SHOWN_MAX = 5;
 
 export function summaryOfFrontier(model: AnyModel, frontier: Frontier): FrontierSummary {

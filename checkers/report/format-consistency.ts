@@ -2,7 +2,7 @@ import { formatMillis } from '../../base/format-time.js';
 import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency.js';
 import type { Unjudged } from '../consistency/finding.js';
 import type { LevelEvidence } from '../consistency/evidence.js';
-import { consistencyLevels, currentName, type ConsistencyLevel } from '../consistency/levels.js';
+import { consistencyLevels, type ConsistencyLevel } from '../consistency/levels.js';
 import { describeImplication } from '../lattice.js';
 import { counted } from '../values.js';
 import { drawBars } from './bars.js';
@@ -20,9 +20,7 @@ const OTHER_OPERATIONS = 'only checked for reads and writes, and this history ha
  * Formats a consistency result as text: a table of the levels if several were requested, followed by the evidence for
  * each violation.
  */
-export function formatConsistency(all: ConsistencyResult, options: FormatOptions = {}): string {
-  // If a level was requested under an alias and is also listed under its current name, omit the row for the alias.
-  const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== currentName(level)) };
+export function formatConsistency(result: ConsistencyResult, options: FormatOptions = {}): string {
   const paint = painter(options.colour === true);
   const totals = paint.dim(`${counted(result.operations, 'operation')}, model ${result.model}`);
   const lines: string[] = [];

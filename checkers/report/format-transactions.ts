@@ -10,7 +10,6 @@ import { isolationLevels, LEVELS, type AnomalyName } from '../transactions/level
 import { describePhenomena, PHENOMENA } from '../transactions/phenomena.js';
 import { MERGED_LISTS } from '../transactions/merged-lists.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
-import type { WeakIsolationResult } from '../transactions/weak-isolation.js';
 
 const COLUMNS_MAX = 120;
 const NAME_WIDTH = Math.max(...LEVELS.map(({ length }) => length));
@@ -54,19 +53,6 @@ export function formatTransactions(result: TransactionsResult, options: FormatOp
   );
   if (result.not.length > 0) lines.push(paint.dim(`  ruled out: ${result.not.join(', ')} and all stronger levels`));
   return lines.join('\n');
-}
-
-/** Formats a result of `weakIsolation` like `formatTransactions`. */
-export function formatWeakIsolation(result: WeakIsolationResult, options: FormatOptions = {}): string {
-  const paint = painter(options.colour === true);
-  const { verdict, consistency, exhausted = 'steps' } = result;
-  const level = consistency.replaceAll('-', ' ');
-  const totals = paint.dim(`${counted(result.transactions, 'transaction')}, ${result.kind}`);
-  if (verdict === 'undecided')
-    return `${paint.unsure('?')} ${level} undecided: ${describeExhaustion(exhausted, result)}   ${totals}`;
-  const head = verdict === 'ok' ? `${paint.good('✓')} ${level}` : `${paint.bad('✗')} not ${level}`;
-  const found = result.anomalies.flatMap((one) => described(one, paint, options.columnsMax ?? COLUMNS_MAX));
-  return [`${head}   ${totals}`, ...found].join('\n');
 }
 
 /** Says which definition of a list applies, if the verdict on `causal` depends on it. */

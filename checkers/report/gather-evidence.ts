@@ -1,15 +1,13 @@
 import type { History } from '../../engine/history.js';
-import type { ConsistencyResult } from '../consistency/consistency.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import type { Judgement } from '../verdict/judgement.js';
-import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { describe, type AnyModel } from '../models/model.js';
 import { textOf, transactionsOf } from '../transactions/transaction.js';
 import { numbered, showValue } from '../values.js';
 import { bandsOf } from './bands.js';
-import type { EvidenceBar, EvidenceData, EvidenceOrder, Picture } from './evidence-data.js';
+import type { EvidenceBar, EvidenceData, EvidenceOrder } from './evidence-data.js';
 import { momentsOf } from './orders.js';
-import { pictureOfKeys, pictureOfLevels, pictureOfTransactions, type TransactionsFound } from './pictures.js';
+import { pictureOfKeys } from './pictures.js';
 
 /** The input of `evidenceData`. */
 export interface EvidenceSource {
@@ -20,12 +18,6 @@ export interface EvidenceSource {
   readonly model?: AnyModel | undefined;
   /** The check result to draw. */
   readonly judgement?: Judgement | undefined;
-  /** @deprecated Pass `judgement` instead. */
-  readonly linearizability?: LinearizabilityResult | undefined;
-  /** @deprecated Pass `judgement` instead. */
-  readonly levels?: ConsistencyResult | undefined;
-  /** @deprecated Pass `judgement` instead. */
-  readonly transactions?: TransactionsFound | undefined;
 }
 
 /** Builds the data for a timeline diagram from a history and its check result. */
@@ -55,7 +47,12 @@ export function evidenceData(source: EvidenceSource): EvidenceData {
     const moments = momentsOf(order.operations.map((id) => byId.get(id) as EvidenceBar));
     return { ...order, moments: moments ?? null };
   });
-  const { verdict, title, findings, assumed = [] } = pictureOf(source);
+  const {
+    verdict,
+    title,
+    findings,
+    assumed = [],
+  } = source.judgement?.picture() ?? pictureOfKeys({ verdict: 'ok', keys: [] });
   return {
     title,
     verdict,
@@ -76,11 +73,4 @@ function textsOf({ history, model, judgement }: EvidenceSource, operations: read
   return transactionsOf(history, 'auto').transactions.map(
     ({ id, operations: steps }) => `T${id}: ${steps.map(textOf).join(', ')}`,
   );
-}
-
-function pictureOf({ judgement, linearizability, levels, transactions }: EvidenceSource): Picture {
-  if (judgement !== undefined) return judgement.picture();
-  if (transactions !== undefined) return pictureOfTransactions(transactions);
-  if (levels !== undefined) return pictureOfLevels(levels);
-  return pictureOfKeys(linearizability ?? { verdict: 'ok', keys: [] });
 }

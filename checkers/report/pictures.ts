@@ -6,15 +6,11 @@ import type { TransactionsResult } from '../transactions/transactions.js';
 import { showValue } from '../values.js';
 import type { EvidenceArrow, EvidenceData, EvidenceFinding, Picture } from './evidence-data.js';
 
-/** The fields of a transaction result that a diagram needs. */
-export type TransactionsFound = Pick<TransactionsResult, 'verdict' | 'anomalies'> &
-  Partial<Pick<TransactionsResult, 'strongest'>> & { readonly consistency: string };
-
 /**
  * Builds the diagram data for a transaction result. Each anomaly is shown with its dependency cycle or, if it has no
  * cycle, with arrows between the two transactions involved.
  */
-export function pictureOfTransactions(found: TransactionsFound): Picture {
+export function pictureOfTransactions(found: TransactionsResult): Picture {
   const findings = found.anomalies.map((one): EvidenceFinding => ({
     title: [one.name, one.alias, one.sql && `SQL: ${one.sql}`].filter((name) => name !== undefined).join(', '),
     says: one.says,

@@ -7,14 +7,11 @@ export class KeptResults {
   private readonly results = new Map<string, Plain>();
 
   /** Matches the saved results within a string, as in `/orders/$order.id`. */
-  private readonly inText: RegExp | null;
+  private readonly inText: RegExp;
 
   /** @param names all names under which the workload or the script may save a result */
-  constructor(
-    private readonly names: ReadonlySet<string>,
-    fillsText = false,
-  ) {
-    this.inText = fillsText ? new RegExp(`\\$(?:${[...names].join('|')})\\b(?:\\.\\w+)*`, 'g') : null;
+  constructor(private readonly names: ReadonlySet<string>) {
+    this.inText = new RegExp(`\\$(?:${[...names].join('|')})\\b(?:\\.\\w+)*`, 'g');
   }
 
   /** True if the variable refers to a saved result or to one of its fields. */

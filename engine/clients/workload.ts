@@ -95,8 +95,6 @@ export class RequestGenerator {
     private readonly isKeyless: boolean,
     /** The number that precedes the next value of `$unique`. */
     private uniques: number,
-    /** True if variables are also replaced within strings. */
-    private readonly fillsText: boolean,
   ) {
     this.courses = config.operations.map((spec) =>
       compileOperation(spec, (request) => usualArguments(request, kindsOf(protocol, request))),
@@ -111,7 +109,7 @@ export class RequestGenerator {
     this.seen = isOpen || templates.some((template) => mentions(template, '$seen')) ? new Map() : null;
     const warmUp = (config.warmUp?.operations ?? []).map(({ args }) => args);
     this.hasChoices = isOpen || variablesOf([templates, warmUp]).includes(ONE_OF);
-    this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])), fillsText);
+    this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])));
   }
 
   /**
@@ -220,7 +218,7 @@ export class RequestGenerator {
     const named = keyOf(template);
     const own = typeof named === 'number' || (typeof named === 'string' && !named.startsWith('$')) ? `${named}` : key;
     const valueOf = (variable: string): Plain => this.variable(variable, client, variable === '$key' ? key : own);
-    return filledIn(template, valueOf, this.fillsText ? undefined : null);
+    return filledIn(template, valueOf);
   }
 
   /** Records the value that a client saw for a key, for use as `$seen`. */

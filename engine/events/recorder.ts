@@ -7,7 +7,7 @@ import type { Interner } from '../kernel/interner.js';
 import type { HistoryEvent } from '../history.js';
 import type { Damage, StartReason } from '../protocol/node.js';
 import type { Plain, Writable } from '../protocol/shape.js';
-import { type StackFrame } from '../../base/stack-frames.js';
+import type { StackFrame } from '../../base/stack-frames.js';
 import { protocolFramesOf } from '../protocol-frames.js';
 import type { Micros } from '../time.js';
 import { KIND, KINDS, NONE, taped as tapedAt, type TraceLog, why as whyOf } from '../trace/log.js';
@@ -264,9 +264,7 @@ export class Recorder {
     part = node === NONE ? undefined : partOfNode(this.config.protocol, this.endpointName(node))?.name,
   ): EventId {
     const name = this.types.index(property);
-    const legacyMessage = this.config.legacyMessages?.[this.violations.length];
-    const why = legacyMessage === undefined ? NONE : this.types.index(legacyMessage);
-    const event = this.add(KIND.violation, node, cause, { name, why });
+    const event = this.add(KIND.violation, node, cause, { name });
     this.trace?.addExplanation(message);
     const where = { ...(node !== NONE && { node: this.endpointName(node) }), ...(part !== undefined && { part }) };
     this.violations.push({ property, message, time: this.now(), ...where, event, ...(stack.length > 0 && { stack }) });

@@ -4,7 +4,6 @@ import type { PlannedChange } from '../membership/membership-config.js';
 import type { Links } from '../network/links.js';
 import type { Clocks } from '../nodes/clock.js';
 import type { CrashScope, RoleChange } from '../programs/operating-system.js';
-import type { EngineRules } from '../programs/runtime-version.js';
 import type { StartReason } from '../protocol/node.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Distribution } from '../random/distribution.js';
@@ -20,7 +19,6 @@ export type EndFault = ((event: EventId) => void) | null;
  * kernel's configuration is derived from them.
  */
 export interface FaultControls {
-  readonly rules: EngineRules;
   readonly lifecycle: LifecycleControls;
   readonly nodes: { isUp(node: Endpoint): boolean; hasStarted(node: Endpoint): boolean };
   readonly clocks: Pick<Clocks, 'jump' | 'driftOf'>;

@@ -90,8 +90,8 @@ interface CommonKind<Fields> {
    */
   readonly caption?: ((fault: Fields, context: CaptionContext) => string) | null;
   /**
-   * Draws the fields for the fuzzer. The planners' own kinds must keep their draws, because stored seeds refer to them.
-   * Any other kind is drawn only if the scenario lists it in `swarm.kinds`.
+   * Draws the fields for the fuzzer. A kind that no strategy names is drawn only if the scenario lists it in
+   * `swarm.kinds`.
    */
   draw?(context: DrawContext): Fields;
   /**

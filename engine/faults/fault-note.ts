@@ -1,7 +1,6 @@
 import { isRecord } from '../../base/objects.js';
 import type { FaultField } from './fault-kind.js';
 import { isFaultKind, kindOf, type FaultDetails } from './fault.js';
-import { parseOldSentence } from './old-fault-sentences.js';
 import type { TraceEvent } from '../trace/record.js';
 
 /** The body of a `fault` event. It is not part of the digest. */
@@ -33,7 +32,7 @@ type Fields = Readonly<Record<string, unknown>>;
  * Returns the body of a `fault` event. The event may come from a file, so invalid fields are replaced, and `action` is
  * absent if the kind is unknown to this release.
  */
-export function faultNoteOf({ id, name: phase, body, why = '' }: TraceEvent): FaultNote {
+export function faultNoteOf({ id, body }: TraceEvent): FaultNote {
   const { fault, family, nodes, groups, name, action, manual, manualKind, message } = isRecord(body)
     ? body
     : ({} as Fields);
@@ -48,8 +47,7 @@ export function faultNoteOf({ id, name: phase, body, why = '' }: TraceEvent): Fa
     const about = isNames(message) && message.length === 3 ? { message: message as [string, string, string] } : {};
     return { ...note, manual, ...(typeof manualKind === 'string' && { manualKind }), ...about };
   }
-  if (action !== undefined) return isAction(action) ? { ...note, action } : note;
-  return phase === 'skipped' ? note : { ...note, ...parseOldSentence(why, note.name) };
+  return isAction(action) ? { ...note, action } : note;
 }
 
 function isAction(value: unknown): value is FaultDetails {

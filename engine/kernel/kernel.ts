@@ -19,7 +19,6 @@ import { Boundaries } from '../parts/boundaries.js';
 import type { CallHooks } from '../parts/call-hooks.js';
 import { Cpus } from '../parts/cpus.js';
 import type { OsHooks } from '../programs/os-hooks.js';
-import { engineRules, type EngineRules } from '../programs/runtime-version.js';
 import type { Plain } from '../protocol/shape.js';
 import { EventQueue } from '../events/queue.js';
 import { Recorder } from '../events/recorder.js';
@@ -44,7 +43,6 @@ export interface Statistics {
  */
 export class Kernel {
   private readonly instant = new Float64Array(1);
-  readonly rules: EngineRules;
   readonly choices: Choices;
   readonly network: Network;
   readonly clocks: Clocks;
@@ -111,10 +109,9 @@ export class Kernel {
     network: NetworkOptions,
   ) {
     this.until = config.until;
-    this.rules = engineRules(config.runtimeVersion);
     this.choices = new Choices(config.seed, config.choices, () => this.now);
     // State changes can be traced only if states are immutable values.
-    this.recorded = (config.executionMode ?? config.speed) === 'recorded' || config.trace === 'states';
+    this.recorded = config.executionMode === 'recorded' || config.trace === 'states';
     this.valueStates = this.recorded || config.live === true;
     this.countsMessages = config.live === true || (config.interventions ?? []).some((one) => 'message' in one);
     const nameOf = (index: number): string => this.endpointName(index);

@@ -41,7 +41,6 @@ export function layOut(configs: PartConfigs): SystemLayout<AnyProtocol> {
     const configured = {
       ...protocol,
       options: options === undefined ? defaults : Object.assign({}, defaults, options),
-      ...(protocol.formerOptions && { formerOptions: { ...protocol.formerOptions, ...options } }),
     };
     return {
       name,

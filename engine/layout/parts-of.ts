@@ -82,7 +82,7 @@ export function zonesOfParts({ system }: AnyProtocol): Record<string, readonly s
 
 /**
  * True if the parts have names, and can call each other. Prefer the other functions of this file. This one is for
- * behaviour that stored seeds and files fix, such as the fuzzer's plans, and for features that calls rule out.
+ * the fuzzer's plans, the fields of files, and the features that calls rule out.
  */
 export function isComposed({ system }: AnyProtocol): boolean {
   return system !== undefined;

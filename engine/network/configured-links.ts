@@ -28,8 +28,7 @@ export class ConfiguredLinks {
   readonly initial: readonly ScopedRule[];
   private readonly changing: ChangingEntry[] = [];
 
-  /** @param followsRoles false if a role matches no node, as before the rule `exactFaults` */
-  constructor(entries: readonly LinkEntry[], context: Omit<TargetContext, 'choices'>, followsRoles: boolean) {
+  constructor(entries: readonly LinkEntry[], context: Omit<TargetContext, 'choices'>) {
     this.initial = entries.map((entry, index) => {
       let hasRole = false;
       const isRandom = [entry.from, entry.to].some((end) => end !== undefined && drawsNodes(end));
@@ -38,7 +37,7 @@ export class ConfiguredLinks {
       const rule = isRandom
         ? { rule: {}, from: NOBODY }
         : ruleOf(entry, { ...context, nobody, choices: null as never });
-      if (isRandom || (hasRole && followsRoles)) this.changing.push({ index, entry, ends: '', hasMatched: false });
+      if (isRandom || hasRole) this.changing.push({ index, entry, ends: '', hasMatched: false });
       return rule;
     });
   }

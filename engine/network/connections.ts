@@ -137,12 +137,11 @@ export class Connections {
   }
 
   /**
-   * Lists both directions of each open connection. Handlers exchange no bytes, so a reset loses all that is in flight.
-   * @param byLastUse true if the connection that was used last comes first, and not the oldest
+   * Lists both directions of each open connection, beginning with the one that was used last. Handlers exchange no
+   * bytes, so a reset loses all that is in flight.
    */
-  list(message: TriggerMessage | undefined, byLastUse: boolean): OpenConnection[] {
-    const all = [...this.all];
-    if (byLastUse) all.sort(([, a], [, b]) => b.lastUse - a.lastUse);
+  list(message: TriggerMessage | undefined): OpenConnection[] {
+    const all = [...this.all].sort(([, a], [, b]) => b.lastUse - a.lastUse);
     return all.flatMap(([key, connection]) => {
       const { a, b, open } = connection;
       const isTrigger = message !== undefined && key === keyOf(message.from, message.to);

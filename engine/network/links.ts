@@ -101,8 +101,6 @@ export interface NetworkOptions {
   readonly rules: readonly ScopedRule[];
   /** For connections: the delay before a lost segment is retransmitted. */
   readonly retransmit: Micros;
-  /** See the runtime's rule of this name. */
-  readonly exactTraffic: boolean;
   /**
    * True for two nodes that exchange protocol messages. Other links carry the requests of a client or of another part,
    * and their replies, which travel as datagrams that are never duplicated.
@@ -327,7 +325,7 @@ export class Links {
       link.lastArrival = 0;
       // Held messages belong to the broken connection, so messages on the next connection do not wait for them.
       link.held = 0;
-      if (this.options.exactTraffic) link.busyUntil = 0;
+      link.busyUntil = 0;
     }
   }
 

@@ -112,7 +112,7 @@ export class Network {
     }
     // On a connection, a message must also wait behind any held message.
     const isHeld = route.hold || (connection !== null && link.held > 0);
-    const departure = isHeld && this.options.exactTraffic ? now : this.depart(link, route, bytes, now);
+    const departure = isHeld ? now : this.depart(link, route, bytes, now);
     let delay = 0;
     if (route.loss > 0) {
       const retransmits = this.losses(route, link, type);
@@ -159,7 +159,7 @@ export class Network {
     const arrival = (this.arrival = Math.max(sent.departure + sent.delay, sent.isOrdered ? notBefore : 0));
     if (sent.isOrdered) link.lastArrival = arrival;
     const isQueued = bandwidth > 0 || (sent.isOrdered && link.busyUntil > sent.readyAt);
-    if (isQueued && this.options.exactTraffic) this.transmission = { ...sent, bandwidth, notBefore, arrival };
+    if (isQueued) this.transmission = { ...sent, bandwidth, notBefore, arrival };
   }
 
   /**
@@ -204,10 +204,9 @@ export class Network {
       return HELD;
     }
     link.held--;
-    const { exactTraffic } = this.options;
-    const departure = exactTraffic ? this.depart(link, route, bytes, now) : now;
+    const departure = this.depart(link, route, bytes, now);
     this.schedule(link, route, { bytes, readyAt: now, departure, delay: this.latency(route), isOrdered: true });
-    if (exactTraffic) this.duplicated(route, link, type, departure);
+    this.duplicated(route, link, type, departure);
     return this.arrival;
   }
 

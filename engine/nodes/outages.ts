@@ -16,8 +16,6 @@ interface NodeActions {
 /**
  * The active faults that keep each node down or paused. A node runs again only when the last of them has ended. For
  * example, if n1 crashes from 1 s to 3 s and is paused from 2 s to 4 s, it starts at 4 s.
- *
- * Before the rule `exactFaults`, no outage delays a start, and every start ends the outages other than pauses.
  */
 export class Outages implements OutageControls {
   private readonly active = new Map<Endpoint, Outage[]>();
@@ -27,7 +25,6 @@ export class Outages implements OutageControls {
   constructor(
     private readonly nodes: NodeTable,
     private readonly actions: NodeActions,
-    private readonly delaysStarts: boolean,
   ) {}
 
   add(node: Endpoint, kind: OutageKind): NonNullable<EndFault> {
@@ -51,32 +48,31 @@ export class Outages implements OutageControls {
   settle(node: Endpoint, event: EventId): void {
     const { status, durables } = this.nodes;
     if (!this.has(node, 'pause')) this.actions.resume(node, event);
-    if (this.delaysStarts && status[node] === STATUS.left && !this.has(node, 'stop'))
+    if (status[node] === STATUS.left && !this.has(node, 'stop'))
       status[node] = durables[node] === undefined ? STATUS.unborn : STATUS.down;
     const reason = this.dueStarts.get(node);
-    const isHeld = this.of(node).some(({ kind }) => this.delaysStarts || kind !== 'pause');
+    const isHeld = this.of(node).length > 0;
     if (reason !== undefined && !isHeld) this.actions.start(node, reason, event);
   }
 
   /** Returns true if a node may start now. Otherwise it starts when its outages have ended. */
   admitsStart(node: Endpoint, reason: StartReason): boolean {
-    if (this.delaysStarts && this.of(node).length > 0) {
+    if (this.of(node).length > 0) {
       this.startAfterwards(node, reason);
       return false;
     }
     this.dueStarts.delete(node);
-    this.remove(node, ({ kind }) => kind !== 'pause');
     return true;
   }
 
   /** True if a node would run, were it not for its outages. */
   isWaiting(node: Endpoint): boolean {
-    return this.delaysStarts && this.dueStarts.has(node);
+    return this.dueStarts.has(node);
   }
 
   /** Forgets the outages of a twin that is about to be replaced. */
   reset(twin: Endpoint): void {
-    this.remove(twin, ({ kind }) => this.delaysStarts || kind !== 'pause');
+    this.active.delete(twin);
     this.dueStarts.delete(twin);
   }
 

@@ -20,17 +20,17 @@ export function isVariable(text: string): boolean {
  * Returns a copy of `template` in which every variable is replaced by its value. Scenario and repro files cannot hold
  * byte arrays and bigints, so they use the forms of `toJson`, which are decoded here.
  *
- * @param inText matches the variables within a string, or is null if such strings stay as they are
+ * @param inText matches the variables within a string
  */
 export function filledIn(
   template: Plain,
   valueOf: (variable: string) => Plain,
-  inText: RegExp | null = TEXT_VARIABLES,
+  inText: RegExp = TEXT_VARIABLES,
 ): Plain {
   if (typeof template === 'string') {
     if (!template.includes('$')) return template;
     if (isVariable(template)) return valueOf(template);
-    return inText === null ? template : template.replace(inText, (variable) => textOf(valueOf(variable)));
+    return template.replace(inText, (variable) => textOf(valueOf(variable)));
   }
   if (typeof template !== 'object' || template === null || isBytes(template)) return template;
   if (Array.isArray(template)) return template.map((item: Plain) => filledIn(item, valueOf, inText));

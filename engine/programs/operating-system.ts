@@ -9,7 +9,6 @@ import type { DocumentObserver } from './document-observer.js';
 import type { SystemCall } from './system-calls.js';
 import type { ProgramTrouble } from './wait.js';
 import type { StateAccess } from './stored-state.js';
-import type { RuntimeVersion } from './runtime-version.js';
 import type { DeniedHazards, Hazard } from './hazard.js';
 
 /** In `onMessage`, a trigger or a link rule's `types`, this name stands for every message type. */
@@ -181,8 +180,6 @@ export interface Cluster {
   /** True if the run records a trace, which is the only place where console output is kept. */
   readonly isTraced: boolean;
   readonly disk: DiskConfig | undefined;
-  /** Selects the rules that each module has declared with `defineRules`. */
-  readonly runtimeVersion: RuntimeVersion | undefined;
   readonly saltPrefix: string;
   /** The ids of the waits whose code this run must locate, which is too slow to do for all. */
   readonly locatedWaits: ReadonlySet<string> | undefined;

@@ -3,12 +3,10 @@ import type { UnsyncedWrites } from '../nodes/disk.js';
 import type { OpenConnection, TriggerMessage } from '../network/connections.js';
 import type { Plain } from '../protocol/shape.js';
 import type { ClientCall, CrashScope, DiskDamage, RoleChange } from './operating-system.js';
-import type { EngineRules } from './runtime-version.js';
 import type { StateAccess } from './stored-state.js';
 
 /** The notifications that the engine's components give to an operating system. `ProgramBridge` implements them. */
 export interface OsHooks {
-  readonly rules: EngineRules;
   readonly state: StateAccess | undefined;
   /** False for a node whose kind has no operating system. The hooks that take a node do not apply to it. */
   runsOn(endpoint: Endpoint): boolean;

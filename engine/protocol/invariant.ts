@@ -171,8 +171,7 @@ export interface Invariant<P, Memory = unknown> {
  * ```
  */
 export function invariant<P, Memory>(definition: Invariant<P, Memory>): Invariant<P>;
-/** @deprecated Use a single call: `const mine: Invariant<Raft> = invariant({ … })`. */
-export function invariant<P>(): <Memory>(definition: Invariant<P, Memory>) => Invariant<P>;
 export function invariant(definition?: unknown): unknown {
-  return definition ?? ((given: unknown) => given);
+  // The first starter of `new` calls `invariant<P>()({ … })`, and replaying its stored runs loads that code.
+  return definition ?? invariant;
 }

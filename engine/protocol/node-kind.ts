@@ -1,6 +1,5 @@
 import { UsageError } from '../../base/errors.js';
 import type { ClientCall, Cluster, CrashScope, Machine, OperatingSystem } from '../programs/operating-system.js';
-import type { RuntimeVersion } from '../programs/runtime-version.js';
 import type { Plain } from './shape.js';
 
 /** Functions that generate request arguments, by the name of a variable such as `$transaction`. */
@@ -58,7 +57,7 @@ export interface NodeKind {
    */
   readonly boot?: ((cluster: Cluster) => OperatingSystem) | undefined;
   /** Does slow work for a node, such as starting a real server, before the operating system boots. */
-  readonly prepare?: (node: Machine, runtimeVersion: RuntimeVersion | undefined) => void;
+  readonly prepare?: (node: Machine) => void;
   /** Runs a client's function, as one step of the client. Default: clients send requests to `onRequest`. */
   readonly client?: ((client: Machine, call: ClientCall) => void) | undefined;
   /** The handler for the SIGTERM of a `shutdown` fault. It must halt the node, now or later. Default: it halts at once. */

@@ -241,12 +241,6 @@ interface ProtocolCore<P> {
    */
   readonly optionsToTry?: readonly OptionsToTry<OptionsOf<P>>[];
   /**
-   * The defaults that differed before runtime version 3. Repros and traces of that time replay with them.
-   *
-   * @internal
-   */
-  readonly formerOptions?: object;
-  /**
    * The valid values of each option. Any other value is rejected before the run starts. For example: `{ acks:
    * ['leader', 'all'], minInSync: { min: 1, integer: true }, heartbeatMs: { above: 0 } }`.
    */

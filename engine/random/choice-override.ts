@@ -1,6 +1,5 @@
 /**
- * Selects the default choice, such as "not lost". Files and input say `default`. Parsed repros are part of the API, so
- * they keep this original name.
+ * Selects the default choice, such as "not lost". Files and input say `default`, and parsed repros have this value.
  */
 export const DEFAULT = 'dull';
 

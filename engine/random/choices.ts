@@ -38,11 +38,6 @@ export class Stream {
      */
     public generation: number,
   ) {}
-
-  /** @deprecated Use `defaultDraw`. */
-  get dull(): number {
-    return this.defaultDraw;
-  }
 }
 
 /** A log of choices, in the order in which they were drawn. */

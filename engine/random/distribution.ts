@@ -37,11 +37,6 @@ export class Sampler {
     this.quantiles = uniform ? noQuantiles : quantiles;
   }
 
-  /** @deprecated Use `defaultDraw`. */
-  get dull(): number {
-    return this.defaultDraw;
-  }
-
   /** Maps u in [0, 1) to a duration from 0 to `DURATION_MAX`, rounded to the nearest microsecond. */
   sample(u: number): Micros {
     return this.values > 0 ? this.low + ((u * this.values) | 0) : this.quantiles(u);

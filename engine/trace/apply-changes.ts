@@ -24,9 +24,6 @@ const { produce } = new Immer({ autoFreeze: false });
  * applyChanges(before, [{ path: ['durable', 'term'], to: 2 }]); // => { durable: { term: 2, log: ['a'] } }
  * ```
  */
-export function applyChanges(state: Plain, changes: readonly Change[]): Plain;
-/** @deprecated The third argument is ignored. Pass the changes of several events in one call instead. */
-export function applyChanges(state: Plain, changes: readonly Change[], made: Set<unknown> | undefined): Plain;
 export function applyChanges(state: Plain, changes: readonly Change[]): Plain {
   const last = changes.findLastIndex(({ path }) => path.length === 0);
   const base = last < 0 ? state : changes[last]!.to;

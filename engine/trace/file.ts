@@ -1,3 +1,4 @@
+import { withFaultAction } from './old-fault-sentences.js';
 import { formatValue } from '../content/format-plain.js';
 import { emptyChoiceLog, type ChoiceLog } from '../random/choices.js';
 import { UsageError } from '../../base/errors.js';
@@ -127,7 +128,7 @@ export function readTraceEvents(lines: Iterable<string>, take: (event: TraceEven
     if (header === null) header = checkHeader(content, number);
     else if ('footer' in content) footer = content['footer'] as TraceFooter;
     else if ('choices' in content) addChoices(choices, content['choices'] as ChoiceLog, number);
-    else take(toEvent(content, number, ++events));
+    else take(withFaultAction(toEvent(content, number, ++events)));
   }
   if (header === null)
     throw new TraceFileError('trace-empty', Math.max(1, number), 'the file is empty (expected a trace)');

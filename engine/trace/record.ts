@@ -1,6 +1,5 @@
 import type { HistoryEvent } from '../history.js';
 import type { PartFigures } from '../parts/part-meter.js';
-import type { RuntimeVersion } from '../programs/runtime-version.js';
 import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import type { StackFrame } from '../../base/stack-frames.js';
@@ -182,8 +181,8 @@ export interface TraceHeader {
   };
   /** Present if the nodes were real processes, so that the run can be viewed but not replayed. */
   readonly realTime?: true;
-  /** The version of the rules of the run. A trace without it has version 1. */
-  readonly runtimeVersion?: RuntimeVersion;
+  /** The number of the rules that wrote the trace. */
+  readonly runtimeVersion?: number;
   /** The platform and the software with which the run was made. */
   readonly recordedWith?: HostEnvironment;
   readonly level: TraceLevel;

@@ -1,10 +1,8 @@
 import { extended } from '../../base/objects.js';
-import type { Judgement } from '../../checkers/index.js';
 import { hasUnrepairedFault } from '../faults/unrepaired-faults.js';
 import type { RunResult, Violation } from '../../engine/index.js';
 import { isComposed } from '../../engine/layout/parts-of.js';
 import { addedBy, type Added } from './added.js';
-import { runtimeVersionOf } from '../versions/runtime-version.js';
 import { beforeFinalReads, needsQuietPeriod } from '../description/final-reads.js';
 import type { ExploredFindings } from './explored-run.js';
 import { finalReadsStalls } from './final-reads-coverage.js';
@@ -57,7 +55,6 @@ export function applyChecks(
     seed: options.seed,
     bug: bugOf(scenario, options),
     added: addedBy(options),
-    ...runtimeVersionOf(scenario, options.runtimeVersion),
     verdict,
     expected: asExpected(scenario, verdict, violations),
     violations,
@@ -66,7 +63,6 @@ export function applyChecks(
     coverage,
     judgement,
     ...(isComposed(scenario.protocol) && { boundaries }),
-    ...deprecatedResults(judgement),
     properties,
     progress,
     online,
@@ -91,7 +87,7 @@ function finishedRun(
     recoveryFrom: recoveryStart(workload.quietSince, scenario, options),
     recoveryFromFor: (within) => recoveryStart(workload.quietSince, scenario, options, within),
     isComplete: result.ending === 'finished' || watch?.hasRecovered === true,
-    needsQuietPeriod: options.explored === undefined && needsQuietPeriod(scenario, options.runtimeVersion),
+    needsQuietPeriod: options.explored === undefined && needsQuietPeriod(scenario),
     livenessWaived: explored?.cutShort ?? whyLivenessWaived(scenario, options, workload),
     evidence: options.evidence !== false,
   };
@@ -104,14 +100,6 @@ function detailsOf(results: readonly CheckResult[]): Required<NonNullable<CheckR
     boundaries: details.flatMap((one) => one.boundaries ?? []),
     properties: details.flatMap((one) => one.properties ?? []),
     progress: details.find((one) => one.progress !== undefined)?.progress ?? null,
-  };
-}
-
-function deprecatedResults(judgement: Judgement | null): Pick<JudgedRun, 'consistency' | 'weaker' | 'isolation'> {
-  return {
-    consistency: judgement?.kind === 'linearizability' ? judgement.result : null,
-    weaker: judgement?.kind === 'levels' ? judgement.result : null,
-    isolation: judgement?.kind === 'transactions' ? judgement.result : null,
   };
 }
 

@@ -33,8 +33,9 @@ export function isLivenessViolation(run: JudgedRun, { property, node }: Violatio
  * Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads cannot
  * be undone, so they are a safety failure.
  */
-function isDivergence({ scenario, weaker, result }: JudgedRun, property: string): boolean {
-  const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
+function isDivergence({ scenario, judgement, result }: JudgedRun, property: string): boolean {
+  const levels = judgement?.kind === 'levels' ? judgement.result.levels : [];
+  const pattern = levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
   const diverging = divergingCheck(scenario, property);
   const { settle } = diverging ?? historyCheckOf(scenario) ?? {};
   const isAfterFinalReads = result.finalPhase?.isOver === true && diverging !== undefined;

@@ -1,4 +1,4 @@
-import type { ConsistencyResult, Judgement, LinearizabilityResult, TransactionsResult } from '../../checkers/index.js';
+import type { Judgement } from '../../checkers/index.js';
 import type {
   ChoicesOptions,
   HostServices,
@@ -10,7 +10,6 @@ import type {
   TraceLevel,
   Violation,
 } from '../../engine/index.js';
-import type { RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import type { CheckCoverage } from './coverage.js';
 import type { Progress } from '../liveness/progress.js';
@@ -30,12 +29,8 @@ export interface RunOptions extends Added {
   readonly bug?: string;
   /** Turns the planted bug off after the event with this number. Default: it stays on. */
   readonly bugUntil?: number;
-  /** The version of the rules by which a run proceeds. Default: the scenario's. */
-  readonly runtimeVersion?: RuntimeVersion;
   /** The execution mode. Both modes give the same run. */
   readonly executionMode?: ExecutionMode;
-  /** @deprecated Use `executionMode`. */
-  readonly speed?: ExecutionMode;
   /** How much of the run to record in `result.trace`. */
   readonly trace?: TraceLevel;
   /** Passed to the engine; see `SimulationConfig.compare`. */
@@ -76,9 +71,9 @@ export interface RunOptions extends Added {
    */
   readonly corruptions?: boolean;
   /**
-   * Ends the run early, as soon as a few operations that began after this time have succeeded and, from planner 8 on,
-   * every subject is served. No fault may be active after this time unless it is permanent. The checks that need a
-   * complete run are then reported as not checked.
+   * Ends the run early, as soon as a few operations that began after this time have succeeded and every subject is
+   * served. No fault may be active after this time unless it is permanent. The checks that need a complete run are then
+   * reported as not checked.
    */
   readonly endOnRecoveryFrom?: Micros;
   /**
@@ -146,8 +141,6 @@ export interface ScenarioRun {
   readonly seed: string;
   readonly bug: string | undefined;
   readonly added: Added;
-  /** The version of the rules of the run. */
-  readonly runtimeVersion?: RuntimeVersion;
   readonly verdict: RunVerdict;
   /** True if the outcome matches the scenario's `expects`. */
   readonly expected: boolean;
@@ -188,12 +181,6 @@ export interface ScenarioRun {
   readonly judgement: Judgement | null;
   /** In a composed system, the result of each part's own `check`, for each of its copies. */
   readonly boundaries?: readonly BoundaryJudgement[];
-  /** @deprecated Use `judgement`, which contains this result when its `kind` is `linearizability`. */
-  readonly consistency: LinearizabilityResult | null;
-  /** @deprecated Use `judgement`, which contains this result when its `kind` is `levels`. */
-  readonly weaker: ConsistencyResult | null;
-  /** @deprecated Use `judgement`, which contains this result when its `kind` is `transactions`. */
-  readonly isolation: TransactionsResult | null;
   /** The results of the scenario's `properties`. */
   readonly properties: readonly JudgedProperty[];
   /** The result of the `progress` check; null if the scenario has no `progress` requirement. */

@@ -5,12 +5,11 @@ import { nodesOf, type Scenario } from '../schema/scenario.js';
 
 /**
  * Groups the nodes that may get faults. Services come first, as the others depend on them.
- *
- * @param keyOf by default, the code that a node runs. All nodes of one protocol of handlers run the same.
+ * All nodes of one protocol of handlers run the same code.
  */
-export function groupIntoTiers(scenario: Scenario, keyOf = (node: string) => codeOf(scenario, node)): string[][] {
+export function groupIntoTiers(scenario: Scenario): string[][] {
   const services = fallibleNodesOf(scenario).filter((node) => isService(scenario, node));
-  return [...groupBy([...services, ...serversOf(scenario)], keyOf).values()];
+  return [...groupBy([...services, ...serversOf(scenario)], (node) => codeOf(scenario, node)).values()];
 }
 
 /**

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { parseDuration, type Distribution, type Micros, type Plain, type NodeSelector } from '../../engine/index.js';
 import { DURATION_UNITS } from '../../engine/time.js';
-import { versionsOf } from '../../engine/releases.js';
 
 /*
  * Building blocks shared by the scenario, fault and repro schemas: durations, distributions, node selectors and link
@@ -143,8 +142,6 @@ export const linkRule = {
 };
 
 export const types = z.array(name).optional().describe('Applies only to messages of these types');
-
-export const runtimeVersion = z.literal(versionsOf('runtimeVersion')).optional();
 
 /** The schema of a field that holds a string or a user's code. JSON Schemas have only the string. */
 export function ownCode<Code>(

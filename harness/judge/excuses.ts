@@ -246,7 +246,7 @@ function isLateUnderOtherLoad(facts: ExcuseFacts): boolean {
   return hasCause(facts, SERVICE_CAUSES.late) && hasChangedLoad(facts);
 }
 
-/** Up to planner 8, these scenarios never had to meet their limit under another load, so they must keep their status. */
+/** True if the scenario's limit was chosen for its own load, as its timeline or its final check was. */
 function hasLimitForOwnLoad({ scenario }: ExcuseFacts): boolean {
   const { checksFinalState, timeline } = descriptionOf(scenario);
   return checksFinalState || timeline.exists;

@@ -4,14 +4,9 @@ import type { HistoryEvent, Plain } from '../../engine/index.js';
 
 /** Returns the keys of an operation: its argument `key`, or those in the steps of a transaction. */
 export function keyTextsOf(event: HistoryEvent): string[] {
-  if (event.key !== undefined) return argumentKeyOf(event);
+  if (event.key !== undefined) return [textOf(event.key)];
   const steps: unknown = event.type === 'invoke' ? event.value : askedLists.get(event);
   return Array.isArray(steps) && steps.every(isStep) ? [...new Set(steps.map(([, key]) => textOf(key)))] : [];
-}
-
-/** Returns the argument `key` as a list, which is empty if the operation has none. */
-export function argumentKeyOf({ key }: HistoryEvent): string[] {
-  return key === undefined ? [] : [textOf(key)];
 }
 
 /** A step is a function, a key and usually a value, as in `[append, x, 1]`. */

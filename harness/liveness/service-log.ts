@@ -24,7 +24,6 @@ export class ServiceLog {
     history: History,
     readonly from: Micros,
     private readonly servedRetries?: ReadonlyMap<number, Micros>,
-    private readonly keysIn: (event: HistoryEvent) => readonly string[] = keyTextsOf,
   ) {
     this.whole = new ServiceRecord(from);
     for (const event of history) this.see(event);
@@ -53,7 +52,7 @@ export class ServiceLog {
   private begin(event: HistoryEvent): void {
     const { f: request, time, process } = event;
     const records = [this.whole, getOrInsert(this.kinds, request, this.newRecord)];
-    for (const key of this.keysIn(event)) {
+    for (const key of keyTextsOf(event)) {
       const ofKind = getOrInsert(this.keys, request, () => new Map<string, ServiceRecord>());
       records.push(getOrInsert(ofKind, key, this.newRecord));
     }

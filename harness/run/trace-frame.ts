@@ -1,3 +1,4 @@
+import { RUNTIME_VERSION } from '../stored/runtime-version.js';
 import type { TraceFooter, TraceHeader, TraceLevel } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { notCheckedIn } from '../check/coverage.js';
@@ -28,7 +29,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     ...(scenario.plan === undefined ? {} : { plan: scenario.plan }),
     ...stateFields(scenario),
     ...(Object.keys(run.added).length === 0 ? {} : { added: run.added }),
-    ...(run.runtimeVersion !== undefined && { runtimeVersion: run.runtimeVersion }),
+    runtimeVersion: RUNTIME_VERSION,
     ...(run.result.hostEnvironment && { recordedWith: run.result.hostEnvironment }),
     ...(nodeKindOf(scenario.protocol).isRealTime === true && { realTime: true }),
     level,

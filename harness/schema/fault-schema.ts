@@ -65,10 +65,10 @@ const timing = {
   rolling: duration.optional().describe('Affects one node of the target at a time, with this pause between them'),
 };
 
-/** The two keys for a fault's node selector. The parser's output always uses `whom`. */
+/** A fault's node selector is written `target`. The parser's output has `whom`, and may be parsed again. */
 const target = {
   target: selector.optional().describe('The nodes that the fault applies to'),
-  whom: selector.optional().describe('An older name for target'),
+  whom: selector.optional(),
 };
 
 /** A fault that applies to nodes. Exactly one of `target` and `whom` must be given. */
@@ -86,11 +86,10 @@ function nodeFault(fields: z.ZodRawShape): z.ZodType {
     })
     .refine((fault) => given(fault) < 2, {
       path: ['whom'],
-      message: '"whom" is an older name for "target", and this fault has both; remove "whom"',
+      message: 'this fault has both "target" and "whom"; remove "whom"',
       when,
     })
-    .overwrite(withStoredKey)
-    .meta({ oneOf: [{ required: ['target'] }, { required: ['whom'] }] });
+    .overwrite(withStoredKey);
 }
 
 const rule = z.strictObject(linkRule);

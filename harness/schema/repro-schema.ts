@@ -1,8 +1,9 @@
+import { RUNTIME_VERSION } from '../stored/runtime-version.js';
 import { z } from 'zod';
 import { clients, scripted } from './clients-schema.js';
 import { fault, intervention } from './fault-schema.js';
 import type { WithTarget } from '../../engine/faults/target-key.js';
-import { nodeCount, plain, runtimeVersion } from '../fields/schema-parts.js';
+import { nodeCount, plain } from '../fields/schema-parts.js';
 import { reproOriginSchema } from './repro-origin-schema.js';
 import { network } from './network-schema.js';
 import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
@@ -30,9 +31,14 @@ export const reproSchema = z.strictObject({
   base: name.optional().describe("The folder to which `file` is relative, as a path from the repro's own folder"),
   seed: z.string().min(1).max(SEED_MAX).describe('The seed for all random choices that are not overridden'),
   bug: name.optional().describe('The planted bug to enable'),
-  runtimeVersion: runtimeVersion.describe(
-    'The version of the rules by which a run proceeds. Default: 1, the rules of repros that lack this field',
-  ),
+  runtimeVersion: z
+    .int()
+    .min(1)
+    .max(RUNTIME_VERSION)
+    .optional()
+    .describe(
+      'The number of the rules that wrote the repro. It does not affect the run, but a repro of earlier rules cannot confirm a fix',
+    ),
   settings: z.record(name, z.string()).optional().describe('Scenario settings, as given with --set'),
   plan: planSchema
     .refine(({ nodes, parts }) => (nodes ?? parts) !== undefined, 'expected "nodes", or "parts" for a composed system')
@@ -60,20 +66,15 @@ export const reproSchema = z.strictObject({
   until: planSchema.shape.until.optional().describe("Overrides the scenario's length"),
   survivable: z.literal(true).optional().describe('Skips any fault that would leave no healthy, connected majority'),
   overrides: z
-    .record(
-      name,
-      z.union([z.number().min(0).lt(1), z.enum(['default', DEFAULT]).transform((): typeof DEFAULT => DEFAULT)]),
-    )
+    .record(name, z.union([z.number().min(0).lt(1), z.literal('default').transform((): typeof DEFAULT => DEFAULT)]))
     .optional()
-    .describe(
-      'Random choices by key, each a number in [0, 1) or "default" for the least disruptive value ("dull" is an older name for "default")',
-    ),
+    .describe('Random choices by key, each a number in [0, 1) or "default" for the least disruptive value '),
   others: z
-    .enum(['usual', 'default', DEFAULT])
+    .enum(['usual', 'default'])
     .transform((others) => (others === 'usual' ? others : DEFAULT))
     .optional()
     .describe(
-      'How to make the choices that are not in overrides: "usual" draws them from the seed, and applies if this field is omitted; "default" (formerly "dull") uses the least disruptive value',
+      'How to make the choices that are not in overrides: "usual" draws them from the seed, and applies if this field is omitted; "default"  uses the least disruptive value',
     ),
   explored: z
     .literal([true, 'unlimited-faults', 'safety'])

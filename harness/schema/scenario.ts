@@ -1,3 +1,4 @@
+import { SELECTOR_UPGRADE_STEP, versionSelectorsIn } from '../stored/readers.js';
 import { plainEquals, UsageError, type AnyProtocol, type NotChecked, type Plain } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/protocol/fault-model.js';
 import { nodeNames } from '../../engine/layout/node-names.js';
@@ -223,7 +224,12 @@ function checkedScenario(
   parts: Pick<Scenario, 'protocol' | 'isBuiltIn'> & Optional<ScenarioParts>,
 ): Scenario {
   const { data: input, problems: ofFiles } = withCheckFiles(asGiven, parts.codeFiles);
-  const parsed = ofFiles.length > 0 ? { problems: ofFiles } : parseWith(scenarioSchema, input);
+  const selectors = versionSelectorsIn(input).map((path) => ({
+    path: path.split('.'),
+    message: SELECTOR_UPGRADE_STEP,
+  }));
+  const early = [...selectors, ...ofFiles];
+  const parsed = early.length > 0 ? { problems: early } : parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
   const given = withGivenState(withSelfCheck(withSetupTime(parsed.data as ScenarioData)), parts.protocol);
   const written = given.data;

@@ -28,7 +28,6 @@ import {
   plain,
   probability,
   signedDuration,
-  runtimeVersion,
 } from '../fields/schema-parts.js';
 import { swarm } from './swarm-schema.js';
 import { WARNING_KINDS } from '../wording/warning.js';
@@ -226,7 +225,6 @@ export const scenarioSchema = z.strictObject({
     .describe('The requests or refusals that may last for ever without counting as stuck. Default: none'),
   availability: probability.optional().describe('Requires at least this fraction of the operations to succeed'),
   recovery: recovery.optional().describe('Requires most operations to be served again after the last fault or spike'),
-  runtimeVersion: runtimeVersion.describe('Follows the rules of an earlier release, to repeat its seeds'),
   strict: z
     .union(
       [z.boolean(), z.array(z.enum(WARNING_KINDS))],

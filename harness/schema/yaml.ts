@@ -1,3 +1,4 @@
+import { upgradedScenario, versionSelectorsIn } from '../stored/readers.js';
 import { isRecord, type UnknownRecord } from '../../base/objects.js';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { SERIES_PATH } from './load-problems.js';
@@ -51,6 +52,8 @@ export type ProtocolFinder = ((name: string) => AnyProtocol) & { readonly codeFi
 export interface ProtocolSources {
   readonly protocolNamed?: ProtocolFinder;
   readonly programSource?: ProgramSource;
+  /** Receives a warning if the file has fields that no longer have an effect. */
+  readonly warn?: (text: string) => void;
   readonly readSeries?: (file: string, column: string | undefined) => readonly (readonly [number, number])[];
 }
 
@@ -59,13 +62,19 @@ export function readYamlWith(text: string, file: string, sources: ProtocolSource
   const document = new LocatedDocument(text);
   if (document.errors.length > 0)
     throw new ScenarioFileError(file, document.errors, truncationHint(text, document.errors));
-  const { content } = document;
+  const { content: written } = document;
   const located = (problems: readonly Problem[]): ScenarioFileError =>
     new ScenarioFileError(file, inOrder(document, problems));
-  if (!isRecord(content)) {
-    const message = `expected a mapping (name, protocol, nodes, until, …), got ${excerpt(content ?? undefined)}`;
+  if (!isRecord(written)) {
+    const message = `expected a mapping (name, protocol, nodes, until, …), got ${excerpt(written ?? undefined)}`;
     throw located([{ path: [], message }]);
   }
+  const selectors = versionSelectorsIn(written);
+  if (selectors.length > 0)
+    sources.warn?.(
+      `${file}: ignoring ${selectors.join(' and ')}: a release has one set of rules, so seeds may give other runs`,
+    );
+  const content = upgradedScenario(written);
   try {
     inlineSeries(content, file, sources);
     if ('parts' in content) {

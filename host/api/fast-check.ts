@@ -18,7 +18,6 @@ import type { Scenario, ScenarioInput } from '../../harness/index.js';
 import { entryProtocol } from '../../harness/schema/parts.js';
 import { planSchema } from '../../harness/schema/schema.js';
 import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
-import { runtimeVersionOf } from '../../harness/versions/runtime-version.js';
 import { withoutWorkload } from '../../analysis/diagnosis/shrink/explicit-plan.js';
 import type { OneRun } from './test-support/one-run.js';
 import { firstRequestTime, hasExperiments, recoveryTime, settleTime } from '../../programs/web/self/index.js';
@@ -207,7 +206,7 @@ export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<One
     .map(({ seed, duplicatePercent, ...drawn }) => {
       const network = duplicatePercent === 0 ? {} : { network: { ...own.network, duplicate: duplicatePercent / 100 } };
       const plan = { ...own, ...clients, ...network, ...settling, ...drawn } as Plan;
-      return { seed: String(seed), ...runtimeVersionOf(scenario), plan };
+      return { seed: String(seed), plan };
     });
 }
 

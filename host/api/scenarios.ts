@@ -6,5 +6,4 @@
 
 export * from '../../harness/index.js';
 export * from '../../scenarios/index.js';
-export * from '../../analysis/search/strategies/deprecated.js';
 export { capPage } from '../../analysis/report/html/pages/cap-page.js';

@@ -16,7 +16,8 @@ import type { Experiment, Scenario, ScenarioRun } from '../../harness/index.js';
 import { assertScenario } from './test-support/assert-scenario.js';
 import { expectCoverage } from './test-support/expect-coverage.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
-import { testFix, testOneRun, type FixOptions } from './test-support/fix-test.js';
+import { isEarlier } from '../../harness/stored/runtime-version.js';
+import { testEarlierRun, testFix, testOneRun, type FixOptions } from './test-support/fix-test.js';
 import { failureText, type Advice } from './test-support/failure-text.js';
 import { fails, reproOfRun, type OneRun, type SavedRun } from './test-support/one-run.js';
 import { withCallerStack, callersOf, ScenarioFailure } from './test-support/scenario-failure.js';
@@ -168,7 +169,11 @@ function adviceFor(called: string, page: string | undefined): Advice {
 }
 
 function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, called: string): void {
-  expectCoverage(scenario, passingRun(scenario, reproOfRun(scenario, run), adviceFor(called, page)));
+  const repro = reproOfRun(scenario, run);
+  const advice = adviceFor(called, page);
+  expectCoverage(scenario, passingRun(scenario, repro, advice));
+  if (repro.property !== undefined && isEarlier(repro))
+    testEarlierRun(scenario, repro, testRuns(nodeKindOf(scenario.protocol).needsMacrotask), advice);
 }
 
 /** @throws ScenarioFailure if the repro fails */

@@ -8,8 +8,8 @@ import type { CommandContext } from './context.js';
 
 /** Names the shallow bug that a failure of programs needs, if there is one, and the command that looks past it. */
 export async function lookPastLines(repro: Repro, { pool, signal, terminal }: CommandContext): Promise<string[]> {
-  const { file, runtimeVersion, bug } = repro;
-  if (file === undefined || runtimeVersion === undefined || signal.aborted) return [];
+  const { file, bug } = repro;
+  if (file === undefined || signal.aborted) return [];
   const way = await pool.submit({ kind: 'look-past', repro }).catch(ignoreRunaway).catch(ignoreInterrupted);
   if (way === null || way === undefined) return [];
   return [

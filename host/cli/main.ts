@@ -165,7 +165,7 @@ export function report(error: unknown, terminal: Terminal): ExitCode {
   }
   if (error instanceof UsageError || error instanceof CheckError) {
     printInputError(error, terminal);
-    return EXIT.usage;
+    return error.code === 'undecided' ? EXIT.undecided : EXIT.usage;
   }
   const stack = withSourceLocations((error as Error).stack ?? String(error));
   terminal.err(`splitbrain: internal error, please report it:\n${stack}`);

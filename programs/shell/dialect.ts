@@ -13,6 +13,6 @@ export interface Dialect {
   readonly options?: readonly Option[];
   /** True to follow dash in the details in which it differs from bash. */
   readonly isDash?: boolean;
-  /** The rules of bash that do not apply, so that a stored repro sees the results with which it failed. */
-  readonly omits?: ReadonlySet<'braces' | 'patterns without a star' | 'subshells' | 'reserved names' | 'tilde'>;
+  /** True if a variable that the real shell sets or reads is an ordinary one. */
+  readonly allowsReservedNames?: boolean;
 }

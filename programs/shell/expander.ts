@@ -40,10 +40,8 @@ export class Expander {
   /** Expands a word into any number of arguments. */
   fields(word: Bash.Word): string[] {
     const { scope, host } = this;
-    const hasBraces = host.dialect.forms.has('BraceExpansion') && !host.dialect.omits?.has('braces');
-    const hasStar = word.parts?.some(({ text }) => text === '*') === true;
-    const hasPatterns =
-      !scope.options.has('noglob') && (hasStar || !host.dialect.omits?.has('patterns without a star'));
+    const hasBraces = host.dialect.forms.has('BraceExpansion');
+    const hasPatterns = !scope.options.has('noglob');
     return (hasBraces ? expandBraces(word) : [word])
       .flatMap((one) => splitFields(this.pieces(one), scope.get('IFS') ?? DEFAULT_IFS))
       .flatMap((field) => {
@@ -93,7 +91,7 @@ export class Expander {
   /** @param kind the kind of the word's own text, which is not `literal` in the operand of `${A:-b}` */
   private pieces(word: Bash.Word, kind: Kind = 'literal'): Piece[] {
     const hasTilde = kind !== 'quoted' && /^(\w+=)?~([/:a-z+-]|$)/.test(word.text);
-    if (hasTilde && !this.host.dialect.omits?.has('tilde')) throw unsupportedSyntax('~');
+    if (hasTilde) throw unsupportedSyntax('~');
     return word.parts?.flatMap((part) => this.piecesOfPart(part, kind)) ?? piecesOfText(word, kind);
   }
 
@@ -205,8 +203,8 @@ export class Expander {
   }
 
   private isReserved(name: string, inBash: RegExp): boolean {
-    const { isDash, omits } = this.host.dialect;
-    return !omits?.has('reserved names') && (isDash === true ? RESERVED_IN_DASH : inBash).test(name);
+    const { isDash, allowsReservedNames = false } = this.host.dialect;
+    return !allowsReservedNames && (isDash === true ? RESERVED_IN_DASH : inBash).test(name);
   }
 }
 

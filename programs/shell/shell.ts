@@ -257,9 +257,7 @@ export class Shell<Call> {
   }
 
   private subshell(frame: Frame): Frame {
-    const scope = this.host.dialect.omits?.has('subshells')
-      ? frame.scope
-      : Object.assign(frame.scope.copy(), { loops: 0 });
+    const scope = Object.assign(frame.scope.copy(), { loops: 0 });
     return { ...frame, scope, isSubshell: true };
   }
 

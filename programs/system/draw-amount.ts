@@ -13,8 +13,7 @@ export function drawAmount(machine: Machine, label: string, probability: number)
 
 /**
  * Like `drawAmount`, for a choice that has been drawn and that must reach a threshold. With a threshold of 0.25, the
- * choice 0.625 gives the amount 0.5. The two functions round differently, so replacing one with the other would change
- * stored runs.
+ * choice 0.625 gives the amount 0.5.
  *
  * @param width the distance from the threshold at which the amount reaches 1
  * @returns null if the choice is below the threshold

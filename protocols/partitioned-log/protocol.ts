@@ -67,7 +67,6 @@ export const partitionedLog = defineProtocol<PartitionedLog>({
     stallMsMax: 0,
     ...CONSUMER_CALL_OPTIONS,
   },
-  formerOptions: { retainedMax: 200 },
   validOptions: {
     brokers: COUNT,
     partitions: COUNT,

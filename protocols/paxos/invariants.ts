@@ -41,7 +41,7 @@ export const agreement: Invariant<Paxos> = invariant({
   vacuous: ({ chosen }) => (chosen !== null ? null : 'no value was chosen'),
   afterStep(memory, node) {
     const { maxVBal, maxVal } = node.synced.acceptor;
-    if (maxVBal !== null && maxVal !== null && node.options.countedVotes === 'stored') {
+    if (maxVBal !== null && maxVal !== null) {
       const clash = countVote(memory, node.id, { bal: maxVBal, val: maxVal }, majority(node));
       if (clash !== null) return clash;
     }

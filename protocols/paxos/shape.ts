@@ -30,11 +30,6 @@ export interface PaxosOptions {
    * 2.3).
    */
   learners: 'all' | 'distinguished';
-  /**
-   * When the Agreement invariant counts a vote: once it is on the acceptor's disk, or only once a learner has received
-   * it. `received` can miss a violation, and exists so that repros and traces of release 1.0 end where they did.
-   */
-  countedVotes: 'stored' | 'received';
   /** The names of the acceptors; empty means all nodes. The other nodes only propose and learn. */
   acceptors?: readonly string[];
 }

@@ -7,10 +7,7 @@ import type { Transactions } from './shape.js';
 import { logLate, recover } from './versions.js';
 
 export type { Asked, TransactionStep, Transactions } from './shape.js';
-export type {
-  /** @deprecated Use `TransactionStep`. */
-  TransactionStep as Step,
-} from './shape.js';
+export type {} from './shape.js';
 
 /** A single-node transactional store with two-phase locking, snapshot isolation or optimistic concurrency control. */
 export const transactions = defineProtocol<Transactions>({

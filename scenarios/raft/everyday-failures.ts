@@ -120,8 +120,6 @@ export const slowLeader: ScenarioInput = {
   teaches:
     'Raft replaces a dead leader but not a slow one: as long as heartbeats arrive, no other server starts an ' +
     'election. Compare request latency before, during and after the fault.',
-  // Links and lessons refer to the events of this timing of `slow`.
-  runtimeVersion: 7,
   faults: [{ do: 'slow', target: 'leader', processing: { uniform: ['15ms', '25ms'] }, at: '2s', for: '3s' }],
   check: linearizableStore,
 };

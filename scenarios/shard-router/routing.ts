@@ -17,8 +17,6 @@ export const hotShard: SystemDefinition = {
     '--set parts.route.options.placement=hash.',
   parts: shardedRaft(3, { placement: 'range', boundaries: ['k11', 'k21'] }),
   clients: { count: 8, rate: 130, start: '500ms', target: 'random', operations: skewedOperations },
-  // Links and lessons refer to the events of this timing of `slow`.
-  runtimeVersion: 7,
   faults: [{ do: 'slow', target: 'db', processing: '6ms', at: '400ms' }],
   check: linearizableStore,
   until: '2500ms',

@@ -1,6 +1,5 @@
 import { protocolNamed } from '../../harness/built-in-protocols.js';
 import { makeScenario, makeSystemScenario, type Scenario } from '../../harness/schema/scenario.js';
-import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { generics } from '../generated/generics.js';
 import { genericName, type FrontPart } from './front-parts.js';
 import type { GenericFields, GenericSystemFields } from './generic-fields.js';
@@ -8,19 +7,14 @@ import type { GenericFields, GenericSystemFields } from './generic-fields.js';
 /**
  * Returns the generic scenario of a built-in protocol, or null if the protocol has none because it has no planted bugs.
  *
- * @param swarm replaces `swarm: {}`, for example to select a planner version
  * @param behind a component to put between the clients and the protocol. The result is null if `whyNotBehind` objects.
  */
-export function genericScenario(
-  protocol: string,
-  swarm: ScenarioInput['swarm'] = {},
-  behind?: FrontPart,
-): Scenario | null {
+export function genericScenario(protocol: string, behind?: FrontPart): Scenario | null {
   if (!Object.hasOwn(generics, protocol)) return null;
   if (behind !== undefined && whyNotBehind(protocol, behind) !== undefined) return null;
   const about = { name: genericName(protocol, behind), summary: 'A plain workload with the default swarm.' };
   const fields = behind === undefined ? generics[protocol]! : withFront(protocol, behind);
-  const input = { ...about, ...fields, swarm };
+  const input = { ...about, ...fields, swarm: {} };
   if (!('nodes' in input)) return makeSystemScenario(input, { partProtocols: protocolNamed });
   return makeScenario(input, { protocol: protocolNamed(protocol) });
 }

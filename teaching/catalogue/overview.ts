@@ -1,4 +1,3 @@
-import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { protocols } from '../../harness/index.js';
 import { definitions } from '../../scenarios/generated/catalogue.js';
 import { exercises } from '../exercises/index.js';
@@ -50,12 +49,12 @@ export function catalogueOverview(lessons: readonly Lesson[]): CatalogueOverview
   const names = new Set(definitions.map(({ name }) => name));
   const scenarios = definitions
     .filter((definition) => !('run' in definition))
-    .map(({ name, summary, teaches = '', ...definition }) => ({
+    .map(({ name, summary, teaches = '' }) => ({
       name,
       title: scenarioTitle(name),
       summary: withTitles(summary, names),
       teaches,
-      href: scenarioFragment(name, 'runtimeVersion' in definition ? definition.runtimeVersion : undefined),
+      href: scenarioFragment(name),
     }))
     .sort((a, b) => Number(b.name.endsWith('/intro')) - Number(a.name.endsWith('/intro')));
   return {
@@ -80,13 +79,9 @@ export function catalogueOverview(lessons: readonly Lesson[]): CatalogueOverview
   };
 }
 
-/**
- * Returns the URL fragment that opens a built-in scenario. It states its rules, because a link without them may be an old one.
- *
- * @param runtimeVersion the version that the scenario selects, if any
- */
-export function scenarioFragment(name: string, runtimeVersion: number = RUNTIME_VERSION): string {
-  return `#scenario=${name}&seed=1&runtimeVersion=${runtimeVersion}`;
+/** Returns the URL fragment that opens a built-in scenario. */
+export function scenarioFragment(name: string): string {
+  return `#scenario=${name}&seed=1`;
 }
 
 function textOf(blocks: readonly TextNode[]): string {

@@ -46,11 +46,6 @@ export function presentGoalName(name: string): string {
   return renaming === undefined ? name : literalName(renaming.exercise, renaming.present);
 }
 
-/** Returns the description that a goal had up to release 1.2, if that was another one. */
-export function formerDescription(exercise: string, says: string): string | undefined {
-  return RENAMINGS.find((renaming) => renaming.exercise === exercise && renaming.present === says)?.former;
-}
-
 function literalName(exercise: string, goal: string): string {
   return `${exercise}/${goal.replaceAll(/[^a-z0-9]+/gi, '-')}`;
 }

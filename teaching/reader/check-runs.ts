@@ -7,7 +7,6 @@ import type { Lesson } from './lesson.js';
 import { missingIn } from './missing.js';
 import { readRepro } from '../../analysis/diagnosis/index.js';
 import { optionsOf, scenarioOf } from '../../analysis/diagnosis/repro/run-repro.js';
-import { runtimeVersionOf } from '../../harness/versions/runtime-version.js';
 
 /**
  * Executes every run in a lesson and checks that it contains the events, nodes and messages that the steps refer to.
@@ -46,11 +45,7 @@ function modelOf(run: string, own: ReadonlyMap<string, Scenario>): RunModel {
   if (known.kind === 'experiment')
     throw new UsageError('lesson', `${name} is an experiment, but a lesson step needs a scenario`);
   const scenario = scenarioOf(withSettings(known, settings), repro);
-  const options = {
-    ...optionsOf(repro),
-    ...runtimeVersionOf(scenario, repro.runtimeVersion),
-  };
-  const checked = runScenario(scenario, { ...options, trace: 'states', ...PURPOSE.verdict });
+  const checked = runScenario(scenario, { ...optionsOf(repro), trace: 'states', ...PURPOSE.verdict });
   const { trace, history } = checked.result;
   const header = traceHeader(checked, settings, 'states');
   return buildRunModel({ header, events: [...trace!.events()], history, footer: traceFooter(checked) });

@@ -1,3 +1,4 @@
+import { upgradedStep } from '../../harness/stored/readers.js';
 import type { Token, Tokens } from 'marked';
 import { withStoredKey } from '../../engine/faults/target-key.js';
 import { UsageError } from '../../engine/index.js';
@@ -101,7 +102,7 @@ function readBlock(block: Section['block'], fail: (line: number, column: number,
   const document = new LocatedDocument('\n'.repeat(block.line - 1) + block.yaml);
   for (const { line, column, message } of [...document.errors, ...document.warnings]) fail(line, column, message);
   if (document.errors.length > 0) return {};
-  const parsed = parseWith(stepSchema, document.content ?? {});
+  const parsed = parseWith(stepSchema, upgradedStep(document.content ?? {}));
   if ('data' in parsed) return parsed.data;
   for (const problem of parsed.problems) {
     const { line, column, message } = document.located(problem);
@@ -148,7 +149,7 @@ function taskOf(input: StepInput, fail: (message: string) => void): Task | null 
 }
 
 function checkOf(input: StepInput['check'] = {}): TaskCheck {
-  const { hand, action = hand, after = [], before = [], then = [], later = [], never = [], verdict } = input;
+  const { action, after = [], before = [], then = [], later = [], never = [], verdict } = input;
   return { action, after, before, then, later, never, verdict };
 }
 

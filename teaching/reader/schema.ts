@@ -7,7 +7,6 @@ const oneOrMore = z.union([text.transform((one) => [one]), z.array(text)]);
 
 const check = z.strictObject({
   action: text.optional().describe("An event search that must match the student's intervention"),
-  hand: text.optional().describe('An older name for `action`'),
   after: oneOrMore.optional().describe('Searches for events that must precede the action'),
   before: oneOrMore.optional().describe('Searches for events that must not precede the action'),
   then: oneOrMore.optional().describe('Searches for events that must follow in order'),

@@ -37,11 +37,10 @@ it.each(['request-names', 'argument-names'])('a run has as many events with othe
 it('a campaign keeps its first warning apart from a failure', async () => {
   const subject = { name: 'xa', scenario: await loadScenario(scenarioFileOf('xa')), bug: 'forgets-transactions' };
   const options = { drafts: [], campaigns: 1, runs: 8, twins: false };
-  // A stuck key is only a warning up to planner 7.
-  const [earlier] = runCampaigns(subject, { ...options, planner: '7' });
-  expect(earlier?.warning).toMatchObject({ verdict: 'ok' });
-  const [later] = runCampaigns(subject, { ...options, planner: '8' });
-  expect(later?.failure).toMatchObject({ verdict: 'violation' });
+  // Only a scenario that expects another violation leaves a stuck key as a warning.
+  const lenient = { ...subject.scenario, expects: { violation: 'linearizable' } };
+  expect(runCampaigns({ ...subject, scenario: lenient }, options)[0]?.warning).toMatchObject({ verdict: 'ok' });
+  expect(runCampaigns(subject, options)[0]?.failure).toMatchObject({ verdict: 'violation' });
 });
 
 it('a bug counts as warned only if none of its campaigns fails', () => {
@@ -63,7 +62,7 @@ it('a bug counts as warned only if none of its campaigns fails', () => {
 it('a failure that the corrected protocol shares is no find, and its seeds show it', async () => {
   const written = await loadScenario(scenarioFileOf('xa'));
   const corrected = { name: 'xa', scenario: withSettings(written, { progress: '1ms' }) };
-  const options = { drafts: [], planner: '11', campaigns: 1, runs: 2, twins: false };
+  const options = { drafts: [], campaigns: 1, runs: 2, twins: false };
   const campaigns = runCampaigns({ ...corrected, bug: 'forgets-transactions' }, options);
   expect(campaigns).toMatchObject([{ runs: 2, failure: undefined }]);
   expect(runOnUsedSeeds(corrected, [campaigns], options)).toMatchObject([{ failure: { property: 'progress' } }]);

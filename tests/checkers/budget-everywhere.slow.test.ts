@@ -16,7 +16,6 @@ import {
   type Budget,
   type WeakLevel,
 } from '../../checkers/index.js';
-import { weakIsolation } from '../../checkers/transactions/weak-isolation.js';
 import { properties } from './budget-properties.js';
 import { weakHistory } from './consistency/consistency-histories.js';
 import { inSequence, planted } from './planted.js';
@@ -98,7 +97,7 @@ const isolation = (['list-append', 'rw-register'] as const).flatMap((kind) =>
       },
       ...weak.map((level) => ({
         name: `${level} of ${kind}, ${mode}`,
-        check: (budget: Partial<Budget>): Answer => weakIsolation(history, level, { budget }),
+        check: (budget: Partial<Budget>): Answer => transactions(history, { consistency: level, budget }),
         slackSteps: 300,
         bySight: mode === 'careless',
       })),
@@ -207,7 +206,7 @@ describe('reported resource use and progress', () => {
 
   test('vector clocks for many sessions are charged to the budget', () => {
     const history = simulate({ ...shape, processes: 200, transactions: 200, kind: 'rw-register', mode: 'serial' });
-    expect(weakIsolation(history, 'causal').memoryBytes).toBeGreaterThan(100_000);
+    expect(transactions(history, { consistency: 'causal' }).memoryBytes).toBeGreaterThan(100_000);
   });
 
   test("an undecided search reports its longest order and each client's next operation", () => {

@@ -13,8 +13,8 @@ it('docs/reference/api.md has only rows that are understood', () => {
   expect(listed).toHaveLength(tree.get('docs/reference/api.md')!.match(/^\| \[/gm)!.length);
 });
 
-// CI checks that the generated reference matches the code. The heading of a deprecated export is struck through.
-it.each(listed)('$name links to its entry in $path, and is not deprecated', ({ name, link, path }) => {
+// CI checks that the generated reference matches the code.
+it.each(listed)('$name links to its entry in $path', ({ name, link, path }) => {
   const page = `api/${path.replace('/', '.')}.md`;
   const headings = [...tree.get(`docs/reference/${page}`)!.matchAll(/^### (\w+)(?:\(\))?$/gm)].map(([, one]) => one!);
   const position = headings.filter((one) => one.toLowerCase() === name.toLowerCase()).indexOf(name);

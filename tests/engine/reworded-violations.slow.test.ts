@@ -79,31 +79,14 @@ it('a trace replays cleanly after its invariant was reworded', async () => {
 
 describe('files whose digest covers the violation message', () => {
   const legacy = (name: string): string => fileURLToPath(new URL(`../golden/legacy/${name}`, import.meta.url));
-  const trace = readTrace(readFileSync(legacy('figure-8.jsonl'), 'utf8').split('\n'));
 
-  it.each(['figure-8.jsonl', 'last-messenger.jsonl'])('%s replays as the same run', async (name) => {
-    const report = await replay(legacy(name));
-    expect(report).toMatchObject({ status: 0, same: true, difference: null });
-    expect(report['digest']).not.toBe(report['recorded']);
-  });
-
-  it('a trace with a wrong digest is rejected, even if all its events match', async () => {
-    const edited = writeEdited({ ...trace, footer: { ...trace.footer, digest: '0123456789abcdef' } });
-    expect(await replay(edited)).toMatchObject({ status: 1, same: false });
-  });
-
-  it('a trace with an edited message is rejected', async () => {
-    const events = trace.events.map((event) => (event.kind === 'violation' ? { ...event, why: 'edited' } : event));
-    expect(await replay(writeEdited({ ...trace, events }))).toMatchObject({ status: 1, same: false });
-  });
-
-  it('a run that diverges is reported with its first differing event', async () => {
-    const { bug: _, ...header } = trace.header;
-    expect(await replay(writeEdited({ ...trace, header }))).toMatchObject({
-      status: 1,
-      difference: expect.stringMatching(/^event \d+ differs/) as unknown,
-    });
-  });
+  it.each(['figure-8.jsonl', 'last-messenger.jsonl'])(
+    '%s is undecided, although all its events match',
+    async (name) => {
+      const difference = expect.stringMatching(/^all events match.*records a violation/);
+      expect(await replay(legacy(name))).toMatchObject({ status: 3, same: false, difference });
+    },
+  );
 
   it('a repro still shows its failure', async () => {
     expect(await replay(legacy('repro-small.yaml'))).toMatchObject({ failure: 'there', same: true, difference: null });

@@ -114,8 +114,4 @@ describe('addresses for UDP', () => {
   ])('%s', async (_, ownPort, port, expected) => {
     expect(await exchange(ownPort, port)).toEqual([expected]);
   });
-
-  it('do not apply under runtime version 8', async () => {
-    expect(await exchange(4001, 4002, { runtimeVersion: 8 })).toEqual(['ECONNREFUSED']);
-  });
 });

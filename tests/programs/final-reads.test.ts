@@ -221,12 +221,10 @@ describe('final reads of programs', () => {
 });
 
 describe('final reads in repros', () => {
-  it('are replayed, except by a repro from before they existed', async () => {
+  it('are replayed', async () => {
     const scenario = registerScenario();
     const run = await inMacrotask(() => runScenario(scenario, { seed: '1' }));
-    const { runtimeVersion: _, ...stored } = makeRepro(run, {});
     expect((await inMacrotask(() => runRepro(scenario, makeRepro(run, {})))).result.digest).toBe(run.result.digest);
-    expect((await inMacrotask(() => runRepro(scenario, stored))).result.finalPhase).toBeUndefined();
   });
 
   it('are listed in an explicit plan, and are not part of its script', async () => {

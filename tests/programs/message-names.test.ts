@@ -38,10 +38,9 @@ it('names a reply only if its request is certain', () => {
 });
 
 it.each([
-  ['ws vote', 9, 'ok'],
-  ['ws text', 9, 'ok'],
-  ['ws vote', 8, 'violation'],
-])('a fault that holds %s under runtime version %i gives %s', async (label, runtimeVersion, verdict) => {
+  ['ws vote', 'ok'],
+  ['ws text', 'ok'],
+])('a fault that holds %s gives %s', async (label, verdict) => {
   const main = String.raw`const net = require('net');
     if (process.env.HOSTNAME === 'n1') net.createServer((socket) => socket.once('data', () => {
       socket.write('HTTP/1.1 101 OK\r\nUpgrade: websocket\r\n\r\n');
@@ -49,7 +48,7 @@ it.each([
     })).listen(80);
     else net.connect(80, 'n1').on('data', (data) => data.includes(']') && process.exit(1)).write('GET / HTTP/1.1\r\n\r\n');`;
   const faults = [{ do: 'link', types: [label], rule: { hold: true }, at: 0 }];
-  const run = await runPrograms(main, { nodes: 2, until: '1s', faults }, { runtimeVersion, trace: undefined });
+  const run = await runPrograms(main, { nodes: 2, until: '1s', faults }, { trace: undefined });
   expect(run.verdict).toBe(verdict);
 });
 

@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario, withSettings } from '../../harness/index.js';
 import { planNotes } from '../../harness/run/plan-notes.js';
-import { earlierRules } from '../../harness/versions/earlier-rules.js';
-import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
 import { drawSwarm } from '../../analysis/search/strategies/draw-swarm.js';
-import { inMacrotask, redis } from '../../host/api/runtime.js';
+import { redis } from '../../host/api/runtime.js';
 import { printed, runPrograms, scenarioOf } from './programs.js';
 
 const FILES = {
@@ -74,18 +71,5 @@ describe('the targets of clients', () => {
     [{ nodes: 'cache' }, ['cache ']],
   ])('with the policy %o are %o', async (target, hosts) => {
     expect(results(await runPrograms(FILES, input({ target })))).toEqual(hosts);
-  });
-
-  it('include services for stored repros and seeds', async () => {
-    const scenario = scenarioOf(FILES, input());
-    const settings = earlierRules(seedRulesOf(scenario)).at(-1);
-    const runs = await inMacrotask(() => [
-      runScenario(scenario, { seed: '1', runtimeVersion: 3 }),
-      runScenario(withSettings(scenario, settings), { seed: '1' }),
-    ]);
-    expect(runs.map((run) => [run.runtimeVersion, ...results(run)])).toEqual([
-      [3, 'cache ', 'web '],
-      [2, 'cache ', 'web '],
-    ]);
   });
 });

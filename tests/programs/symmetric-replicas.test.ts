@@ -27,9 +27,8 @@ describe('among nodes that use the hooks', () => {
     ['is the busiest', { define: { env: { BUSY: 'yes' } } }],
     ['alone reaches both peers', { faults: [{ do: 'partition', shape: { bridge: 'n1' }, at: 0 }] }],
     ['alone is heard', { faults: [{ do: 'link', from: ['n2', 'n3'], to: 'all', rule: { loss: 1 }, at: 0 }] }],
-  ])('a symmetric replica that %s is no leader, except by the rules of version 6', async (_, setup) => {
+  ])('a symmetric replica that %s is no leader', async (_, setup) => {
     expect(await leadersIn(REPLICAS, setup)).toEqual([]);
-    expect(await leadersIn(REPLICAS, { ...setup, runtimeVersion: 6 })).toEqual(['n1', 'n1']);
   });
 
   test('a node whose heartbeats are answered is the leader', async () => {

@@ -28,9 +28,8 @@ describe('a cluster that declares no roles', () => {
     });
   });
 
-  test('has no leader if its nodes send alike, or by the rules of version 4', async () => {
+  test('has no leader if its nodes send alike', async () => {
     expect(leadersIn(await run({ faults, define: { env: { EQUAL: 'yes' } } }))).toEqual([]);
-    expect(leadersIn(await run({ faults, runtimeVersion: 4 }))).toEqual([]);
   });
 });
 
@@ -50,12 +49,5 @@ describe('an unknown text protocol', () => {
       if (process.env.HOSTNAME === 'n1') net.createServer((socket) => socket.resume()).listen(7);
       else setTimeout(() => { const socket = net.connect(7, 'n1'); for (const part of ['PING\\n', 'PUB $S', 'YS\\n']) socket.write(part); }, 50);`;
     expect(labelsIn(await runPrograms(main, { nodes: 2, until: '1s' }))).toEqual(new Set(['PING', 'PUB']));
-  });
-
-  test('keeps the label data in version 4, and the labels do not change what happens', async () => {
-    const [old, current] = [await run({ runtimeVersion: 4 }), await run({ runtimeVersion: 9 })];
-    const times = ({ result }: ScenarioRun) => [...result.trace!.events(['deliver'])].map(({ time }) => time);
-    expect(labelsIn(old)).toEqual(new Set(['data']));
-    expect(times(current)).toEqual(times(old));
   });
 });

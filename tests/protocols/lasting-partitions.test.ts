@@ -16,7 +16,7 @@ function answerTo(ending, { protocol, seed, options = {}, nodes = 3, survivable 
     clients: { count: 3, retry: true, operations: [{ request: 'read' }, { request: 'write' }] },
     check: { consistency: 'linearizable', model: 'kv' },
     progress: '2s',
-    swarm: { planner: 8, strategies: 'walk', endings: [ending], nodesMin: nodes },
+    swarm: { strategies: 'walk', endings: [ending], nodesMin: nodes },
   });
   const { verdict, cause } = fuzzSeed(scenario, seed, { settings: {} });
   return verdict === 'ok' ? 'served' : cause;

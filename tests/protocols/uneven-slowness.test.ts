@@ -97,13 +97,7 @@ const SUBJECTS: readonly Subject[] = [
   },
   {
     protocol: 'paxos',
-    variants: [
-      {},
-      { cure: 'none' },
-      { cure: 'distinguished' },
-      { learners: 'distinguished' },
-      { countedVotes: 'received' },
-    ],
+    variants: [{}, { cure: 'none' }, { cure: 'distinguished' }, { learners: 'distinguished' }],
     delayMsMax: { disk: 40, cpu: 5, links: 40 },
     fields: {
       clients: { ...clients, target: 'random', operations: [{ request: 'propose', args: { value: '$unique' } }] },

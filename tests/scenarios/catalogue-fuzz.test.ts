@@ -30,10 +30,6 @@ function seedsOfEachStrategy(scenario: Scenario): string[] {
 const targets = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario' && entry.swarm !== undefined);
 
 describe('swarms', () => {
-  it('use the default planner', () => {
-    expect(targets.filter(({ swarm }) => swarm!.planner !== undefined).map(({ name }) => name)).toEqual([]);
-  });
-
   it.each(targets.map((scenario) => [scenario.name, asBuiltIn(scenario)] as const))(
     'find no violation in the correct %s, and do not advise editing it',
     (_, scenario) => {

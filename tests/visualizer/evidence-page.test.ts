@@ -1,3 +1,6 @@
+import { ofLevels } from '../../checkers/verdict/of-levels.js';
+import { ofLinearizability } from '../../checkers/verdict/of-linearizability.js';
+import { ofTransactions } from '../../checkers/verdict/of-transactions.js';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { consistency, evidenceData, kv, linearizable, readHistory, transactions } from '../../checkers/index.js';
@@ -23,7 +26,11 @@ const STALE: HistoryEvent[] = [
 ];
 
 function staleData() {
-  return evidenceData({ history: STALE, model: kv, linearizability: linearizable(STALE, kv, { evidence: true }) });
+  return evidenceData({
+    history: STALE,
+    model: kv,
+    judgement: ofLinearizability(linearizable(STALE, kv, { evidence: true })),
+  });
 }
 
 describe('evidence data', () => {
@@ -71,10 +78,10 @@ describe('evidence data', () => {
 {:type :invoke, :process 1, :f :txn, :value [[:r :y nil] [:append :x 2]]}
 {:type :ok, :process 0, :f :txn, :value [[:r :x nil] [:append :y 1]]}
 {:type :ok, :process 1, :f :txn, :value [[:r :y nil] [:append :x 2]]}]`);
-    const skew = evidenceData({ history, transactions: transactions(history) });
+    const skew = evidenceData({ history, judgement: ofTransactions(transactions(history)) });
     expect(skew.findings[0]?.steps.map(({ label }) => label)).toEqual(['rw', 'rw']);
     expect(skew.bars[0]?.text).toBe('T0: r x = null, append y 1');
-    const levels = evidenceData({ history: STALE, model: kv, levels: consistency(STALE, kv) });
+    const levels = evidenceData({ history: STALE, model: kv, judgement: ofLevels(consistency(STALE, kv), 'all') });
     expect(levels.findings.map(({ title }) => title)).toContain('not safe: StaleRead');
   });
 });
@@ -96,7 +103,7 @@ describe('evidence as SVG', () => {
 {:type :ok, :process 2, :f :txn, :value [[:r :y nil] [:append :z 1]]}
 {:type :invoke, :process 3, :f :txn, :value [[:r :z nil] [:r :y nil]]}
 {:type :ok, :process 3, :f :txn, :value [[:r :z nil] [:r :y [1]]]}]`);
-    const svg = evidenceSvg(evidenceData({ history, transactions: transactions(history) }));
+    const svg = evidenceSvg(evidenceData({ history, judgement: ofTransactions(transactions(history)) }));
     const height = Number(/height="([\d.]+)"/.exec(svg)![1]);
     const names = [...svg.matchAll(/y="([\d.]+)"[^>]*>(?:ww|wr|rw)</g)].map(([, y]) => Number(y));
     expect(names.length).toBeGreaterThan(1);
@@ -105,12 +112,14 @@ describe('evidence as SVG', () => {
   });
   it('draws a history without violations', () => {
     const fine = randomHistory({ operations: 20, processes: 3, names: ['read', 'write'], values: 0, lost: 0.1 }, 1);
-    const svg = evidenceSvg(evidenceData({ history: fine, model: kv, linearizability: linearizable(fine, kv) }));
+    const svg = evidenceSvg(
+      evidenceData({ history: fine, model: kv, judgement: ofLinearizability(linearizable(fine, kv)) }),
+    );
     expect(svg).toContain('✓ linearizable');
     expect(svg).not.toMatch(/NaN|undefined|Infinity/);
-    expect(evidenceSvg(evidenceData({ history: [], model: kv, linearizability: linearizable([], kv) }))).not.toMatch(
-      /NaN|Infinity/,
-    );
+    expect(
+      evidenceSvg(evidenceData({ history: [], model: kv, judgement: ofLinearizability(linearizable([], kv)) })),
+    ).not.toMatch(/NaN|Infinity/);
   });
 });
 
@@ -192,7 +201,7 @@ describe.skipIf(browserMissing)('the check --html page', () => {
   it('fits 10,000 operations in under 3 MB and stays responsive to keys', async () => {
     const large = randomHistory({ operations: 10_000, processes: 20, names: ['read', 'write'], values: 0, keys: 5 }, 3);
     const html = verdictPage(
-      evidenceData({ history: large, model: kv, linearizability: linearizable(large, kv) }),
+      evidenceData({ history: large, model: kv, judgement: ofLinearizability(linearizable(large, kv)) }),
       program,
     );
     expect(html.length).toBeLessThan(3_000_000);

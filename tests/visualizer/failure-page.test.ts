@@ -2,6 +2,7 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { RUNTIME_VERSION } from '../../harness/stored/runtime-version.js';
 import { embedRun } from '../../analysis/report/embed/embed-run.js';
 import { FORGETFUL_REGISTER } from '../host/cli/forgetful-register.js';
 import { Workplace } from '../host/cli/workplace.js';
@@ -53,7 +54,13 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     const plan = { nodes, script, until: '1s', finalReads: false };
     return place.write(
       'repro.json',
-      JSON.stringify({ ...REPRO, scenario: name, file: `${name}/scenario.yaml`, runtimeVersion: 2, plan }),
+      JSON.stringify({
+        ...REPRO,
+        scenario: name,
+        file: `${name}/scenario.yaml`,
+        runtimeVersion: RUNTIME_VERSION,
+        plan,
+      }),
     );
   }
 

@@ -311,7 +311,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.keyboard.press('End');
     await expect
       .poll(() => page.url())
-      .toMatch(/#scenario=two-generals\/lossy-messengers&seed=1&runtimeVersion=10&view=stage&at=[1-9]/);
+      .toMatch(/#scenario=two-generals\/lossy-messengers&seed=1&runtimeVersion=\d+&view=stage&at=[1-9]/);
     const [address, instant] = [page.url(), await page.locator('.clock').innerText()];
     await page.goto('about:blank');
     await page.goto(address);
@@ -323,7 +323,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.goto(`${address.split('#')[0]!}#scenario=paxos/intro&runtimeVersion=1`);
     await expect
       .poll(() => page.locator('.notices').allInnerTexts())
-      .toEqual([expect.stringContaining('keeps the older rules of version 1')]);
+      .toEqual([expect.stringContaining('saved under the rules of an earlier release')]);
     await page.goto(`${address.split('#')[0]!}#scenario=raft/no-such-thing`);
     await expect.poll(() => page.locator('main').innerText()).toContain('unknown scenario "raft/no-such-thing"');
     await close();

@@ -1,3 +1,4 @@
+import { STORED_TARGET_KEY } from '../../engine/faults/target-key.js';
 import { z } from 'zod';
 import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
@@ -9,11 +10,21 @@ import type { Files } from './checkout.js';
 
 /** Returns the JSON Schemas with which editors complete and validate scenario and repro files. */
 export function jsonSchemas(): Files {
-  const repro = { title: 'A splitbrain repro', ...z.toJSONSchema(reproSchema, { io: 'input' }) };
+  const repro = {
+    title: 'A splitbrain repro',
+    ...z.toJSONSchema(reproSchema, { io: 'input', override: withWrittenTarget }),
+  };
   return {
     'docs/schema/scenario.schema.json': `${JSON.stringify(scenarioFileSchema(), null, 2)}\n`,
     'docs/schema/repro.schema.json': `${JSON.stringify(repro, null, 2)}\n`,
   };
+}
+
+/** The parser also accepts its own output, in which a fault's `target` has another key. */
+function withWrittenTarget({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseSchema }): void {
+  const { [STORED_TARGET_KEY]: parsedKey, ...properties } = jsonSchema.properties ?? {};
+  if (parsedKey === undefined) return;
+  Object.assign(jsonSchema, { properties, required: [...(jsonSchema.required ?? []), 'target'] });
 }
 
 /** A YAML file cannot hold a model or a function, so a field that accepts one keeps only its other form. */
@@ -33,7 +44,10 @@ function scenarioFileSchema(): object {
   } = z.toJSONSchema(scenarioSchema, {
     io: 'input',
     unrepresentable: 'any',
-    override: withoutCode,
+    override(context) {
+      withoutCode(context);
+      withWrittenTarget(context);
+    },
   });
   const protocol = {
     type: 'string',

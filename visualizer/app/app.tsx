@@ -1,3 +1,4 @@
+import { EARLIER_RULES_NOTE, NO_EVIDENCE_OF_FIX } from '../../analysis/report/text/earlier-rules-text.js';
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Signal } from '@preact/signals';
@@ -80,7 +81,7 @@ export function App(props: AppProps): JSX.Element {
       <BranchRow live={live} lesson={lesson} isStage={isStage} />
       <Notices
         notices={[
-          ...(live === null ? [] : rulesNotices(record, isFree)),
+          ...rulesNotices(record),
           ...warnings,
           ...missing,
           ...props.notices,
@@ -121,12 +122,11 @@ function BranchRow(props: {
   return <div class="stage-branches">{branches ?? (lesson === undefined ? <StageSummary /> : null)}</div>;
 }
 
-/** @param canChange true if the address selects the run */
-function rulesNotices({ about }: PageRecord, canChange: boolean): string[] {
-  if (about?.olderRules === undefined) return [];
-  const { used, current } = about.olderRules;
-  const advice = canChange ? ` For the current rules, put runtimeVersion=${current} into the address.` : '';
-  return [`This run keeps the older rules of version ${used}, so a new run may have another verdict.${advice}`];
+function rulesNotices({ about }: PageRecord): string[] {
+  if (about?.earlierRules === undefined) return [];
+  const { missingViolation } = about.earlierRules;
+  if (missingViolation === undefined) return [EARLIER_RULES_NOTE];
+  return [`the saved run violated ${missingViolation}, and this one does not; ${NO_EVIDENCE_OF_FIX}`];
 }
 
 function Notices({ notices }: { readonly notices: readonly string[] }): JSX.Element | null {

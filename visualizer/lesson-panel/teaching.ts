@@ -46,7 +46,7 @@ export class Teaching {
       step,
       (...wanted) => void this.attempt('This step cannot be shown', () => this.showStep(...wanted)),
       async (run) => {
-        const record = await this.engine.call('open', run, 'lesson');
+        const record = await this.engine.call('open', run);
         return { record, live: makeInteractiveRun(this.engine, record) };
       },
     );

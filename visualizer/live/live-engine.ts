@@ -1,3 +1,4 @@
+import { readYamlWith } from '../../harness/schema/yaml.js';
 import {
   readTrace,
   UsageError,
@@ -6,7 +7,6 @@ import {
   type TraceFile,
   type Violation,
 } from '../../engine/index.js';
-import { runtimeVersionOf, type SelectedRules } from '../../harness/versions/runtime-version.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
 import { readRepro, type Repro } from '../../analysis/diagnosis/index.js';
 import { PURPOSE } from '../../harness/run/purpose.js';
@@ -21,7 +21,6 @@ import { reproText } from '../../analysis/diagnosis/repro/repro-text.js';
 import { executeRepro, optionsOf, scenarioOf } from '../../analysis/diagnosis/repro/run-repro.js';
 import {
   openRun,
-  readYamlScenario,
   runScenario,
   traceFooter,
   traceHeader,
@@ -32,7 +31,6 @@ import {
 import { scenarioNamed } from '../../scenarios/index.js';
 import { notesOf } from '../../harness/run/notes.js';
 import { planNotes } from '../../harness/run/plan-notes.js';
-import { rulesOfLink, type RunSource } from './rules-of-link.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import type { PageRecord } from '../../analysis/report/embed/embed-run.js';
 import { comparisonOf, type Comparison, type PageStory } from '../../analysis/report/embed/page-explanation.js';
@@ -145,7 +143,7 @@ export class LiveEngine {
   /** @throws UsageError if there is no such exercise. */
   exercise(source: ExerciseSource): ShownExercise {
     const { name, title, task, start, goals, seeds = GOAL_SEEDS } = exerciseOf(source);
-    const runs = goals.map(({ says, scenario }) => ({ says, run: reproOf(goalName(name, says), scenario) }));
+    const runs = goals.map(({ says }) => ({ says, run: reproOf(goalName(name, says)) }));
     return { source, name, title, task: readText(task), start, seeds, goals: runs };
   }
 
@@ -170,8 +168,8 @@ export class LiveEngine {
    *
    * @throws UsageError if the repro is invalid.
    */
-  open(text: string, source?: RunSource): LiveRecord {
-    const { scenario, repro } = this.readRun(text, source);
+  open(text: string): LiveRecord {
+    const { scenario, repro } = this.readRun(text);
     const run = openRun(scenario, { ...runOptionsOf(repro), trace: 'states', executionMode: 'recorded' });
     this.branches.clear();
     const branch = { run, repro, number: 0 };
@@ -197,10 +195,12 @@ export class LiveEngine {
       this.history = new DroppedHistory(text, file);
       return this.history.choices();
     }
-    const scenario = readYamlScenario(text, file);
+    const warnings: string[] = [];
+    const scenario = readYamlWith(text, file, { warn: (warning) => void warnings.push(warning) });
     // The browser exposes the file's name but not its path.
     this.register({ ...scenario, file: undefined });
-    return this.open(reproOf(scenario.name, scenario));
+    const record = this.open(reproOf(scenario.name));
+    return { ...record, notes: [...warnings, ...(record.notes ?? [])] };
   }
 
   /**
@@ -281,8 +281,7 @@ export class LiveEngine {
 
   /** Describes the settings and the requests that a run accepts. */
   setup(text: string): RunSetup {
-    const { scenario, repro } = this.readRun(text);
-    return setupOf(scenario, repro.runtimeVersion);
+    return setupOf(this.readRun(text).scenario);
   }
 
   /** Returns the verdict of the same run with a different seed. With `evidence`, a violation is explained. */
@@ -323,7 +322,7 @@ export class LiveEngine {
     return this.goTo(text, place).run.simulation.pendingEvents();
   }
 
-  private readRun(text: string, source?: RunSource): { readonly scenario: Scenario; readonly repro: Repro } {
+  private readRun(text: string): { readonly scenario: Scenario; readonly repro: Repro } {
     const repro = readRepro(text, 'the run');
     const own = this.own.get(repro.scenario) ?? this.own.get(presentGoalName(repro.scenario));
     const known = own ?? scenarioNamed(repro.scenario);
@@ -331,7 +330,7 @@ export class LiveEngine {
     const shared = withSettings(own === undefined ? asBuiltIn(known) : known, fieldSettings(repro.settings));
     const evaluate = hasModulesPerNode(repro.settings) ? this.evaluators.get(known) : undefined;
     const scenario = scenarioOf(evaluate ? new ReloadedProtocols(shared, evaluate).perNode() : shared, repro);
-    return { scenario, repro: { ...repro, ...rulesOfLink(scenario, repro, source) } };
+    return { scenario, repro };
   }
 
   /** @throws Error if the repro no longer gives the run from which it was made */
@@ -408,14 +407,13 @@ export class LiveEngine {
   }
 }
 
-/** Returns the first seed of a scenario, with the rules that the command would give it. */
-function reproOf(scenario: string, definition: SelectedRules): string {
+/** Returns the first seed of a scenario. */
+function reproOf(scenario: string): string {
   return JSON.stringify({
     format: REPRO_FORMAT,
     version: REPRO_VERSION,
     scenario,
     seed: '1',
-    ...runtimeVersionOf(definition),
   });
 }
 

@@ -3,7 +3,6 @@ import * as engine from '../../engine/index.js';
 import { UsageError } from '../../engine/index.js';
 import * as diagnosis from '../../analysis/diagnosis/index.js';
 import * as search from '../../analysis/search/index.js';
-import * as deprecated from '../../analysis/search/strategies/deprecated.js';
 import { protocolModules } from '../../protocols/built-in.js';
 import * as harness from '../../harness/index.js';
 import * as scenarios from '../../scenarios/index.js';
@@ -19,7 +18,7 @@ const OURS: Readonly<Record<string, unknown>> = {
   splitbrain: engine,
   'splitbrain/engine': engine,
   'splitbrain/checkers': checkers,
-  'splitbrain/scenarios': { ...harness, ...scenarios, ...deprecated },
+  'splitbrain/scenarios': { ...harness, ...scenarios },
   'splitbrain/fuzz': { ...diagnosis, ...search },
   'splitbrain/exercises': exercises,
   ...protocolModules,

@@ -1,3 +1,5 @@
+import { upgradedLink, upgradedSwitches } from '../../harness/stored/readers.js';
+
 /**
  * The parsed URL fragment. It identifies a run (scenario, seed, settings, interventions) and a view of that run (time,
  * selection, visible window). Example: `#scenario=raft/leader-crash&seed=42&set.network.loss=0.1&at=2000000&node=n2`.
@@ -30,7 +32,7 @@ export interface AddressedView {
   /** The state view: `fields`, or the name of a diagram such as `ring`. */
   readonly state?: string;
   /**
-   * A comma-separated list of enabled options: `heartbeats`, `cones`, `presentation` (or its alias `theatre`), and
+   * A comma-separated list of enabled options: `heartbeats`, `cones`, `presentation` , and
    * a tab of Inspect, such as `history`.
    */
   readonly show?: string;
@@ -85,13 +87,17 @@ export function readAddress(hash: string): Address | null {
     else repro[name] = STRING_FIELDS.has(name) ? text : (JSON.parse(text) as unknown);
   }
   if (Object.keys(settings).length > 0) repro['settings'] = settings;
-  return { repro: JSON.stringify(repro), view: viewIn(fields) };
+  return { repro: JSON.stringify(upgradedLink(repro)), view: viewIn(fields) };
 }
 
 export function viewIn(fields: URLSearchParams): AddressedView {
   const numbers = VIEW_NUMBERS.map((name) => [name, Number(fields.get(name) ?? Number.NaN)] as const);
   const words = VIEW_STRINGS.flatMap((name) => (fields.has(name) ? [[name, fields.get(name)!] as const] : []));
-  return Object.fromEntries<number | string>([...numbers.filter(([, value]) => Number.isFinite(value)), ...words]);
+  const view: AddressedView = Object.fromEntries<number | string>([
+    ...numbers.filter(([, value]) => Number.isFinite(value)),
+    ...words,
+  ]);
+  return view.show === undefined ? view : { ...view, show: upgradedSwitches(view.show) };
 }
 
 export function writeAddress({ repro, view }: Address): string {

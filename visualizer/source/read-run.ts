@@ -74,9 +74,10 @@ function readOpening(given: unknown): Pick<PageRecord, 'opensWith'> {
   return { opensWith };
 }
 
-function readOlderRules(rules: unknown): Pick<AboutRun, 'olderRules'> {
-  const { used, current } = isRecord(rules) ? rules : {};
-  return typeof used === 'number' && typeof current === 'number' ? { olderRules: { used, current } } : {};
+function readEarlierRules(rules: unknown): Pick<AboutRun, 'earlierRules'> {
+  if (!isRecord(rules)) return {};
+  const { missingViolation } = rules;
+  return { earlierRules: typeof missingViolation === 'string' ? { missingViolation } : {} };
 }
 
 function readAbout(about: unknown): Pick<PageRecord, 'about'> {
@@ -87,7 +88,7 @@ function readAbout(about: unknown): Pick<PageRecord, 'about'> {
     ...(typeof teaches === 'string' ? { teaches } : {}),
     ...(published === undefined ? {} : { published }),
     ...(typeof termName === 'string' ? { termName } : {}),
-    ...readOlderRules(about['olderRules']),
+    ...readEarlierRules(about['earlierRules']),
     ...(areUnrecovered(unrecovered) ? { unrecovered } : {}),
     ...(areDepartures(departures) ? { departures } : {}),
     ...(areLostCommits(lostCommits) ? { lostCommits } : {}),

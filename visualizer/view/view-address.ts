@@ -96,8 +96,7 @@ export function openAddress(view: ViewContext, requested: AddressedView): readon
   view.showsCones.value = switches.includes('cones');
   const tab = tabsOf(view.model).find((name) => switches.includes(name));
   showTab(view, tab ?? impliedTab(view));
-  // Older links use the name `theatre`.
-  if (switches.includes('presentation') || switches.includes('theatre')) isPresenting.value = true;
+  if (switches.includes('presentation')) isPresenting.value = true;
   if (state !== undefined && stateViews(view.model).includes(state)) view.stateView.value = state;
   else if (state !== undefined) missing.push(`the state view ${state}, which this run does not have`);
   return missing.map((what) => `the link refers to ${what}`);

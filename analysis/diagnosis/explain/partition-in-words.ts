@@ -1,7 +1,6 @@
 import type { FaultNote, LinkRule, Plain, TraceEvent } from '../../../engine/index.js';
 import { ringReach } from '../../../engine/network/partition.js';
 import { faultNoteOf } from '../../../engine/faults/fault-note.js';
-import { UNRECORDED } from '../../../engine/faults/old-fault-sentences.js';
 import { rangeInWords } from './range-in-words.js';
 import { exactValue } from './words.js';
 
@@ -94,6 +93,6 @@ function optionsSuffix(options: Readonly<Record<string, Plain>> = {}): string {
 }
 
 function withLatency(sentence: string, { latency }: LinkRule): string {
-  const range = latency === undefined || latency === UNRECORDED ? undefined : rangeInWords(latency);
+  const range = latency === undefined ? undefined : rangeInWords(latency);
   return range === undefined ? sentence : sentence.replace('other latency', `latency ${range}`);
 }

@@ -37,7 +37,7 @@ export function readable(repro: Repro): object {
   return withUnits(withWrittenNames(repro), '') as object;
 }
 
-/** Replaces the names that a parsed repro keeps for compatibility with the names that repro files use. */
+/** Replaces the names in a parsed repro with those that repro files use. */
 function withWrittenNames(repro: Repro): object {
   const { faults, plan, others, overrides, interventions } = repro;
   const written = <T>(value: T): T | 'default' => (value === DEFAULT ? 'default' : value);

@@ -1,9 +1,10 @@
 import { UsageError } from '../../../engine/index.js';
-import type { RuntimeVersion } from '../../../engine/programs/runtime-version.js';
 import type { Added, ScenarioRun, Settings, RunPlan } from '../../../harness/index.js';
 import { LocatedDocument } from '../../../harness/schema/located-document.js';
 import { parseWith } from '../../../harness/fields/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../../harness/schema/repro-schema.js';
+import { upgradedRepro } from '../../../harness/stored/readers.js';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { STUCK } from '../../../harness/wording/warning.js';
 import type { ChoiceOverride, DEFAULT } from '../../../engine/random/choice-override.js';
 import type { HostEnvironment } from '../../../engine/trace/record.js';
@@ -24,8 +25,8 @@ export interface Repro extends Added {
   readonly seed: string;
   readonly bug?: string;
   readonly settings?: Settings;
-  /** The version of the rules by which a run proceeds. Default: 1, the rules of repros that lack this field. */
-  readonly runtimeVersion?: RuntimeVersion;
+  /** The number of the rules that wrote the repro. It does not affect the run. */
+  readonly runtimeVersion?: number;
   /** The platform and the software with which the failure was recorded. */
   readonly recordedWith?: HostEnvironment;
   /** An explicit plan that replaces the scenario's nodes, clients, operations and faults. */
@@ -80,25 +81,20 @@ export interface FailedRun {
   /** The run's digest, or null if the run never finished. */
   readonly digest: string | null;
   readonly online?: boolean;
-  readonly runtimeVersion?: RuntimeVersion | undefined;
   readonly recordedWith?: HostEnvironment | undefined;
 }
 
 /** Creates a repro of a run. `settings` are the settings that were applied to its scenario. */
 export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
-  const { scenario, seed, bug, violations, result, added, runtimeVersion } = run;
+  const { scenario, seed, bug, violations, result, added } = run;
   const shown = { property: violations[0]?.property, digest: result.digest, online: result.ending === 'stopped' };
-  const repro = reproOf(
-    { scenario, seed, bug, runtimeVersion, recordedWith: result.hostEnvironment, ...shown },
-    settings,
-    added,
-  );
+  const repro = reproOf({ scenario, seed, bug, recordedWith: result.hostEnvironment, ...shown }, settings, added);
   return shown.property === STUCK && violations[0]!.node !== undefined ? { ...repro, stuck: 'replica' } : repro;
 }
 
 /** Creates a repro from the details of a run, its settings and anything that was added to its scenario. */
 export function reproOf(
-  { scenario, seed, bug, property, digest, online, runtimeVersion, recordedWith }: FailedRun,
+  { scenario, seed, bug, property, digest, online, recordedWith }: FailedRun,
   settings: Settings,
   added: Added,
 ): Repro {
@@ -110,7 +106,7 @@ export function reproOf(
     seed,
     ...(bug === undefined ? {} : { bug }),
     ...(Object.keys(settings).length === 0 ? {} : { settings }),
-    ...(runtimeVersion === undefined ? {} : { runtimeVersion }),
+    runtimeVersion: RUNTIME_VERSION,
     ...(recordedWith === undefined ? {} : { recordedWith }),
     ...(scenario.plan === undefined ? {} : { plan: scenario.plan }),
     ...added,
@@ -150,7 +146,7 @@ export function readRepro(text: string, file: string): Repro {
   if (typeof about !== 'object' || about === null || about['format'] !== REPRO_FORMAT) {
     return fail([{ line: 1, column: 1, message: `this file is not a repro (expected "format": "${REPRO_FORMAT}")` }]);
   }
-  const parsed = parseWith(reproSchema, content);
+  const parsed = parseWith(reproSchema, upgradedRepro(about));
   if ('data' in parsed) return parsed.data as unknown as Repro;
   return fail(parsed.problems.map((problem) => document.located(problem)));
 }

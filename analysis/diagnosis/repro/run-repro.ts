@@ -18,10 +18,9 @@ export function scenarioOf(written: Scenario, repro: ReproPlan): Scenario {
 
 /** Returns the run options that a repro specifies. */
 export function optionsOf(repro: Repro): RunOptions & { readonly choices: ChoicesOptions } {
-  const { seed, bug, online, overrides = {}, others, runtimeVersion = 1 } = repro;
+  const { seed, bug, online, overrides = {}, others } = repro;
   return {
     seed,
-    runtimeVersion,
     ...(bug === undefined ? {} : { bug }),
     // A repro only tests whether one particular failure still occurs. It contains so few operations that a check may
     // have no data to examine once the bug is fixed, and this must not count as a failure.
@@ -58,7 +57,7 @@ export function executeRepro(scenario: Scenario, repro: Repro, options: Partial<
   };
   const planned = scenarioOf(scenario, repro);
   if (repro.property !== DETERMINISM) return withLivenessWaived(runScenario(planned, all), repro);
-  const { executionMode = options.speed ?? 'direct', trace = 'events' } = options;
+  const { executionMode = 'direct', trace = 'events' } = options;
   const run = runScenario(planned, { ...all, executionMode, trace });
   const other = executionMode === 'direct' ? 'recorded' : 'direct';
   const compared = comparedModes(run, runScenario(planned, { ...all, executionMode: other, trace: 'events' }));

@@ -203,9 +203,9 @@ function planOf(scenario: Scenario, added: Repro, run: ScenarioRun, needsWorkloa
  * remove.
  */
 function finalReadsIn(run: ScenarioRun): FinalReads | false | undefined {
-  const { scenario, runtimeVersion } = run;
-  const finalReads = finalReadsOf(scenario, runtimeVersion);
-  // A plan names no planner, so it would otherwise gain the reads that an earlier planner omits.
+  const { scenario } = run;
+  const finalReads = finalReadsOf(scenario);
+  // A plan without this field gets the default, which may have reads where the run had none.
   const mayGainReads = scenario.finalReads === false || checkWithReads(scenario)?.divergence !== undefined;
   if (finalReads === undefined) return mayGainReads ? false : undefined;
   return needsFinalReads(run) && finalReads;

@@ -11,6 +11,4 @@ export const NO_FAILURE: ShrinkOutcome = {
   recoveryStart: 0,
   marks: [],
   events: 0,
-  isMissing: false,
-  peaceFrom: 0,
 };

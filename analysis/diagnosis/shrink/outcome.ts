@@ -28,10 +28,6 @@ export interface ShrinkOutcome {
   readonly isStuck?: true;
   /** For a liveness failure, the start of the period during which the system was expected to recover. */
   readonly recoveryStart: Micros;
-  /** @deprecated Use `isLiveness`. */
-  readonly isMissing: boolean;
-  /** @deprecated Use `recoveryStart`. */
-  readonly peaceFrom: Micros;
   /** The distinct marks that the run reached. */
   readonly marks: readonly string[];
   /** The number of events in the run. */
@@ -71,24 +67,20 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
     // Treat all convergence failures of a property as one cause, whatever values the replicas hold.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
     const stuck = first.cause === SERVICE_CAUSES.stuck && { isStuck: true as const };
-    return withAliases({ ...counted, cause, isLiveness: true, ...stuck, ...recoveryPeriod(run, first) });
+    return { ...counted, cause, isLiveness: true, ...stuck, ...recoveryPeriod(run, first) };
   }
   // A violation found in the history depends on several operations, and some may complete later than the operations
   // named in its message, so keep the whole run.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
   const needsWholeRun = isOfHistory || (first !== undefined && isReportedLate(run.scenario, first));
   const at = (needsWholeRun ? undefined : first?.time) ?? virtualTime;
-  return withAliases({ ...counted, isLiveness: false, at, recoveryStart: at });
+  return { ...counted, isLiveness: false, at, recoveryStart: at };
 }
 
 function isReportedLate(scenario: Scenario, { property }: Violation): boolean {
   // A system qualifies the names of invariants that several parts have, but not the property of a thrown fault.
   const invariants = partsOf(scenario).flatMap(({ original }) => original.invariants ?? []);
   return invariants.find(({ name }) => name === property)?.isReportedLate === true;
-}
-
-function withAliases(outcome: Omit<ShrinkOutcome, 'isMissing' | 'peaceFrom'>): ShrinkOutcome {
-  return { ...outcome, isMissing: outcome.isLiveness, peaceFrom: outcome.recoveryStart };
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { EarlierRules } from '../../search/fuzz/page-parts.js';
 import type { RunRecord, TraceEvent } from '../../../engine/index.js';
 import type { Departure } from '../../diagnosis/explain/departures.js';
 import type { ShownLostCommit } from '../../diagnosis/explain/lost-commits.js';
@@ -40,8 +41,7 @@ export interface AboutRun {
   readonly expected: boolean;
   /** The protocol's word for a period of leadership, such as "epoch" or "view". Omitted if the protocol uses "term". */
   readonly termName?: string;
-  /** The runtime versions of the run and of its scenario, if the run keeps the rules of an earlier release. */
-  readonly olderRules?: { readonly used: number; readonly current: number };
+  readonly earlierRules?: EarlierRules;
   /** The parts that did not recover, starting with the one from which the failure spread. */
   readonly unrecovered?: readonly UnrecoveredPart[];
   /** The events at which the run leaves its protocol's fault model. */

@@ -4,9 +4,9 @@ import { assumes, count, objects, outsideState } from './fields.js';
 
 export const fixSearchShape = z.object({
   result: z
-    .enum(['found', 'unchecked', 'too-short', 'gone'])
+    .enum(['found', 'unchecked', 'too-short', 'earlier-rules', 'gone'])
     .describe(
-      "Whether another run violates the repro's property (found), the runs could not have failed (unchecked), too few seeds passed (too-short), or none of these (gone)",
+      "Whether another run violates the repro's property (found), the runs could not have failed (unchecked), too few seeds passed (too-short), the repro was saved under earlier rules (earlier-rules), or none of these (gone)",
     ),
   onlyOtherRequests: z
     .literal(true)

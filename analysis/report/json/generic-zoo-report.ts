@@ -5,7 +5,7 @@ import { count, listOf, objects } from './fields.js';
 /* The output of `zoo --generic --json`. As in reports.ts, fields may be added but are never removed. */
 
 const seconds = z.number().min(0);
-const planner = z.int().min(1).describe('The version of the swarm planner');
+const planner = z.int().min(1).describe("The number of the rules, as in a repro's runtimeVersion");
 const failure = z.object({ seed: z.string(), property: z.string(), message: z.string() });
 
 export const bugMeasurementShape = z.object({
@@ -28,10 +28,8 @@ export type BugMeasurement = z.infer<typeof bugMeasurementShape>;
 const row = z.object({
   protocol: z.string(),
   bug: z.string(),
-  current: bugMeasurementShape.describe('The result with the default planner'),
-  baseline: bugMeasurementShape
-    .nullable()
-    .describe('The result with the earlier planner, or of the bare protocol with --behind; otherwise null'),
+  current: bugMeasurementShape.describe('The result, behind the part if there is one'),
+  baseline: bugMeasurementShape.nullable().describe('With --behind, the result of the bare protocol; otherwise null'),
 });
 export type GenericZooRow = z.infer<typeof row>;
 
@@ -45,7 +43,7 @@ export type GenericZooControl = z.infer<typeof genericControlShape>;
 
 const summary = z.object({
   bugs: count.describe('The number of reachable bugs that were measured'),
-  found: count.describe('The number of bugs that the default planner found'),
+  found: count.describe('The number of bugs that were found'),
   baseline: z
     .object({
       found: count.describe('The number of bugs that the baseline found'),
@@ -54,14 +52,14 @@ const summary = z.object({
         .min(0)
         .nullable()
         .describe(
-          "The geometric mean of the default planner's secondsPerFailure over the baseline's, for the bugs that the baseline found; null if it found none",
+          "The geometric mean of secondsPerFailure over the baseline's, for the bugs that the baseline found; null if it found none",
         ),
       countedAsLimit: count.describe(
-        'The number of those bugs that the default planner missed. In timeRatio, each of them counts as secondsMax',
+        'The number of those bugs that were missed behind the part. In timeRatio, each of them counts as secondsMax',
       ),
     })
     .nullable()
-    .describe('Null without --baseline, --against or --behind. With --behind, the baseline is the bare protocol'),
+    .describe('Null without --behind. The baseline is the bare protocol'),
 });
 export type GenericZooSummary = z.infer<typeof summary>;
 
@@ -74,7 +72,7 @@ export const genericZooShape = z.object({
     needs: z.string().describe('The option or administrative request that the generic scenario lacks'),
   }),
   summary,
-  planner: planner.describe('The version of the default planner'),
+  planner,
   behind: z.enum(FRONT_PARTS).optional().describe('The part in front of each protocol'),
   clock: z
     .enum(['thread', 'elapsed'])

@@ -1,8 +1,8 @@
 import type { GenericZooRow, GenericZooSummary } from './generic-zoo-report.js';
 
 /**
- * Returns the default planner's time per failure divided by the baseline's, or null if there is no baseline or it
- * missed the bug. If the default planner missed the bug, its time counts as `secondsMax`.
+ * Returns the time per failure divided by the baseline's, or null if there is no baseline or it missed the bug. If only
+ * the baseline found the bug, the other time counts as `secondsMax`.
  */
 export function timeRatio({ current, baseline }: GenericZooRow, secondsMax: number): number | null {
   const before = baseline?.secondsPerFailure ?? null;

@@ -370,6 +370,10 @@ export const replayShape = z.object({
     ),
   digest: z.string().nullable(),
   recorded: z.string().nullable().describe('The digest stored in the file'),
+  earlierRules: z
+    .literal(true)
+    .optional()
+    .describe('Set if the file was written under the rules of an earlier release'),
   run: z.union([runShape, runawayShape]),
   notChecked: fixSearchShape.shape.notChecked.optional().describe('Without a search: gaps that could hide the failure'),
   search: fixSearchShape.optional().describe("The search that follows if the run of a failure's repro passes"),

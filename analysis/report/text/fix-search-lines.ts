@@ -1,3 +1,4 @@
+import { EARLIER_RULES_ADVICE, NO_EVIDENCE_OF_FIX } from './earlier-rules-text.js';
 import { legible } from '../../../checkers/report/legible.js';
 import { originText } from '../../diagnosis/repro/origin.js';
 import { untestedAim } from '../../../harness/check/untested-aim.js';
@@ -80,6 +81,7 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
     const others = failures.map((failure) => failure.property).join(', ');
     return [search.failsStrict ? '✗' : '!', `other runs violate ${others}, although there is ${notFound}`];
   }
+  if (result === 'earlier-rules') return ['?', `undecided: there is ${notFound}, but ${NO_EVIDENCE_OF_FIX}`];
   if (search.interrupted) return ['?', `undecided: so far, there is ${notFound}`];
   if (result === 'gone' && search.outsideState) return ['!', `${notFound}, but state is kept outside the nodes`];
   const gap = untestedAim(search.notChecked, 'campaign') ?? 'a gap could hide the failure';
@@ -116,6 +118,7 @@ export function fixSearchLines(
     ...(search.interrupted ? [label('interrupted', 'the search is incomplete', terminal)] : []),
     ...prose('first found', effortText(search), terminal),
     ...assumesLines(search, terminal),
+    ...(result === 'earlier-rules' ? prose('to decide', EARLIER_RULES_ADVICE, terminal) : []),
     ...(mayBeRarer ? prose('note', RARE_FAILURE, terminal) : []),
     ...(advisesMore ? [label('search more', `${command} --runs ${longerRuns}`, terminal)] : []),
   ];

@@ -111,25 +111,16 @@ function summaryLines(report: GenericZooReport): string[] {
   return lines;
 }
 
-function baselinePlanner(rows: readonly GenericZooRow[]): number {
-  return rows[0]?.baseline?.planner ?? 1;
-}
-
-function foundLines({ summary, rows, planner, behind, secondsMax }: GenericZooReport): string[] {
+function foundLines({ summary, behind, secondsMax }: GenericZooReport): string[] {
   const { bugs, found, baseline } = summary;
   if (bugs === 0) return [];
-  const subject = behind === undefined ? `Planner ${planner}` : `Fuzzing behind the ${behind}`;
+  const subject = behind === undefined ? 'Fuzzing' : `Fuzzing behind the ${behind}`;
   // Round down, so that 89.96% is not reported as 90%.
   const line = (name: string, count: number): string =>
     `${name} found ${count} of ${counted(bugs, 'reachable bug')} (${Math.floor((1_000 * count) / bugs) / 10}%) within ${counted(secondsMax, 'CPU second')} each.`;
   const lines = [line(subject, found)];
   if (baseline === null) return lines;
-  lines.push(
-    line(
-      `${behind === undefined ? `Planner ${baselinePlanner(rows)}` : 'Fuzzing the bare protocol'}, the baseline,`,
-      baseline.found,
-    ),
-  );
+  lines.push(line('Fuzzing the bare protocol, the baseline,', baseline.found));
   if (baseline.timeRatio !== null)
     lines.push(
       `${subject} takes ${ratioText(baseline.timeRatio)} times the baseline's CPU time per failure (geometric mean over the ${counted(baseline.found, 'bug')} that the baseline found).`,
@@ -141,12 +132,9 @@ function foundLines({ summary, rows, planner, behind, secondsMax }: GenericZooRe
   return lines;
 }
 
-function legend({ rows, failuresMax, summary, behind }: GenericZooReport): string {
+function legend({ failuresMax, behind }: GenericZooReport): string {
   return (
     `First is the CPU time to the first failure, and mean is the CPU time per failure, over up to ${counted(failuresMax, 'failure')}. ` +
-    `To reproduce the first failure: splitbrain fuzz ${genericName('PROTOCOL', behind)} --bug BUG --seed SEED` +
-    (summary.baseline === null || behind !== undefined
-      ? ''
-      : ` (for the baseline, add --set swarm.planner=${baselinePlanner(rows)})`)
+    `To reproduce the first failure: splitbrain fuzz ${genericName('PROTOCOL', behind)} --bug BUG --seed SEED`
   );
 }

@@ -1,3 +1,4 @@
+import { EARLIER_RULES_ADVICE, NO_EVIDENCE_OF_FIX } from './earlier-rules-text.js';
 import { legible } from '../../../checkers/report/legible.js';
 import { originText } from '../../diagnosis/repro/origin.js';
 import { isUntestedAim, untestedAim } from '../../../harness/check/untested-aim.js';
@@ -13,6 +14,8 @@ import type { Terminal } from './terminal.js';
 const OUTCOMES = {
   same: ['✓', 'identical to the recorded run'],
   different: ['✗', 'the run differs from the trace'],
+  earlierTrace: ['?', "undecided: the trace was recorded under earlier rules, and today's give another run"],
+  earlierRepro: ['?', `undecided: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`],
   there: ['✗', 'the failure still occurs'],
   another: ['✗', 'a different failure occurs'],
   gone: ['✓', 'the failure is gone from this one run'],
@@ -30,20 +33,23 @@ export function oneRunLines(report: ReplayReport, terminal: Terminal): string[] 
   const verdict: ReplayVerdict =
     untested === undefined ? verdictOf(report) : ['!', `the saved run passes, but ${untested}`];
   const gaps = legibleReport([...aims, ...(report.notChecked ?? [])]);
-  return [...verdictLines(verdict, terminal), ...uncheckedLines(gaps, terminal)];
+  const advice = outcomeOf(report) === 'earlierRepro' ? prose('to decide', EARLIER_RULES_ADVICE, terminal) : [];
+  return [...verdictLines(verdict, terminal), ...uncheckedLines(gaps, terminal), ...advice];
 }
 
 function verdictOf(report: ReplayReport): ReplayVerdict {
   const { difference } = report;
   const outcome = outcomeOf(report);
   const [sign, says] = OUTCOMES[outcome];
-  const isInconclusive = outcome === 'undecided' || outcome === 'hidden';
+  const isInconclusive = ['undecided', 'hidden', 'earlierRepro'].includes(outcome);
   return [sign, difference === null || isInconclusive ? says : `${says}: ${legible(difference)}`];
 }
 
 function outcomeOf(report: ReplayReport): keyof typeof OUTCOMES {
-  const { of, same, difference, failure, digest, recorded, notChecked } = report;
-  if (of === 'trace') return same ? 'same' : 'different';
+  const { of, same, difference, failure, digest, recorded, notChecked, earlierRules } = report;
+  if (of === 'trace' && same) return 'same';
+  if (of === 'trace') return earlierRules ? 'earlierTrace' : 'different';
+  if (earlierRules && failure === null && report.run.verdict !== 'undecided') return 'earlierRepro';
   if (failure !== 'gone') return failure ?? 'undecided';
   if (notChecked !== undefined) return 'hidden';
   // A repro does not always describe a failure: the visualizer can also save a passing run as a repro.

@@ -7,7 +7,6 @@ import { UsageError, type HostServices, type Micros } from '../../../engine/inde
 import { ms } from '../../../engine/time.js';
 import { fallibleNodesOf } from '../../../harness/description/peers.js';
 import type { RunPlan, Scenario, ScenarioRun } from '../../../harness/index.js';
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
 import type { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { ADDED_ACTIONS, allowsAdded } from './added-fault.js';
 import { timesIn, type Insertion } from './plan-times.js';
@@ -67,10 +66,10 @@ export function restartPoints(scenario: Scenario, repro: PlannedRepro, host: Hos
     });
 }
 
-/** Like a variation, the run follows the scenario's present rules, which may not accept its plan. */
+/** Returns undefined if the scenario no longer accepts the plan. */
 function tracedRun(scenario: Scenario, repro: Repro, host: HostServices): ScenarioRun | undefined {
   try {
-    return executeRepro(scenario, { ...repro, ...runtimeVersionOf(scenario) }, { host, ...WITH_STATES });
+    return executeRepro(scenario, repro, { host, ...WITH_STATES });
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;

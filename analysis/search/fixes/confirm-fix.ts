@@ -1,3 +1,4 @@
+import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { definedFields } from '../../../base/maps.js';
 import { originOf } from '../../diagnosis/repro/origin.js';
 import type { Repro, ReproOrigin } from '../../diagnosis/repro/repro.js';
@@ -63,8 +64,9 @@ export interface FixResult extends Tried {
    * - `found`: another run violates the repro's property.
    * - `unchecked`: the runs could not have failed, for example because the check was deleted or every request refused.
    * - `too-short`: fewer than `seedsNeeded` seeds passed, or the search was interrupted.
+   * - `earlier-rules`: the repro was saved under earlier rules, and today's may not be able to reach its failure.
    */
-  readonly result: 'found' | 'unchecked' | 'too-short' | 'gone';
+  readonly result: 'found' | 'unchecked' | 'too-short' | 'earlier-rules' | 'gone';
   /** Set if the result would be `gone`, but for test cases that fail without the repro's requests. */
   readonly onlyOtherRequests?: true;
   /** Set if the scenario is `strict`, and the search met a violation of another safety property. */
@@ -268,6 +270,7 @@ class FixSearch {
     const isOwnIdle = this.tried.seedsPassed > 0 && this.ownChecks?.every(({ runs }) => runs === 0) === true;
     // A few seeds may leave a check without input by bad luck.
     if ((required.length > 0 || isOwnIdle) && this.tried.seeds >= SEEDS_MIN) return 'unchecked';
+    if (isEarlier(this.repro)) return 'earlier-rules';
     return this.isInterrupted || this.tried.seedsPassed < this.budget.seedsNeeded ? 'too-short' : 'gone';
   }
 

@@ -1,3 +1,4 @@
+import { withCurrentLabel } from '../../../harness/stored/runtime-version.js';
 import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
@@ -5,7 +6,6 @@ import { UsageError, type HostServices } from '../../../engine/index.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import type { Scenario } from '../../../harness/index.js';
 import { optionsForCause } from '../../../harness/run/purpose.js';
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
 import { diagnosed } from '../../../harness/wording/warning-text.js';
 import { warningKindOf } from '../../../harness/wording/warning.js';
 import { totalsOfRun, type CheckTotal } from '../fuzz/check-tally.js';
@@ -26,9 +26,9 @@ export interface VariationOutcome {
   readonly failure?: MetFailure;
 }
 
-/** Runs a variation under the scenario's present rules. Returns null if the scenario does not accept its plan. */
+/** Runs a variation . Returns null if the scenario does not accept its plan. */
 export function tryVariation(scenario: Scenario, variation: Repro, host: HostServices): VariationOutcome | null {
-  const repro = { ...variation, ...runtimeVersionOf(scenario) };
+  const repro = withCurrentLabel(variation);
   try {
     const run = runRepro(scenario, repro, { host, ...optionsForCause(scenario, repro.property, true) });
     const { events, digest } = run.result;

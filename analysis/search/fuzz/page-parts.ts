@@ -1,4 +1,4 @@
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
+import { isEarlier, type StoredLabel } from '../../../harness/stored/runtime-version.js';
 import type { ScenarioRun, Settings } from '../../../harness/index.js';
 import type { Published } from '../../../harness/schema/published-schema.js';
 import { findDepartures, type Departure } from '../../diagnosis/explain/departures.js';
@@ -17,36 +17,42 @@ export interface PageParts {
     readonly published?: Published;
     readonly expected: boolean;
     readonly termName?: string;
-    readonly olderRules?: { readonly used: number; readonly current: number };
+    readonly earlierRules?: EarlierRules;
     readonly departures?: readonly Departure[];
     readonly lostCommits?: readonly ShownLostCommit[];
   };
   readonly repro: string;
 }
 
+/** Marks a run whose repro or link was saved under earlier rules. */
+export interface EarlierRules {
+  /** The property whose violation the repro records, if this run lacks it. */
+  readonly missingViolation?: string;
+}
+
 /**
- * Collects the visualizer's data for a run. The last argument gives any choices that were overridden instead of being
- * drawn at random.
+ * Collects the visualizer's data for a run. The last argument is the repro of the run, if it has one. It gives the
+ * choices that were overridden instead of being drawn at random.
  */
 export function pageParts(
   run: ScenarioRun,
   settings: Settings,
-  { overrides, others }: Pick<Repro, 'overrides' | 'others'> = {},
+  saved: Pick<Repro, 'overrides' | 'others'> & StoredLabel = {},
 ): PageParts {
+  const { overrides, others, property } = saved;
   const { summary, teaches, published, protocol } = run.scenario;
   const sites = sitesOf(run.scenario);
   const unrecovered = unrecoveredParts(run);
   const departures = findDepartures(run);
   const lostCommits = lostCommitsOf(run);
-  const current = runtimeVersionOf(run.scenario).runtimeVersion;
-  const used = run.runtimeVersion ?? current;
+  const isMissing = property !== undefined && run.violations.every((violation) => violation.property !== property);
   const about = {
     summary,
     ...(teaches === undefined ? {} : { teaches }),
     ...(published === undefined ? {} : { published }),
     expected: run.expected,
     ...(protocol.termName === undefined ? {} : { termName: protocol.termName }),
-    ...(used < current && { olderRules: { used, current } }),
+    ...(isEarlier(saved) && { earlierRules: isMissing ? { missingViolation: property } : {} }),
     ...(Object.keys(sites).length === 0 ? {} : { sites }),
     ...(unrecovered.length === 0 ? {} : { unrecovered }),
     ...(departures.length === 0 ? {} : { departures }),

@@ -2,7 +2,7 @@ import type { NotChecked } from '../../../engine/index.js';
 import { STOPPED_BEFORE_FINAL_CHECK } from '../../../engine/nodes/invariants.js';
 import type { Scenario } from '../../../harness/index.js';
 import { experimentsOf } from '../../../harness/check/checks.js';
-import { finalInvariantsOf, needsFullRuns } from '../../../harness/swarm/final-invariants.js';
+import { finalInvariantsOf } from '../../../harness/swarm/final-invariants.js';
 import type { CheckTotal } from './check-tally.js';
 import { editAdvice } from '../../../harness/wording/edit-advice.js';
 
@@ -20,7 +20,6 @@ export function withSkippedFinalChecks(scenario: Scenario, totals: readonly Chec
 
 function adviceFor(scenario: Scenario): string {
   if (scenario.prefix !== undefined) return 'the continuations of a script check only safety, so fuzz a scenario too';
-  if (!needsFullRuns(scenario)) return 'this planner ends runs early, so remove swarm.planner';
   const advice = editAdvice(scenario, ', so set swarm.permanent to true (check anyway) or false (no such runs)');
   return `a run ends early if a node stays down${advice}`;
 }

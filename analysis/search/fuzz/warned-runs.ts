@@ -24,11 +24,11 @@ export function reproOfWarning(run: ScenarioRun, warning: Warning, settings: Set
     const { digest: _, ...unfinished } = repro;
     return repro.property === HANDLERS_RETURN ? unfinished : repro;
   }
-  const { scenario, seed, bug, runtimeVersion, result, added } = run;
+  const { scenario, seed, bug, result, added } = run;
   // A repro runs at full length.
   const digest = result.ending === 'finished' ? result.digest : null;
   const shown = { property: strictProperty(warning.kind), digest, recordedWith: result.hostEnvironment };
-  return reproOf({ scenario, seed, bug, runtimeVersion, ...shown }, settings, added);
+  return reproOf({ scenario, seed, bug, ...shown }, settings, added);
 }
 
 /** The warnings that a heavier load can cause. */

@@ -20,7 +20,6 @@ export function storedFailure(scenario: Scenario, stored: Repro, host: HostServi
   // The scenario's present `strict` decides whether a warning fails.
   const { property: _, ...plan } = stored;
   try {
-    // A plan of an earlier release lacks `fuzzed`.
     const run = runRepro(scenario, { ...plan, fuzzed: true }, { host, ...PURPOSE.verdict });
     return run.verdict === 'violation' ? run : null;
   } catch (error) {

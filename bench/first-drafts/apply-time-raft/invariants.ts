@@ -1,9 +1,9 @@
 // A crash may undo a step that is not yet synced, so these invariants remember only synced terms and entries.
-import { invariant, type NodeId } from 'splitbrain';
+import { invariant, type Invariant, type NodeId } from 'splitbrain';
 import { idAt } from './replication.js';
 import type { ApplyTimeRaft } from './shape.js';
 
-export const electionSafety = invariant<ApplyTimeRaft>()({
+export const electionSafety: Invariant<ApplyTimeRaft> = invariant({
   name: 'Election Safety',
   says: 'A term has at most one leader.',
   memory: () => new Map<number, NodeId>(),
@@ -16,7 +16,7 @@ export const electionSafety = invariant<ApplyTimeRaft>()({
   },
 });
 
-export const stateMachineSafety = invariant<ApplyTimeRaft>()({
+export const stateMachineSafety: Invariant<ApplyTimeRaft> = invariant({
   name: 'State Machine Safety',
   says: 'All nodes commit the same entry at an index.',
   memory: () => ({ terms: new Map<number, number>(), checked: new Map<NodeId, number>() }),

@@ -1,9 +1,9 @@
 // A crash may undo a step that is not yet synced, so these invariants remember only synced terms and entries.
-import { invariant, type NodeId } from 'splitbrain';
+import { invariant, type Invariant, type NodeId } from 'splitbrain';
 import { entryAt } from './log.js';
 import type { ChangingRaft } from './shape.js';
 
-export const electionSafety = invariant<ChangingRaft>()({
+export const electionSafety: Invariant<ChangingRaft> = invariant({
   name: 'Election Safety',
   says: 'A term has at most one leader.',
   memory: () => new Map<number, NodeId>(),
@@ -16,7 +16,7 @@ export const electionSafety = invariant<ChangingRaft>()({
   },
 });
 
-export const stateMachineSafety = invariant<ChangingRaft>()({
+export const stateMachineSafety: Invariant<ChangingRaft> = invariant({
   name: 'State Machine Safety',
   says: 'All nodes commit the same entry at an index.',
   memory: () => new Map<number, number | undefined>(),

@@ -1,3 +1,4 @@
+import { definedFields } from '../../../base/maps.js';
 import { originOf, originText } from '../../../analysis/diagnosis/repro/origin.js';
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import type { NotChecked } from '../../../engine/index.js';
@@ -5,7 +6,13 @@ import type { Scenario, ScenarioRun } from '../../../harness/index.js';
 import { searchVerdict, undecidedText } from '../../../analysis/report/text/fix-search-lines.js';
 import { testConsole } from '../../../base/node/realm-bridge.js';
 import type { FixHost } from '../../../analysis/search/fixes/confirm-fix.js';
-import { withCurrentRules } from '../../../harness/versions/earlier-rules.js';
+import { NO_EVIDENCE_OF_FIX } from '../../../analysis/report/text/earlier-rules-text.js';
+import { fixPlanOf } from '../../../analysis/search/fixes/fix-plan.js';
+import { SeedSequence } from '../../../analysis/search/fixes/seed-sequence.js';
+import { tryVariation } from '../../../analysis/search/fixes/try-variation.js';
+import { variationOf } from '../../../analysis/search/fixes/variation.js';
+import { fuzzSeed } from '../../../analysis/search/fuzz/fuzz-seed.js';
+import { isEarlier, RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { localFixHost } from '../../../analysis/search/fixes/local-fix-host.js';
 import { runEvidence } from '../../../analysis/search/fixes/run-evidence.js';
 import { failureText, type Advice } from './failure-text.js';
@@ -32,8 +39,7 @@ export interface FixOptions {
  * @param written the scenario without the repro's settings
  * @throws ScenarioFailure if the failure is found, or if the runs could not have shown it
  */
-export async function testFix(written: Scenario, saved: Repro, runs: number, advice: Advice): Promise<void> {
-  const repro = { ...saved, settings: withCurrentRules(saved.settings) };
+export async function testFix(written: Scenario, repro: Repro, runs: number, advice: Advice): Promise<void> {
   const shared = await applySettings(written, fieldSettings(repro.settings));
   const comparison = await compareModules(shared, { bug: repro.bug, repro, mayBeConfigured: true });
   const hostFor = async (searched: Repro): Promise<FixHost> =>
@@ -65,7 +71,8 @@ export async function testFix(written: Scenario, saved: Repro, runs: number, adv
     ...(search.result === 'too-short' ? [`to search longer, pass { runs: ${search.longerRuns} }`] : []),
   ].join('\n  ');
   if (search.result === 'unchecked') throw new ScenarioFailure(text);
-  if (text !== verdict) testConsole().warn(text);
+  if (search.result === 'earlier-rules') reportUnconfirmed(shared, text);
+  else if (text !== verdict) testConsole().warn(text);
 }
 
 /**
@@ -80,8 +87,42 @@ export function testOneRun(scenario: Scenario, repro: Repro, run: ScenarioRun): 
     throw new ScenarioFailure(
       `? ${scenario.name}: undecided: the saved run could not have shown the failure\n  ${gaps}`,
     );
+  if (isEarlier(repro))
+    reportUnconfirmed(scenario, `? ${scenario.name}: the saved run passes, but ${NO_EVIDENCE_OF_FIX}`);
   warnOfSharedModules(scenario);
   if (notChecked.length > 0) testConsole().warn(`! ${scenario.name}: a gap could hide the failure\n  ${gaps}`);
+}
+
+/**
+ * Searches for the failure of an earlier release's run, which passes with today's rules. `confirmFix` would need the test
+ * to be asynchronous.
+ *
+ * @throws ScenarioFailure if the failure is found
+ */
+export function testEarlierRun(scenario: Scenario, repro: Repro, runs: number, advice: Advice): void {
+  const { freedom, seeds, laterSeeds, seedOptions } = fixPlanOf(scenario, repro, {});
+  const sequence = new SeedSequence(seeds, laterSeeds);
+  const options = { settings: {}, ...seedOptions, ...definedFields(repro, ['bug']) };
+  const throwIfSame = (found: Repro | null | undefined): void => {
+    if (found?.property === repro.property) throw new ScenarioFailure(failureText(scenario, found!, advice));
+  };
+  for (let round = 0; 2 * round < runs; round++) {
+    if (freedom !== null)
+      throwIfSame(tryVariation(scenario, variationOf(repro, freedom, round + 1), {})?.failure?.repro);
+    throwIfSame(fuzzSeed(scenario, sequence.at(round), options).repro);
+  }
+  reportUnconfirmed(
+    scenario,
+    `? ${scenario.name}: no run of ${runs} violates ${repro.property}, but ${NO_EVIDENCE_OF_FIX}`,
+  );
+}
+
+/** Most exported tests guard bugs that are fixed, so they do not all fail when the rules change. */
+function reportUnconfirmed({ strict }: Scenario, text: string): void {
+  const advice = `find the failure in the unfixed code and export it again, or set runtimeVersion: ${RUNTIME_VERSION} in its run`;
+  const message = `${text}\n  to confirm the fix, ${advice}`;
+  if (strict === true) throw new ScenarioFailure(message);
+  testConsole().warn(message);
 }
 
 function gapText({ check, reason }: NotChecked): string {

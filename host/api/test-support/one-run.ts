@@ -3,7 +3,7 @@ import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { outcomeOf } from '../../../analysis/diagnosis/shrink/outcome.js';
 import { followsRecovery } from '../../../harness/check/liveness.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
+import { upgradedRepro } from '../../../harness/stored/readers.js';
 import { parseWith } from '../../../harness/fields/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../../../harness/schema/repro-schema.js';
 import { warningKindOf } from '../../../harness/wording/warning.js';
@@ -16,14 +16,8 @@ export type SavedRun = OneRun & Pick<ReproInput, 'settings'> & { readonly proper
 
 /** @throws UsageError if the run does not match the repro schema */
 export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
-  const parsed = parseWith(reproSchema, {
-    format: REPRO_FORMAT,
-    version: REPRO_VERSION,
-    scenario: scenario.name,
-    // A run that names a property is a stored repro, so it has the same defaults as a repro file.
-    ...(run.property === undefined && runtimeVersionOf(scenario)),
-    ...run,
-  });
+  const content = { format: REPRO_FORMAT, version: REPRO_VERSION, scenario: scenario.name, ...run };
+  const parsed = parseWith(reproSchema, upgradedRepro(content));
   if ('data' in parsed) return parsed.data as unknown as Repro;
   const problems = parsed.problems.map(({ path, message }) => `${path.join('.')}: ${message}`);
   throw new UsageError('invalid-run', problems.join('\n'));

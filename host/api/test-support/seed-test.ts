@@ -1,6 +1,5 @@
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import { quoted } from '../../../analysis/diagnosis/repro/typescript-text.js';
-import { swarm as swarmSchema } from '../../../harness/schema/swarm-schema.js';
 import { flowed, wrapped } from '../../../analysis/report/text/layout.js';
 import { shrunkText } from '../../../analysis/report/text/fuzz-screen.js';
 import { shown } from '../../input/files/files.js';
@@ -8,11 +7,8 @@ import { seedsFrom } from '../../tasks/campaign/seeds.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
 import { UsageError } from '../../../engine/index.js';
 import { reproOf, type Repro } from '../../../analysis/diagnosis/repro/repro.js';
-import { withSettings, type Scenario, type Settings } from '../../../harness/index.js';
-import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../../harness/versions/earlier-rules.js';
-import { plannerOf } from '../../../harness/versions/planner-version.js';
+import type { Scenario } from '../../../harness/index.js';
 import type { Added } from '../../../harness/check/added.js';
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
 import { expectChecked } from './expect-coverage.js';
 import { failureText } from './failure-text.js';
 import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
@@ -24,20 +20,14 @@ import { warnOfDoubts, warnOfLimits } from './warn-of-limits.js';
 import { rareFinalChecks } from '../../../analysis/search/fuzz/skipped-final-checks.js';
 import { checksNothing } from '../../../harness/check/checks-nothing.js';
 import { notCheckedIn } from '../../../harness/check/coverage.js';
-import { seedRulesOf } from '../../../harness/swarm/seed-rules.js';
 import type { SeedOutcome } from '../../../analysis/search/index.js';
-import { needsStoredPlan, STORED_PLAN } from '../../../analysis/search/strategies/stored-plan.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { concludedTotals } from '../../../analysis/search/fuzz/check-tally.js';
-import { getOrInsert } from '../../../base/maps.js';
 import { findFailurePerNode } from './modules-test.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
-  /**
-   * The number of seeds, or a list of seeds. Default: 100. Listed seeds also run with each earlier version of the swarm
-   * planner.
-   */
+  /** The number of seeds, or a list of seeds. Default: 100. */
   readonly seeds?: number | readonly string[];
   /** The first seed. A number counts up (`7`, `8`, …); `storm` gives `storm-1`, `storm-2`, …. Default: `1`. */
   readonly first?: string;
@@ -45,7 +35,7 @@ export interface SeedOptions {
   readonly bug?: string;
   /**
    * A file that lists seeds that have failed before. These seeds run first, and any newly failing seed is added to the
-   * file, with the version of its planner.
+   * file, with its plan.
    */
   readonly seedsFile?: string;
   /** Whether to add failing seeds to `seedsFile`. Default: true, unless the environment variable `CI` is set. */
@@ -70,6 +60,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const perNode = 'checks' in shared ? await findFailurePerNode(scenario, runs, bug) : undefined;
   const found = perNode ?? shared;
   if ('checks' in found) {
+    warnOfUnreliableSeeds(options);
     const [first] = found.warned;
     if (first !== undefined)
       testConsole().warn(
@@ -98,7 +89,17 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   throw new ScenarioFailure(await simulateFailure(scenario, () => textOf(found, advice, bug, kept)));
 }
 
-/** A saved or listed seed may have failed under the rules of an earlier release, so it runs with those too. */
+function warnOfUnreliableSeeds({ seedsFile: path, seeds: asked }: SeedOptions): void {
+  if (path === undefined || typeof asked === 'object') return;
+  const seeds = new SeedsFile(path).unreliableSeeds();
+  if (seeds.length === 0) return;
+  testConsole().warn(
+    `${shown(path)}: these seeds pass, but have no plan of today's rules, so they may no longer test their failures: ` +
+      `${seeds.join(', ')}; run the test on the unfixed code to save new plans, or delete their lines`,
+  );
+}
+
+/** The saved seeds come first, each with its saved plans. */
 function runsOf(
   scenario: Scenario,
   { seeds = SEEDS, first = '1', bug }: SeedOptions,
@@ -108,33 +109,13 @@ function runsOf(
   if (chosen.length === 0) throw new UsageError('seeds', 'a test needs at least one seed');
   const kept = new Set(typeof seeds === 'number' ? file?.seeds() : seeds);
   const current = { scenario, settings: {} };
-  // Seeds with the same rules share a scenario, and so its profiling runs.
-  const variants = new Map<string, Scenario>();
-  const earlierRuns = (seed: string): Omit<SeedRun, 'seed'>[] => {
-    const recorded = typeof seeds === 'number' ? file?.rulesOf(seed) : undefined;
-    return earlierRules(seedRulesOf(scenario), recorded)
-      .filter((settings) => acceptsRules(scenario, settings))
-      .map((settings) => ({
-        scenario: getOrInsert(variants, JSON.stringify(settings), () => withSettings(scenario, settings)),
-        settings,
-      }));
-  };
   const plans = (file?.plans() ?? []).filter(
     (plan) => plan.scenario === scenario.name && plan.bug === (bug ?? scenario.bug),
   );
-  const currentRuns = (seed: string): Omit<SeedRun, 'seed'>[] => {
+  return [...new Set([...kept, ...chosen])].flatMap((seed) => {
     const own = plans.filter((plan) => originOf(plan).seed === seed && kept.has(seed));
-    return own.length === 0 ? [current] : own.map((stored) => ({ ...current, stored }));
-  };
-  return [...new Set([...kept, ...chosen])].flatMap((seed) =>
-    [...currentRuns(seed), ...(kept.has(seed) ? earlierRuns(seed) : [])].map((variant) => ({ seed, ...variant })),
-  );
-}
-
-/** False if the scenario has a setting that an earlier planner lacks, such as `swarm.endings`. */
-function acceptsRules({ swarm }: Scenario, settings: Settings): boolean {
-  const planner = settings[PLANNER_SETTING];
-  return planner === undefined || swarmSchema.safeParse({ ...swarm, planner: Number(planner) }).success;
+    return own.length === 0 ? [{ seed, ...current }] : own.map((stored) => ({ seed, ...current, stored }));
+  });
 }
 
 /** Detects CI the same way as vitest and jest. */
@@ -147,10 +128,9 @@ function isCi(): boolean {
  * rather than thrown, so that they cannot hide the test failure.
  */
 function saveSeed(file: SeedsFile, path: string, scenario: Scenario, outcome: SeedOutcome): string | null {
-  const { seed, property, strategy, repro } = outcome;
-  const plan = strategy !== STORED_PLAN && needsStoredPlan(strategy) ? repro! : undefined;
+  const { seed, property, repro } = outcome;
   try {
-    return file.add(seed, `${scenario.name}: ${property}`, plan, seedRulesOf(scenario))
+    return file.add(seed, `${scenario.name}: ${property}`, repro!)
       ? `seed ${seed} in ${shown(path)}; it will run first from now on`
       : null;
   } catch (error) {
@@ -168,27 +148,11 @@ function textOf(
   const { seed } = outcome;
   const more = (terminal: Terminal): string[] => [
     ...(small === null ? [] : [`  ${shrunkText(small)}`]),
-    ...(PLANNER_SETTING in settings
-      ? flowed(
-          'planner',
-          `the faults come from an earlier planner; for fuzz, add --set ${PLANNER_SETTING}=${plannerOf(scenario)}`,
-          terminal,
-        )
-      : []),
-    ...(RUNTIME_SETTING in settings
-      ? flowed(
-          'rules',
-          `the run follows the rules of an earlier release; for fuzz, add --set ${RUNTIME_SETTING}=${scenario.runtimeVersion}`,
-          terminal,
-        )
-      : []),
     ...(outsideState === undefined ? [] : flowed('modules', outsideState.message, terminal)),
     ...(kept === null ? [] : wrapped('kept', kept.split(' '), terminal, ' ')),
   ];
-  const reproOfPlan = (plan: Added): Repro => {
-    const version = runtimeVersionOf(scenario);
-    return reproOf({ scenario, seed, bug, property: undefined, digest: null, ...version }, settings, plan);
-  };
+  const reproOfPlan = (plan: Added): Repro =>
+    reproOf({ scenario, seed, bug, property: undefined, digest: null }, settings, plan);
   const repro = small?.repro ?? outcome.repro ?? reproOfPlan(added ?? drawSwarm(scenario, seed).added);
   return failureText(scenario, repro, { ...advice, seen: outcome }, more);
 }

@@ -5,23 +5,22 @@ import { UsageError } from '../../../engine/index.js';
 import { readText, shown, writeAtomically } from '../../input/files/files.js';
 import { readRepro, type Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import { readable } from '../../../analysis/diagnosis/repro/repro-text.js';
-import type { SeedRules } from '../../../harness/versions/earlier-rules.js';
+import { isEarlier } from '../../../harness/stored/runtime-version.js';
+import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 
 const HEAD = `# Seeds that have failed. The test file next to this one runs them first.
 # Delete a line when it is no longer useful. In a merge conflict, keep both sides.
 `;
-/** Starts a line with a repro in JSON. To earlier releases, it is a comment. */
+/** Starts a line with a repro in JSON.  */
 const PLAN = '#plan ';
-/** Ends the comment of a seed, as in `[planner 8, runtime 8]`. */
-const RULES = /\s#.* \[(?=\w)(?:planner ([1-9]\d*))?(?:, )?(?:runtime ([1-9]\d*))?\]\s*$/;
 const SEED_MAX = 200;
 /** Matches a git conflict marker. Markers are skipped, so the seeds from both sides of a conflict are run. */
 const MERGE_MARK = /^(<{7}|\|{7}|={7}|>{7})( |$)/;
 
 /**
- * A file that lists previously failing seeds, one per line. A comment has the violated property, and the versions of
- * the rules with which the seed failed. Seeds are not tied to a scenario, so scenarios can be renamed freely, and every
- * test in a test file runs all the seeds. A plan that depended on the code follows its seed, and names its scenario.
+ * A file that lists previously failing seeds, one per line, with the violated property in a comment. Seeds are not tied
+ * to a scenario, so scenarios can be renamed freely, and every test in a test file runs all the seeds. The plan with
+ * which a seed has failed follows it, and names its scenario.
  */
 export class SeedsFile {
   constructor(private readonly path: string) {}
@@ -31,12 +30,10 @@ export class SeedsFile {
     return [...new Set(this.lines().flatMap((line, i) => this.seedIn(line, i + 1) ?? []))];
   }
 
-  /** Returns the rules with which a seed has failed, or undefined if one of its lines does not record them. */
-  rulesOf(seed: string): SeedRules[] | undefined {
-    const recorded = this.lines()
-      .filter((line, i) => this.seedIn(line, i + 1) === seed)
-      .map(rulesIn);
-    return recorded.every((rules) => rules !== undefined) ? recorded : undefined;
+  /** Returns the seeds that may no longer test their failures, because they have no plan of today's rules. */
+  unreliableSeeds(): string[] {
+    const planned = new Set(this.plans().flatMap((plan) => (isEarlier(plan) ? [] : originOf(plan).seed)));
+    return this.seeds().filter((seed) => !planned.has(seed));
   }
 
   /** @throws UsageError if the file cannot be read, or a plan is not a valid repro */
@@ -50,15 +47,13 @@ export class SeedsFile {
   /**
    * Adds a seed. All other lines are preserved, including comments and any seeds added by another process.
    *
-   * @returns true if the seed, its rules or the plan was new
+   * @returns true if the seed or the plan was new
    * @throws UsageError if the file cannot be written
    */
-  add(seed: string, why: string, plan?: Repro, rules: SeedRules = {}): boolean {
-    // A seed without recorded rules already runs with all of them.
-    const isKnown = this.rulesOf(seed)?.map(rulesText).includes(rulesText(rules)) ?? true;
-    const isNewPlan = plan !== undefined && !this.plans().some((one) => one.digest === plan.digest);
+  add(seed: string, why: string, plan: Repro): boolean {
+    const isNewPlan = !this.plans().some((saved) => saved.digest === plan.digest && !isEarlier(saved));
     const added = [
-      ...(isKnown ? [] : [`${written(seed)}  # ${legible(why)}${rulesText(rules)}`]),
+      ...(this.seeds().includes(seed) ? [] : [`${written(seed)}  # ${legible(why)}`]),
       ...(isNewPlan ? [PLAN + JSON.stringify(readable(plan))] : []),
     ];
     if (added.length === 0) return false;
@@ -85,24 +80,6 @@ export class SeedsFile {
       `${shown(this.path)}:${number}: expected a seed, got ${legible(text.slice(0, 80))}`,
     );
   }
-}
-
-function rulesIn(line: string): SeedRules | undefined {
-  const found = RULES.exec(line);
-  if (found === null) return undefined;
-  const [, planner, runtime] = found;
-  return {
-    ...(planner !== undefined && { planner: Number(planner) }),
-    ...(runtime !== undefined && { runtimeVersion: Number(runtime) }),
-  };
-}
-
-function rulesText({ planner, runtimeVersion }: SeedRules): string {
-  const versions = [
-    ...(planner === undefined ? [] : [`planner ${planner}`]),
-    ...(runtimeVersion === undefined ? [] : [`runtime ${runtimeVersion}`]),
-  ];
-  return versions.length === 0 ? '' : `  [${versions.join(', ')}]`;
 }
 
 /** Quotes a seed only if it would otherwise be misread. */

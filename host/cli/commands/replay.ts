@@ -161,7 +161,13 @@ function withoutSearch(report: ReplayReport, { runs = 1 }: ReplayFlags, { termin
   return { report, verdict: oneRunLines(report, terminal) };
 }
 
-const FAILURE_AFTER_SEARCH = { found: 'there', unchecked: null, 'too-short': 'gone', gone: 'gone' } as const;
+const FAILURE_AFTER_SEARCH = {
+  found: 'there',
+  unchecked: null,
+  'earlier-rules': null,
+  'too-short': 'gone',
+  gone: 'gone',
+} as const;
 
 async function withSearch(
   exact: ReplayReport,
@@ -188,11 +194,13 @@ async function withSearch(
  * Returns the exit status. When a trace is replayed, the status says whether the replay was identical to the recording.
  * When a repro is replayed, it says whether the run failed.
  */
-function exitOf({ of, same, failure, search }: ReplayReport): ExitCode {
-  if (of === 'trace') return same ? EXIT.ok : EXIT.violation;
+function exitOf({ of, same, failure, search, earlierRules }: ReplayReport): ExitCode {
+  if (of === 'trace' && same) return EXIT.ok;
+  if (of === 'trace') return earlierRules ? EXIT.undecided : EXIT.violation;
   if (search?.interrupted) return EXIT.interrupted;
+  if (search?.failsStrict) return EXIT.violation;
   if (failure === null) return EXIT.undecided;
-  return failure === 'gone' && search?.failsStrict !== true ? EXIT.ok : EXIT.violation;
+  return failure === 'gone' ? EXIT.ok : EXIT.violation;
 }
 
 async function replayRunaway(

@@ -18,14 +18,11 @@ import {
   seedOption,
   workersOption,
 } from '../options.js';
-import { PLANNER_VERSIONS, type PlannerVersion } from '../../../harness/versions/planner-version.js';
 
 interface ZooFlags extends ZooPlan, Omit<GenericZooPlan, 'baseline'> {
   readonly workers: number;
   readonly pool?: string;
   readonly generic?: boolean;
-  readonly baseline?: boolean;
-  readonly against?: '1' | '2' | '3';
   readonly markdown?: boolean;
   readonly json?: boolean;
 }
@@ -34,7 +31,7 @@ const BUDGET = 40;
 const CAMPAIGNS = 5;
 const SECONDS = 60;
 const CONTROLS = 2_000;
-const GENERIC_ONLY = ['baseline', 'against', 'behind', 'seconds', 'controls'];
+const GENERIC_ONLY = ['behind', 'seconds', 'controls'];
 
 export function addZoo(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -67,16 +64,11 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--pool <url>', POOL_HELP)
     .option('--no-shrink', 'do not shrink failures')
-    .option('--baseline', 'with --generic: also measure planner 1, and compare')
     .addOption(
-      new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(
-        PLANNER_VERSIONS.slice(0, -1).map(String),
-      ),
-    )
-    .addOption(
-      new Option('--behind <part>', 'with --generic: put this part in front, and compare with the bare protocol')
-        .choices(FRONT_PARTS)
-        .conflicts(['baseline', 'against']),
+      new Option(
+        '--behind <part>',
+        'with --generic: put this part in front, and compare with the bare protocol',
+      ).choices(FRONT_PARTS),
     )
     .option('--seconds <n>', 'with --generic: CPU seconds after which a bug counts as missed', countOption, SECONDS)
     .option(
@@ -87,7 +79,7 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
     )
     .addHelpText(
       'after',
-      '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink\n  splitbrain zoo --generic raft --baseline',
+      '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink\n  splitbrain zoo --generic raft',
     )
     .action(async (given: string[], flags: ZooFlags, command: Command) => {
       const names = given.map((name) => folderNamed(name) ?? name);
@@ -116,10 +108,7 @@ async function genericZoo(names: readonly string[], flags: ZooFlags, context: Co
   const { zooSpecimens } = await import('../../tasks/catalogue/zoo.js');
   const { runGenericZoo } = await import('../../tasks/catalogue/generic-zoo.js');
   const { genericZooMarkdown, genericZooScreen } = await import('../../../analysis/report/text/generic-zoo-screen.js');
-  const baseline =
-    flags.against !== undefined ? (Number(flags.against) as PlannerVersion) : flags.baseline === true ? 1 : null;
-  const plan = { ...flags, baseline } as const;
-  const report = await runGenericZoo(await zooSpecimens(names), plan, taskOptions(context, flags.workers));
+  const report = await runGenericZoo(await zooSpecimens(names), flags, taskOptions(context, flags.workers));
   if (flags.json === true) terminal.out(JSON.stringify(report, null, 2));
   else terminal.out(flags.markdown === true ? genericZooMarkdown(report) : genericZooScreen(report, terminal));
   if (report.interrupted) return EXIT.interrupted;

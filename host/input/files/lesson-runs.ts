@@ -3,7 +3,6 @@ import { dirname, resolve } from 'node:path';
 import { makeRepro, readRepro, type Repro } from '../../../analysis/diagnosis/index.js';
 import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { UsageError } from '../../../base/errors.js';
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
 import { runScenario, type Scenario } from '../../../harness/index.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../../harness/schema/repro-schema.js';
 import { continuedScript } from '../../../harness/script/continued-script.js';
@@ -79,7 +78,6 @@ async function runOf(file: string): Promise<{ readonly repro: string; readonly s
     version: REPRO_VERSION,
     scenario: loaded.name,
     seed: '1',
-    ...runtimeVersionOf(loaded),
   };
   return { repro: JSON.stringify(repro), source: file };
 }

@@ -30,7 +30,7 @@ export function withLocatedScenario<Saved extends ScenarioReference>(saved: Save
   const paths = possibleBases(base, savedIn).map((folder) => storedPath(resolve(folder, file)));
   const existing = paths.filter((path) => existsSync(path));
   const isRecorded = base !== undefined && existing[0] === paths[0];
-  // Loading would run each candidate's code, so this only looks at the text. `requireNamedScenario` has the last word.
+  // Loading would run each candidate's code, so this only looks at the text.
   const found = isRecorded ? existing[0] : (existing.find((path) => mentionsName(path, scenario)) ?? existing[0]);
   const isUnchanged = found === undefined || found === resolve(file);
   return { ...located, file: isUnchanged ? file : shown(found) } as Saved;

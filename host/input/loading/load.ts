@@ -7,7 +7,7 @@ import type { ProtocolSources } from '../../../harness/schema/yaml.js';
 import { loaders } from '../../../scenarios/generated/loaders.js';
 import { checkArgument, rules } from '../../tasks/check-options.js';
 import { extensionOf, isYaml, readText, shown, storedPath } from '../files/files.js';
-import { warnOfPitfalls } from './scenario-warnings.js';
+import { warnOfPitfalls, warnOfScenario } from './scenario-warnings.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 import { asBuiltIn } from '../../../harness/wording/edit-advice.js';
 import type { LoadExports } from './load-code.js';
@@ -81,7 +81,7 @@ async function withReplaceableParts(found: Scenario | Experiment): Promise<Scena
 async function loadYaml(text: string, file: string, load?: LoadExports): Promise<Scenario> {
   const { readYamlWith } = await import('../../../harness/schema/yaml.js');
   const protocolNamed = await (await import('./yaml-protocols.js')).yamlProtocols(text, file, load);
-  const sources = { protocolNamed, ...(text.includes('series') && (await seriesSource(file))) };
+  const sources = { protocolNamed, warn: warnOfScenario, ...(text.includes('series') && (await seriesSource(file))) };
   // Other scenarios do not pay for loading the runtime.
   if (!text.includes('programs')) return readYamlWith(text, file, sources);
   const { yamlPrograms } = await import('../../programs/yaml-programs.js');

@@ -1,3 +1,4 @@
+import { warnOfScenario } from './scenario-warnings.js';
 import { UsageError } from '../../../base/errors.js';
 import type { Scenario, Settings } from '../../../harness/index.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
@@ -37,7 +38,7 @@ export async function loadOnce(target: string, settings: Settings, load: LoadSce
 /**
  * Loads the scenario of a repro with its settings, caching the result.
  *
- * @throws UsageError if the scenario is invalid, or is not the one that the repro names
+ * @throws UsageError if the scenario is invalid
  */
 export async function loadScenarioOf(
   repro: Repro,
@@ -45,20 +46,15 @@ export async function loadScenarioOf(
   settings = repro.settings ?? {},
 ): Promise<Scenario> {
   const scenario = await loadOnce(repro.file ?? repro.scenario, settings, load);
-  requireNamedScenario(repro, scenario);
+  warnIfRenamed(repro, scenario);
   return scenario;
 }
 
-/**
- * A run of another scenario would say nothing about a stored failure.
- *
- * @throws UsageError if the file that a repro or a trace names holds a scenario of another name
- */
-export function requireNamedScenario({ scenario, file }: Pick<Repro, 'scenario' | 'file'>, { name }: Scenario): void {
+/** A file has one scenario, so another name means that it was renamed, or that the command found another file. */
+export function warnIfRenamed({ scenario, file }: Pick<Repro, 'scenario' | 'file'>, { name }: Scenario): void {
   if (file === undefined || name === scenario) return;
-  throw new UsageError(
-    'other-scenario',
-    `the run was saved for the scenario ${JSON.stringify(scenario)}, but ${file} holds ${JSON.stringify(name)}`,
-    `run the command in the folder of ${scenario}; if you have renamed it, change "scenario" in the repro too`,
+  warnOfScenario(
+    `the run was saved for the scenario ${JSON.stringify(scenario)}, but ${file} holds ${JSON.stringify(name)}; ` +
+      `if you have not renamed it, run the command in the folder of ${scenario}`,
   );
 }

@@ -1,7 +1,6 @@
 import { UsageError } from '../../../base/errors.js';
 import type { Fault, Intervention, Micros } from '../../../engine/index.js';
 import { copiesOf } from '../../../engine/layout/parts-of.js';
-import { RUNTIME_VERSION } from '../../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import type { RunOptions, Scenario, Settings } from '../../../harness/index.js';
@@ -152,8 +151,6 @@ function forRealTime(
     scenario: { ...scenario, until: scenario.until + EXTRA_TIME, faults: (scenario.faults ?? []).map(delayed) },
     options: {
       ...options,
-      // An older repro may rely on a fault of the simulated TCP that has been fixed since.
-      runtimeVersion: RUNTIME_VERSION,
       faults: (options.faults ?? []).map(delayed),
       interventions: (options.interventions ?? []).map(timed),
     },

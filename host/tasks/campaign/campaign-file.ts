@@ -1,21 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../../../base/errors.js';
-import { PLANNER_SETTING } from '../../../harness/versions/earlier-rules.js';
+import type { UnknownRecord } from '../../../base/objects.js';
+import { upgradedCampaign } from '../../../harness/stored/readers.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import type { CampaignState, SeedOutcome } from '../../../analysis/search/index.js';
 import type { Examinations } from '../../../analysis/search/fuzz/causes.js';
 import type { CampaignFolder } from './campaign-folder.js';
-import {
-  campaignName,
-  differenceFrom,
-  plannerFlagFor,
-  plannerIn,
-  withPlanner,
-  withRuntimeOf,
-  type CampaignKey,
-} from './campaign-key.js';
+import { campaignName, differenceFrom, type CampaignKey } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
-import { namesIn, removeAbandoned, writeDurably } from '../../input/files/files.js';
+import { removeAbandoned, writeDurably } from '../../input/files/files.js';
 import { changedFiles, ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
@@ -23,10 +16,10 @@ import type { DoubtedInvariant } from '../../../analysis/search/invariants/doubt
 import { joinPath } from '../../../base/node/native-paths.js';
 import type { ModulesTrial } from './try-modules.js';
 
-const EXTENSION = '.campaign';
+export const EXTENSION = '.campaign';
 /** The interval between checkpoints. If the machine crashes, at most this much work is lost. */
 const SAVE_EVERY_MS = 2_000;
-const START_AGAIN = 'omit --resume to start a new campaign';
+export const START_AGAIN = 'omit --resume to start a new campaign';
 
 /** The checkpoint file of a running campaign. */
 export class CampaignFile {
@@ -40,8 +33,8 @@ export class CampaignFile {
   private savedAt = performance.now();
 
   constructor(
-    private readonly folder: CampaignFolder,
-    public key: CampaignKey,
+    readonly folder: CampaignFolder,
+    readonly key: CampaignKey,
   ) {
     const { seed, shard } = key;
     const parts = [
@@ -54,56 +47,16 @@ export class CampaignFile {
   }
 
   /**
-   * Reads the campaign to resume. Unless a setting selects a planner, `key` takes that of the saved campaign.
+   * Continues with the examinations and the reads of a saved campaign.
    *
-   * @throws UsageError if there is no saved campaign with the same key, or a file that it read has changed
+   * @throws UsageError if a file that it read has changed
    */
-  async earlier(): Promise<StoredCampaign> {
-    const found = await this.withSameKey();
+  resume(found: StoredCampaign): void {
     const changed = changedFiles(found.reads ?? {});
     if (changed.length > 0)
       throw new UsageError('resume', `cannot resume: ${someOf(changed)} changed after the saved runs`, START_AGAIN);
-    this.key = this.keyToResume(found.key);
     this.examined = found.examined ?? {};
     this.readLog.add(found.reads ?? {});
-    return found;
-  }
-
-  private keyToResume(found: CampaignKey): CampaignKey {
-    const key = withRuntimeOf(found, this.key);
-    const isFixed = key.planner === undefined || PLANNER_SETTING in key.settings;
-    return isFixed || key.planner === plannerIn(found) ? key : withPlanner(key, plannerIn(found));
-  }
-
-  private async withSameKey(): Promise<StoredCampaign> {
-    const { readCampaign } = await import('./read-campaign.js');
-    const { path: folder } = this.folder;
-    const names = namesIn(folder).filter((name) => name.endsWith(EXTENSION));
-    const files = names.map((name) => joinPath(folder, name));
-    if (files.includes(this.path)) {
-      const found = readCampaign(this.path);
-      const difference = differenceFrom(this.keyToResume(found.key), found.key);
-      if (difference === null) return found;
-      throw new UsageError('resume', `cannot resume: ${this.path} ${difference}`, this.hintFor(found.key));
-    }
-    const others = files.flatMap((file) => {
-      const key = peek(file)?.key;
-      if (key?.scenario !== this.key.scenario) return [];
-      return [{ file, key, difference: differenceFrom(this.keyToResume(key), key) }];
-    });
-    // File names include the settings, so a campaign that ran with `--set swarm.planner=1` has another name.
-    const matching = others.filter(({ difference }) => difference === null);
-    const same = matching.find(({ key }) => key.planner === this.key.planner) ?? matching[0];
-    if (same !== undefined) return readCampaign(same.file);
-    const closest = others.find(({ key }) => plannerFlagFor(this.key, key) !== null) ?? others[0];
-    const none = `cannot resume: no matching campaign in ${folder}`;
-    if (closest === undefined) throw new UsageError('resume', none, START_AGAIN);
-    throw new UsageError('resume', `${none}; ${closest.file} ${closest.difference}`, this.hintFor(closest.key));
-  }
-
-  private hintFor(found: CampaignKey): string {
-    const flag = plannerFlagFor(this.key, found);
-    return flag === null ? START_AGAIN : `use ${flag} to continue it, or ${START_AGAIN}`;
   }
 
   /** Returns the failing seeds of the saved campaign, even if the code has changed since. */
@@ -158,9 +111,11 @@ export class CampaignFile {
 }
 
 /** Reads a campaign file with only minimal validation. Returns null if it is missing or malformed. */
-function peek(file: string): StoredCampaign | null {
+export function peek(file: string): StoredCampaign | null {
   try {
-    const found = JSON.parse(readFileSync(file, 'utf8')) as StoredCampaign;
+    const found = upgradedCampaign(
+      JSON.parse(readFileSync(file, 'utf8')) as UnknownRecord,
+    ) as unknown as StoredCampaign;
     const { format, key, tally } = found;
     return format === CAMPAIGN_FORMAT && typeof tally.runs === 'number' && Object.keys(key.settings).length >= 0
       ? found

@@ -1,3 +1,4 @@
+import { currentFailure } from './current-failure.js';
 import type { Explanation } from '../../../analysis/diagnosis/explain/explanation.js';
 import { neededParts, neededSettings } from '../../../analysis/diagnosis/explain/needed.js';
 import { sufficientSets } from '../../../analysis/diagnosis/explain/sufficient.js';
@@ -71,7 +72,7 @@ export async function explain(file: string, options: TaskOptions = {}): Promise<
 export function explainWithRepro(file: string, options: TaskOptions, request: ExplainRequest): Promise<Explained> {
   return runTask(options, {}, async (task) => {
     checkArgument('file', file, rules.string);
-    const given = await readReproOrScript(file, task.executor);
+    const given = await currentFailure(file, await readReproOrScript(file, task.executor), task);
     const isShrunk = given.plan !== undefined;
     const limits = { time: new ReportBudget(), hasPrograms: await hasPrograms(given, task) };
     const repro = isShrunk ? given : (await shrinkOnWorkers(given, QUICK_SHRINK, task, limits.time))?.repro;

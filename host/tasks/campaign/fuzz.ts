@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { isRecord } from '../../../base/objects.js';
 import { UsageError } from '../../../base/errors.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import { foundText, fuzzProgress } from '../../../analysis/report/text/fuzz-screen.js';
-import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../../harness/versions/earlier-rules.js';
+import { isEarlier } from '../../../harness/stored/runtime-version.js';
+import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
+import { EARLIER_FAILURES_PASS, findSavedCampaign, retireCampaign } from './saved-campaign.js';
+import type { StoredCampaign } from './stored-campaign.js';
 import { countedFailures, runCampaign, type CampaignState } from '../../../analysis/search/fuzz/campaign.js';
 import { byCause, byRankedCause, withCurrentMessages, withExaminations } from '../../../analysis/search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -145,12 +147,9 @@ export function fuzzKnownFirst(
       seriesOf(key, options),
     );
 
-    const failing =
-      known === null
-        ? null
-        : await stillFailing([...known, ...file.failedSeeds()], await file.storedPlans(), key, options, task);
+    const { failing, from } = await savedWork(file, known, options, task);
     const report = failureReporter(repros, options, task);
-    const searched = failing?.state ?? (await search(options, file, { repros, report }, onCluster(task)));
+    const searched = failing ?? (await search(options, file, { repros, report, from }, onCluster(task)));
     if (searched.failed === 0 && key.code !== undefined && !task.signal.aborted) {
       file.save(searched, false);
       file.modules = await tryModules(file.key, seriesOf(key, options), searched.runs, task).catch(ignoreInterrupted);
@@ -174,7 +173,7 @@ export function fuzzKnownFirst(
     const explained = options.keepGoing === true ? failures : (byRankedCause(failures)[0] ?? []);
     const small = options.shrink === false ? undefined : await shrinkFailures(explained, repros, task, budget);
     const coverage = coverageOfCampaign(state.tally, folder, key.shard);
-    const plain = repros.withWarningFiles(fuzzReport(failing?.key ?? file.key, state, failures, small));
+    const plain = repros.withWarningFiles(fuzzReport(key, state, failures, small));
     const summary = withComparison(plain, file.modules);
     const { writeErrors } = folder;
     return {
@@ -185,6 +184,28 @@ export function fuzzKnownFirst(
       writeErrors,
     };
   });
+}
+
+/** Returns the known seeds that still fail, or else the work of the campaign that is being resumed. */
+async function savedWork(
+  file: CampaignFile,
+  known: readonly string[] | null,
+  options: FuzzOptions,
+  task: Task,
+): Promise<{ readonly failing: CampaignState | null; readonly from?: SavedWork }> {
+  const saved = options.resume === true ? await findSavedCampaign(file) : undefined;
+  if (saved !== undefined && isEarlier(saved.key)) {
+    const repros = await retireCampaign(saved, file, task);
+    const seeds = repros.map((repro) => originOf(repro).seed);
+    const failing = await stillFailing(seeds, repros, file.key, options, task);
+    if (failing === null && repros.length > 0) task.log(EARLIER_FAILURES_PASS);
+    return { failing };
+  }
+  const failing =
+    known === null
+      ? null
+      : await stillFailing([...known, ...file.failedSeeds()], await file.storedPlans(), file.key, options, task);
+  return failing === null && saved !== undefined ? { failing, from: await resumeFrom(saved, file, task) } : { failing };
 }
 
 async function doubtsOf(key: CampaignKey, runs: number, task: Task): Promise<DoubtedInvariant[]> {
@@ -246,40 +267,20 @@ async function keyOf(
     ...(shard !== undefined && { shard: { shard: shard.index - 1, of: shard.count } }),
   };
   const key = campaignKey(scenario, await withPlantedBug(scenario, given), await programFiles(scenario, executor));
-  // A worker loads the scenario, because its code may hang, and this thread could not reload it after a change.
-  const versions = await executor.submit({ kind: 'planner', target: scenario, settings: key.settings });
-  return { ...key, ...versions, ...(setAside && { setAside: await knownCauses(setAside, task) }) };
+  return { ...key, ...(setAside && { setAside: await knownCauses(setAside, task) }) };
 }
 
-/**
- * Runs the given seeds with the campaign's rules and then with earlier ones. Returns the results for the first
- * rules with which a seed fails.
- */
+/** Runs the seeds that are known to have failed, each with its stored plan if it has one. Returns null if all pass. */
 async function stillFailing(
   known: readonly string[],
   stored: readonly Repro[],
-  current: CampaignKey,
+  key: CampaignKey,
   options: FuzzOptions,
   task: Task,
-): Promise<{ readonly key: CampaignKey; readonly state: CampaignState } | null> {
-  for (const settings of [{}, ...earlierRules(current)]) {
-    const key = { ...current, settings: { ...current.settings, ...settings } };
-    if (!(await acceptsRules(key, task))) continue;
-    const state = await runListed([...new Set(known)], new SeedRunner(key, task, { stored }), options, task);
-    if (state.failed > 0) return { key, state };
-  }
-  return null;
-}
-
-/** False if the scenario has a setting that an earlier planner lacks, such as `swarm.endings`. */
-async function acceptsRules({ scenario: target, settings }: CampaignKey, { executor }: Task): Promise<boolean> {
-  try {
-    await executor.submit({ kind: 'planner', target, settings });
-    return true;
-  } catch (error) {
-    if (isRecord(error) && error['code'] === 'invalid-scenario') return false;
-    throw error;
-  }
+): Promise<CampaignState | null> {
+  if (known.length === 0) return null;
+  const state = await runListed([...new Set(known)], new SeedRunner(key, task, { stored }), options, task);
+  return state.failed > 0 ? state : null;
 }
 
 function runListed(
@@ -308,15 +309,23 @@ function runListed(
   );
 }
 
+type SavedWork = Pick<CampaignState, 'tally' | 'seconds'>;
+
+interface SearchOutputs {
+  readonly repros: ReproFiles;
+  readonly report: (state: CampaignState) => void;
+  /** The work of the campaign that is being resumed. */
+  readonly from: SavedWork | undefined;
+}
+
 async function search(
   options: FuzzOptions,
   file: CampaignFile,
-  { repros, report }: { readonly repros: ReproFiles; readonly report: (state: CampaignState) => void },
+  { repros, report, from }: SearchOutputs,
   task: Task,
 ): Promise<CampaignState> {
   const { timeMs = Infinity, runs = timeMs === Infinity ? FUZZ_RUNS : Infinity } = options;
   const failuresMax = options.keepGoing === true ? Infinity : 1;
-  const from = options.resume === true ? await resumeFrom(file, task) : undefined;
   const { key } = file;
   const found: SavedFailure[] = [];
 
@@ -363,18 +372,10 @@ async function search(
   return result;
 }
 
-async function resumeFrom(file: CampaignFile, task: Task): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
-  const { planner, runtimeVersion } = file.key;
-  const { tally, seconds, reads } = await file.earlier();
+async function resumeFrom(saved: StoredCampaign, file: CampaignFile, task: Task): Promise<SavedWork> {
+  file.resume(saved);
+  const { tally, seconds, reads } = saved;
   const { key } = file;
-  if (key.planner !== planner)
-    task.log(
-      `The saved campaign continues with planner ${key.planner}. To repeat one of its seeds, add --set ${PLANNER_SETTING}=${key.planner}.`,
-    );
-  if (key.runtimeVersion !== runtimeVersion)
-    task.log(
-      `The saved campaign keeps the earlier rules for its runs. To repeat one of its seeds, add --set ${RUNTIME_SETTING}=${key.runtimeVersion}.`,
-    );
   if (key.code !== undefined && reads === undefined)
     task.log(
       'splitbrain: warning: the saved campaign does not list the data files that it read, so they are not compared',

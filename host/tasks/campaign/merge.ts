@@ -1,6 +1,5 @@
 import { UsageError } from '../../../base/errors.js';
 import type { MergeReport } from '../../../analysis/report/json/campaign-reports.js';
-import { PLANNER_VERSION } from '../../../harness/versions/planner-version.js';
 import { mergedTally } from '../../../analysis/search/fuzz/campaign-tally.js';
 import { campaignState } from '../../../analysis/search/fuzz/campaign.js';
 import { withExaminations } from '../../../analysis/search/fuzz/causes.js';
@@ -10,7 +9,7 @@ import { checkFolder } from '../../input/files/files.js';
 import { ReadLog } from '../../input/loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { CampaignFolder } from './campaign-folder.js';
-import { campaignName, differenceFrom, plannerFlagFor, shardText, withPlanner, type Shard } from './campaign-key.js';
+import { campaignName, differenceFrom, shardText, type Shard } from './campaign-key.js';
 import { coverageOfCampaign } from './campaign-coverage.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
@@ -69,8 +68,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
     .filter((shard) => !present.has(shard))
     .map((shard) => shardText({ shard, of: place.of }));
   const summary = fuzzReport(
-    // The report's commands must repeat the same faults, although the default planner may have changed.
-    key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
+    key,
     state,
     withExaminations(state.failures, examined).map((failure) => repros.save(failure)),
   );
@@ -109,11 +107,7 @@ function checkSameCampaign(shards: readonly ShardFile[]): void {
     const { shard: _, ...wanted } = first.key;
     const { shard: __, ...found } = key;
     const difference = differenceFrom(wanted, found);
-    if (difference !== null) {
-      const flag = plannerFlagFor(found, wanted);
-      const hint = flag === null ? undefined : `run shard ${shardText(place)} again with ${flag}`;
-      throw new UsageError('merge', `cannot merge ${file} with ${first.file}: it ${difference}`, hint);
-    }
+    if (difference !== null) throw new UsageError('merge', `cannot merge ${file} with ${first.file}: it ${difference}`);
     if (place.of !== first.place.of)
       throw new UsageError(
         'merge',

@@ -12,6 +12,8 @@ import {
   warnedRuns,
 } from '../../../analysis/report/json/fields.js';
 import { parseWith } from '../../../harness/fields/problems.js';
+import { upgradedCampaign } from '../../../harness/stored/readers.js';
+import type { UnknownRecord } from '../../../base/objects.js';
 import { readText } from '../../input/files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
 
@@ -82,9 +84,7 @@ const campaign = z.object({
     version: z.string(),
     scenario: z.string(),
     code: z.string().optional(),
-    planner: z.int().min(1).optional(),
-    runtimeVersion: z.int().min(1).optional(),
-    unrecordedRuntime: z.int().min(1).optional(),
+    runtimeVersion: z.int().min(1),
     bug: z.string().optional(),
     settings: z.record(z.string(), z.string()),
     setAside: z.array(signedFailure).optional(),
@@ -127,7 +127,7 @@ export function readCampaign(file: string): StoredCampaign {
   }
   if ((content as { readonly format?: unknown } | null | undefined)?.format !== CAMPAIGN_FORMAT)
     throw new UsageError('campaign', `${file} is not a campaign file`, expected);
-  const parsed = parseWith(campaign, content);
+  const parsed = parseWith(campaign, upgradedCampaign(content as UnknownRecord));
   if ('data' in parsed) return parsed.data as unknown as StoredCampaign;
   const [{ path, message }] = parsed.problems as [(typeof parsed.problems)[number]];
   throw new UsageError('campaign', `${file}: ${path.join('.')}: ${message}`);

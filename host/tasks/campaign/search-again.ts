@@ -1,3 +1,4 @@
+import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { definedFields } from '../../../base/maps.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
@@ -5,7 +6,7 @@ import { UsageError } from '../../../base/errors.js';
 import type { FixSearchReport } from '../../../analysis/report/json/fix-search-report.js';
 import { provisionalLine, triedText } from '../../../analysis/report/text/fix-search-lines.js';
 import { grouped } from '../../../analysis/report/text/layout.js';
-import type { FixHost } from '../../../analysis/search/fixes/confirm-fix.js';
+import type { FixHost, FixResult } from '../../../analysis/search/fixes/confirm-fix.js';
 import type { VariationOutcome } from '../../../analysis/search/fixes/try-variation.js';
 import { OutOfMemory, RunawayHandler } from '../../workers/pool/executor.js';
 import { CAMPAIGN_FOLDER } from '../defaults.js';
@@ -20,21 +21,11 @@ import { confirmFixPerNode } from '../../../analysis/search/fixes/confirm-fix-pe
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import { compareOnWorker } from './try-modules.js';
 
-/** Runs `confirmFixPerNode` on workers, and writes a new repro for each failure that it meets. */
+/** Searches for the failure of a repro, and writes a new repro for each failure that it meets. */
 export function searchAgain(repro: Repro, runsMax: number | undefined, options: TaskOptions): Promise<FixSearchReport> {
   return runTask(options, {}, async (task) => {
-    const { file: target = repro.scenario, settings = {} } = repro;
-    const key = campaignKey(target, { seed: '1', set: settings, ...definedFields(repro, ['bug']) });
-    const comparison = (await compareOnWorker(key, task, repro).catch(ignoreInterrupted)) ?? {};
-    const hostFor = async (searched: Repro): Promise<FixHost> => {
-      const workerCount = new WorkerCount(task, options.workers);
-      const host = await hostOnWorkers(searched, { ...key, settings: searched.settings ?? {} }, task, workerCount);
-      // Runs that pass with shared modules deserve no early answer.
-      if (comparison.needsSearch === true) delete host.provisional;
-      return host;
-    };
-    const { failures, ...counts } = await confirmFixPerNode(repro, comparison, hostFor, runsMax);
-    const files = new ReproFiles(new CampaignFolder(CAMPAIGN_FOLDER, () => {}), campaignName(key));
+    const { failures, ...counts } = await findAgain(repro, runsMax, task, options.workers);
+    const files = new ReproFiles(new CampaignFolder(CAMPAIGN_FOLDER, () => {}), campaignName(keyOf(repro)));
     return {
       ...counts,
       origin: originOf(repro),
@@ -47,6 +38,34 @@ export function searchAgain(repro: Repro, runsMax: number | undefined, options: 
       }),
     };
   });
+}
+
+/**
+ * Runs `confirmFixPerNode` on workers.
+ *
+ * @param workers the number that the user has asked for
+ */
+export async function findAgain(
+  repro: Repro,
+  runsMax: number | undefined,
+  task: Task,
+  workers?: number,
+): Promise<FixResult> {
+  const key = keyOf(repro);
+  const comparison = (await compareOnWorker(key, task, repro).catch(ignoreInterrupted)) ?? {};
+  const hostFor = async (searched: Repro): Promise<FixHost> => {
+    const workerCount = new WorkerCount(task, workers);
+    const host = await hostOnWorkers(searched, { ...key, settings: searched.settings ?? {} }, task, workerCount);
+    // An early answer would suggest a fix, which neither shared modules nor an earlier repro can show.
+    if (comparison.needsSearch === true || isEarlier(repro)) delete host.provisional;
+    return host;
+  };
+  return confirmFixPerNode(repro, comparison, hostFor, runsMax);
+}
+
+function keyOf(repro: Repro): CampaignKey {
+  const { file: target = repro.scenario, settings = {} } = repro;
+  return campaignKey(target, { seed: '1', set: settings, ...definedFields(repro, ['bug']) });
 }
 
 async function hostOnWorkers(repro: Repro, key: CampaignKey, task: Task, workerCount: WorkerCount): Promise<FixHost> {

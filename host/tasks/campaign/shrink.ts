@@ -1,3 +1,4 @@
+import { currentFailure } from './current-failure.js';
 import { UsageError } from '../../../base/errors.js';
 import type { ShrinkReport } from '../../../analysis/report/json/reports.js';
 import { counted } from '../../../analysis/report/text/layout.js';
@@ -59,7 +60,7 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     // Without `out`, a name that is taken gets a number, as when shrinking continues from an earlier result.
     checkOutputs([isMinimized || (wanted === file && options.out === undefined) ? undefined : wanted, test], [file]);
     if (test !== undefined) checkTestName(test);
-    const before = await readReproFile(file);
+    const before = await currentFailure(file, await readReproFile(file), task);
     const small = await shrinkOnWorkers(before, { runsMax: isMinimized ? 1 : runsMax }, task);
     if (small === null) throw await unusableRepro(file, before, 'shrink', task);
 

@@ -6,10 +6,7 @@ import type { DoubtedInvariant } from '../../../analysis/search/invariants/doubt
 import type { ModulesTrial } from './try-modules.js';
 
 export const CAMPAIGN_FORMAT = 'splitbrain-campaign';
-/**
- * The version of the campaign file format. Each release of splitbrain can read this version and all earlier ones.
- * Version 2 adds `key.planner`, which a reader of version 1 would ignore.
- */
+/** The version of the campaign file format. Each release of splitbrain can read this version and all earlier ones. */
 export const CAMPAIGN_VERSION = 2;
 
 /** The contents of a campaign file, as read by `--resume` and `merge`. */

@@ -6,7 +6,7 @@ import type {
 import { genericZooSummary } from '../../../analysis/report/json/generic-zoo-summary.js';
 import type { FrontPart } from '../../../scenarios/shared/front-parts.js';
 import { whyNotBehind } from '../../../scenarios/shared/generic-scenarios.js';
-import { PLANNER_VERSION, type PlannerVersion } from '../../../harness/versions/planner-version.js';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { UNREACHABLE_BUGS } from '../../../analysis/search/benchmark/unreachable-bugs.js';
 import type { SubmitOptions } from '../../workers/pool/executor.js';
 import { hasThreadClock } from '../../workers/pool/thread-time.js';
@@ -21,8 +21,6 @@ export interface GenericZooPlan {
   readonly campaigns: number;
   /** The number of seeds for each protocol without bugs. */
   readonly controls: number;
-  /** An earlier planner to measure too. */
-  readonly baseline: PlannerVersion | null;
   /** The component to put in front of each protocol. The bare protocol is then the baseline. */
   readonly behind?: FrontPart;
 }
@@ -49,9 +47,9 @@ export function runGenericZoo(
       unreachable,
       summary: genericZooSummary(rows, {
         secondsMax: plan.seconds,
-        hasBaseline: plan.baseline !== null || plan.behind !== undefined,
+        hasBaseline: plan.behind !== undefined,
       }),
-      planner: PLANNER_VERSION,
+      planner: RUNTIME_VERSION,
       ...(plan.behind && { behind: plan.behind }),
       clock: hasThreadClock() ? 'thread' : 'elapsed',
       seed: plan.seed,
@@ -71,7 +69,7 @@ function needsOf({ protocol, bug }: Specimen, { behind }: GenericZooPlan): strin
 /** @returns undefined if the job was cancelled before it had a result */
 async function measure(
   { protocol, bug }: Specimen,
-  { seed, seconds, campaigns, controls, baseline, behind }: GenericZooPlan,
+  { seed, seconds, campaigns, controls, behind }: GenericZooPlan,
   { executor }: Task,
   options: SubmitOptions,
 ): Promise<GenericZooRow | GenericZooControl | undefined> {
@@ -80,11 +78,9 @@ async function measure(
     const control = await executor.submit({ kind: 'generic-control', ...subject, seeds: controls }, options);
     return control.runs === 0 ? undefined : { protocol, ...control };
   }
-  // The baseline runs second, so that compiling the code of the bug itself cannot count against it.
-  const planners: PlannerVersion[] = baseline === null ? [PLANNER_VERSION] : [PLANNER_VERSION, baseline];
   const limits = { seconds, failures: campaigns };
-  const results = await executor.submit({ kind: 'generic-bug', ...subject, bug, planners, limits }, options);
+  const results = await executor.submit({ kind: 'generic-bug', ...subject, bug, limits }, options);
   if (results === null) return undefined;
-  const [current, before = null] = results.map((result, i) => ({ planner: planners[i] ?? PLANNER_VERSION, ...result }));
+  const [current, before = null] = results.map((result) => ({ planner: RUNTIME_VERSION, ...result }));
   return { protocol, bug, current: current!, baseline: before };
 }

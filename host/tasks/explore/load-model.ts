@@ -17,7 +17,7 @@ import { ModelRequests } from '../../../analysis/search/explore/model/workload.j
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import { optionsOf, scenarioOf } from '../../../analysis/diagnosis/repro/run-repro.js';
 import { loadScenario } from '../../input/loading/load.js';
-import { loadOnce, requireNamedScenario } from '../../input/loading/loaded-scenarios.js';
+import { loadOnce, warnIfRenamed } from '../../input/loading/loaded-scenarios.js';
 
 /** The plain data from which any thread can build the same model. */
 export interface ModelSource {
@@ -121,7 +121,7 @@ function withoutDeadlockCheck(scenario: Scenario): Scenario {
 }
 
 function pausedRun(scenario: Scenario, repro: Repro, event: number): Simulation {
-  requireNamedScenario(repro, scenario);
+  warnIfRenamed(repro, scenario);
   const { simulation } = openRun(scenarioOf(scenario, repro), optionsOf(repro));
   if (simulation.goTo({ event })) return simulation;
   throw new UsageError('bad-event', `cannot start at event ${event}: the run ends after ${simulation.events} events`);

@@ -1,4 +1,3 @@
-import { PLANNER_VERSION } from '../../../harness/versions/planner-version.js';
 import { UsageError } from '../../../base/errors.js';
 import type { Settings } from '../../../harness/index.js';
 import type { ExploreReport } from '../../../analysis/report/json/explore-report.js';
@@ -45,10 +44,10 @@ export async function sampleRuns(
   task: Task,
 ): Promise<Samples | null> {
   const { target, settings } = source;
-  const hasSwarm = (await task.executor.submit({ kind: 'planner', target, settings })).planner !== undefined;
+  const hasSwarm = await task.executor.submit({ kind: 'has-swarm', target, settings });
   const sample = (sampling: Sampling): Promise<Samples | null> =>
     runSamples(source, search, { timeMs, ...sampling }, task);
-  if (hasSwarm && addsFaults) return sample({ added: { 'swarm.planner': String(PLANNER_VERSION) }, runs });
+  if (hasSwarm && addsFaults) return sample({ added: {}, runs });
   const added = hasSwarm ? { 'swarm.strategies': 'as-written' } : { swarm: '{"strategies":"as-written"}' };
   const asWritten = await sample({ added, runs: AS_WRITTEN_RUNS });
   const phases = addsFaults && asWritten?.failure === undefined ? phasesWithin(search) : null;

@@ -7,7 +7,6 @@ import { commandLine, fileLines } from '../../../analysis/report/reproduce.js';
 import { shellWord } from '../../../analysis/report/shell-words.js';
 import { feedbackText } from '../../../analysis/report/text/grade-screen.js';
 import { withoutCrashes } from '../../../teaching/exercises/crash-blame.js';
-import { formerDescription } from '../../../teaching/exercises/goal-names.js';
 import { GOAL_SEEDS } from '../../../teaching/exercises/goal-seeds.js';
 import type { Exercise, Goal } from '../../../teaching/exercises/index.js';
 import { writeRepro } from '../campaign/repro-files.js';
@@ -267,18 +266,12 @@ function writeGoals(
   folder: string,
 ): readonly GoalFile[] {
   return goals.map((goal, i) => {
-    const writeAs = (says: string): string => {
-      const words = says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60);
-      const scenario = joinPath(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
-      if (isProgram) writeProgramScenario(scenario, exercise, goal, runnableOf(file));
-      else writeScenario(scenario, exercise, goal, file);
-      return scenario;
-    };
-    // Scripts and stored repros may name the file of a renamed goal.
-    const former = formerDescription(exercise.name, goal.says);
-    if (former !== undefined) writeAs(former);
+    const words = goal.says.replaceAll(/[^\p{L}\p{N}]+/gu, '-').slice(0, 60);
+    const scenario = joinPath(folder, `${i + 1}-${words}.${isProgram ? 'yaml' : 'ts'}`);
+    if (isProgram) writeProgramScenario(scenario, exercise, goal, runnableOf(file));
+    else writeScenario(scenario, exercise, goal, file);
     const others = withoutCrashes(goal.scenario.faults);
-    return { goal: goal.says, scenario: writeAs(goal.says), ...(others && { otherFaults: JSON.stringify(others) }) };
+    return { goal: goal.says, scenario, ...(others && { otherFaults: JSON.stringify(others) }) };
   });
 }
 

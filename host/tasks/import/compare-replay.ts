@@ -1,4 +1,5 @@
-import { UsageError, US_PER_SECOND, type Micros } from '../../../engine/index.js';
+import { UsageError, type Micros } from '../../../engine/index.js';
+import { US_PER_SECOND } from '../../../engine/time.js';
 import { compareService } from '../../../analysis/failure-logs/jepsen/compare-service.js';
 import type { RelivedHistory } from '../../../analysis/failure-logs/jepsen/history-scenario.js';
 import type { IncidentTimeline } from '../../../analysis/failure-logs/jepsen/incident-timeline.js';

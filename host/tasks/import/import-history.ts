@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { readHistory } from '../../../checkers/index.js';
-import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../../engine/index.js';
+import { formatDuration, UsageError, type History } from '../../../engine/index.js';
+import { US_PER_SECOND } from '../../../engine/time.js';
 import { counted } from '../../../analysis/report/text/layout.js';
 import {
   scenarioOfHistory,

@@ -1,6 +1,5 @@
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
-import { PLANNER_VERSIONS } from '../../../harness/versions/planner-version.js';
 import { FRONT_PARTS } from '../../../scenarios/shared/front-parts.js';
 import { count } from '../../../analysis/report/json/fields.js';
 import { eventPattern } from '../../../harness/schema/property-schema.js';
@@ -73,7 +72,6 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     protocol: name,
     bug: name,
     seed: name,
-    planners: z.array(z.literal(PLANNER_VERSIONS)),
     behind: z.enum(FRONT_PARTS).optional(),
     limits: z.strictObject({ seconds: limit, failures: limit }),
   }),

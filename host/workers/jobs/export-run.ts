@@ -184,11 +184,8 @@ function partNamed({ parts }: RunModel, name: string): MeasuredPart {
 async function reproIn(file: string, executor: Executor): Promise<Repro> {
   if (isRepro(file)) return withLocatedScenario(readRepro(readText(file), file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
-  // If an older release wrote a trace of a failing run, the trace can replay identically and still have a different
-  // digest. Prefer the digest computed by the replay.
-  const replayed = await executor.submit({ ...QUIET_REPLAY, file });
-  const digest = (replayed.same ? replayed.digest : null) ?? trace.footer.digest;
-  const drawn = { ...withLocatedScenario(reproOfTrace(trace), file), digest };
+  const { digest } = trace.footer;
+  const drawn = withLocatedScenario(reproOfTrace(trace), file);
   const isSame = async (repro: Repro): Promise<boolean> =>
     (await executor.submit({ ...QUIET_REPLAY, file, source: [reproText(withBase(repro, file))] })).digest === digest;
   if (await isSame(drawn)) return drawn;

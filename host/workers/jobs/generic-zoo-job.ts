@@ -2,7 +2,6 @@ import type { HostServices } from '../../../engine/index.js';
 import type { FrontPart } from '../../../scenarios/shared/front-parts.js';
 import { genericScenario } from '../../../scenarios/shared/generic-scenarios.js';
 import type { Scenario } from '../../../harness/index.js';
-import { plannerOf } from '../../../harness/versions/planner-version.js';
 import {
   runControl,
   timeToFailure,
@@ -32,16 +31,14 @@ const WARM_UP_MS = 500;
 const WARM_UP_RECORDED_EVERY = 5;
 const PROGRESS_INTERVAL_MS = 250;
 
-/** The combinations of scenario and planner whose code this thread has already compiled. */
+/** The scenarios whose code this thread has already compiled. */
 const warmed = new Set<string>();
 
-/** Measures one bug with each of the job's planners, first behind a part if it names one. Returns null if the job was cancelled. */
+/** Measures one bug, first behind a part if the job names one. Returns null if the job was cancelled. */
 export function executeGenericBug(job: BugJob, services: WorkerServices): JobResults['generic-bug'] {
   const clocks = clocksOf(services);
-  const scenarios = job.planners.flatMap((planner) => [
-    ...(job.behind === undefined ? [] : [genericScenario(job.protocol, { planner }, job.behind)!]),
-    genericScenario(job.protocol, { planner })!,
-  ]);
+  const fronts = job.behind === undefined ? [undefined] : [job.behind, undefined];
+  const scenarios = fronts.map((front) => genericScenario(job.protocol, front)!);
   for (const scenario of scenarios) warmUp(scenario, services.host, clocks);
   const results = scenarios.map((scenario) => timeToFailure(seedRunner(scenario, job, services), job.limits, clocks));
   return results.every((result) => result !== null) ? results : null;
@@ -49,7 +46,7 @@ export function executeGenericBug(job: BugJob, services: WorkerServices): JobRes
 
 export function executeGenericControl(job: ControlJob, services: WorkerServices): JobResults['generic-control'] {
   return runControl(
-    seedRunner(genericScenario(job.protocol, {}, job.behind)!, job, services),
+    seedRunner(genericScenario(job.protocol, job.behind)!, job, services),
     job.seeds,
     clocksOf(services),
   );
@@ -63,14 +60,13 @@ function clocksOf({ host, shared }: WorkerServices): BenchmarkHost {
 }
 
 function warmUp(scenario: Scenario, host: HostServices, clocks: BenchmarkHost): void {
-  const key = `${scenario.name} ${plannerOf(scenario)}`;
-  if (warmed.has(key)) return;
+  if (warmed.has(scenario.name)) return;
   const endMs = clocks.cpuMs() + WARM_UP_MS;
   for (let run = 0; clocks.cpuMs() < endMs; run++) {
     if (clocks.stopped()) return;
     fuzzSeed(scenario, `warm-up-${run}`, { settings: {}, host, both: run % WARM_UP_RECORDED_EVERY === 0 });
   }
-  warmed.add(key);
+  warmed.add(scenario.name);
 }
 
 function seedRunner(scenario: Scenario, job: BugJob | ControlJob, { host, onSeeds }: WorkerServices): RunSeed {

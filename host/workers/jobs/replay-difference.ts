@@ -24,7 +24,11 @@ export function differenceFrom(
   run: ScenarioRun,
   mismatch: string | null,
 ): string {
-  return [firstDifference(trace, text, run, mismatch), ...environmentNote(trace.header.recordedWith, run)].join('; ');
+  const recorded = trace.footer.violations
+    .slice(0, 1)
+    .map(({ property }) => `the trace records a violation of ${property}`);
+  const changes = environmentNote(trace.header.recordedWith, run);
+  return [firstDifference(trace, text, run, mismatch), ...recorded, ...changes].join('; ');
 }
 
 /**

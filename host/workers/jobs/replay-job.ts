@@ -1,10 +1,8 @@
 import {
   readTraceEvents,
-  Simulation,
   TraceFileError,
   UsageError,
   type HostServices,
-  type TraceEvent,
   type TraceFrame,
   ReplayMismatch,
 } from '../../../engine/index.js';
@@ -13,12 +11,13 @@ import { inMacrotask } from '../../../base/node/macrotask.js';
 import { readRepro, type Repro } from '../../../analysis/diagnosis/index.js';
 import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import { withoutOutdatedFaults } from '../../../analysis/diagnosis/repro/outdated-faults.js';
-import { withCurrentRules } from '../../../harness/versions/earlier-rules.js';
+import { EARLIER_RULES_NOTE } from '../../../analysis/report/text/earlier-rules-text.js';
+import { upgradedHeader } from '../../../harness/stored/readers.js';
+import { isEarlier } from '../../../harness/stored/runtime-version.js';
 import { choicesByKey } from '../../../analysis/diagnosis/repro/repro-of-trace.js';
 import { optionsOf, runRepro, scenarioOf } from '../../../analysis/diagnosis/repro/run-repro.js';
 import {
   runScenario,
-  simulationConfig,
   withSettings,
   type Added,
   type RunOptions,
@@ -50,7 +49,7 @@ import { unusedChoiceNotes } from '../../../harness/run/notes.js';
 import { changedOptions, replacedSettingsNotes } from '../../../analysis/diagnosis/repro/replaced-settings.js';
 import { runEvidence } from '../../../analysis/search/fixes/run-evidence.js';
 import { applySettings } from '../../input/loading/apply-settings.js';
-import { requireNamedScenario } from '../../input/loading/loaded-scenarios.js';
+import { warnIfRenamed } from '../../input/loading/loaded-scenarios.js';
 import { withLocatedScenario } from '../../input/files/scenario-location.js';
 import { fieldSettings } from '../../../harness/instances/modules-setting.js';
 
@@ -116,22 +115,18 @@ async function replayTrace(
   load: LoadScenario,
   host: HostServices,
 ): Promise<ReplayReport> {
-  const messages: string[] = [];
   const name = nameOf(job.file);
   if (job.settings !== undefined)
     throw new UsageError('replay', `--set applies only to a repro, but ${name} is a trace`, 'use run with its seed');
-  const collectMessage = ({ kind, why = '' }: TraceEvent): void => {
-    if (kind === 'violation') messages.push(why);
-  };
-  const trace = inFile(name, () => readTraceEvents(linesOf(text), collectMessage));
-  const { header, footer } = trace;
+  const trace = inFile(name, () => readTraceEvents(linesOf(text), () => {}));
+  const { footer } = trace;
+  const header = upgradedHeader(trace.header);
   refuseRealTime(trace, job.file);
   const known = await scenarioNamedIn(name, withLocatedScenario(header, job.file), load);
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
   const common = {
     seed: header.seed,
     ...optionsToShow(footer.violations[0]?.property),
-    runtimeVersion: header.runtimeVersion ?? 1,
     host,
     ...(header.bug === undefined ? {} : { bug: header.bug }),
     ...recordedLength(trace, scenario),
@@ -157,10 +152,7 @@ async function replayTrace(
     // Run again without the recorded choices, to find the first event that differs.
     run = await executed(job, host, choicesOf, (services) => runScenario(scenario, { ...options, host: services }));
   }
-  const isSame =
-    mismatch === null &&
-    (run.result.digest === footer.digest ||
-      (await inMacrotask(() => hasLegacyDigest(trace, messages, scenario, { ...common, ...replay }))));
+  const isSame = mismatch === null && run.result.digest === footer.digest;
   const difference = isSame ? null : differenceFrom(trace, text, run, mismatch);
   const notes =
     options.executionMode === 'direct'
@@ -175,6 +167,7 @@ async function replayTrace(
     failure: null,
     digest: run.result.digest,
     recorded: footer.digest,
+    ...(isEarlier(header) && { earlierRules: true }),
     run: await inMacrotask(() =>
       reportOf(run, header.settings, options.trace, { ...outputs, ...page, ...chosen, notes }, fileLines(job.file)),
     ),
@@ -202,21 +195,6 @@ function choicesToRepeat(run: ScenarioRun, { choices }: TraceFrame, options: Run
   if (choices === null || run.verdict !== 'violation') return {};
   const { digest } = silently(() => runScenario(run.scenario, { ...options, ...PURPOSE.verdict })).result;
   return digest === run.result.digest ? {} : { choices: { overrides: choicesByKey(choices) } };
-}
-
-/**
- * Returns true if the run matches a trace from an early release, which included violation messages in the digest. The
- * digest is recomputed in the old way, using the messages stored in the trace. This check is as strict as comparing
- * current digests: it covers message contents and final states, which a comparison of events would miss.
- */
-function hasLegacyDigest(
-  { footer }: TraceFrame,
-  legacyMessages: readonly string[],
-  scenario: Scenario,
-  options: RunOptions,
-): boolean {
-  if (legacyMessages.length === 0 || footer.ending !== 'violation') return false;
-  return new Simulation({ ...simulationConfig(scenario, options), legacyMessages }).run().digest === footer.digest;
 }
 
 interface LoadedRepro {
@@ -300,7 +278,13 @@ async function replayRepro(
     ...outputs,
     ...page,
     choices: repro,
-    notes: [...loaded.notes, ...excuseNotes(run), ...changes, ...notes],
+    notes: [
+      ...(isEarlier(repro) ? [EARLIER_RULES_NOTE] : []),
+      ...loaded.notes,
+      ...excuseNotes(run),
+      ...changes,
+      ...notes,
+    ],
   };
   const report = await inMacrotask(() =>
     reportOf(run, repro.settings ?? {}, options.trace, written, fileLines(job.file, job.settings)),
@@ -317,6 +301,7 @@ async function replayRepro(
     ...(failure === 'gone' && !needsSearch ? await resultOfPass(loaded, run, host) : { failure }),
     digest: run.result.digest,
     recorded: repro.digest ?? null,
+    ...(isEarlier(repro) && { earlierRules: true }),
     run: {
       ...report,
       ...(await storyOfTheorem(run, common)),
@@ -324,7 +309,7 @@ async function replayRepro(
       notes: report.notes.filter((note) => !omitted.has(note)),
     },
     ...(needsSearch && {
-      searchFrom: { ...repro, settings: { ...withCurrentRules(repro.settings), ...job.settings } },
+      searchFrom: { ...repro, settings: repro.settings ?? {} },
     }),
   };
 }
@@ -361,7 +346,10 @@ async function resultOfPass(
   const { isChecked, notChecked: ofRun } = runEvidence(known, repro, run);
   const { gapsOfSharedModules } = await import('./outside-state-job.js');
   const notChecked = [...ofRun, ...(await gapsOfSharedModules(known, repro, host))];
-  return { failure: isChecked ? 'gone' : null, ...(notChecked.length > 0 && { notChecked }) };
+  // A passing run that repeats exactly has no failure that other rules could hide.
+  const isUnchanged = repro.property === undefined && repro.digest === run.result.digest;
+  const isConclusive = isChecked && (isUnchanged || !isEarlier(repro));
+  return { failure: isConclusive ? 'gone' : null, ...(notChecked.length > 0 && { notChecked }) };
 }
 
 function describeOutcome({ verdict, violations }: ScenarioRun): string {
@@ -385,7 +373,7 @@ async function scenarioNamedIn(
     const loaded = isScript(target) ? await scenarioOfScript(storedPath(target), load) : await load(target);
     if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
     const scenario = await applySettings(loaded, saved.settings ?? {});
-    requireNamedScenario(saved, scenario);
+    warnIfRenamed(saved, scenario);
     return scenario;
   } catch (error) {
     throw locatedInFile(error, name, null);

@@ -200,10 +200,10 @@ export function writeOutputs(
   return notWritten.length === 0 ? { files } : { files, notWritten };
 }
 
-function historyOfRun({ scenario, result, runtimeVersion }: ScenarioRun): History {
+function historyOfRun({ scenario, result }: ScenarioRun): History {
   const events = withNemesis(result.history, nemesisOf(result.trace!.events(), result.struckFaults));
   const check = historyCheckOf(scenario);
-  return withRunNote(events, { check, result, needsQuietPeriod: needsQuietPeriod(scenario, runtimeVersion) });
+  return withRunNote(events, { check, result, needsQuietPeriod: needsQuietPeriod(scenario) });
 }
 
 function latenciesOfRun({ scenario, seed, result }: ScenarioRun, reproduce: string): LatencyPageProps {

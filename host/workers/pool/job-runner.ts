@@ -103,8 +103,11 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/invariants-job.js')).executeInvariants(job, load, host);
     case 'outside-state':
       return (await import('../jobs/outside-state-job.js')).executeOutsideState(job, load, host);
-    case 'planner':
-      return (await import('../jobs/planner-job.js')).executePlanner(job, load);
+    case 'has-swarm':
+      return (
+        (await (await import('../../input/loading/loaded-scenarios.js')).loadOnce(job.target, job.settings, load))
+          .swarm !== undefined
+      );
     case 'load-trial':
       return (await import('../jobs/measure-job.js')).executeLoadTrial(job, load, host);
     case 'test-quorums':

@@ -50,8 +50,8 @@ port.on('message', (job: RunningJob) => {
   recorder.begin(targets);
   void runJob(job, context).then(
     (result) => {
-      // The pool may terminate this thread as soon as it has the result. Choosing a planner compiles too little.
-      if (job.kind !== 'planner') activeLoader?.save();
+      // The pool may terminate this thread as soon as it has the result.
+      activeLoader?.save();
       post({ type: 'result', result });
     },
     (error: unknown) => post({ type: 'error', error: serializeError(error) }),

@@ -2,7 +2,6 @@ import type { KeyFindings } from '../../../analysis/diagnosis/explain/explainer.
 import type { ExaminedFailure } from '../../../analysis/diagnosis/causes/failures-in-run.js';
 import type { SignedFailure } from '../../../analysis/diagnosis/causes/signature.js';
 import type { LoadTrial } from '../../../harness/experiment/load-trial.js';
-import type { PlannerVersion } from '../../../harness/versions/planner-version.js';
 import type { StalenessBound } from '../../../checkers/index.js';
 import type { Micros, Value } from '../../../engine/index.js';
 import type { FollowReport } from '../../../analysis/report/json/follow-report.js';
@@ -41,7 +40,6 @@ import type { ProtocolTraits } from '../../tasks/study/fleet/protocol-traits.js'
 import type { TimerRule } from '../../tasks/study/mark-timer.js';
 import type { OutageThresholds } from '../../../harness/timeline/fault-free-thresholds.js';
 import type { Measurements } from '../../tasks/study/measured.js';
-import type { SeedRules } from '../../../harness/versions/earlier-rules.js';
 import type { HungRun } from '../../../analysis/search/fuzz/hung-runs.js';
 import type { PlannedRun } from '../../../analysis/search/strategies/strategy.js';
 import type { PassedRuns } from '../../../analysis/search/invariants/doubt-invariants.js';
@@ -136,8 +134,8 @@ export type Job =
   | ({ readonly kind: 'invariants'; readonly target: string; readonly settings: Settings } & PassedRuns)
   /** Looks for state outside the nodes. */
   | ({ readonly kind: 'outside-state'; readonly target: string; readonly settings: Settings } & ComparedRuns)
-  /** Finds out which versions of the swarm planner and of the runtime a scenario uses. */
-  | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
+  /** Finds out whether a scenario has the field `swarm`. */
+  | { readonly kind: 'has-swarm'; readonly target: string; readonly settings: Settings }
   /** Lists the parts of a scenario. */
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
   | ReplayedServiceJob
@@ -221,14 +219,13 @@ export type Job =
       readonly campaigns: readonly (readonly string[])[];
       readonly shrinkRuns: number;
     }
-  /** Measures the CPU time to find a planted bug from the generic scenario, with each planner in turn. */
+  /** Measures the CPU time to find a planted bug from the generic scenario. */
   | {
       readonly kind: 'generic-bug';
       readonly protocol: string;
       readonly bug: string;
       /** The first seed. */
       readonly seed: string;
-      readonly planners: readonly PlannerVersion[];
       readonly limits: Limits;
     }
   /** Fuzzes the generic scenario with no bug enabled. */
@@ -342,7 +339,7 @@ export interface JobResults {
   'fix-plan': FixPlan;
   variation: VariationOutcome | null;
   seeds: readonly SeedOutcome[];
-  planner: SeedRules;
+  'has-swarm': boolean;
   'outside-state': ModuleComparison;
   invariants: readonly DoubtedInvariant[];
   'load-trial': LoadTrial;
@@ -369,7 +366,7 @@ export interface JobResults {
   'cap-costs': CapCosts;
   'cap-scenario': CapReport;
   zoo: ZooFinding;
-  /** One result per planner, or null if the job was cancelled. */
+  /** The result behind the part, if there is one, and that of the bare protocol. Null if the job was cancelled. */
   'generic-bug': readonly TimeToFailure[] | null;
   'generic-control': ControlResult;
   /** The reason why the file cannot be graded, worded to be printed after the file name. Null if the file is valid. */

@@ -1,5 +1,4 @@
 import type { Settings } from '../../../harness/index.js';
-import { runtimeVersionOf } from '../../../harness/versions/runtime-version.js';
 import { hasSafetyTrial } from '../../../harness/judge/storage-trials.js';
 import { NO_ADDITIONS } from '../../../harness/swarm/swarm-plan.js';
 import { HANDLERS_RETURN } from '../../../analysis/search/fuzz/hung-runs.js';
@@ -41,7 +40,6 @@ export async function runawayOutcome(
   const run: PlannedRun = error.run ?? { ...(strategy.plan ?? drawSwarm)(scenario, seed).added, seed };
   const { property } = error;
   const planned = { ...scenario, plan: run.plan ?? scenario.plan };
-  const version = runtimeVersionOf(scenario);
   return {
     seed,
     strategy: strategy.name,
@@ -52,10 +50,6 @@ export async function runawayOutcome(
     events: 0,
     faults: NO_FAULTS,
     marks: {},
-    repro: reproOf(
-      { scenario: planned, seed: run.seed, bug, property, digest: null, ...version },
-      settings,
-      addedBy(run),
-    ),
+    repro: reproOf({ scenario: planned, seed: run.seed, bug, property, digest: null }, settings, addedBy(run)),
   };
 }

@@ -66,7 +66,7 @@ export class SpawnRequest {
     if (file === '') throw invalidValue('file', 'cannot be empty', file);
     this.command = [file, ...args].join(' ');
     const inherited = contextOf(parent);
-    const isBash = inherited.hasExactShell && /(^|\/)bash$/.test(String(options.shell));
+    const isBash = /(^|\/)bash$/.test(String(options.shell));
     this.argv = options.shell ? [isBash ? '/bin/bash' : '/bin/sh', '-c', this.command] : [file, ...args];
     const { cwd, stdio, uid, gid, argv0 } = options;
     const isOtherShell = typeof options.shell === 'string' && !/(^|\/)(ba)?sh$/.test(options.shell);

@@ -19,8 +19,6 @@ export interface CommandContext {
   readonly isLast: boolean;
   /** True if the command is expected to exit, because it comes before `&&` or is a `pre` script. */
   readonly isAwaited?: boolean;
-  /** False in a stored repro whose command lines are lists of simple commands. */
-  readonly hasExactShell: boolean;
   /** The scenario's folder, for a command that is written in the scenario itself. */
   readonly base?: string | undefined;
   /** The flags of the tools that have led to the command which could matter, but have no effect, such as `npx --call`. */

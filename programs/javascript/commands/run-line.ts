@@ -5,7 +5,6 @@ import type { Invocation } from '../../shell/commands/invocation.js';
 import type { ShellFiles } from '../../shell/shell-files.js';
 import type { Dialect } from '../../shell/dialect.js';
 import { BASH, SH, UTILITIES } from '../../shell/dialects.js';
-import { SIMPLE_LINE, simpleCommands } from '../../shell/former-dialects.js';
 import { Scope } from '../../shell/scope.js';
 import { Shell, type Execution as ShellExecution } from '../../shell/shell.js';
 import type { Frame } from '../../shell/frame.js';
@@ -57,13 +56,12 @@ const TOOLS = new Map<string, Tool>([
 ]);
 
 export function isCommand(name: string, context: CommandContext): boolean {
-  return toolOf(name, context) !== undefined || findExecutable(name, context) !== undefined;
+  return toolOf(name) !== undefined || findExecutable(name, context) !== undefined;
 }
 
-function toolOf(path: string, { hasExactShell }: CommandContext): Tool | undefined {
+function toolOf(path: string): Tool | undefined {
   const name = path.replace(TOOL_FOLDER, '');
-  const isUtility = Object.hasOwn(UTILITIES, name) && (hasExactShell || Object.hasOwn(SIMPLE_LINE.commands, name));
-  if (!isUtility) return TOOLS.get(name);
+  if (!Object.hasOwn(UTILITIES, name)) return TOOLS.get(name);
   return (args, context, shell) => runLine([name, ...args].map(quote).join(' '), context, shell, BASH);
 }
 
@@ -80,7 +78,7 @@ export function* runLine(line: string, inherited: CommandContext, host: CommandL
     base: scope.hasMoved ? undefined : inherited.base,
   });
   const shell: Shell<NodeCall> = new Shell({
-    dialect: inherited.hasExactShell ? dialect : SIMPLE_LINE,
+    dialect,
     onlyLogs: host.onlyLogs === true,
     canBeReplaced: inherited.isLast,
     print: (fd, text) => host.print(fd, text),
@@ -89,12 +87,6 @@ export function* runLine(line: string, inherited: CommandContext, host: CommandL
     fail: (error, _, frame) => host.fail(error, contextOf(frame), shell.unset.size > 0),
   });
   const script = { file: '', line: 1, text: line };
-  try {
-    if (!inherited.hasExactShell) simpleCommands(script);
-  } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    return host.fail(error, inherited, false);
-  }
   const { outputs, isLast, isAwaited = false } = inherited;
   const scope = new Scope(inherited.cwd, inherited.env);
   return yield* shell.runScript(script, { scope, input: undefined, outputs, isLast, isAwaited });
@@ -118,7 +110,7 @@ function* runWords(
   context: CommandContext,
   shell: CommandLineShell,
 ): Execution {
-  const tool = toolOf(name, context);
+  const tool = toolOf(name);
   if (tool !== undefined) return yield* tool(args, context, shell);
   const file = findExecutable(name, context);
   if (file !== undefined) return yield nodeCall('node', [file, ...args], context);

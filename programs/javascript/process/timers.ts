@@ -42,12 +42,10 @@ export class Timers {
 
   /**
    * @param prefix begins each key, to tell the timers of several threads apart
-   * @param mayTick true if the clock may tick between the starts of two timers in one step
    */
   constructor(
     private readonly machine: Machine,
     readonly prefix: string,
-    private readonly mayTick: boolean,
   ) {}
 
   nextId(): number {
@@ -139,7 +137,7 @@ export class Timers {
    * @param started the delays of the step's earlier timers, to which it adds this one
    */
   private latenessOf({ name, delay }: Timeout, started: Set<Micros>): Micros {
-    if (!this.mayTick || (name !== 'setTimeout' && name !== 'setInterval')) return 0;
+    if (name !== 'setTimeout' && name !== 'setInterval') return 0;
     const now = this.machine.monotonic();
     const isClose = started.has(delay) || started.has(delay + US_PER_MS);
     started.add(delay);

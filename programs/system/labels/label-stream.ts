@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Decoded } from '../../../engine/programs/operating-system.js';
 import type { Payload } from '../net/payload.js';
-import { FirstWords, type Guess } from './first-words.js';
+import { FirstWords, guessLabel } from './first-words.js';
 import { GO_RPC } from './go-rpc-labels.js';
 import { HTTP } from './http-labels.js';
 import { HTTP2 } from './http2-labels.js';
@@ -30,7 +30,7 @@ type Scanners = Readonly<Record<Direction, StreamScanner>>;
 export class ConnectionLabeller {
   private typing: Scanners | undefined;
   private decoding: { readonly format: WireFormat; readonly scanners: Scanners } | undefined;
-  private readonly words: Readonly<Record<Direction, FirstWords>> | undefined;
+  private readonly words = { request: new FirstWords(), response: new FirstWords() };
   private readonly names = { request: new WriteLabels(), response: new WriteLabels() };
   private readonly unanswered = { request: new UnansweredMessages(), response: new UnansweredMessages() };
   private readonly types = new Set<string>();
@@ -42,19 +42,14 @@ export class ConnectionLabeller {
    * @param formats the first of these that matches the first request applies, or else a built-in one
    * @param isTraced true if messages are to be described
    * @param own the format that the scenario has given for the server's port
-   * @param guess labels a write when no format applies
    * @param conceal removes private values from a packet's type
-   * @param hasNames true if the rule `messageNames` applies
    */
   constructor(
     private readonly formats: readonly WireFormat[],
     private readonly isTraced = false,
     own?: WireFormat,
-    private readonly guess?: Guess,
     private readonly conceal = (type: string): string => type,
-    private readonly hasNames = false,
   ) {
-    if (guess) this.words = { request: new FirstWords(guess), response: new FirstWords(guess) };
     if (own !== undefined) this.adopt(own);
   }
 
@@ -75,8 +70,8 @@ export class ConnectionLabeller {
     const [typing, decoding] = [this.typing?.[direction], this.decoding?.scanners[direction]];
     if (decoding !== typing && decoding?.reader) decoding.scan(chunk);
     const type = typing?.reader ? typing.scan(chunk) : labelDatagram(chunk);
-    if (this.isUnknown) this.words?.[direction].add(chunk, type !== DATA);
-    if (this.hasNames) this.names[direction].add(this.nameOf(direction, chunk, type), chunk.length);
+    if (this.isUnknown) this.words[direction].add(chunk, type !== DATA);
+    this.names[direction].add(this.nameOf(direction, chunk, type), chunk.length);
     return type === null ? null : limited(this.types, this.conceal(type));
   }
 
@@ -94,14 +89,14 @@ export class ConnectionLabeller {
   private nameOf(direction: Direction, chunk: Buffer, type: string | null): string | undefined {
     const scanner = this.typing?.[direction];
     if (!this.isUnknown) return scanner?.reader ? scanner.refinedLabel : undefined;
-    const own = type === DATA ? this.guess?.(chunk) : type;
+    const own = type === DATA ? guessLabel(chunk) : type;
     if (!own) return this.unanswered[direction === 'request' ? 'response' : 'request'].labelOfReply(chunk);
     this.unanswered[direction].add(own, chunk);
     return undefined;
   }
 
   private decodeByFormat(direction: Direction, length: number): Decoded | undefined {
-    const word = this.isUnknown ? this.words?.[direction].take(length) : undefined;
+    const word = this.isUnknown ? this.words[direction].take(length) : undefined;
     if (word !== undefined) return { label: limited(this.labels, word) };
     const messages = this.decoding?.scanners[direction].unsent!.take(length) ?? [];
     if (messages.length === 0) return undefined;

@@ -104,9 +104,8 @@ func munlock(*DB, int) error { return nil }
 `;
 
 /**
- * Returns the files, by their paths, with which Bolt runs without the rule `linuxFiles`. Stored repros name the preemption
- * points of this code, so it must not change. Bolt is recognized by its platform file, because boltdb/bolt, bbolt and
- * their forks have many import paths.
+ * Returns the files, by their paths, with which Bolt runs in a build of the files for WASI. Bolt is recognized by its
+ * platform file, because boltdb/bolt, bbolt and their forks have many import paths.
  */
 export function boltPort(packages: readonly GoPackage[]): Map<string, string> {
   const files = new Map<string, string>();

@@ -5,7 +5,7 @@ import { PreviewFiles } from '../../javascript/commands/line-files.js';
 import { WORKING_DIRECTORY } from '../../javascript/fs/project-image.js';
 import { kindOf } from '../../javascript/loader/source-files.js';
 import { CommandError } from '../../shell/command-error.js';
-import { SIMPLE_LINE, simpleCommands } from '../../shell/former-dialects.js';
+import { SIMPLE_LINE, simpleCommands } from '../../shell/simple-line.js';
 import { Scope } from '../../shell/scope.js';
 import { Shell } from '../../shell/shell.js';
 import { compiledSourceAt, type CompiledSource } from '../compiled-source.js';

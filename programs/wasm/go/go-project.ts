@@ -183,30 +183,25 @@ export function buildEditedNativeGo(
   });
 }
 
-/**
- * Builds the files that Linux would compile into a module for WASI, with preemption points.
- * @param isLatest false for runs without the rules `goEnvironment` and `leanGoRuntime`
- */
-export function buildGo(path: string, variant?: GoVariant, isLatest = true): Build {
+/** Builds the files that Linux would compile into a module for WASI, with preemption points. */
+export function buildGo(path: string, variant?: GoVariant): Build {
   const project = new GoProject(path, LINUX, variant);
   return firstThatCompiles(
-    () => buildForLinux(project, { hasSockets: true, isComplete: true, isLatest }),
-    () => buildForLinux(project, { hasSockets: false, isComplete: true, isLatest }),
+    () => buildForLinux(project, { hasSockets: true, isComplete: true }),
+    () => buildForLinux(project, { hasSockets: false, isComplete: true }),
     () => {
-      const build = buildEarlierGo(path, variant, true);
+      const build = buildWithFewerEdits(project, variant);
       return { ...build, limits: [...(build.limits ?? []), ['pipes and file modes', INCOMPLETE]] };
     },
   );
 }
 
-/** Builds the module for runs without the rule `completeGoHost`, and with or without the rule `linuxFiles`. */
-export function buildEarlierGo(path: string, variant: GoVariant | undefined, linuxFiles: boolean): Build {
-  if (!linuxFiles) return buildForWasi(path, variant);
-  const project = new GoProject(path, LINUX, variant);
+/** The fallback for a release of Go whose standard library does not accept all edits. */
+function buildWithFewerEdits(project: GoProject, variant: GoVariant | undefined): Build {
   return firstThatCompiles(
     () => buildForLinux(project, { hasSockets: true, isComplete: false }),
     () => buildForLinux(project, { hasSockets: false, isComplete: false }),
-    () => ({ ...buildForWasi(path, variant), limits: [['the files for Linux', NOT_AS_LINUX]] }),
+    () => ({ ...buildForWasi(project.path, variant), limits: [['the files for Linux', NOT_AS_LINUX]] }),
   );
 }
 
@@ -239,20 +234,20 @@ function firstThatCompiles(build: () => Build, ...others: (() => Build)[]): Buil
 
 interface OverlayFeatures {
   readonly hasSockets: boolean;
-  /** True for the edits of the rule `completeGoHost`. */
+  /** True for the edits that add pipes, file modes and the environment, and that make the runtime lean. */
   readonly isComplete: boolean;
-  /** True for those of the rules `goEnvironment` and `leanGoRuntime` too. */
-  readonly isLatest?: boolean;
 }
 
 function buildForLinux(project: GoProject, features: OverlayFeatures): Build {
-  const { hasSockets, isComplete, isLatest = false } = features;
-  const additions = isComplete ? [...HOST_RECIPE, ...QUERY_RECIPE, ...(project.isTest ? SETTLING_RECIPE : [])] : [];
-  if (isLatest) additions.push(...ENVIRONMENT_RECIPE, ...LEAN_RECIPE);
+  const { hasSockets, isComplete } = features;
+  const settling = project.isTest ? SETTLING_RECIPE : [];
+  const additions = isComplete
+    ? [...HOST_RECIPE, ...QUERY_RECIPE, ...settling, ...ENVIRONMENT_RECIPE, ...LEAN_RECIPE]
+    : [];
   const complete = (source: string, overlay: Map<string, string>): boolean => {
     addQueryCalls(source, overlay);
-    if (isLatest) addLeanEdits(source, overlay);
-    if (isLatest && !addEnvironmentEdits(source, overlay)) return false;
+    addLeanEdits(source, overlay);
+    if (!addEnvironmentEdits(source, overlay)) return false;
     return addHostEdits(source, overlay) && (!project.isTest || addSettlingHooks(source, overlay));
   };
   const hashOfFiles = (packages: readonly GoPackage[]): string =>

@@ -1,5 +1,4 @@
-// The edits of the standard library for runs with the rule `completeGoHost`. Any edit moves a module's heap, and can
-// therefore change a run, so stored runs without that rule get a module without these edits.
+// The edits of the standard library that give a Go program pipes, file modes and reports about its locks.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -41,10 +41,7 @@ export class PreemptionPoints {
   private period = 0;
   private sample: number | undefined;
 
-  constructor(
-    private readonly machine: Machine,
-    private readonly isSampled: boolean,
-  ) {}
+  constructor(private readonly machine: Machine) {}
 
   /** Called for each message or timer. */
   beginPeriod(): void {
@@ -71,7 +68,7 @@ export class PreemptionPoints {
 
   /** The default choice, 0, selects no function, so a shrunk run of a large server draws almost nothing. */
   private isInSample({ hash }: FunctionVisits, functions: number): boolean {
-    if (!this.isSampled || functions <= SAMPLE.functions) return true;
+    if (functions <= SAMPLE.functions) return true;
     const product = hash * (this.sample ??= this.machine.draw(SAMPLE_CHOICE));
     return product - Math.floor(product) > 1 - Math.max(SAMPLE.fractionMin, SAMPLE.functions / functions);
   }

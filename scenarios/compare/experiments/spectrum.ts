@@ -1,7 +1,6 @@
 import {
   consistency,
   CONSISTENCY_LEVELS,
-  consistencyLevels,
   ISOLATION_LEVELS,
   type IsolationLevel,
   kv,
@@ -163,9 +162,7 @@ export const spectrum = defineExperiment({
         rows: levels.map((level) => [level, ...judged.map((verdicts) => cell(level, verdicts))]),
       };
     };
-    const single = CONSISTENCY_LEVELS.filter(
-      (level) => level !== 'bounded-staleness' && !('oldNameOf' in consistencyLevels[level]),
-    );
+    const single = CONSISTENCY_LEVELS.filter((level) => level !== 'bounded-staleness');
     const isolated: readonly IsolationLevel[] = [...ISOLATION_LEVELS].reverse();
     const tables = [
       table('single operations: 3 nodes, one of them cut off for 600 ms', SINGLE.map(singleStore), single),

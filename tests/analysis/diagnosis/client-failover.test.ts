@@ -1,7 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { makeRepro, readRepro } from '../../../analysis/diagnosis/index.js';
-import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
-import { runRepro } from '../../../analysis/diagnosis/repro/run-repro.js';
 import { runScenario, withSettings } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { LiveEngine } from '../../../visualizer/live/live-engine.js';
@@ -24,14 +21,5 @@ describe('the target failover', () => {
     const crash = JSON.stringify([{ do: 'crash', target: 'n3', afterTime: '300ms' }]);
     const { repro } = readAddress(`#scenario=${name}&set.faults=[]&interventions=${crash}`);
     expect(unanswered({ result: new LiveEngine().open(repro) })).toBe(0);
-    const stored = JSON.stringify({ ...JSON.parse(repro), digest: '0123456789abcdef' });
-    expect(unanswered({ result: new LiveEngine().open(stored) })).toBeGreaterThan(0);
-  });
-
-  it('is pinned in a repro from before CAP had it', () => {
-    const run = runScenario(scenario, options);
-    const { runtimeVersion, ...earlier } = readRepro(reproText(makeRepro(run, {})), 'repro.json');
-    expect(runRepro(scenario, { ...earlier, runtimeVersion }).result.digest).toBe(run.result.digest);
-    expect(runRepro(scenario, earlier).result.digest).toBe(runScenario(pinned, options).result.digest);
   });
 });

@@ -1,15 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { makeRepro, readRepro } from '../../../analysis/diagnosis/index.js';
-import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
-import { runRepro } from '../../../analysis/diagnosis/repro/run-repro.js';
-import type { Fault, PartitionShape } from '../../../engine/index.js';
-import { defineScenario, runScenario, serviceOf, traceHeader, type ScenarioRun } from '../../../harness/index.js';
+import type { PartitionShape } from '../../../engine/index.js';
+import { defineScenario, runScenario, serviceOf, type ScenarioRun } from '../../../harness/index.js';
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
 
 const ROLES = { leader: 'n1', hub: 'n3' };
-
-const partitions = (...shapes: PartitionShape[]): Fault[] =>
-  shapes.map((shape) => ({ do: 'partition', shape, at: 1_000_000, for: 3_000_000 }));
 
 function scenarioWith(...shapes: PartitionShape[]) {
   return defineScenario({
@@ -31,16 +25,5 @@ describe('the partition `constrained`', () => {
     const uptime = uptimeOf(runWith({ constrained: ROLES }));
     expect(uptime).toBeLessThan(2 / 5);
     expect(uptime).toBeCloseTo(uptimeOf(runWith({ isolate: 'n1' }, { hub: 'n3' })), 2);
-  });
-
-  it.each([
-    ['its scenario', scenarioWith({ constrained: ROLES }), []],
-    ['its own faults', scenarioWith(), partitions({ constrained: ROLES })],
-  ])('in %s keeps the meaning with which a repro was stored', (_, scenario, faults) => {
-    const run = runScenario(scenario, { seed: '1', faults });
-    const { runtimeVersion, ...earlier } = readRepro(reproText(makeRepro(run, {})), 'repro.json');
-    expect(runtimeVersion).toBe(traceHeader(run, {}, 'events').runtimeVersion);
-    expect(runRepro(scenario, { ...earlier, runtimeVersion: runtimeVersion! }).result.digest).toBe(run.result.digest);
-    expect(runRepro(scenario, earlier).result.digest).toBe(runWith({ pendant: ROLES }).result.digest);
   });
 });

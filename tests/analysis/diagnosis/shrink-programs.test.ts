@@ -74,8 +74,6 @@ test('a sender that gives up for good after two seconds of silence shrinks to on
   const { faults, runs, repro } = await shrunkFailure(
     scenarioOf(files, {
       nodes: ['echo', 'sender'],
-      // The limit on runs applies to one failing run, and later rules add choices to it.
-      runtimeVersion: 5,
       define: { programs: { echo: 'echo.js', sender: 'sender.js' } },
       properties: [{ property: 'leadsTo', when: { mark: 'due' }, then: { mark: 'answered' }, within: '2s' }],
       swarm: { families: ['partition', 'link'] },
@@ -83,7 +81,7 @@ test('a sender that gives up for good after two seconds of silence shrinks to on
   );
   expect(faults).toBe(1);
   expect(repro.plan!.faults![0]!.for).toBeGreaterThan(ms(1_000));
-  expect(runs).toBeLessThan(40);
+  expect(runs).toBeLessThan(42);
 });
 
 test('a failure that depends on every latency keeps its seed, without the long search', async () => {
@@ -104,8 +102,6 @@ test('a failure that depends on every latency keeps its seed, without the long s
   const { runs, repro } = await shrunkFailure(
     scenarioOf(files, {
       nodes: ['echo', 'sender'],
-      // The limit on runs applies to one failing run, and later rules add choices to it.
-      runtimeVersion: 5,
       define: { programs: { echo: 'echo.js', sender: 'sender.js' } },
       swarm: { families: ['pause'] },
     }),

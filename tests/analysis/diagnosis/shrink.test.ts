@@ -32,8 +32,8 @@ function hostFor(scenario: Scenario): ShrinkHost {
   };
 }
 
-/** Some failures were chosen for their shapes, which only a frozen planner keeps. */
-const PLANNER_1 = { 'swarm.planner': '1' };
+/** Some failures were chosen for their shapes, which the long runs of this strategy give. */
+const UNIFORM = { 'swarm.strategies': 'uniform' };
 
 async function shrunk(
   name: string,
@@ -109,7 +109,7 @@ it.each(
   ].slice(0, SOAK),
 )('escapes a local minimum and reaches the reference size in %s', { timeout: 300_000 }, async (name, bug, seed) => {
   const { faults: needed = [], script = [] } = minima.find((least) => least.bug === bug)!.plan!;
-  const [, , { faults, operations }] = await shrunk(name, bug, seed, 5_000, PLANNER_1);
+  const [, , { faults, operations }] = await shrunk(name, bug, seed, 5_000, UNIFORM);
   expect(faults + operations).toBeLessThanOrEqual(needed.length + script.length);
 });
 
@@ -119,7 +119,7 @@ it('starts by switching to a seed that fails earlier', async () => {
     'trusts-log-behind-snapshot',
     '99',
     100,
-    PLANNER_1,
+    UNIFORM,
   );
   expect(tryRepro(scenario, repro).at).toBeLessThan(tryRepro(scenario, found).at / 4);
 });
@@ -203,7 +203,7 @@ it('gives the same result and run count for any number of workers', async () => 
 });
 
 it('uses default choices before the recovery period, and random choices during it', async () => {
-  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750, PLANNER_1);
+  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750, UNIFORM);
   expect(repro.others).toBe('dull');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
   const [peace] = readRepro(reproText(repro), 'small.json').interventions!;
@@ -214,6 +214,6 @@ it('uses default choices before the recovery period, and random choices during i
 });
 
 it('falls back to a seeded repro if it is stopped with hundreds of overrides', async () => {
-  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150, PLANNER_1);
+  const [, , { repro }] = await shrunk('bully/stormy-quorum', 'forgets-next-check', '12', 150, UNIFORM);
   expect(repro.overrides).toBeUndefined();
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { addedReport } from '../../../analysis/report/json/added-report.js';
 import { addedLines } from '../../../analysis/report/text/added-lines.js';
+import { uniformPlan } from '../../../analysis/search/strategies/uniform/uniform-plan.js';
 import { terminalOf } from '../../../host/cli/terminal.js';
 import type { Added } from '../../../harness/index.js';
-import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 
 const silent = { write: () => undefined, columns: 120 };
@@ -62,13 +62,13 @@ describe("the summary of a swarm's additions", () => {
     expect(onScreen({})).toBe('');
   });
 
-  it('includes the late messages of planner 1 only if the scenario enables them', () => {
+  it('includes the late messages of uniform only if the scenario enables them', () => {
     const stormy = named('raft/stormy');
     const late = (swarm: object): number =>
-      Array.from({ length: 40 }, (_, seed) => addedReport(drawSwarm({ ...stormy, swarm }, `${seed}`).added)).filter(
+      Array.from({ length: 40 }, (_, seed) => addedReport(uniformPlan({ ...stormy, swarm }, `${seed}`).added)).filter(
         (added) => added?.lateMessages === true,
       ).length;
-    expect(late({ planner: 1 })).toBe(0);
-    expect(late({ planner: 1, late: true })).toBeGreaterThan(10);
+    expect(late({})).toBe(0);
+    expect(late({ late: true })).toBeGreaterThan(10);
   });
 });

@@ -106,16 +106,11 @@ describe('a sole primary', () => {
   ])('fails with %s, which may belong to a broken failover', (_, more) => {
     expect(campaign(fixedPrimary(false, more), 100)).toEqual(OUTAGE);
   });
-
-  it.each([2, 5])('passes with planner %i too', (planner) => {
-    expect(campaign(fixedPrimary(false), 100, { planner }).limits).toContain('service while n1 stays down');
-  });
 });
 
 describe('presumed abort', () => {
-  it('passes although crashes undo marked commits, which still count in runtime version 5', () => {
+  it('passes although crashes undo marked commits', () => {
     expect(campaign(presumedAbort(false), 150).property).toBeUndefined();
-    expect(campaign({ ...presumedAbort(false), runtimeVersion: 5 }, 150).property).toBe('atomic commitment');
   });
 
   it('fails if it forgets its commits', () => {

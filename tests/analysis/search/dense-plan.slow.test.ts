@@ -1,13 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, type AnyProtocol, type Fault, type RequestRef } from '../../../engine/index.js';
 import { familyOf, isEndless } from '../../../engine/faults/fault.js';
-import {
-  defineScenario,
-  protocolNamed,
-  withSettings,
-  type Scenario,
-  type ScenarioInput,
-} from '../../../harness/index.js';
+import { defineScenario, protocolNamed, type Scenario, type ScenarioInput } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
 import { atFullLength, type SwarmPlan } from '../../../harness/swarm/swarm-plan.js';
@@ -37,12 +31,6 @@ function firstFailure(scenario: Scenario, count: number, bug?: string): SeedOutc
 }
 
 describe('the plans of the dense planner', () => {
-  it('stay the same in version 2, because stored seeds refer to them', () => {
-    const scenario = withSettings(scenarioNamed('abd/generic') as Scenario, { 'swarm.planner': '2' });
-    const digests = seeds(8).map((seed) => fuzzSeed(scenario, seed, { settings: {} }).digest!.slice(0, 6));
-    expect(digests.join(' ')).toMatchInlineSnapshot(`"ac6711 7e7a49 9ba42a 4dc69a c69f10 d2aa93 e651b7 0cf2ea"`);
-  });
-
   it('end every temporary fault before the recovery is measured', () => {
     for (const { added, endOnRecoveryFrom = 8_000_001 } of plansOf(generic())) {
       for (const fault of (added.faults ?? []).filter((one) => !isPermanent(one))) {
@@ -134,24 +122,22 @@ describe('the plans of the dense planner', () => {
     expect(plansOf(generic(more), 30).some(({ added }) => added.nodes === 3)).toBe(expected);
   });
 
-  it.each([{ planner: 8 }, { permanent: false }])(
-    'keep the length and nodes of a scenario with its own faults and %j',
-    (swarm) => {
-      const plans = plansOf(generic({ faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }], swarm }));
-      for (const { added, endOnRecoveryFrom } of plans)
-        expect([endOnRecoveryFrom, added.nodes]).toEqual([undefined, undefined]);
-      expect(plans.flatMap(({ added }) => added.faults ?? []).some(isPermanent)).toBe(false);
-    },
-  );
+  it('keep the length and nodes of a scenario with its own faults and no permanent outages', () => {
+    const plans = plansOf(
+      generic({ faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }], swarm: { permanent: false } }),
+    );
+    for (const { added, endOnRecoveryFrom } of plans)
+      expect([endOnRecoveryFrom, added.nodes]).toEqual([undefined, undefined]);
+    expect(plans.flatMap(({ added }) => added.faults ?? []).some(isPermanent)).toBe(false);
+  });
 
-  it('vary the clients of a scenario with its own faults, unless it has a property or an earlier planner', () => {
+  it('vary the clients of a scenario with its own faults, unless it has a property', () => {
     const faults = [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }];
     const properties = [{ property: 'eventually', holds: { mark: 'became-leader' }, within: '2s' }];
-    const variesClients = (more, planner = 10) =>
-      plansOf(generic({ faults, swarm: { permanent: false, planner }, ...more })).some(({ added }) => added.clients);
+    const variesClients = (more) =>
+      plansOf(generic({ faults, swarm: { permanent: false }, ...more })).some(({ added }) => added.clients);
     expect(variesClients({})).toBe(true);
     expect(variesClients({ properties })).toBe(false);
-    expect(variesClients({}, 9)).toBe(false);
   });
 });
 

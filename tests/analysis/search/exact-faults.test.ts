@@ -1,10 +1,9 @@
-// Planner 11 allows for the rule `exactFaults` of the runtime.
+// Plans allow for faults that are in effect exactly from their start to their end.
 
 import { expect, it } from 'vitest';
 import { repeatsUntilEnd } from '../../../engine/faults/fault.js';
 import { ms } from '../../../engine/index.js';
 import { defineScenario, runScenario } from '../../../harness/index.js';
-import { rulesOfPlanner } from '../../../harness/versions/planner-version.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { withFewerRestarts } from '../../../analysis/search/strategies/dense/fewer-restarts.js';
 import { drawSwarm } from '../../../analysis/search/strategies/draw-swarm.js';
@@ -29,17 +28,12 @@ const faultsOf = (scenario) => SEEDS.flatMap((seed) => drawSwarm(scenario, seed)
 
 it('no drawn fault revives a node that the scenario has crashed for good', () => {
   const faults = [{ do: 'crash', target: 'n3', at: '500ms' }];
-  const revivals = (planner: number): number => {
-    const scenario = beating({ nodes: 3, faults, swarm: { families: ['crash', 'membership'], planner } });
-    const runs = SEEDS.map((seed) =>
-      runScenario(scenario, { seed, trace: 'events', ...drawSwarm(scenario, seed).added }),
-    );
-    return runs.filter(({ result }) =>
-      marks(result, 'started').some(({ node, time }) => node === 'n3' && time > ms(500)),
-    ).length;
-  };
-  expect(revivals(11)).toBe(0);
-  expect(revivals(10)).toBeGreaterThan(0);
+  const scenario = beating({ nodes: 3, faults, swarm: { families: ['crash', 'membership'] } });
+  const runs = SEEDS.map((seed) =>
+    runScenario(scenario, { seed, trace: 'events', ...drawSwarm(scenario, seed).added }),
+  );
+  const starts = runs.flatMap(({ result }) => marks(result, 'started')).filter(({ time }) => time > ms(500));
+  expect(new Set(starts.map(({ node }) => node))).toEqual(new Set(['n1', 'n2']));
 });
 
 it('a cluster of six nodes gets partitions with a bare majority, and also without any', () => {
@@ -75,7 +69,7 @@ it('a crash that is thinned out to one injection is not repeated until the run e
     every: 100,
     times: 5,
   }));
-  const kept = withFewerRestarts(new SeededDraws('1'), crashes, rulesOfPlanner());
+  const kept = withFewerRestarts(new SeededDraws('1'), crashes);
   expect(kept.length).toBeGreaterThan(0);
   expect(kept.filter(repeatsUntilEnd)).toEqual([]);
 });

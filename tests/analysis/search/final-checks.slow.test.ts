@@ -104,9 +104,13 @@ describe('a campaign that seldom makes a final check', () => {
   const rareIn = (scenario: Scenario) => rareFinalChecks(totalsOf(campaign(scenario, 10)), 10);
 
   it('names the setting that is responsible', () => {
-    const reason = expect.stringMatching(/^only [0-4] of 10 runs reached its final check: .*remove swarm.planner$/);
-    expect(rareIn(scenarioWith({ planner: 6 }))).toEqual([{ check: 'Convergence', reason }]);
-    expect(rareIn(scenarioWith({}))).toEqual([]);
+    const scenario = scenarioWith({});
+    const outages = seeds(40).filter((seed) => drawSwarm(scenario, seed).added.faults?.some(isPermanentCrash));
+    const dense = scenarioWith({ strategies: 'dense' });
+    const outcomes = outages.map((seed) => fuzzSeed(dense, seed, { settings: {} }));
+    const reason = expect.stringMatching(/^only 0 of \d+ runs reached its final check: .*set swarm.permanent/);
+    expect(rareFinalChecks(totalsOf(outcomes), outages.length)).toEqual([{ check: 'Convergence', reason }]);
+    expect(rareIn(scenario)).toEqual([]);
   });
 
   it('is accepted with allowsEarlyEnd: true', () => {

@@ -1,9 +1,12 @@
-import { withSettings, type Scenario } from '../../../harness/index.js';
 import { fuzzSeed, type SeedOutcome } from '../../../analysis/search/index.js';
+import { planOf } from '../../../analysis/search/strategies/plan-of.js';
+import type { Scenario } from '../../../harness/index.js';
+import plans from './kept-plans.json' with { type: 'json' };
 
-const settings = { 'swarm.planner': '5' };
-
-/** Runs a seed that once failed. The planner is pinned, because a later one gives the seed other faults. */
+/** Runs a seed that once failed, with its stored plan. */
 export function fuzzKeptSeed(scenario: Scenario, seed: string): SeedOutcome {
-  return fuzzSeed(scenario.swarm === undefined ? scenario : withSettings(scenario, settings), seed, { settings });
+  const added = plans[`${scenario.name} ${seed}`];
+  if (added === undefined) throw new Error(`kept-plans.json lacks seed ${seed} of ${scenario.name}`);
+  const strategy = { name: 'kept', search: ({ judge }) => judge(planOf(scenario, added)) };
+  return fuzzSeed(scenario, seed, { settings: {}, assignment: { strategy, turn: 0 } });
 }

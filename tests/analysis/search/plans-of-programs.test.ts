@@ -16,7 +16,6 @@ test('many seeds have one long outage and nothing else, and every outage leaves 
   const outages = plansOf({}).filter(isOneLongOutage).flat();
   expect(outages.length).toBeGreaterThan(30);
   expect(Math.max(...outages.map(({ at = 0, for: lasts }) => at + lasts!))).toBeLessThanOrEqual(ms(40_000));
-  expect(plansOf({ planner: 2 }).filter(isOneLongOutage).length).toBeLessThan(10);
 });
 
 test('outages keep to the allowed families', () => {
@@ -24,7 +23,6 @@ test('outages keep to the allowed families', () => {
   expect(new Set(kinds)).toEqual(new Set(['partition']));
 });
 
-test('a plan has at most 24 crashes, unlike those of planner 2', () => {
+test('a plan has at most 24 crashes', () => {
   expect(Math.max(...plansOf({}).map(crashCount))).toBe(24);
-  expect(Math.max(...plansOf({ planner: 2 }).map(crashCount))).toBeGreaterThan(100);
 });

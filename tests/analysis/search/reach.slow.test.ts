@@ -240,7 +240,7 @@ describe('a failure detector that never detects', () => {
     ['no clients and the default swarm', { swarm: {} }],
     ['clients', { swarm: { permanent: true }, clients }],
     ['clients and a progress limit', { swarm: { permanent: true }, clients, progress: '1s' }],
-  ])('is found by planner 5 with %s', (_, fields) => {
+  ])('is found with %s', (_, fields) => {
     expect(tallyOf(detecting({ ...fields, bug: 'never-removes' }), SEEDS).failures[0]?.property).toBe('Completeness');
     expect(tallyOf(detecting(fields), SEEDS).failures).toEqual([]);
   });
@@ -252,8 +252,8 @@ describe('a failure detector that never detects', () => {
     for (const [fault] of lone) expect(fault!.at).toBeGreaterThanOrEqual(ms(800));
   });
 
-  it.each([{ permanent: true, planner: 4 }, { permanent: false }])('passes with %j, and says why', (swarm) => {
-    const scenario = detecting({ swarm, bug: 'never-removes' });
+  it('passes without permanent outages, and says why', () => {
+    const scenario = detecting({ swarm: { permanent: false }, bug: 'never-removes' });
     expect(gapsOf(scenario, SEEDS.length)['permanent faults']).toBe('no crash was permanent');
   });
 });

@@ -4,8 +4,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../../host/api/testing.js';
 import { familyOf } from '../../../engine/faults/fault.js';
 import { defineProtocol, ms } from '../../../engine/index.js';
-import { RUNTIME_VERSION } from '../../../engine/programs/runtime-version.js';
-import { defineScenario, withSettings } from '../../../harness/index.js';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
+import { defineScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../programs/index.js';
 import { genericScenario } from '../../../scenarios/shared/generic-scenarios.js';
 import { readRepro, runRepro } from '../../../analysis/diagnosis/index.js';
@@ -14,7 +14,6 @@ import { strategyOf } from '../../../analysis/search/strategies/portfolio.js';
 import { Workplace } from '../../host/cli/workplace.js';
 import { scenarioOf } from '../../programs/programs.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
-import { PLANNER_VERSION } from '../../../harness/versions/planner-version.js';
 
 const place = new Workplace();
 afterAll(() => place.remove());
@@ -33,7 +32,7 @@ describe('the portfolio', () => {
   });
 
   it('does not blame a protocol for a script that its faults have foiled', () => {
-    const scenario = withSettings(scenarioNamed('raft/membership-change'), { 'swarm.planner': '4' });
+    const scenario = scenarioNamed('raft/membership-change');
     const { verdict, checks } = fuzzSeed(scenario, '4', { settings });
     expect(verdict).toBe('ok');
     expect(checks.find(({ check }) => check === 'progress').reason).toContain('stopped nodes before its');
@@ -174,9 +173,9 @@ describe('a saved seed', () => {
     const seedsFile = place.path('sleeper.seeds');
     await expect(expectNoFailure(sleeper(100), { seeds: 1, seedsFile, keepSeeds: true })).rejects.toThrow('too late');
     const sample = fileURLToPath(new URL('../../golden/with-plan.seeds', import.meta.url));
-    const withPlanner = readFileSync(sample, 'utf8').replace('no-exceptions', `$&  [planner ${PLANNER_VERSION}]`);
+    const saved = readFileSync(sample, 'utf8');
     expect(readFileSync(seedsFile, 'utf8')).toBe(
-      withPlanner
+      saved
         .replaceAll('"whom"', '"target"')
         .replace('"digest"', '"fuzzed":true,$&')
         .replace('"faults"', `"runtimeVersion":${RUNTIME_VERSION},$&`),

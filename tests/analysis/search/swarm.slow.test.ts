@@ -33,13 +33,18 @@ const everything = {
 } satisfies ScenarioInput['swarm'];
 
 function storm(swarm: ScenarioInput['swarm'], more: Partial<ScenarioInput> = {}): Scenario {
-  return defineScenario({ ...base, ...more, swarm: { planner: 1, ...swarm }, protocol: protocolNamed('raft')! });
+  return defineScenario({
+    ...base,
+    ...more,
+    swarm: { strategies: 'uniform', ...swarm },
+    protocol: protocolNamed('raft')!,
+  });
 }
 
 const SEEDS = Array.from({ length: 60 }, (_, i) => `${i + 1}`);
 const drawnBy = (scenario: Scenario): SwarmPlan[] => SEEDS.map((seed) => drawSwarm(scenario, seed));
 
-describe('a swarm from planner 1', () => {
+describe('the strategy uniform', () => {
   it('generates the same faults for a seed when more features are enabled', () => {
     const old = drawnBy(storm({}));
     const more = drawnBy(storm(everything));
@@ -190,7 +195,7 @@ const fuzzed = catalogue.filter((entry): entry is Scenario => entry.kind === 'sc
 
 describe('a swarm adds only what the scenario allows', () => {
   it.each(fuzzed.map((scenario) => [scenario.name, scenario] as const))('%s', (_, scenario) => {
-    const { families, disk, duplicates, late, requests, powerCutsAfter } = scenario.swarm!;
+    const { families, disk, duplicates, requests, powerCutsAfter } = scenario.swarm!;
     const allows = (family: FaultFamily): boolean =>
       families === undefined ? family !== 'disk' && family !== 'membership' : families.includes(family);
     for (const { added, drawn } of drawnBy(scenario)) {
@@ -203,8 +208,6 @@ describe('a swarm adds only what the scenario allows', () => {
         expect(scenario.disk).toBeUndefined();
         expect(disk ?? (families === undefined || powerCutsAfter !== undefined)).toBe(true);
       }
-      if (late !== true && scenario.swarm!.planner === 1)
-        expect(JSON.stringify(added.faults ?? [])).not.toContain('mixture');
       expect(added.script?.find(({ request }) => !requests?.some((one) => one.request === request))).toBeUndefined();
     }
   });

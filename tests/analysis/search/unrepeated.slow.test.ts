@@ -18,7 +18,6 @@ function optionsFor(strategy: Strategy): FuzzOptions {
 
 describe.each([
   { kind: 'an invariant', when: 'step', fields: { progress: '500ms', swarm: { byzantine: 1 } } },
-  { kind: 'an invariant under planner 7', when: 'step', fields: { swarm: { planner: 7, byzantine: 1 } } },
   { kind: 'a final check', when: 'end', fields: { clients: undefined, swarm: { byzantine: 1 } } },
 ] as const)('$kind that fails only in the nth run of a seed', ({ when, fields }) => {
   it.each(STRATEGIES)('violates determinism with $name', (strategy) => {

@@ -8,7 +8,6 @@ import {
   kv,
   type ConsistencyLevel,
 } from '../../../checkers/index.js';
-import { weakIsolation } from '../../../checkers/transactions/weak-isolation.js';
 import { weakHistory, type WeakShape } from './consistency-histories.js';
 import {
   behindByDefinition,
@@ -133,7 +132,7 @@ test('causal isolation of single-operation transactions equals causal convergenc
       return { ...event, f: 'txn', value: [[f === 'write' ? 'w' : 'r', key!, value]] };
     });
     const { verdict } = consistency(history, kv, { levels: ['causal-convergence'], evidence: false });
-    expect([seed, weakIsolation(asTransactions, 'causal').verdict]).toEqual([seed, verdict]);
+    expect([seed, transactions(asTransactions, { consistency: 'causal' }).verdict]).toEqual([seed, verdict]);
     tally[verdict === 'ok' ? 'ok' : 'violation']++;
   }
   expect(Math.min(tally.ok, tally.violation)).toBeGreaterThan(15);

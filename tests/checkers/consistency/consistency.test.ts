@@ -101,24 +101,18 @@ describe('causal consistency, as in the paper', () => {
   });
 });
 
-test('causal matches the definition on jepsen.io, and causal-memory is its alias', () => {
+test('causal matches the definition on jepsen.io', () => {
   // One client reads 1, 2, 1: causal consistency implies monotonic reads.
   const goesBack = history([1, 'w x 1'], [2, 'w x 2'], [3, 'r x 1'], [3, 'r x 2'], [3, 'r x 1']);
   const named = (...levels: ConsistencyLevel[]): unknown =>
     consistency(goesBack, kv, { levels }).levels.map(({ level, verdict, follows }) => [level, verdict, follows]);
   expect(named('causal')).toEqual([['causal', 'violation', undefined]]);
-  expect(named('causal-memory')).toEqual([['causal-memory', 'violation', undefined]]);
-  expect(named('causal', 'causal-memory', 'weak-causal')).toEqual([
+  expect(named('causal', 'weak-causal')).toEqual([
     ['causal', 'violation', undefined],
-    ['causal-memory', 'violation', 'causal'],
     ['weak-causal', 'ok', undefined],
   ]);
-  const right = history([1, 'w x 1'], [2, 'r x 1']);
-  expect(consistency(right, kv, { levels: ['causal-memory'] }).strongest).toEqual(['causal-memory']);
-  expect(consistency(right, kv, { levels: ['causal-memory', 'causal'] }).strongest).toEqual(['causal']);
-  expect(impliesConsistency('causal', 'causal-memory')).toBe(true);
   for (const weaker of ['writes-follow-reads', 'pram'] as const) {
-    expect(impliesConsistency('causal-memory', weaker)).toBe(true);
+    expect(impliesConsistency('causal', weaker)).toBe(true);
   }
 });
 

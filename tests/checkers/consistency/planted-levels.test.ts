@@ -86,7 +86,7 @@ describe('one wrong result violates exactly the expected levels, with the expect
 
 test('the cases violate every level directly and cover every bad pattern', () => {
   const levels = new Set(PLANTED_LEVELS.flatMap(({ breaks }) => Object.keys(breaks)));
-  expect(CONSISTENCY_LEVELS.filter((level) => !levels.has(level))).toEqual(['causal-memory']);
+  expect(CONSISTENCY_LEVELS.filter((level) => !levels.has(level))).toEqual([]);
   // MissingUpdates only occurs with counters, and is covered in `counter-levels.slow.test.ts`.
   const patterns: Record<Exclude<PatternName, 'MissingUpdates'>, true> = {
     ThinAirRead: true,

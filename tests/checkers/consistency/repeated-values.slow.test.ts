@@ -27,7 +27,7 @@ function withFewValues(history: readonly HistoryEvent[]): HistoryEvent[] {
   });
 }
 
-const WITHOUT_ORACLE: readonly ConsistencyLevel[] = ['bounded-staleness', 'strong-eventual', 'causal-memory'];
+const WITHOUT_ORACLE: readonly ConsistencyLevel[] = ['bounded-staleness', 'strong-eventual'];
 const LEVELS = CONSISTENCY_LEVELS.filter((level) => !WITHOUT_ORACLE.includes(level));
 const ALWAYS_DECIDED: readonly ConsistencyLevel[] = ['linearizable', 'sequential', 'regular', 'safe'];
 

@@ -1,9 +1,8 @@
+import { ofTransactions } from '../../../checkers/verdict/of-transactions.js';
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../engine/index.js';
 import { evidenceData, formatTransactions, transactions, type Anomaly } from '../../../checkers/index.js';
 import { evidenceSvg } from '../../../analysis/report/html/evidence-svg.js';
-import { formatWeakIsolation } from '../../../checkers/report/format-transactions.js';
-import { weakIsolation } from '../../../checkers/transactions/weak-isolation.js';
 import { ANOMALIES } from '../../../checkers/transactions/levels.js';
 import { PLANTED } from './planted-transactions.js';
 import { together, inTurn, names, a, w, r } from './transactions-history.js';
@@ -19,7 +18,7 @@ function expectShown(history: HistoryEvent[], anomaly: Anomaly, text: string): v
   for (const sentence of cycle.length === 0 ? [says] : cycle.map((step) => step.says)) expect(text).toContain(sentence);
   const data = evidenceData({
     history,
-    transactions: { verdict: 'violation', consistency: 'all', anomalies: [anomaly] },
+    judgement: ofTransactions({ ...transactions(history), verdict: 'violation', anomalies: [anomaly] }),
   });
   const svg = evidenceSvg(data);
   expect(svg).not.toMatch(/undefined|NaN/);
@@ -44,8 +43,8 @@ describe('each planted anomaly is named, described and drawn', () => {
   test('cyclic-commits is found too, so that every anomaly is covered', () => {
     const steps = [[w('x', 1)], [w('x', 2)], [r('x', 2)], [r('x', 1)]];
     const history = inTurn(...steps.map((one, i) => [1 + (i % 2), one] as const));
-    const result = weakIsolation(history, 'causal');
-    for (const anomaly of result.anomalies) expectShown(history, anomaly, formatWeakIsolation(result));
+    const result = transactions(history, { consistency: 'causal' });
+    for (const anomaly of result.anomalies) expectShown(history, anomaly, formatTransactions(result));
     const shown = new Set([...PLANTED.flatMap(([, , found]) => found), ...result.anomalies.map(({ name }) => name)]);
     expect(ANOMALIES.filter((name) => !shown.has(name))).toEqual([]);
   });

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../engine/index.js';
 import { transactions, type IsolationLevel } from '../../../checkers/index.js';
-import { formatWeakIsolation } from '../../../checkers/report/format-transactions.js';
-import { weakIsolation } from '../../../checkers/transactions/weak-isolation.js';
 import { a, inTurn, r, w } from './transactions-history.js';
 
 /** The levels that AWDIT, PolySI, and Biswas and Enea call read committed, read atomic and causal consistency. */
@@ -54,23 +52,5 @@ test('a commit-order cycle is explained', () => {
   ]);
   expect(anomalies[0]?.says).toBe(
     'T4 read x = 2 from T2 and had to see T0’s write of 1, so T0 committed before T2; then T6 read x = 1 from T0 and had to see T2’s write of 2, so T2 committed before T0; so T0 would have to precede itself',
-  );
-});
-
-test('the deprecated weakIsolation gives the same verdict in its own format', () => {
-  const found = weakIsolation(crossed, 'causal');
-  const { anomalies, steps, memoryBytes } = transactions(crossed, { consistency: 'causal' });
-  expect(found).toEqual({
-    verdict: 'violation',
-    consistency: 'causal',
-    kind: 'rw-register',
-    transactions: 4,
-    anomalies,
-    steps,
-    memoryBytes,
-  });
-  expect(formatWeakIsolation(found)).toMatch(/^✗ not causal {3}4 transactions, rw-register\n {2}cyclic-commits/);
-  expect(formatWeakIsolation(weakIsolation(crossed, 'read-atomic'))).toBe(
-    '✓ read atomic   4 transactions, rw-register',
   );
 });

@@ -47,9 +47,6 @@ describe('the arguments of a request', () => {
     ]);
   });
 
-  it('keep such a string in a run of runtime 9', () =>
-    expect(sent([{ request: 'ask', args: ['/tasks/$key'] }], {}, { runtimeVersion: 9 })).toEqual(['["/tasks/$key"]']));
-
   it('prefer a saved result that is called client', () => {
     const then = [{ request: 'ask', args: ['$client.id'] }];
     expect(sent([{ request: 'ask', args: [], keep: 'client', then }])).toEqual(['[7]', '[]']);

@@ -284,7 +284,7 @@ describe('recorded interventions', () => {
           simulation.goTo(
             byTime
               ? { time: Math.floor((share / 1_000) * busy.until) }
-              : { event: Math.floor((share / 1_000) * simulation.future!.events) },
+              : { event: Math.floor((share / 1_000) * simulation.branch!.events) },
           );
           simulation.intervene(some(simulation, choice));
         }
@@ -295,7 +295,7 @@ describe('recorded interventions', () => {
         expect(again.digest).toBe(digest);
         expect(simulation.goTo({ time: busy.until }, 0)).toBe(false);
         expect(simulation.run().digest).toBe(usual.digest);
-        expect(simulation.goTo({ time: busy.until }, simulation.futures.length - 1)).toBe(false);
+        expect(simulation.goTo({ time: busy.until }, simulation.branches.length - 1)).toBe(false);
         expect(simulation.run().digest).toBe(digest);
       }),
       { numRuns: 25, seed: 7 },

@@ -96,13 +96,9 @@ describe('the voters in force', () => {
 });
 
 describe('clients', () => {
-  it.each([
-    { rules: {}, asked: ['n1', 'n2', 'n3'] },
-    { rules: { runtimeVersion: 8 }, asked: ['n1', 'n2', 'n3', 'n4', 'n5'] },
-    { rules: { swarm: { planner: 8 } }, asked: ['n1', 'n2', 'n3', 'n4', 'n5'] },
-  ])('ask $asked with $rules, if two nodes are on standby', ({ rules, asked }) => {
-    const scenario = builtInRaft({ membership: undefined, standby: ['n4', 'n5'], clients: RANDOM_CLIENTS, ...rules });
-    expect(askedAfter(run(scenario), 0)).toEqual(asked);
+  it('do not ask two nodes that are on standby', () => {
+    const scenario = builtInRaft({ membership: undefined, standby: ['n4', 'n5'], clients: RANDOM_CLIENTS });
+    expect(askedAfter(run(scenario), 0)).toEqual(['n1', 'n2', 'n3']);
   });
 
   it.each([

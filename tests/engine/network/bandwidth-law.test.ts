@@ -68,11 +68,9 @@ describe.each(['datagram', 'connection'])('with the transport %s', (transport) =
   });
 });
 
-it('a limit of 300 ms delayed a connection for 30 s in runtime version 9, whose stored runs keep their course', () => {
+it('a limit of 300 ms does not delay a connection after its end', () => {
   const faults = [{ do: 'link', rule: { bandwidth: BYTES }, at: ms(105), for: ms(300) }];
-  const lastArrival = (runtimeVersion) =>
-    arrivalsIn({ network: { transport: 'connection' }, faults, runtimeVersion }).at(-1).time;
-  expect({ before: lastArrival(9), now: lastArrival(10) }).toEqual({ before: ms(30_111), now: ms(601) });
+  expect(arrivalsIn({ network: { transport: 'connection' }, faults }).at(-1).time).toBe(ms(601));
 });
 
 it('a new connection does not wait for the bytes of the old one', () => {

@@ -90,10 +90,4 @@ describe('a failed sync of handlers', () => {
     expect(marks(result, 'heard')).toEqual([]);
     expect(marks(runQuiet({ protocol, nodes: 2 }), 'heard')).toHaveLength(2);
   });
-
-  it('is listed as not checked before runtimeVersion 10', () => {
-    const result = runJournal(retry, [FAILS], { runtimeVersion: 9 });
-    expect(details(result, 'synced')).toEqual([1, 2, 3]);
-    expect(result.reportedNotChecked).toMatchObject([{ check: 'failed syncs of handlers' }]);
-  });
 });

@@ -3,10 +3,7 @@ import { countEach } from '../../../base/maps.js';
 import { makeRepro, runRepro } from '../../../analysis/diagnosis/index.js';
 import { defineProtocol, ms } from '../../../engine/index.js';
 import { runScenario, summaryOf, type Scenario, type ScenarioRun } from '../../../harness/index.js';
-import { withSettings } from '../../../harness/schema/settings.js';
 import { mean } from '../../../harness/statistics.js';
-import { earlierRules } from '../../../harness/versions/earlier-rules.js';
-import { seedRulesOf } from '../../../harness/swarm/seed-rules.js';
 import { requestsOf } from '../../../harness/run/requests.js';
 import { store } from '../../harness/timeline/stores.js';
 
@@ -102,19 +99,8 @@ it.each([
     expect(latencyOf(runScenario(scenario, { seed, executionMode }))).toBe(ms(1 + costMs + 1));
 });
 
-it('a repro records the timing, and one without a version keeps the earlier timing', () => {
+it('a repro records the timing', () => {
   const scenario = server('100ms', { faults: [] });
   const repro = makeRepro(runScenario(scenario, { seed, faults: server('100ms').faults! }), {});
-  const { runtimeVersion: _, ...earlier } = repro;
   expect(latencyOf(runRepro(scenario, repro))).toBe(ms(102));
-  expect(latencyOf(runRepro(scenario, earlier))).toBe(ms(2));
-});
-
-it.each([
-  { more: {}, settings: { runtimeVersion: '7' } },
-  { more: { swarm: {} }, settings: { 'swarm.planner': '7' } },
-])('a kept seed also runs with $settings, which keeps the earlier timing', ({ more, settings }) => {
-  const scenario = server('100ms', more);
-  expect(earlierRules(seedRulesOf(scenario))).toContainEqual(settings);
-  expect(latencyOf(runScenario(withSettings(scenario, settings), { seed }))).toBe(ms(2));
 });

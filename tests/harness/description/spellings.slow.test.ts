@@ -113,7 +113,7 @@ describe('a selection of two proposers and their acceptors', () => {
     expect(firstReport(selection(LETTERS, 4))).toEqual({ failure: 'progress' });
   });
 
-  it.each([{}, { planner: 10 }, { strategies: 'dense' }])('may need three of four acceptors with %j', (swarm) => {
+  it.each([{}, { strategies: 'dense' }])('may need three of four acceptors with %j', (swarm) => {
     expect(firstReport(selection(LETTERS.slice(0, 4), 3, swarm))).toBeNull();
   });
 });
@@ -126,9 +126,8 @@ describe.each([[['p1', 'p2', 'p3', 'a1', 'a2', 'a3']], [['u', 'v', 'w', 'x', 'y'
     return defineScenario({ ...WORLD, protocol, nodes, clients, swarm: { strategies: 'walk', ...swarm } });
   };
 
-  // From planner 11 on, a walk does not draw such an outage for a selection.
-  it.each([{}, { permanent: nodes, planner: 10 }])('two of three acceptors need not be survived with %j', (swarm) => {
-    const scenario = withSettings(withDuties(2, 3, swarm), { 'clients.target': 'random' });
+  it('two of three acceptors need not be survived', () => {
+    const scenario = withSettings(withDuties(2, 3, {}), { 'clients.target': 'random' });
     expect(firstReport(scenario)).toBeNull();
     expect(shownGaps(scenario, 60).join()).toContain(`service while most of ${nodes[3]}, ${nodes[4]} and ${nodes[5]}`);
   });
@@ -232,9 +231,9 @@ describe('the nodes that written faults take for good', () => {
     expect(descriptionOf(scenario).timeline.lostNodes).toBe(count);
   });
 
-  it('do not include a crash that a restart of its family follows, in planner 9 too', () => {
+  it('do not include a crash that a restart of its family follows', () => {
     const faults = briefly('crash', 'restart');
-    const scenario = defineScenario({ ...WORLD, protocol: quorum({ size: 3 }), faults, swarm: { planner: 9 } });
+    const scenario = defineScenario({ ...WORLD, protocol: quorum({ size: 3 }), faults, swarm: {} });
     expect(descriptionOf(scenario).timeline.lostNodes).toBe(0);
   });
 

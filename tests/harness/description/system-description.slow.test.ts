@@ -95,14 +95,10 @@ describe('permanent outages of named nodes', () => {
   const underMaster = (needs, swarm = {}) =>
     walking(scenarioWith({ nodes: ['master', 'r1', 'r2'], options: { needs }, swarm }));
 
-  it.each([{ permanent: false }, { planner: 8 }, { planner: 8, permanent: ['n1'] }])(
-    'are not tried with %j',
-    (swarm) => {
-      expect(
-        walksOf(scenarioWith({ ...NAMED, swarm }), 10).flatMap(({ faults }) => faults.filter(isPermanentCrash)),
-      ).toEqual([]);
-    },
-  );
+  it('are not tried if the scenario denies them', () => {
+    const walks = walksOf(scenarioWith({ ...NAMED, swarm: { permanent: false } }), 10);
+    expect(walks.flatMap(({ faults }) => faults.filter(isPermanentCrash))).toEqual([]);
+  });
 
   it('warn of a needed node that does the same as the others, even if it is called master', () => {
     expect(firstWarning(underMaster(['master'])).message).toContain('while master stays down');
@@ -187,9 +183,8 @@ describe('a walk', () => {
     const invariants = [
       invariant({ name: 'All Up', says: 'All run.', memory: () => null, afterStep: () => null, atEnd }),
     ];
-    const silent = (swarm) => walking(scenarioWith({ clients: undefined, progress: undefined, swarm }, { invariants }));
-    expect(failuresIn(fuzz(silent({}), 10))[0]).toMatchObject({ property: 'All Up' });
-    expect(failuresIn(fuzz(silent({ planner: 8 }), 10))).toEqual([]);
+    const silent = walking(scenarioWith({ clients: undefined, progress: undefined, swarm: {} }, { invariants }));
+    expect(failuresIn(fuzz(silent, 10))[0]).toMatchObject({ property: 'All Up' });
   });
 
   it('sometimes repeats all messages late, unless duplicates are ruled out', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { makeRepro, runRepro, shrink, tryRepro, writtenOut } from '../../../analysis/diagnosis/index.js';
+import { runRepro, shrink, tryRepro, writtenOut } from '../../../analysis/diagnosis/index.js';
 import { defineProtocol, ms } from '../../../engine/index.js';
 import { defineScenario, runScenario, type Scenario } from '../../../harness/index.js';
 import { fuzzSeed } from '../../../analysis/search/index.js';
@@ -108,13 +108,6 @@ describe('a run without final reads', () => {
   it('says that convergence was not checked', () => {
     expect(without.violations).toEqual([]);
     expect(without.coverage.find(({ check }) => check === 'final reads').reason).toContain('no read followed a quiet');
-  });
-
-  it('is what an earlier planner and an earlier repro get', () => {
-    const { digest } = without.result;
-    expect(runScenario(growingSet(true, { swarm: { planner: 5 } }), { seed: '1' }).result.digest).toBe(digest);
-    const { runtimeVersion: _, ...stored } = makeRepro(without, {});
-    expect(runRepro(growingSet(true), stored)).toMatchObject({ verdict: 'violation', result: { digest } });
   });
 
   it.each([

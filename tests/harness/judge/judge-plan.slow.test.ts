@@ -8,7 +8,6 @@ import { readRepro, runRepro, tryRepro, writtenOut } from '../../../analysis/dia
 import { reproText } from '../../../analysis/diagnosis/repro/repro-text.js';
 import { reproOf } from '../../../analysis/diagnosis/repro/repro.js';
 import { defineProtocol, invariant, ms, seconds } from '../../../engine/index.js';
-import { RUNTIME_VERSION } from '../../../engine/programs/runtime-version.js';
 import { withSettings } from '../../../harness/index.js';
 import { executeSeeds } from '../../../host/workers/jobs/seeds-job.js';
 import { tryVariation } from '../../../analysis/search/fixes/try-variation.js';
@@ -50,7 +49,7 @@ const CASES = [
 const SEEDS = Array.from({ length: 20 }, (_, i) => String(i + 1));
 
 function reproFor({ scenario, added }, seed, bug?) {
-  const run = { scenario, seed, bug, property: 'progress', digest: null, runtimeVersion: RUNTIME_VERSION };
+  const run = { scenario, seed, bug, property: 'progress', digest: null };
   return reproOf(run, {}, added);
 }
 
@@ -161,10 +160,8 @@ describe('all commands agree', () => {
 
   it('about a plan, whichever strategy proposes it', () => {
     const verdicts = new Set();
-    const agree = (excusable, seed, bug, planner) => {
-      // Earlier planners have no endings.
-      const isVersioned = excusable.scenario.swarm.endings === undefined;
-      const scenario = withSettings(excusable.scenario, isVersioned ? { 'swarm.planner': planner } : {});
+    const agree = (excusable, seed, bug) => {
+      const { scenario } = excusable;
       const plan = planOf(scenario, excusable.added);
       const strategy = { name: 'any', search: ({ judge }) => judge(plan) };
       const { verdict } = fuzzSeed(scenario, seed, { settings: {}, bug, assignment: { strategy, turn: 0 } });
@@ -175,7 +172,7 @@ describe('all commands agree', () => {
       };
       expect(dissenters(answers, verdict === 'violation')).toEqual([]);
     };
-    fc.assert(fc.property(cases, seeds, bugs, fc.constantFrom('1', '5', '9'), agree), { seed: 1, numRuns: 40 });
+    fc.assert(fc.property(cases, seeds, bugs, agree), { seed: 1, numRuns: 40 });
     expect(verdicts).toEqual(new Set(['ok', 'violation']));
   });
 
@@ -217,12 +214,8 @@ describe('all commands agree', () => {
     expect(await propertyWith({ swarm: false })).toBeNull();
   });
 
-  it('that a sole server passes listed seeds, which also run with every earlier planner', async () => {
+  it('that a sole server passes listed seeds', async () => {
     await expect(expectNoFailure(soleServer(), { seeds: SEEDS })).resolves.toBeUndefined();
-  });
-
-  it('that a listed seed passes if only later planners know its endings', async () => {
-    await expect(expectNoFailure(needsPeer(), { seeds: ['1'] })).resolves.toBeUndefined();
   });
 
   it('that a shrunk failure passes after its fix, although a smaller plan would only lose the sole server', async () => {

@@ -38,13 +38,10 @@ describe('a replica that never catches up', () => {
     });
   });
 
-  it('is found by a walk of planner 8, and not by one of planner 7', () => {
-    const failures = (planner) => {
-      const swarm = { planner, strategies: 'walk', permanent: false };
-      return campaign(scenarioOf(counter, { options: NEVER, swarm }), 2).flatMap(({ property }) => property ?? []);
-    };
-    expect(failures(8)).toContain('progress/stuck');
-    expect(failures(7)).toEqual([]);
+  it('is found by a walk', () => {
+    const swarm = { strategies: 'walk', permanent: false };
+    const outcomes = campaign(scenarioOf(counter, { options: NEVER, swarm }), 2);
+    expect(outcomes.map(({ property }) => property)).toContain('progress/stuck');
   });
 
   it('is listed as not checked if the protocol has no positions', () => {
@@ -114,9 +111,8 @@ it('the loss of a minority of the nodes does not fail if they are most of the vo
   expect(outcomes.flatMap(({ checks }) => checks.map(({ check }) => check))).toContain('some permanent outages');
 });
 
-it.each([
-  [{ planner: 7, endings: ['heal'] }, /swarm.endings.*planner 8/],
-  [{ families: ['crash'], endings: ['deaf'] }, /deaf requires partition/],
-])('the swarm %j is refused', (swarm, message) => {
-  expect(() => scenarioOf(counter, { swarm })).toThrow(message);
+it('an ending that needs an excluded family is refused', () => {
+  expect(() => scenarioOf(counter, { swarm: { families: ['crash'], endings: ['deaf'] } })).toThrow(
+    /deaf requires partition/,
+  );
 });

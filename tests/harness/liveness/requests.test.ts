@@ -50,10 +50,9 @@ describe.each([
 ])('%s', (_, lockedKey, keys, message) => {
   const locked = { nodes: 1, clocks: true, options: { lockedKey }, clients: { keys }, faults: [restartOf('n1')] };
 
-  it('that is stuck is a warning in a run and with planner 7', () => {
+  it('that is stuck is a warning in a run', () => {
     const warned = { verdict: 'ok', warnings: [{ kind: 'stall', message: expect.stringMatching(message) }] };
     expect(run(shop, locked)).toMatchObject(warned);
-    expect(fuzz(shop, { ...locked, swarm: { planner: 7, strategies: 'as-written' } })).toMatchObject(warned);
   });
 
   it('that is stuck fails a campaign, with a repro that the fix passes', () => {

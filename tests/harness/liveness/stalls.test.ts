@@ -3,8 +3,6 @@ import { expectNoFailure } from '../../../host/api/testing.js';
 import { defineProtocol } from '../../../engine/index.js';
 import { defineScenario, readYamlScenario, runScenario } from '../../../harness/index.js';
 import { findStalls } from '../../../harness/liveness/stalls.js';
-import { TallySum } from '../../../analysis/search/fuzz/campaign-tally.js';
-import { fuzzSeed } from '../../../analysis/search/fuzz/fuzz-seed.js';
 
 /** Always serves `ping`. After a restart it serves one `put` in `putsPerReply`, or none if that is 0. */
 const fragile = defineProtocol({
@@ -56,19 +54,6 @@ describe('a kind of request', () => {
       verdict: 'undecided',
       undecided: expect.stringMatching(/unsupported/),
     });
-  });
-
-  it('is a warning of planner 7, although the other requests would end the run early', () => {
-    const scenario = bare(['ping', 'put'], { faults: undefined, swarm: { planner: 7 }, until: '12s', progress: '1s' });
-    const sum = new TallySum();
-    let restarted = 0;
-    for (const seed of ['1', '2', '3', '4', '5', '6']) {
-      const outcome = fuzzSeed(scenario, seed, { settings: {} });
-      sum.take(outcome);
-      if (outcome.stall !== undefined) restarted++;
-    }
-    expect(restarted).toBeGreaterThanOrEqual(4);
-    expect(sum.tally().stalled.reduce((total, { runs }) => total + runs, 0)).toBe(restarted);
   });
 
   it('is a warning in a test, which still passes', async () => {

@@ -159,14 +159,11 @@ it.each([
   expect(run({ clients: clientsAt(50), faults, availability: 1 }).verdict).toBe(verdict);
 });
 
-it('a log keeps the records of a consumer that is down, except in runs that were stored with the former default', () => {
+it('a log keeps the records of a consumer that is down', () => {
   const parts = { log: LOG, db: { protocol: 'b-tree' } };
   const faults = [{ do: 'crash', target: 'log-5', at: '500ms', for: '2s' }];
   const fields = { parts, clients: clientsAt(150, 'send'), faults, until: '3500ms' };
-  expect(run(fields)).toMatchObject({ verdict: 'ok', runtimeVersion: 10 });
-  expect(run(fields, { runtimeVersion: 1 }).violations).toMatchObject([{ property: 'No Record Skipped' }]);
-  const explicit = { ...parts, log: { ...LOG, options: { retainedMax: 999 } } };
-  expect(run({ ...fields, parts: explicit }, { runtimeVersion: 1 }).verdict).toBe('ok');
+  expect(run(fields).verdict).toBe('ok');
 });
 
 describe('figures', () => {

@@ -25,10 +25,6 @@ describe('$seen without a key', () => {
 
   it('is the last value that the client saw', () => {
     const run = runScenario(scenario, { seed: '1' });
-    expect([outcomes(run), run.runtimeVersion]).toEqual([['ok', 'ok', 'ok'], 10]);
-  });
-
-  it('stays null in a stored run of an earlier version', () => {
-    expect(outcomes(runScenario(scenario, { seed: '1', runtimeVersion: 4 }))).toEqual(['ok', 'fail', 'fail']);
+    expect(outcomes(run)).toEqual(['ok', 'ok', 'ok']);
   });
 });

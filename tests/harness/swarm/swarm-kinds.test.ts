@@ -21,6 +21,5 @@ it('swarm.kinds makes a rare kind frequent, and allows its family', () => {
 
 it.each<[ScenarioInput['swarm'], string]>([
   [{ kinds: ['slow'], families: ['crash'] }, 'slow requires pause in swarm.families'],
-  [{ kinds: ['slow'], planner: 1 }, 'requires planner 2 or later'],
   [{ kinds: ['heal'] }, 'swarm.kinds.0'],
 ])('rejects %j, which could never be drawn', (swarm, message) => expect(() => storm(swarm)).toThrow(message));

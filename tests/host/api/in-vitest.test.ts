@@ -82,7 +82,7 @@ it(
 
     const { status, output } = vitest();
     expect([status, output]).toEqual([1, expect.stringMatching(/Tests {2}2 failed \| 1 passed/)]);
-    expect(read('store/store.test.seeds')).toMatch(/^1 {2}# my-register: Versions Grow {2}\[planner \d+\]$/m);
+    expect(read('store/store.test.seeds')).toMatch(/^1 {2}# my-register: Versions Grow\n#plan /m);
 
     place.write('store/protocol.ts', original());
     const fixed = vitest();

@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'splitbrain-testing-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const bug = 'writes-without-query';
-const seeds = ['7'];
+const seeds = ['16'];
 
 /** Runs a test that is expected to fail, and returns its error. */
 async function failureOf(options: SeedOptions, scenario = store): Promise<Error> {
@@ -53,7 +53,7 @@ describe('expectNoFailure', () => {
       delete process.env['CI'];
       await run({ seeds: [first] });
       expect(readFileSync(seedsFile, 'utf8')).toMatch(
-        new RegExp(`^${first} {2}# counter: Never Falls {2}\\[planner \\d+\\]\n2\\d {2}#`, 'm'),
+        new RegExp(`^${first} {2}# counter: Never Falls\n#plan .*\n2\\d {2}#`, 'm'),
       );
       // The saved seed runs first, regardless of `first`.
       expect((await run({ first: '30' })).message).toContain(`{ seeds: ['${first}'] }`);

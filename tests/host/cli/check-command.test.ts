@@ -164,7 +164,6 @@ describe('check --consistency', () => {
     const all = await check('opposite.edn', '--model', 'kv', '-c', 'all');
     expect(all.status).toBe(1);
     expect(all.stdout).toMatch(/\n {2}✓ causal {15}/);
-    expect(all.stdout).not.toContain('causal-memory');
     expect(all.stdout).toContain('✗ sequential           implies causal-convergence, which is violated');
     const json: unknown = JSON.parse((await check('opposite.edn', '--model', 'kv', '-c', 'all', '--json')).stdout);
     expect(checkShape.parse(json)).toEqual(json);
@@ -182,7 +181,7 @@ describe('check --consistency', () => {
   it.each([
     [['opposite.edn', '-m', 'kv', '-c', 'casual'], /unknown consistency level "casual"\n {2}did you mean causal/],
     [['opposite.edn', '-m', 'kv', '-c', 'serializable'], /serializable is a level for transactions/],
-    [['skew.edn', '-c', 'causal-memory'], /causal-memory is a level for single operations/],
+    [['skew.edn', '-c', 'weak-causal'], /weak-causal is a level for single operations/],
     [['opposite.edn'], /no model was given for the operations/],
     [['opposite.edn', '-m', 'kv', '--staleness', 'some'], /expected a number of versions or a duration such as 200ms/],
   ])('rejects %s', async (argv, message) => {

@@ -15,8 +15,8 @@ function stored(name: string): Buffer {
 
 describe('a file that release 1.3.0 wrote before its protocol was corrected', () => {
   it.each([
-    { name: 'silent-fallback', status: 1, says: 'the run differs from the trace: event' },
-    { name: 'unconfirmed-answer', status: 1, says: 'the run differs from the trace: event' },
+    { name: 'silent-fallback', status: 3, says: 'recorded under earlier rules' },
+    { name: 'unconfirmed-answer', status: 3, says: 'recorded under earlier rules' },
     { name: 'presumed-commit', status: 0, says: 'identical to the recorded run' },
   ])('the trace $name says $says', async ({ name, status, says }) => {
     const trace = place.write('run.jsonl', gunzipSync(stored(`${name}.jsonl.gz`)).toString());

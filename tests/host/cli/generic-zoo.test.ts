@@ -45,7 +45,7 @@ it('compares a bug behind a part with the bare protocol, and lists what cannot b
 
 it.each([
   ['--generic --behind cache', 'load-balancer, shard-router'],
-  ['--baseline', '--baseline applies only to the generic benchmark'],
+  ['--seconds 5', '--seconds applies only to the generic benchmark'],
   ['--controls 2000', '--controls applies only'],
   ['--generic --budget 40', '--budget'],
   ['--generic --no-shrink', '--no-shrink'],
@@ -95,7 +95,7 @@ describe('the summary', () => {
   it('is shown in text and in Markdown', () => {
     const [text, markdown] = [genericZooScreen(report, silentTerminal(200)), genericZooMarkdown(report)];
     for (const expected of [
-      'Planner 2 found 3 of 4 reachable bugs (75%)',
+      'Fuzzing found 3 of 4 reachable bugs (75%)',
       'the baseline, found 2 of 4 reachable bugs (50%)',
       'takes 0.25 times',
       'missed 1 of the bugs that the baseline found; in that mean, a miss counts as 60 seconds',

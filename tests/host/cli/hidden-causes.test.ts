@@ -41,15 +41,6 @@ test.each(['constructor', 'toString'])('a node named %s runs, with a warning', a
   expect([status, stderr]).toEqual([0, expect.stringContaining(`every JavaScript object has a property "${name}"`)]);
 });
 
-test('the partition constrained gets one line about its former shape, unless the scenario has a version', async () => {
-  const faults = '[{ at: 50ms, do: partition, shape: { constrained: { leader: n1, hub: n2 } } }]';
-  const scenario = `name: cut\nsummary: Cut.\nprotocol: raft\nnodes: 5\nuntil: 100ms\nfaults: ${faults}\n`;
-  place.write('versioned.yaml', `${scenario}runtimeVersion: 7`);
-  expect((await place.run(['run', 'versioned.yaml'])).stderr).toBe('');
-  place.write('cut.yaml', scenario);
-  expect((await place.run(['fuzz', 'cut.yaml', '--runs', '2'])).stderr.match(/pendant/g)).toHaveLength(1);
-});
-
 test.each([['run'], ['explore', '--bound', 'faults=1'], ['fuzz', '--runs', '2']])(
   '%s checks an invariant without memory',
   async (...command) => {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { RUNTIME_VERSION } from '../../../harness/stored/runtime-version.js';
 import { Workplace } from './workplace.js';
 
 /** A register that saves a write 20 ms after acknowledging it. The options stand for edits to its code. */
@@ -42,7 +43,10 @@ afterAll(() => place.remove());
 function writeRepro(fields = {}, plan = {}, file = 'repro.json'): void {
   const about = { format: 'splitbrain-repro', version: 1, scenario: 'register', file: 'register.mjs', seed: '2/1' };
   const run = { plan: { nodes: 1, until: '500ms', script: [WRITE, READ], ...plan }, others: 'default' };
-  place.write(file, JSON.stringify({ ...about, ...run, property: 'linearizable', ...fields }));
+  place.write(
+    file,
+    JSON.stringify({ ...about, ...run, property: 'linearizable', runtimeVersion: RUNTIME_VERSION, ...fields }),
+  );
 }
 
 async function textOf(line: string) {
@@ -68,7 +72,7 @@ describe('after an edit that fixes nothing', () => {
     expect(again).toMatchObject({ status: 1, same: true, digest: again.recorded });
   });
 
-  it('the campaign finds what no variation can, under the current rules, and keeps the file of the user', async () => {
+  it('the campaign finds what no variation can, and keeps the file of the user', async () => {
     const file = '.splitbrain/register-mjs-1.json';
     writeRepro({ settings: { 'swarm.planner': '1' } }, { script: [WRITE] }, file);
     const before = readFileSync(place.path(file), 'utf8');

@@ -41,7 +41,7 @@ function isBuiltIn(job: Job): boolean {
 
 /** Returns the scenarios that a worker keeps loaded after this job. */
 function cachedTargets(job: Job): readonly string[] {
-  if (job.kind === 'seeds' || job.kind === 'planner') return [job.target];
+  if (job.kind === 'seeds' || job.kind === 'has-swarm') return [job.target];
   if (job.kind === 'counterexample') return [job.source.target];
   if ('targets' in job) return job.targets;
   const repros = job.kind === 'repros' ? job.repros : 'repro' in job ? [job.repro] : [];

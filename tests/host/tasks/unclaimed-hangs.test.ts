@@ -37,7 +37,7 @@ export const scenario = defineScenario({
   until: '2s',
   clients: { count: 2, think: '20ms', operations: [{ request: 'read' }, { request: 'write', args: { value: '$unique' } }] },
   check: { model: 'register', consistency: 'linearizable' },
-  swarm: { planner: 10 },
+swarm: { tolerates: { failedSyncs: false } },
 });`;
 
 function command(...args: string[]) {

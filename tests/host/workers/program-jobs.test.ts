@@ -67,7 +67,7 @@ const JOBS: {
   // This job needs an invariant, so tests/analysis/search/doubt-invariants.slow.test.ts runs it instead.
   invariants: null,
   'outside-state': null,
-  planner: null,
+  'has-swarm': null,
   'script-repro': null,
   counterexample: null,
   check: null,

@@ -130,11 +130,9 @@ describe.each([
     expect(failuresOf(await runSet(losesFirst))[0]).toMatch(/^Acknowledged Edits: n1 acknowledged add 50001,/);
   });
 
-  test('is no evidence for small values, which stored runs keep', async () => {
+  test('is no evidence for small values', async () => {
     const written = await runSet({ ...losesFirst, script: adds(1, 2, 3) });
-    const stored = await runSet({ ...losesFirst, runtimeVersion: 7 });
-    expect(stored.result.digest).toBe(written.result.digest);
-    expect(reasonOf(stored, 'Acknowledged Edits')).toContain('as a key, a position or a counter');
+    expect(reasonOf(written, 'Acknowledged Edits')).toContain('as a key, a position or a counter');
   });
 });
 

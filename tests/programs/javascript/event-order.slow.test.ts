@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { runScenario } from '../../../harness/index.js';
 import { inMacrotask } from '../../../programs/index.js';
-import { makeRepro } from '../../../analysis/diagnosis/repro/repro.js';
-import { runRepro } from '../../../analysis/diagnosis/repro/run-repro.js';
 import { printed, scenarioOf, type Setup } from '../programs.js';
 
 const PRELUDE = `
@@ -40,16 +38,6 @@ describe('after a pause', () => {
 
   test('all timers run before or after all sockets, which are read once each, in any order', async () => {
     expect(await ordersOf(mixed())).toEqual(['AA B T1 T2', 'B AA T1 T2', 'T1 T2 AA B', 'T1 T2 B AA']);
-  });
-
-  test('a repro without a runtime version keeps the order of arrival', async () => {
-    const scenario = mixed();
-    await inMacrotask(() => {
-      const run = runScenario(scenario, { seed: '1' });
-      const { runtimeVersion, ...stored } = makeRepro(run, {});
-      expect(runRepro(scenario, { ...stored, runtimeVersion: runtimeVersion! }).result.digest).toBe(run.result.digest);
-      expect(printed(runRepro(scenario, stored, { trace: 'events' })).join(' ')).toBe('A T1 B T2 A');
-    });
   });
 
   test('immediates run after the poll', async () => {

@@ -33,7 +33,7 @@ function ourResult(dialect: Dialect, text: string, folder: string): string | und
   const output: SourceText[] = [];
   const script = { file: join(folder, 'script.sh'), line: 1, text };
   try {
-    const status = new ScriptRun(script, { base: folder, env: {}, isExact: true }, {}, dialect).run(output);
+    const status = new ScriptRun(script, { base: folder, env: {} }, {}, dialect).run(output);
     return `${output.map((piece) => piece.text).join('')} status ${status}`;
   } catch (error) {
     if (error instanceof UsageError && /script\.sh:\d+: /.test(error.message)) return undefined;

@@ -89,9 +89,6 @@ describe('lostWrites: false', () => {
     expect(await survivals({ swarm: denying('lostWrites') })).toBe(8);
     expect(await survivals({ swarm: { disk: false } })).toBe(8);
   });
-
-  it('did not in runtime version 9', async () =>
-    expect(await survivals({ swarm: denying('lostWrites'), runtimeVersion: 9 })).toBeLessThan(8));
 });
 
 describe('tornWrites: false', () => {

@@ -20,7 +20,6 @@ const scenarioFor = (main: string, setup?: Setup): Scenario => scenarioOf({ 'mai
 async function expectChoice(scenario: Scenario, outcomes: readonly string[], seeds = 40): Promise<void> {
   expect(await lastLinesOf(scenario, seeds)).toEqual(outcomes.toSorted());
   expect(await lastLinesOf(scenario, 1, { choices: { missing: 'default' } })).toEqual([outcomes[0]]);
-  expect(await lastLinesOf(scenario, 8, { runtimeVersion: 5 })).toEqual([outcomes[0]]);
 }
 
 describe('an asynchronous file call', () => {
@@ -59,7 +58,6 @@ describe('an asynchronous file call', () => {
       else { fs.writeFileSync('n', 'old'); fs.writeFile('n', 'new', () => {}); process.exit(1); }`;
     const scenario = scenarioFor(main, { define: { onFailure: 'restart' } });
     expect(await lastLinesOf(scenario, 4)).toEqual(['""']);
-    expect(await lastLinesOf(scenario, 1, { runtimeVersion: 5 })).toEqual(['"old"']);
   });
 
   test('never runs the filter of cp within another callback', async () => {

@@ -33,9 +33,6 @@ describe('a handshake whose SYN-ACK is lost', () => {
     const closing = `${SERVER} setTimeout(() => server.close(), 300); setInterval(() => {}, 1000);`;
     expect(printed(await run(closing, connecting(), [cut('115ms', '400ms')]))).toEqual(refused);
   });
-
-  test('was accepted at the SYN in runtime version 9', async () =>
-    expect(printed(await run(SERVER, connecting(), [cut('115ms')], { runtimeVersion: 9 }))).toEqual(['0s accepted']));
 });
 
 describe('the last packet of a handshake', () => {

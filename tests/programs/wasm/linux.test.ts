@@ -16,10 +16,7 @@ const isLinux = process.platform === 'linux' && process.arch === 'x64';
 function nodeOf(folder: string, programs: string, input: Partial<ScenarioInput> = {}) {
   const protocol = definePrograms({ base: `${folder}/`, programs, fileSystem: 'ext4' });
   const scenario = defineScenario({ name: 'test', summary: 'A test.', nodes: 1, until: '5s', ...input, protocol });
-  return (seed = 1, runtimeVersion?: 4) =>
-    inMacrotask(() =>
-      runScenario({ ...scenario, ...(runtimeVersion && { runtimeVersion }) }, { seed: String(seed), trace: 'events' }),
-    );
+  return (seed = 1) => inMacrotask(() => runScenario(scenario, { seed: String(seed), trace: 'events' }));
 }
 
 const moduleWith = (files: Record<string, string>) => folderWith({ 'go.mod': 'module app\ngo 1.21\n', ...files });

@@ -31,10 +31,6 @@ it('Agreement counts the votes that no learner received', () => {
   expect(violation).toMatchObject({ property: 'Agreement', message: expect.stringMatching(/A.* was chosen.*C/) });
 });
 
-it('Agreement keeps its earlier rule for stored runs', () => {
-  expect(runScenario(twoValues, { seed: '1', runtimeVersion: 1 }).verdict).toBe('ok');
-});
-
 const ballot = (number) => ({ number, node: 'n1' });
 
 /** Shows an invariant one state after another, and returns its last result. */

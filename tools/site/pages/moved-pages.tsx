@@ -45,7 +45,7 @@ export const MOVED: Readonly<Record<string, string>> = {
   'docs/guides/tutorial.html#write-your-own-protocol-in-50-lines': 'docs/guides/tutorial.html#write-your-own-protocol',
   'docs/reference/strategies.html#probes': 'docs/reference/strategies.html#profiling-runs',
   'docs/reference/strategies.html#conditions': 'docs/internals/deep-search.html#what-the-strategies-share',
-  'docs/reference/scenarios.html#planner-versions': 'docs/upgrading.html#planner-versions',
+  'docs/reference/scenarios.html#planner-versions': 'docs/reference/failures.html#files-of-earlier-releases',
   'docs/guides/which-command.html': 'docs/concepts.html#which-command-to-use',
   'docs/internals/architecture.html#kinds-of-fault': 'docs/internals/engine.html#kinds-of-fault',
   'docs/internals/architecture.html#membership': 'docs/internals/engine.html#membership',

@@ -1,6 +1,5 @@
 import type { JSX } from 'preact';
 import type { AnyProtocol } from '../../../engine/index.js';
-import type { Scenario } from '../../../harness/index.js';
 import { markupOf } from '../../../analysis/report/html/markup.js';
 import { isBugScenario } from '../../../analysis/report/planted-bug.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
@@ -101,8 +100,7 @@ export function protocolPage(
 }
 
 function bugFragment(name: string, bug: string): string {
-  const { runtimeVersion } = scenarioNamed(name) as Scenario;
-  return `${scenarioFragment(name, runtimeVersion)}&bug=${bug}`;
+  return `${scenarioFragment(name)}&bug=${bug}`;
 }
 
 function Bugs({ page, bugs }: { readonly page: string; readonly bugs: AnyProtocol['bugs'] }): JSX.Element {

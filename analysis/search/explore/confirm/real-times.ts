@@ -1,4 +1,5 @@
-import { US_PER_MS, type Micros, type Simulation } from '../../../../engine/index.js';
+import type { Micros, Simulation } from '../../../../engine/index.js';
+import { US_PER_MS } from '../../../../engine/time.js';
 import type { PathStep } from '../model/step.js';
 import { pendingName } from './follow-steps.js';
 

@@ -4,7 +4,6 @@ import { resolveTarget } from '../../../../engine/selectors/resolve-target.js';
 import type { Role } from '../../../../engine/index.js';
 import { nodeNames } from '../../../../engine/layout/node-names.js';
 import { NodeTable } from '../../../../engine/nodes/nodes.js';
-import { engineRules } from '../../../../engine/programs/runtime-version.js';
 import { nodeId } from '../../../../engine/protocol/shape.js';
 import { Choices } from '../../../../engine/random/choices.js';
 import { workloadClients } from '../../../../engine/clients/client-phase.js';
@@ -56,7 +55,6 @@ export class RequestTargets {
       clients: Array.from({ length: workloadClients(config.clients) }, (_, i) => `c${i + 1}`),
       zones: config.zones ?? {},
       choices: new Choices(config.seed),
-      rules: engineRules(config.runtimeVersion),
       scope: 'clients',
     });
     const own = nodes.ids.filter((_, index) => selected.includes(index));

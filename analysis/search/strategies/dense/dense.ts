@@ -5,7 +5,7 @@ import { densePlan } from './dense-plan.js';
 import type { Strategy } from '../strategy.js';
 import { weightFor } from '../weight-for.js';
 
-/** The plans of planners 2 and 3: many random faults in a short window. */
+/** Many random faults in a short window. */
 export const dense = {
   name: 'dense',
   plan: densePlan,

@@ -155,7 +155,7 @@ function episode(frame: PlanFrame, rule: Rule, at: Micros, deadline: Micros): Fa
       return {
         ...action,
         ...(trigger === null ? { at: at + after } : { when: trigger, ...(after > 0 && { after }) }),
-        ...(takesDuration(frame, action) && { for: lasts }),
+        ...(takesDuration(action) && { for: lasts }),
         ...(times > 1 && { times }),
       };
     });

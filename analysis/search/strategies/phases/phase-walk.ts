@@ -117,7 +117,7 @@ export class PhaseWalk {
     if (this.follows('backlog')) this.releaseBacklog();
   }
 
-  /** Draws nothing for a habit that the walk lacks, so that the seeds of earlier planners keep their schedules. */
+  /** Draws nothing for a habit that the walk lacks. */
   private follows(habit: keyof Habits): boolean {
     return this.habits[habit] > 0 && this.random.chance(this.habits[habit]);
   }

@@ -28,7 +28,7 @@ export class Stimuli {
   ) {
     const { operations, scenario, script } = schedule.stage;
     // The values that people write in scripts are small.
-    this.uniques = uniqueBaseOf(scenario.protocol, scenario.runtimeVersion) + (script === undefined ? 0 : 1_000);
+    this.uniques = uniqueBaseOf(scenario.protocol) + (script === undefined ? 0 : 1_000);
     this.clientIndices = Array.from({ length: Math.max(1, scenario.clients?.count ?? 1) }, (_, i) => i);
     this.repairs = random.shuffled(script?.repairs ?? []);
     this.operations = operations.map((one) => [random.pick([1, 2]) * (mentionsNode(one) ? 2 : 1), one]);

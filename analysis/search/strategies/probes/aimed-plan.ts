@@ -4,7 +4,6 @@ import { descriptionOf } from '../../../../harness/description/system-descriptio
 import type { Added, Scenario } from '../../../../harness/index.js';
 import { withConditions } from '../additions/conditions.js';
 import { isUnlimited } from '../dense/opening-phase.js';
-import { keepsUnsyncedWrites } from '../../../../harness/swarm/allowed-faults.js';
 import { faultPeriodOf, lengthFor } from '../../../../harness/swarm/plan-frame.js';
 import { planOf, withinFaultsMax } from '../plan-of.js';
 import type { SearchContext } from '../strategy.js';
@@ -63,13 +62,12 @@ export function aimedPlan(
   load?: Omit<OpeningPhase, 'until'>,
   settings: Added = {},
 ): SwarmPlan {
-  const { clients, protocol } = scenario;
+  const { clients } = scenario;
   const added = {
     ...settings,
     faults: withinFaultsMax(scenario, faults),
     ...lengthFor(scenario, end),
     ...(mayVaryLoad(scenario) && load && { clients: { opening: { ...load, until: end } } }),
-    ...(keepsUnsyncedWrites(scenario) && nodeKindOf(protocol).boot !== undefined && { disk: { loseUnsynced: false } }),
   };
   const { keepsLength, checksFinalState } = descriptionOf(scenario);
   const mayEndEarly = clients !== undefined && !keepsLength && !checksFinalState;

@@ -17,7 +17,7 @@ export const spreadCalls: Strategy = {
 /**
  * Returns a second plan for a seed of a composed system that has no `swarm`, or null if none is needed. Clients that
  * ignore the leader would reach every replica of a bare store, but a part in between sends all its calls to the leader.
- * In this plan, the calls reach every replica too. The first plan stays as written, because stored seeds refer to it.
+ * In this plan, the calls reach every replica too.
  */
 function withSpreadCalls(scenario: Scenario, plan: SwarmPlan): SwarmPlan | null {
   const { swarm, clients } = scenario;

@@ -27,10 +27,7 @@ const FAULTS_MAX = 12;
 const FAULT_PERIOD = 0.6;
 const LONGEST_OUTAGE = 0.2;
 
-/**
- * Version 1 of the planner. It adds up to twelve independent faults, at uniformly random times, to a run of full
- * length. Its plans must not change, because stored seeds refer to them.
- */
+/** Adds up to twelve independent faults, at uniformly random times, to a run of full length. */
 export function uniformPlan(scenario: Scenario, seed: string): SwarmPlan {
   const profile = scenario.swarm ?? {};
   const { until } = scenario;

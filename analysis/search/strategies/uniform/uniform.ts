@@ -1,7 +1,7 @@
 import { uniformPlan } from './uniform-plan.js';
 import type { Strategy } from '../strategy.js';
 
-/** The plans of planner 1: a few independent faults in a run of full length. */
+/** A few independent faults in a run of full length. */
 export const uniform: Strategy = {
   name: 'uniform',
   plan: uniformPlan,

@@ -47,7 +47,7 @@ export function walkTuningOf(scenario: Scenario): WalkTuning {
   return isTunedForHandlers(scenario) ? FOR_HANDLERS : GENERAL;
 }
 
-/** A trait that the tuning lacks takes no draw, so the plans of earlier planners stay the same. */
+/** A trait that the tuning lacks takes no draw. */
 export function drawsTrait(random: PlanRandom, { traits }: WalkTuning, trait: Trait): boolean {
   const probability = traits[trait];
   return probability !== undefined && random.chance(probability);

@@ -31,7 +31,7 @@ export class TestVerdicts {
     return [...this.undecided.values(), ...this.outcomeLines(['unfinished', 'not run'])].join('; ');
   }
 
-  /** Returns `TestB (2 of 5)`, also for its subtests. Stored runs have no plan, so their total grows. */
+  /** Returns `TestB (2 of 5)`, also for its subtests.  */
   withPosition(name: string): string {
     const test = name.split('/')[0]!;
     const tests = [...this.outcomes.keys()];

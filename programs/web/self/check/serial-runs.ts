@@ -61,7 +61,7 @@ const results = new WeakMap<object, Map<string, ReturnType<FreshRunner>>>();
 export function undisturbed(config: SimulationConfig, seed: string, latency = LATENCY): SimulationConfig {
   const { protocol, nodes, script = [], clients, host = {} } = config;
   return {
-    ...definedFields(config, ['options', 'nodeOptions', 'standby', 'zones', 'runtimeVersion']),
+    ...definedFields(config, ['options', 'nodeOptions', 'standby', 'zones']),
     host: definedFields(host, ['now', 'progress', 'keyOf']),
     protocol,
     nodes,
@@ -82,14 +82,13 @@ export function freshRunner(given: SimulationConfig, from: Micros): FreshRunner 
   const { simulated } = nodeKindOf(given.protocol);
   const config = { ...given, protocol: { ...given.protocol, ...(simulated && { nodeKind: simulated }) } };
   const kept = getOrInsert(results, nodeKindOf(config.protocol), () => new Map());
-  const { nodes, options, nodeOptions, standby, runtimeVersion, clients } = config;
+  const { nodes, options, nodeOptions, standby, clients } = config;
   const start = Math.ceil(from / seconds(1)) * seconds(1);
   const settings = [
     nodes,
     options ?? {},
     nodeOptions,
     standby,
-    runtimeVersion,
     clients?.setup,
     clients?.start,
     clients?.timeout,

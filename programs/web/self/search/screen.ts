@@ -15,7 +15,6 @@ import type { Stage } from './seed-order.js';
 import { isScreenedRound, type SelfSubject } from './subjects.js';
 import type { Reply } from '../../../../engine/clients/clients.js';
 import { BATCH } from '../../../../analysis/search/fuzz/seed-index.js';
-import { selfRules } from '../self-rules.js';
 
 export interface Screening {
   /** The experiments that need a fresh start. */
@@ -107,7 +106,7 @@ function screenSubject(run: SteeredRun, scenario: Scenario, subject: SelfSubject
       restore() ? runSerially(run, plan) : 'not restored',
     );
   const { settle } = subject;
-  const circumstances = { faultsFrom: Infinity, restarted: [], runtime: selfRules(scenario.runtimeVersion), settle };
+  const circumstances = { faultsFrom: Infinity, restarted: [], settle };
   const found: ScreenedVerdict[] = [];
   const seen: Reply[] = [];
   const play = (experiment: SelfExperiment): Observation | null => {

@@ -19,7 +19,7 @@ export class DatabaseNames {
 
   /**
    * @param isShared true if an unknown name reaches the main database, because `init` has put a schema there
-   * @param renames false in stored repros from before databases had their real names
+   * @param renames false for a server that replicates, because a standby could not rename or create a database
    */
   constructor(
     private readonly declared: string | undefined,

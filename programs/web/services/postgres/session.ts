@@ -19,8 +19,6 @@ const INSTANT_COMMAND = /^(set|reset|show|begin|start|savepoint|release|rollback
 export interface SessionHost {
   readonly lockstep: Lockstep;
   readonly limits: LimitNotes;
-  /** False if settings such as `tcp_user_timeout` have no effect. */
-  readonly hasConnectionSettings: boolean;
   monotonic(): Micros;
   draw(label: string): number;
   mark(name: string, detail: Readonly<Record<string, number | number[]>>): void;
@@ -141,7 +139,6 @@ export class Session implements Scheduled {
     this.appliedSettings = current;
     if (current.statement_timeout !== '0')
       host.limits.report('slow SQL statements', 'statement_timeout is set, but only waits take time');
-    if (!host.hasConnectionSettings) return;
     ((this.socket as NodeSocket)._handle as SocketHandle | null)?.setTimeouts({
       idleTime: Number(current.tcp_keepalives_idle) * US_PER_SECOND,
       probeInterval: Number(current.tcp_keepalives_interval) * US_PER_SECOND,
@@ -154,7 +151,7 @@ export class Session implements Scheduled {
   private startConnectionCheck(): void {
     const { host, backend } = this;
     const interval = durationMs(this.setting('client_connection_check_interval'))! * US_PER_MS;
-    if (interval === 0 || !host.hasConnectionSettings) return;
+    if (interval === 0) return;
     const now = host.monotonic();
     this.at(now + interval - ((now - backend.statementStart) % interval), 'the connection check', () =>
       this.terminate('08006', 'connection to client lost'),

@@ -2,7 +2,6 @@
 // keys of a Map, and `<` orders them as memcmp does.
 
 import type { Limit } from '../../../javascript/process/limits.js';
-import type { RedisRules } from './redis-rules.js';
 
 /** Converts text to its UTF-8 bytes. */
 export const toBytes = (text: string): string => Buffer.from(text).toString('latin1');
@@ -55,7 +54,6 @@ export interface Environment {
   readonly dump: SnapshotStorage;
   /** If false, a feature of a later version gets the error reply of Redis 7.0. */
   readonly refusesNewerFeatures: boolean;
-  readonly rules: RedisRules;
   wallMs(): number;
   uptimeMs(): number;
   /** Returns a number in [0, 1). */

@@ -10,7 +10,6 @@ import type { SimulatedProcess } from '../../../javascript/process/simulated-pro
 import { defineService } from '../../../services/service.js';
 import { answerRequest, HTTPS_PORT, type StandInHandler } from './answer-request.js';
 import { Inbox, portOption, uniqueInvariant, uniqueOption } from './inbox.js';
-import { standInRules } from './stand-in-rules.js';
 
 /** The argument of `http`. */
 export interface HttpOptions {
@@ -63,9 +62,7 @@ export const http = defineService<HttpOptions>({
         const handle = file ? await loadHandler(process, file) : () => ({});
         const { createServer } = builtIn(process, 'http') as typeof Http;
         for (const one of new Set(PORTS.concat(port ?? [])))
-          createServer((request, response) =>
-            answerRequest(request, response, handle, inbox, standInRules(process.host.cluster.runtimeVersion)),
-          ).listen(one);
+          createServer((request, response) => answerRequest(request, response, handle, inbox)).listen(one);
       },
     };
   },

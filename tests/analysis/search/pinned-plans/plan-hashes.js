@@ -1,15 +1,21 @@
 import { createHash } from 'node:crypto';
+import { drawSwarm } from '../../../../analysis/search/strategies/draw-swarm.ts';
+import { STRATEGIES, strategyOf } from '../../../../analysis/search/strategies/portfolio.ts';
+import { defineProtocol } from '../../../../host/api/engine.ts';
+import { fuzzSeed } from '../../../../host/api/fuzz.ts';
+import { definePrograms, inMacrotask } from '../../../../host/api/runtime.ts';
+import { defineScenario } from '../../../../host/api/scenarios.ts';
 import { systemsOf } from './systems.js';
 
-const FIRST_WITH_PORTFOLIO = 4;
+const API = { defineProtocol, definePrograms };
+const STRATEGY_NAMES = STRATEGIES.map(({ name }) => name).filter((name) => name !== 'self-model');
 
 const seedsUpTo = (length) => Array.from({ length }, (_, i) => String(i + 1));
 
-/** The order of keys has no meaning, and the partition `pendant` was called `constrained` before planner 9. */
+/** The order of keys has no meaning. */
 function canonical(_key, value) {
   if (value === null || typeof value !== 'object' || Array.isArray(value)) return value;
-  const entries = Object.entries(value).map(([key, field]) => [key === 'constrained' ? 'pendant' : key, field]);
-  return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 function hashOf(value) {
@@ -17,7 +23,7 @@ function hashOf(value) {
 }
 
 /** The digest covers what no announced plan shows: an early end, twins, and the steps of `phases`. */
-async function hashOfSeeds({ fuzzSeed, inMacrotask = (call) => call() }, scenario, seeds) {
+async function hashOfSeeds(scenario, seeds) {
   const seen = [];
   for (const seed of seeds) {
     const options = { settings: {}, onRun: (plan) => seen.push(plan) };
@@ -27,30 +33,23 @@ async function hashOfSeeds({ fuzzSeed, inMacrotask = (call) => call() }, scenari
   return hashOf(seen);
 }
 
-async function hashesOfSystem(api, definition, planner, strategies) {
-  const scenario = api.defineScenario(definition);
-  const hashes = { drawn: hashOf(seedsUpTo(50).map((seed) => api.drawSwarm(scenario, seed))) };
-  if (planner < FIRST_WITH_PORTFOLIO) return { ...hashes, seeds: await hashOfSeeds(api, scenario, seedsUpTo(10)) };
+async function hashesOfSystem(definition) {
+  const scenario = defineScenario(definition);
+  const hashes = { drawn: hashOf(seedsUpTo(50).map((seed) => drawSwarm(scenario, seed))) };
 
-  const assignments = seedsUpTo(200).map((seed) => api.strategyOf(scenario, seed));
+  const assignments = seedsUpTo(200).map((seed) => strategyOf(scenario, seed));
   hashes.portfolio = hashOf(assignments.map(({ strategy, turn }) => [strategy.name, turn]));
   const isByzantine = definition.swarm.byzantine !== undefined;
-  for (const name of strategies.filter((strategy) => (strategy === 'twins') === isByzantine)) {
-    const alone = api.defineScenario({ ...definition, swarm: { ...definition.swarm, strategies: name } });
-    hashes[name] = await hashOfSeeds(api, alone, seedsUpTo(3));
+  for (const name of STRATEGY_NAMES.filter((strategy) => (strategy === 'twins') === isByzantine)) {
+    const alone = defineScenario({ ...definition, swarm: { ...definition.swarm, strategies: name } });
+    hashes[name] = await hashOfSeeds(alone, seedsUpTo(3));
   }
   return hashes;
 }
 
-/**
- * Returns a table of hashes, by system and strategy.
- *
- * @param api the exports of a checkout
- * @param adapt makes a system's definition select the planner, unless that is the checkout's default
- */
-export async function planHashes(api, planner, strategies, adapt = (definition) => definition) {
+/** Returns a table of hashes, by system and strategy. */
+export async function planHashes() {
   const table = {};
-  for (const [name, definition] of systemsOf(api, planner))
-    table[name] = await hashesOfSystem(api, adapt(definition), planner, strategies);
+  for (const [name, definition] of systemsOf(API)) table[name] = await hashesOfSystem(definition);
   return table;
 }

@@ -1,4 +1,4 @@
-// Small correct systems of the shapes that the planner tells apart. Their plans are pinned, so never edit one: add another.
+// Small correct systems of the shapes that the planner tells apart. Their plans are pinned.
 // They use only the API that is passed in, because each release's own checkout records its hashes.
 
 const TICK = 100_000;
@@ -46,46 +46,35 @@ const programs = (definition, nodes) => (api) => ({
 
 const ALWAYS_HOLDS = { name: 'Final', says: 'It holds.', memory: () => null, afterStep: () => null, atEnd: () => null };
 
-/** Each system has the first planner whose release accepts it. */
 const SYSTEMS = {
-  'counted nodes': [1, handlers({ nodes: 5 })],
-  'named nodes': [1, handlers({ nodes: ['master', 'r1', 'r2', 'r3'] })],
-  'selected nodes': [9, handlers({ nodes: [...'abcde'], swarm: { permanent: [...'abcde'] } })],
-  'own faults': [
-    2,
-    handlers({
-      nodes: 5,
-      faults: [
-        { do: 'stop', whom: 'n5', at: '10ms' },
-        { do: 'start', whom: 'n5', at: '20ms' },
-        { do: 'pause', whom: 'n4', at: '30ms', for: '10ms' },
-      ],
-      swarm: { permanent: true },
-    }),
-  ],
-  'a script': [1, handlers({ nodes: 1, script: [PING] })],
-  'a final check': [
-    1,
-    (api) => ({ protocol: beats(api, { invariants: [ALWAYS_HOLDS] }), nodes: 3, progress: undefined }),
-  ],
-  'Byzantine nodes': [4, handlers({ nodes: 4, swarm: { byzantine: 1 } })],
-  parts: [
-    2,
-    (api) => ({
-      parts: { edge: { protocol: proxy(api), uses: { next: 'db' } }, db: { protocol: beats(api), nodes: 3 } },
-      clients: CLIENTS,
-    }),
-  ],
-  programs: [
-    2,
-    programs({ programs: { 'web*': 'programs/replica.cjs', db: 'programs/store.cjs' } }, ['web1', 'web2', 'db']),
-  ],
-  'a library': [6, programs({ programs: 'programs/library.cjs', library: true }, 3)],
+  'counted nodes': handlers({ nodes: 5 }),
+  'named nodes': handlers({ nodes: ['master', 'r1', 'r2', 'r3'] }),
+  'selected nodes': handlers({ nodes: [...'abcde'], swarm: { permanent: [...'abcde'] } }),
+  'own faults': handlers({
+    nodes: 5,
+    faults: [
+      { do: 'stop', whom: 'n5', at: '10ms' },
+      { do: 'start', whom: 'n5', at: '20ms' },
+      { do: 'pause', whom: 'n4', at: '30ms', for: '10ms' },
+    ],
+    swarm: { permanent: true },
+  }),
+  'a script': handlers({ nodes: 1, script: [PING] }),
+  'a final check': (api) => ({ protocol: beats(api, { invariants: [ALWAYS_HOLDS] }), nodes: 3, progress: undefined }),
+  'Byzantine nodes': handlers({ nodes: 4, swarm: { byzantine: 1 } }),
+  parts: (api) => ({
+    parts: { edge: { protocol: proxy(api), uses: { next: 'db' } }, db: { protocol: beats(api), nodes: 3 } },
+    clients: CLIENTS,
+  }),
+  programs: programs({ programs: { 'web*': 'programs/replica.cjs', db: 'programs/store.cjs' } }, [
+    'web1',
+    'web2',
+    'db',
+  ]),
+  'a library': programs({ programs: 'programs/library.cjs', library: true }, 3),
 };
 
-/** Returns the name and the definition of each system that a planner's release accepts. */
-export function systemsOf(api, planner) {
-  return Object.entries(SYSTEMS)
-    .filter(([, [since]]) => since <= planner)
-    .map(([name, [, define]]) => [name, { ...BASE, ...define(api) }]);
+/** Returns the name and the definition of each system. */
+export function systemsOf(api) {
+  return Object.entries(SYSTEMS).map(([name, define]) => [name, { ...BASE, ...define(api) }]);
 }

@@ -86,18 +86,10 @@ it('a slow sync is only timing, so it needs no claim to violate safety', () => {
   expect(firstReport(journalScenario(), 'confirms-retry-early')).toMatchObject({ property: 'linearizable' });
 });
 
-it('the default portfolio includes the trials, and planner 9 does not', () => {
+it('the default portfolio includes the trials', () => {
   const reportOf = (swarm) =>
     firstReport(journalScenario({ ...swarm, strategies: undefined }), 'keeps-torn-record', 600);
   expect(reportOf({}).warnings[0].cause).toBe('unclaimed tornWrites');
-  expect(reportOf({ planner: 9 })).toBeUndefined();
-});
-
-it('planner 10 fails no sync, and its result assumes that', () => {
-  const outcomes = [...outcomesOf(journalScenario({ planner: 10 }), 'retries-failed-sync', 40)];
-  expect(outcomes.filter(({ warnings }) => warnings)).toEqual([]);
-  expect(assumedBy(outcomes)).toContain('failedSyncs');
-  expect(() => journalScenario({ planner: 10, tolerates: { failedSyncs: true } })).toThrow('requires planner 11');
 });
 
 it('listing the fault fsync claims it', () => {
@@ -152,7 +144,6 @@ describe('the stance on a crash', () => {
 });
 
 it.each([
-  [{ tolerates: { tornWrites: true }, planner: 9 }, 'requires planner 10 or later, got planner 9'],
   [{ tolerates: { tornWrites: true, lostWrites: false } }, 'lostWrites must not be false'],
   [{ tolerates: { tornWrites: false }, powerCutsAfter: ['dropped-record'] }, 'which swarm.tolerates denies'],
   [{ wipes: 'n2' }, 'n2'],

@@ -70,13 +70,12 @@ describe('the strategy overtake', () => {
     expect(failures(scenario, 3)).toEqual([]);
   });
 
-  it('has no seeds in planner 4, or if messages may not be late', () => {
+  it('has no seeds if messages may not be late', () => {
     const hasSeeds = (settings: Record<string, string>): boolean => {
       const scenario = withSettings(scenarioNamed('raft/generic') as Scenario, settings);
       return seeds(60).some((seed) => strategyOf(scenario, seed).strategy.name === 'overtake');
     };
-    expect(hasSeeds({ 'swarm.planner': '5' })).toBe(true);
-    expect(hasSeeds({ 'swarm.planner': '4' })).toBe(false);
-    expect(hasSeeds({ 'swarm.planner': '5', 'swarm.late': 'false' })).toBe(false);
+    expect(hasSeeds({})).toBe(true);
+    expect(hasSeeds({ 'swarm.late': 'false' })).toBe(false);
   });
 });

@@ -79,11 +79,6 @@ describe('the walk', () => {
     expect(digests({ endings: ['heal', 'idle', 'crash'] })).toEqual(digests({}));
   });
 
-  it('does not claim to have checked progress with planner 7', () => {
-    const { checks } = fuzzSeed(detector({ strategies: 'walk', planner: 7 }), '1', { settings: {} });
-    expect(checks.map(({ check }) => check)).not.toContain('progress');
-  });
-
   it('lists a walk that ran out of events as not checked', () => {
     const scenario = { ...detector({ strategies: 'walk' }), budget: { events: 100 } };
     const { checks } = fuzzSeed(scenario, '1', { settings: {} });
@@ -92,26 +87,19 @@ describe('the walk', () => {
     );
   });
 
-  it('repeats or omits a rare request in some walks, but not with planner 7', () => {
-    const weights = (planner) => {
-      const check = { consistency: 'linearizable', model: 'register', leaveOut: ['resign'], requireInput: false };
-      const scenario = detector({ strategies: 'walk', planner });
-      const operations = [{ request: 'read', weight: 9 }, { request: 'resign' }];
-      const plans = plansOf({ ...scenario, check, clients: { ...scenario.clients, operations } }, 6);
-      return new Set(plans.map(({ clients }) => clients?.opening?.weights?.resign));
-    };
-    expect(weights(8)).toEqual(new Set([0, 18, undefined]));
-    expect(weights(7)).toEqual(new Set([undefined]));
+  it('repeats or omits a rare request in some walks', () => {
+    const check = { consistency: 'linearizable', model: 'register', leaveOut: ['resign'], requireInput: false };
+    const scenario = detector({ strategies: 'walk' });
+    const operations = [{ request: 'read', weight: 9 }, { request: 'resign' }];
+    const plans = plansOf({ ...scenario, check, clients: { ...scenario.clients, operations } }, 6);
+    expect(new Set(plans.map(({ clients }) => clients?.opening?.weights?.resign))).toEqual(new Set([0, 18, undefined]));
   });
 
-  it('mostly reads in some walks, but not with planner 7', () => {
-    const weights = (planner) => {
-      const scenario = detector({ strategies: 'walk', planner });
-      const clients = { ...scenario.clients, operations: [{ request: 'read' }, { request: 'resign', weight: 2 }] };
-      return new Set(plansOf({ ...scenario, clients }, 6).map((plan) => plan.clients?.opening?.weights?.read));
-    };
-    expect(weights(8)).toEqual(new Set([6, undefined]));
-    expect(weights(7)).toEqual(new Set([undefined]));
+  it('mostly reads in some walks', () => {
+    const scenario = detector({ strategies: 'walk' });
+    const clients = { ...scenario.clients, operations: [{ request: 'read' }, { request: 'resign', weight: 2 }] };
+    const weights = plansOf({ ...scenario, clients }, 6).map((plan) => plan.clients?.opening?.weights?.read);
+    expect(new Set(weights)).toEqual(new Set([6, undefined]));
   });
 
   it.each([
@@ -122,12 +110,9 @@ describe('the walk', () => {
     expect(mostlyReads({ clients: { operations } })).toEqual(weights);
   });
 
-  it('loses one type of message on all links in some walks, but not with planner 7', () => {
+  it('loses one type of message on all links in some walks', () => {
     const isWithheld = ({ types, from, rule }) => types?.[0] === 'Beat' && from === undefined && rule.loss === 1;
-    const withholds = (planner) =>
-      plansOf(detector({ strategies: 'walk', planner }), 6).some(({ faults }) => faults.some(isWithheld));
-    expect(withholds(8)).toBe(true);
-    expect(withholds(7)).toBe(false);
+    expect(plansOf(detector({ strategies: 'walk' }), 6).some(({ faults }) => faults.some(isWithheld))).toBe(true);
   });
 
   it('keeps a rare write in every walk', () => {
@@ -220,16 +205,9 @@ describe('the fault model', () => {
     expect(plans.some(standing(({ how }) => how === 'slow'))).toBe(true);
   });
 
-  it('puts a denial of lost writes into the plans of programs only if the runtime does not read it', () => {
+  it('leaves a denial of lost writes to the runtime of programs', () => {
     const diskOf = (swarm) => withConditions(scenarioOf({ 'main.js': '' }, { swarm }), '1', {}).disk;
-    expect(diskOf({ disk: false, planner: 10 })).toEqual({ loseUnsynced: false });
     expect(diskOf({ disk: false })).toBeUndefined();
     expect(diskOf({})).toBeUndefined();
-  });
-
-  it('gives chaos no condition under planner 6', () => {
-    expect(missing(CONDITIONS, plansOf(detector({ strategies: 'chaos', planner: 6 }), 10))).toEqual(
-      Object.keys(CONDITIONS),
-    );
   });
 });

@@ -60,8 +60,7 @@ function overload() {
   return defineScenario({ name: 'overload', summary: 'A test.', protocol, nodes: 3, until: '3s', clients, swarm: {} });
 }
 
-const walking = (scenario, planner = 11) =>
-  withSettings(scenario, { 'swarm.strategies': 'walk', 'swarm.planner': String(planner) });
+const walking = (scenario) => withSettings(scenario, { 'swarm.strategies': 'walk' });
 
 function failuresOf(scenario, seeds: number, bug?: string) {
   const outcomes = Array.from({ length: seeds }, (_, i) => fuzzSeed(scenario, `${i + 1}`, { settings: {}, bug }));
@@ -106,7 +105,4 @@ describe('a late rare message', () => {
     const cut = faults.find((fault) => fault.do === 'partition' && fault.when.delivered !== undefined);
     expect(cut).toMatchObject({ shape: { groups: ['peer', { not: 'peer' }] }, when: { delivered: 'Help' } });
   });
-
-  it('is not in the plans of planner 10', () =>
-    expect(plansOf(walking(overload(), 10), 40).filter(isWatchful)).toEqual([]));
 });

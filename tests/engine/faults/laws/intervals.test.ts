@@ -102,10 +102,6 @@ describe('adjacent outages', () => {
   it('of different nodes never cost a majority, so none is skipped', () => {
     expect(startsOf([{ ...outages, target: { random: 1 } }], { survivable: true })).toEqual([300, 400, 500, 600]);
   });
-
-  it('merge in runtime version 9, whose stored runs keep their course', () => {
-    expect(startsOf([{ ...outages, target: 'n1' }], { runtimeVersion: 9 })).toEqual([300, 500]);
-  });
 });
 
 describe('the end of a start', () => {
@@ -117,19 +113,12 @@ describe('the end of a start', () => {
     expect(runsAfterwards()).toBe(true);
     expect(runsAfterwards({ standby: ['n1'] })).toBe(false);
   });
-
-  it('also stops a node that was already running in runtime version 9', () => {
-    expect(runsAfterwards({ runtimeVersion: 9 })).toBe(false);
-  });
 });
 
-it('the law notices the faults of runtime version 9', () => {
-  const plan = [
-    { do: 'crash', target: 'n1', at: ms(200), for: ms(400) },
-    { do: 'crash', target: 'n1', at: ms(400) },
-  ];
-  const found = mismatches(plan, observe(CLUSTER, plan, { runtimeVersion: 9 }), N1);
-  expect(found).toContain('at 700 ms, runs is true and not false');
+it('the law notices a node that runs although a fault keeps it down', () => {
+  const outage = { do: 'crash', target: 'n1', at: ms(200), for: ms(400) };
+  const plan = [outage, { do: 'crash', target: 'n1', at: ms(400) }];
+  expect(mismatches(plan, observe(CLUSTER, [outage]), N1)).toContain('at 700 ms, runs is true and not false');
 });
 
 it('a person who restarts a node also ends a pause that its crash has hidden', () => {

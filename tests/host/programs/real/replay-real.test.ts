@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { RUNTIME_VERSION } from '../../../../harness/stored/runtime-version.js';
 import type { TraceEvent } from '../../../../engine/index.js';
 import { realShape } from '../../../../analysis/report/json/real-report.js';
 import { ended, Workplace } from '../../cli/workplace.js';
@@ -22,7 +23,7 @@ function writeRepro(sources: Record<string, string | object>, fields: object = {
   const scenario = { name: 'test', summary: 'A test.', nodes: Object.keys(sources), until: '200ms', clocks: true };
   place.write('test.yaml', JSON.stringify({ ...scenario, programs: Object.fromEntries(programs), ...fields }));
   const repro = { format: 'splitbrain-repro', version: 1, scenario: 'test', file: 'test.yaml', seed: '1', property };
-  place.write('repro.json', JSON.stringify({ ...repro, runtimeVersion: 2, others: 'default' }));
+  place.write('repro.json', JSON.stringify({ ...repro, runtimeVersion: RUNTIME_VERSION, others: 'default' }));
 }
 
 async function replayReal(...flags: string[]) {

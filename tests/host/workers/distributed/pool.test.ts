@@ -88,7 +88,7 @@ describe.skipIf(LACKS_REDIS)('a pool with a worker in this process', () => {
 
   it('gives plans that depend on the code the same results as one thread, shards and a resumed campaign', async () => {
     const onTimer = 'if (node.random.integer("luck", 1, 20) === 1) throw new Error("bad luck");';
-    const toy = place.write('observed.ts', toyScenario({ onTimer, world: 'swarm: { planner: 8 }' }));
+    const toy = place.write('observed.ts', toyScenario({ onTimer, world: 'swarm: {}' }));
     // These seeds are the portfolio's first round.
     const options = { seed: '21', runs: 16, keepGoing: true, shrink: false, executor: local };
     const [remote, expected] = await onBoth((executor) => campaign(toy, { ...options, executor }));

@@ -103,12 +103,11 @@ test('mkdir creates a folder on the simulated disk, also for a child process', a
   expect(printed(again)).toEqual(['|exists', '|end']);
 });
 
-test('a stored repro keeps the former rules', async () => {
+test('a line exports nothing, expands patterns and has utilities', async () => {
   const child = `require('child_process').spawnSync('mkdir a', { shell: true }).status`;
   const line = `A=1; tool *.cjs; node -p "${child}"`;
   const setup = { define: { base: scenarioFile(), programs: line } };
   expect(printed(await runPrograms({}, setup))).toEqual(['|set.cjs', '0']);
-  expect(printed(await runPrograms({}, setup, { runtimeVersion: 4 }))).toEqual(['1|*.cjs', '127']);
 });
 
 test('any line is accepted or rejected with a reason', () => {

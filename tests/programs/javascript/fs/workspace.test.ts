@@ -24,12 +24,12 @@ const FILES = {
 };
 const IN_PLACE = ['/data/store/api', 'root sibling own', 'ENOENT ENOENT', 'new true'];
 
-async function runIn(files: object, programs: string, env = {}, runtimeVersion: 4 | 5 = 5, place = '') {
+async function runIn(files: object, programs: string, env = {}, place = '') {
   const entries = Object.entries({ ...FILES, ...files }).map(([name, text]) => [place + name, text]);
   const base = join(folderWith(Object.fromEntries(entries) as typeof FILES), place, 'store/api/scenario.js');
   const protocol = definePrograms({ base, programs, env });
   const scenario = defineScenario({ name: 'test', summary: 'A test.', nodes: 1, until: '1s', protocol });
-  const run = await inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events', runtimeVersion }));
+  const run = await inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events' }));
   return { lines: printed(run).filter((line) => !line.startsWith('note:')), digest: run.result.digest };
 }
 
@@ -44,13 +44,12 @@ it.each([
 });
 
 it('has one digest wherever the workspace is', async () => {
-  expect(await runIn(NPM, 'npm start', {}, 5, 'somewhere/deeper/')).toEqual(await runIn(NPM, 'npm start'));
+  expect(await runIn(NPM, 'npm start', {}, 'somewhere/deeper/')).toEqual(await runIn(NPM, 'npm start'));
 });
 
-it('shows only the package in an undeclared workspace, and in version 4', async () => {
+it('shows only the package in an undeclared workspace', async () => {
   const alone = ['/data', 'ENOENT ENOENT own', 'ENOENT ENOENT', 'ENOENT false'];
   expect((await runIn({ 'package.json': '{}' }, './main.js')).lines).toEqual(alone);
-  expect((await runIn(NPM, './main.js', {}, 4)).lines).toEqual(alone);
 });
 
 it('refuses a workspace that is not above the package', async () => {
@@ -60,18 +59,14 @@ it('refuses a workspace that is not above the package', async () => {
 });
 
 it.each([
-  ['tsx main.mjs', 5, 'found'],
-  ['node --import tsx main.mjs', 5, 'found'],
-  ['node main.mjs', 5, 'ERR_MODULE_NOT_FOUND'],
-  ['tsx main.mjs', 4, 'ERR_MODULE_NOT_FOUND'],
-] as const)(
-  'with "%s" in version %i, JavaScript that imports x.js for x.ts gets: %s',
-  async (programs, version, text) => {
-    const files = {
-      'package.json': '{}',
-      'main.mjs': "console.log(await import('./settings.js').then(({ text }) => text, ({ code }) => code));",
-      'settings.ts': "export const text: string = 'found';",
-    };
-    expect(printed(await runPrograms(files, { define: { programs } }, { runtimeVersion: version }))).toEqual([text]);
-  },
-);
+  ['tsx main.mjs', 'found'],
+  ['node --import tsx main.mjs', 'found'],
+  ['node main.mjs', 'ERR_MODULE_NOT_FOUND'],
+] as const)('with "%s" , JavaScript that imports x.js for x.ts gets: %s', async (programs, text) => {
+  const files = {
+    'package.json': '{}',
+    'main.mjs': "console.log(await import('./settings.js').then(({ text }) => text, ({ code }) => code));",
+    'settings.ts': "export const text: string = 'found';",
+  };
+  expect(printed(await runPrograms(files, { define: { programs } }))).toEqual([text]);
+});

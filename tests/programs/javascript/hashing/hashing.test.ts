@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { cachedHash } from '../../../../programs/javascript/hashing/hash-cache.js';
 import { hashActivity } from '../../../../base/node/tool-activity.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
-import { lacksPackages, PACKAGES } from '../../test-packages.js';
+import { lacksPackages } from '../../test-packages.js';
 
 function watchHashes() {
   const computed = vi.fn<() => void>();
@@ -48,15 +48,6 @@ describe.skipIf(lacksPackages)('password hashes', () => {
   test('leave other random bytes to the seed', async () => {
     const program = `// scrypt needs a salt.\nconsole.log(require('crypto').randomBytes(16).join());`;
     expect(printed(await runPrograms(program, {}, { seed: '2' }))).not.toEqual(printed(await runPrograms(program)));
-  });
-
-  test('of bcryptjs keep their salts and their order of callbacks in a stored repro', async () => {
-    const text = readFileSync(`${PACKAGES}/bcryptjs/umd/index.js`, 'utf8');
-    const main = `require('./copy').hash('a', 5, console.log, console.log);
-      (function poll(n) { console.log(n); if (n > 0) setImmediate(poll, n - 1); })(6);`;
-    const run = async (copy: string) =>
-      printed(await runPrograms({ 'main.js': main, 'copy.js': copy }, {}, { runtimeVersion: 3 }));
-    expect(await run(text)).toEqual(await run(text.replace('Illegal number of rounds', 'Unrecognized')));
   });
 });
 

@@ -37,11 +37,6 @@ test('what a restarted node sends as it starts waits for its connection', async 
   expect(printed(await runPrograms(GREET, { ...PAIR, faults: [RESTART_N1] }), 'n2')).toEqual(['hello', 'hello']);
 });
 
-test('a stored run of runtime version 6 still loses that message', async () => {
-  const run = await runPrograms(GREET, { ...PAIR, faults: [RESTART_N1] }, { runtimeVersion: 6 });
-  expect(printed(run, 'n2')).toEqual(['hello']);
-});
-
 test('the trace shows the loss of a waiting message if the attempt to connect fails', async () => {
   const run = await runPrograms(GREET, { ...PAIR, faults: [RESTART_N1, { do: 'crash', target: 'n2', at: '601ms' }] });
   expect(Array.from(run.result.trace.events(['drop']), ({ why }) => why)).toEqual(['not connected']);

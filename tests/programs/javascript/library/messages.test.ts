@@ -93,10 +93,7 @@ test.each(['return', 'throw'])('clients follow a redirect by %s, even from a nam
   expect(labelsOf(run)).toEqual(['request:ping', 'reply:redirect', 'request:ping', 'reply:ok']);
 });
 
-test.each([
-  [5, 'data'],
-  [6, 'ask'],
-] as const)('in runtime version %i, a datagram with a nested type is labelled %s', async (runtimeVersion, label) => {
+test('a datagram is labelled with a nested type', async () => {
   const main = `require('node:dgram').createSocket('udp4').send('{"from":1,"message":{"type":"ask"}}', 7, 'n2');`;
-  expect(labelsOf(await runPrograms(main, { nodes: 2, runtimeVersion }))).toEqual([label]);
+  expect(labelsOf(await runPrograms(main, { nodes: 2 }))).toEqual(['ask']);
 });

@@ -54,7 +54,7 @@ test('a program gets exact integer powers, and the conversions and errors of the
   expect(printed(run)).toEqual(['0 8 8 NaN 0 2,3', 'TypeError', 'TypeError']);
 });
 
-test('a context of node:vm computes as its program does, and stored runs as their Node does', async () => {
+test('a context of node:vm computes as its program does', async () => {
   const program = `const powers = () => Array.from({ length: 300 }, (_, n) => [1.3 ** n, Math.sinh(n / 7)]).join();
     console.log(powers());
     console.log(require('node:vm').runInNewContext('(' + powers + ')()'));`;
@@ -62,7 +62,6 @@ test('a context of node:vm computes as its program does, and stored runs as thei
   const [own, inContext] = printed(await runPrograms(program));
   expect(inContext).toBe(own);
   expect(own).not.toBe(native);
-  expect(printed(await runPrograms(program, { runtimeVersion: 5 }))).toEqual([native, native]);
 });
 
 test('a run has its own power operator, even if another copy of the runtime has replaced it', async () => {

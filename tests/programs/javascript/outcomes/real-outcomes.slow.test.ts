@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { RuntimeVersion } from '../../../../engine/programs/runtime-version.js';
 import { defineScenario, runScenario } from '../../../../harness/index.js';
 import { definePrograms, inMacrotask } from '../../../../host/api/runtime.js';
 import { folderWith, printed } from '../../programs.js';
@@ -55,12 +54,7 @@ function realOutcomes(pairs: readonly Pair[], trials: number): string[][] {
 }
 
 /** Returns those of the outcomes that no seed gives. */
-function neverSimulated(
-  pair: Pair,
-  outcomes: readonly string[],
-  seedsMax = SEEDS_MAX,
-  runtimeVersion?: RuntimeVersion,
-) {
+function neverSimulated(pair: Pair, outcomes: readonly string[], seedsMax = SEEDS_MAX) {
   const env = { FOLDER: '/tmp', JOB: JSON.stringify({ pairs: [pair], trials: TRIALS_PER_SEED }) };
   const protocol = definePrograms({ base: PROGRAM, programs: PROGRAM, env });
   const scenario = defineScenario({ name: 'pair', summary: 'A pair.', nodes: 1, until: '10s', protocol });
@@ -70,7 +64,6 @@ function neverSimulated(
       const run = runScenario(scenario, {
         seed: String(seed),
         trace: 'events',
-        ...(runtimeVersion && { runtimeVersion }),
       });
       const [simulated] = JSON.parse(printed(run).at(-1)!) as [string[]];
       for (const outcome of simulated) missing.delete(outcome);

@@ -159,9 +159,8 @@ describe('concurrent requests', () => {
       expect(await findingOf(request, code)).toBe(`${kind} in ${request} + ${request}`),
     );
 
-    it('stay a wrong reply in stored repros, and where that is accepted', async () => {
+    it('stay a wrong reply where that is accepted', async () => {
       const name = 'wrong reply in add + add';
-      expect(await findingOf('add', deleting(), {}, { runtimeVersion: 4 })).toBe(name);
       expect(await findingOf('add', deleting(), { accept: [name] })).toBeNull();
     });
   });
@@ -193,8 +192,6 @@ describe('concurrent requests', () => {
   it('compete for the last place below a limit', async () => {
     const scenario = service(server('if (get("n") >= 7) throw 410; await sleep(); set("n", get("n") + 1);'));
     expect(await search(scenario, 2, 2)).toBe('corrupted state in add + add');
-    // Planner 5 first finishes a round of three pairs and two bursts.
-    expect(await search({ ...scenario, runtimeVersion: 5 }, 6, 6)).toBe('corrupted state in add + add');
   });
 
   it('near a limit wait for at most 24 other pairs', async () => {
@@ -233,7 +230,6 @@ const n = get("n"); await sleep(20); set("n", n + 1);`;
     const more = { strict: true, faults: [{ do: 'pause', target: 'bank', at: '1h', for: '1s' }] };
     const scenario = service(server(add), {}, more);
     expect(await search(scenario, 1, 1)).toBe('corrupted state in add + add');
-    expect(await search({ ...scenario, runtimeVersion: 5 }, 1, 1)).toBe('error in add + add');
   });
 
   it('are undecided if nothing can be compared', async () => {
@@ -314,10 +310,9 @@ describe('requests after a recovery', () => {
       'a client that never reconnects',
       'if (memory) throw 500; await charge().catch(() => { memory = 1; throw 500; });',
     ],
-  ])('find %s, unlike planner 4', async (_, add) => {
+  ])('find %s', async (_, add) => {
     const scenario = faulty(server(add), 'link');
     expect(await firstFinding(scenario)).toBe('no recovery in add');
-    expect(await search(withSettings(scenario, { 'swarm.planner': '4' }), 2, 2)).not.toBe('no recovery in add');
   });
 
   it('find a counter in memory that a failure leaves too high', async () => {

@@ -44,7 +44,6 @@ const STATUS = { badConnection: 2, failedScript: 3 };
 
 /** Returns the client programs of PostgreSQL, for a shell script. Whatever host they name, they reach the node's server. */
 export function clientTools(context: InitContext): Record<string, Command> {
-  const { isExact } = context;
   const connected = (
     call: Invocation,
     given: Arguments,
@@ -60,7 +59,7 @@ export function clientTools(context: InitContext): Record<string, Command> {
       throw error;
     } finally {
       psql.close();
-      if (call.isOutputRead) call.print(outputOf(psql, call, given, isExact));
+      if (call.isOutputRead) call.print(outputOf(psql, call, given));
     }
     return status;
   };
@@ -75,17 +74,17 @@ export function clientTools(context: InitContext): Record<string, Command> {
     psql(call) {
       const given = parse('psql', call);
       const target = given.operands[0] ?? call.scope.environment()['PGDATABASE'];
-      return connected(call, given, target, (psql) => runPsql(psql, call, given, isExact));
+      return connected(call, given, target, (psql) => runPsql(psql, call, given));
     },
     pg_restore(call) {
       const given = parse('pg_restore', call);
       const [file] = given.operands;
-      const skips = Object.entries(RESTORE_SKIPS).filter(([name]) => isExact && given.has(name));
+      const skips = Object.entries(RESTORE_SKIPS).filter(([name]) => given.has(name));
       return connected(call, given, undefined, (psql) => {
         if (skips.length > 0) psql.skipped = new RegExp(skips.map(([, statements]) => statements).join('|'));
-        if (isExact && call.frame.handlesFailure === true && !given.has('exit-on-error', 'single-transaction'))
+        if (call.frame.handlesFailure === true && !given.has('exit-on-error', 'single-transaction'))
           psql.variables.set('ON_ERROR_STOP', 'off');
-        const isAtomic = isExact && given.has('single-transaction');
+        const isAtomic = given.has('single-transaction');
         if (isAtomic) psql.send(sql(call, 'begin'));
         psql.run(file === undefined ? call.readInput() : call.files.read(file));
         if (isAtomic) psql.send(sql(call, 'commit'));
@@ -115,10 +114,8 @@ function connect(
 ): Psql {
   const env = call.scope.environment();
   // The scenario's own variables of libpq are meant for its programs.
-  const ownValue = (name: string): string | undefined =>
-    context.isExact && env[name] !== context.env[name] ? env[name] : undefined;
-  const positional =
-    call.name === 'psql' && context.isExact ? operands[option('dbname') === undefined ? 1 : 0] : undefined;
+  const ownValue = (name: string): string | undefined => (env[name] !== context.env[name] ? env[name] : undefined);
+  const positional = call.name === 'psql' ? operands[option('dbname') === undefined ? 1 : 0] : undefined;
   const user = option('username') || option('user') || positional || ownValue('PGUSER') || undefined;
   const options = ownValue('PGOPTIONS')?.trim() ?? '';
   if (options.replace(SETTING_OPTION, '') !== '') throw new Unsupported(`PGOPTIONS="${options}"`);
@@ -137,10 +134,10 @@ function connect(
 }
 
 /** Returns the exit status, unless a statement fails and stops psql. */
-function runPsql(psql: Psql, call: Invocation, { options, has }: Arguments, isExact: boolean): number {
+function runPsql(psql: Psql, call: Invocation, { options, has }: Arguments): number {
   const { variables } = psql;
   // An error that the script does not expect ends init. Otherwise psql continues after it, as the real one does.
-  const isErrorExpected = isExact && call.frame.handlesFailure === true;
+  const isErrorExpected = call.frame.handlesFailure === true;
   if (isErrorExpected) variables.set('ON_ERROR_STOP', 'off');
   for (const [, assignment] of options.filter(([key]) => key === 'set' || key === 'variable')) {
     const [name, ...value] = assignment.split('=');
@@ -185,10 +182,8 @@ function isFailure(printed: Psql['printed'][number]): boolean {
   return typeof printed !== 'string' && printed.error !== undefined;
 }
 
-/** A stored repro sees the rows as with `-At`, whatever the flags are. */
-function outputOf({ printed, variables }: Psql, call: Invocation, { has }: Arguments, isExact: boolean): string {
+function outputOf({ printed, variables }: Psql, call: Invocation, { has }: Arguments): string {
   const results = printed.filter((one) => typeof one !== 'string');
-  if (!isExact) return results.flatMap(({ rows }) => rows.map((row) => `${row.join('|')}\n`)).join('');
   const command = printed.find((one) => typeof one === 'string');
   const option = PRINTING_OPTIONS.find((name) => has(name)) ?? ['ECHO', 'QUIET'].find((name) => variables.has(name));
   if (command !== undefined || option !== undefined)

@@ -48,8 +48,6 @@ export interface InitContext {
   /** The folder of the scenario. */
   readonly base: string;
   readonly env: Readonly<Record<string, string>>;
-  /** False in a stored repro from before the rule `exactShell`. */
-  readonly isExact: boolean;
   /** Returns the seed of the random functions in the next session. */
   readonly nextSeed: () => number;
 }

@@ -77,7 +77,7 @@ export function runFiles(
       const nextSeed = (): number => 1 / (step + i + 1 + SEED_STEP * sessions++);
       const { declared, user } = options;
       const env = {
-        ...(options.isExact && IMAGE_VARIABLES),
+        ...IMAGE_VARIABLES,
         POSTGRES_DB: mainDatabase(cluster.databases(), declared),
         POSTGRES_USER: user,
         // The scenario's PGDATABASE is meant for its programs.

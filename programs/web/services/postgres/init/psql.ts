@@ -88,14 +88,14 @@ export class Psql {
   }
 
   send(query: SourceText, copyData?: () => string): QueryResult {
-    const { session, variables, context } = this;
+    const { session, variables } = this;
     const isOn = (name: string, fallback: string): boolean => isTrue(variables.get(name) || fallback, query);
-    const startsTransaction = context.isExact && !isOn('AUTOCOMMIT', 'on') && !OUTSIDE_TRANSACTION.test(query.text);
+    const startsTransaction = !isOn('AUTOCOMMIT', 'on') && !OUTSIDE_TRANSACTION.test(query.text);
     if (startsTransaction && !session.isInTransaction) session.run({ ...query, text: 'begin' });
     const result = session.run(this.skipped?.test(query.text) ? { ...query, text: '' } : query, this.isDump, copyData);
     const { error } = result;
     if (error !== undefined && isOn('ON_ERROR_STOP', 'on')) throw queryError(query, error);
-    const wouldRollBack = context.isExact && /^(on|true|1)$/i.test(variables.get('ON_ERROR_ROLLBACK') ?? '');
+    const wouldRollBack = /^(on|true|1)$/i.test(variables.get('ON_ERROR_ROLLBACK') ?? '');
     if (error !== undefined && session.isInTransaction && wouldRollBack)
       throw scriptError(query, `ON_ERROR_ROLLBACK is not supported, and a statement has failed: ${error['M']}`);
     this.variables.set('ERROR', String(error !== undefined)).set('SQLSTATE', error?.['C'] ?? '00000');
@@ -186,7 +186,7 @@ export class Psql {
     const result = this.send(query, () => scanner.takeCopyData());
     const { rows, columns } = result;
     const [executesRows, setsVariables] = [name.startsWith('gexec'), name.startsWith('gset')];
-    if (!(executesRows || setsVariables) || !this.context.isExact) this.printed.push(result);
+    if (!executesRows && !setsVariables) this.printed.push(result);
     if (executesRows) for (const text of rows.flat()) this.printed.push(this.send({ ...query, text: text ?? '' }));
     if (!setsVariables) return;
     if (rows.length !== 1) throw scriptError(command, `\\gset expected one row, got ${rows.length}`);
@@ -203,7 +203,7 @@ export class Psql {
     // Finds `my shop` in `dbname='my shop' user=app`, and removes quotes and backslashes.
     const field = (key: string): string | undefined =>
       new RegExp(`\\b${key}=('(?:\\\\.|[^'\\\\])*'|\\S+)`).exec(target ?? '')?.[1]!.replace(/\\(.)|'/g, '$1');
-    if (this.context.isExact && OPTIONS_PARAMETER.test(target ?? ''))
+    if (OPTIONS_PARAMETER.test(target ?? ''))
       throw scriptError(at, 'the parameter options of a connection is not supported', 'use PGOPTIONS, or SET');
     const database = url?.[2] ?? (target?.includes('=') ? field('dbname') : target);
     this.session = new InitSession(this.context, database || undefined, url?.[1] ?? field('user') ?? user, at);

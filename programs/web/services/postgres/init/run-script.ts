@@ -4,7 +4,6 @@ import { cat } from '../../../../shell/commands/files.js';
 import type { Command, Invocation } from '../../../../shell/commands/invocation.js';
 import type { Dialect } from '../../../../shell/dialect.js';
 import { BASH, SH, UTILITIES } from '../../../../shell/dialects.js';
-import { FORMER_SCRIPT } from '../../../../shell/former-dialects.js';
 import { Scope } from '../../../../shell/scope.js';
 import { Shell } from '../../../../shell/shell.js';
 import type { SourceText } from '../../../../shell/source.js';
@@ -36,7 +35,7 @@ const CONTAINER_COMMANDS: Readonly<Record<string, Command>> = {
       : call.print('/var/run/postgresql:5432 - accepting connections\n'),
 };
 
-type SqlFileContext = Pick<InitContext, 'base' | 'env' | 'isExact'>;
+type SqlFileContext = Pick<InitContext, 'base' | 'env'>;
 
 /** An init script, or a command of psql's `\!` or backquotes. */
 export class ScriptRun {
@@ -49,9 +48,9 @@ export class ScriptRun {
     private readonly tools: Readonly<Record<string, Command>> = {},
     dialect: Dialect = BASH,
   ) {
-    const files = new ScriptFiles(script.file, context.base, context.isExact);
+    const files = new ScriptFiles(script.file, context.base);
     this.shell = new Shell({
-      dialect: context.isExact ? dialect : FORMER_SCRIPT,
+      dialect,
       onlyLogs: true,
       filesAt: (scope) => files.at(scope),
       print: (_, text) => (this.lastLogged = text),
@@ -78,7 +77,7 @@ export class ScriptRun {
   /** @throws UsageError if the script fails, which would also stop Docker's entrypoint */
   runToSuccess(): void {
     const status = this.run();
-    if (status !== 0 && this.context.isExact)
+    if (status !== 0)
       throw scriptError(
         this.shell.lastCommand ?? this.script,
         `the script exits with status ${status}`,
@@ -94,7 +93,7 @@ export class ScriptRun {
       return tools[name]!(call.with(name, call.args));
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
-      if (call.frame.handlesFailure === true) return this.context.isExact ? call.fail(error.problem, error.status) : 1;
+      if (call.frame.handlesFailure === true) return call.fail(error.problem, error.status);
       const { unset } = this.shell;
       if (unset.size === 0) throw error;
       throw scriptError(error.at, error.problem, `the scenario's env does not set ${[...unset].join(', ')}`);
@@ -106,5 +105,5 @@ export class ScriptRun {
 export function outputOfCommand(command: SourceText, context: SqlFileContext): string {
   const output: SourceText[] = [];
   new ScriptRun(command, context, {}, SH).run(output);
-  return drain(output, command).text.replace(context.isExact ? /\n$/ : /\n+$/, '');
+  return drain(output, command).text.replace(/\n$/, '');
 }

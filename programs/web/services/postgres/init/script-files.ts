@@ -16,16 +16,14 @@ const ENTRYPOINT_FOLDER = /^(\.?\/)?docker-entrypoint-initdb\.d(?=\/|$)/;
 export class ScriptFiles {
   private readonly created = new Set<string>();
 
-  /** @param isExact false in a stored repro, in which `cd` never fails and earlier folders are still searched */
   constructor(
     private readonly file: string,
     private readonly base: string,
-    private readonly isExact: boolean,
   ) {}
 
   at({ cwd, hasMoved }: Scope): ShellFiles {
     const here = readable(cwd);
-    const folders = hasMoved && this.isExact ? [here] : [here, dirname(this.file), this.base];
+    const folders = hasMoved ? [here] : [here, dirname(this.file), this.base];
     const direct = (path: string): string => resolve(here, this.mapped(path));
     const locate = (path: string): string | undefined => {
       const paths = candidatePaths(
@@ -52,7 +50,6 @@ export class ScriptFiles {
         return void this.created.add(direct(path));
       },
       enter: (path) => {
-        if (!this.isExact) return onWire(direct(path));
         if (kindOf(path) === 'folder') return onWire(locate(path)!);
         if (!isAbsolute(path)) return undefined;
         if (basename(readable(path)) === basename(dirname(this.file))) return onWire(dirname(this.file));

@@ -173,11 +173,9 @@ const CACHED_FUNCTIONS = [
 const CLOCK_TIMESTAMP = `
 create function pg_catalog.clock_timestamp() returns timestamptz language plpgsql as $$
 declare
-  file text := splitbrain_read('splitbrain/clock');
-  micros bigint := split_part(file, ' ', 1);
+  micros bigint := split_part(splitbrain_read('splitbrain/clock'), ' ', 1);
   last bigint[] := ${kept('clock')};
 begin
-  if split_part(file, ' ', 4)::int = 1 then return splitbrain_time(micros); end if;
   last := ${keep('clock', 'array[micros, case when last[1] = micros then last[2] + 1 else micros end]', false)};
   raise info using errcode = '${NOTICE.clock}', message = last[2];
   return splitbrain_time(last[2]);

@@ -29,8 +29,6 @@ const ON_PRIMARY = 'where not pg_is_in_recovery()';
 export interface ClusterOptions {
   /** True if the commits of programs stop at the gate. */
   readonly hasGate?: boolean;
-  /** True if `clock_timestamp()` stands still within a step, as it does up to runtime version 2. */
-  readonly hasFrozenClock?: boolean;
   /** The real server's limit, which includes splitbrain's own connections. */
   readonly maxConnections?: number | undefined;
   /** The default of `synchronous_commit`, for a server that replicates. */
@@ -116,7 +114,7 @@ export class RunningCluster {
 
   /** Makes `clock_timestamp()` return the current virtual time. */
   updateClock(): void {
-    this.clock.write(this.wall(), this.startedAt, this.monitor.pid, Number(this.options.hasFrozenClock ?? false));
+    this.clock.write(this.wall(), this.startedAt, this.monitor.pid);
   }
 
   /** Returns the names of the databases that accept sessions, oldest first and without the templates. */

@@ -76,13 +76,11 @@ export class Member {
 
   /**
    * @param base a position at or shortly before the end of the initial state
-   * @param forgetsAtRestart the runtime rule `standbyRestarts`
    */
   constructor(
     readonly options: MemberOptions,
     readonly peers: Peers,
     private readonly base: RealPosition,
-    readonly forgetsAtRestart: boolean,
   ) {
     this.settings = options.settings;
     this.role = options.settings.primary_conninfo === '' ? 'primary' : 'standby';
@@ -95,7 +93,7 @@ export class Member {
   /** True while a standby that has restarted replays the log on its disk. Only then does it ask for more. */
   get isReadingOwnLog(): boolean {
     const { receiver, replayed } = this.volatile;
-    return this.forgetsAtRestart && receiver === 'not started' && replayed < this.log.length;
+    return receiver === 'not started' && replayed < this.log.length;
   }
 
   /** True if the log contains an entry, and therefore all that precede it. Undefined stands for the initial state. */
@@ -117,7 +115,7 @@ export class Member {
    * it would replay all that they contain at once.
    */
   discardsFiles(): boolean {
-    const isAhead = this.forgetsAtRestart && this.role === 'standby' && this.copied > this.volatile.replayed;
+    const isAhead = this.role === 'standby' && this.copied > this.volatile.replayed;
     if (isAhead) this.copied = 0;
     return isAhead;
   }
@@ -186,11 +184,8 @@ export class Member {
   }
 
   crashed(losesUnsynced: boolean): void {
-    const { forgetsAtRestart, volatile: old } = this;
-    this.volatile = new VolatileState(
-      forgetsAtRestart && this.role === 'standby' ? this.minRecoveryPoint : old.replayed,
-    );
-    this.volatile.isPromoting = forgetsAtRestart ? this.mustPromote : old.isPromoting;
+    this.volatile = new VolatileState(this.role === 'standby' ? this.minRecoveryPoint : this.volatile.replayed);
+    this.volatile.isPromoting = this.mustPromote;
     if (losesUnsynced && this.role === 'standby') this.log.length = this.flushed;
   }
 

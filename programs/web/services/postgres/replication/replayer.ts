@@ -47,7 +47,7 @@ export class Replayer {
     this.receivedAt.set(position, now);
     this.busyUntil = Math.max(this.busyUntil, now + delay);
     this.context.at(this.busyUntil, 'the replay of WAL', () => {
-      if (minimum !== this.minimum && member.forgetsAtRestart) return;
+      if (minimum !== this.minimum) return;
       this.due = Math.max(this.due, position);
       this.advance();
     });

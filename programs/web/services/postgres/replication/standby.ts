@@ -36,7 +36,7 @@ export class Standby {
     this.upstream = new Upstream(context, {
       greeting: ({ applicationName: name = member.options.name }) => {
         const { length } = member.log;
-        this.start = { position: member.forgetsAtRestart ? segmentStart(length) : length, timeline: member.timeline };
+        this.start = { position: segmentStart(length), timeline: member.timeline };
         if (member.volatile.receiver === 'not started') member.volatile.receiver = 'started';
         return { type: 'follow', entry: member.log.at(-1)?.id ?? -1, name };
       },
@@ -44,7 +44,7 @@ export class Standby {
       heartbeat: (wantsReply) => this.status(wantsReply),
     });
     this.replayer = new Replayer(context, lockstep, () => {
-      if (member.volatile.receiver === 'not started' && member.forgetsAtRestart) this.connect();
+      if (member.volatile.receiver === 'not started') this.connect();
       if (!member.volatile.isPromoting || member.volatile.replayed < member.log.length) return this.report();
       this.upstream.close();
       member.promote(running);
@@ -54,8 +54,8 @@ export class Standby {
 
   /** Replays the entries that an earlier process has received. */
   recover(): void {
-    const { log, volatile, forgetsAtRestart, isReadingOwnLog } = this.context.member;
-    if (forgetsAtRestart) this.awaitRestartpoint();
+    const { log, volatile, isReadingOwnLog } = this.context.member;
+    this.awaitRestartpoint();
     if (isReadingOwnLog)
       this.context.process.host.machine.reportNotChecked('a long recovery of a standby', QUICK_RECOVERY);
     for (const entry of log.slice(volatile.replayed)) this.schedule(entry);
@@ -68,7 +68,7 @@ export class Standby {
       this.upstream.close();
       member.flushed = member.log.length;
     } else this.connect();
-    if (member.forgetsAtRestart && this.replayer.adoptDelay())
+    if (this.replayer.adoptDelay())
       for (const entry of member.log.slice(member.volatile.replayed, member.flushed)) this.schedule(entry);
     this.replayer.advance();
   }

@@ -46,9 +46,9 @@ export function exposedStatus(member: Member): object {
 }
 
 /** The WAL receiver does not look at the disk. It asks for the last segment again, and reports only new entries. */
-function receivedLsn({ role, flushed, volatile, forgetsAtRestart }: Member): string | null {
+function receivedLsn({ role, flushed, volatile }: Member): string | null {
   const position = role === 'standby' ? flushed : volatile.replayed;
-  if (volatile.receiver === 'has synced' || !forgetsAtRestart) return lsnOf(position);
+  if (volatile.receiver === 'has synced') return lsnOf(position);
   return volatile.receiver === 'started' ? lsnOf(segmentStart(position)) : null;
 }
 

@@ -49,9 +49,9 @@ test.each([
   expect(rewrite(upSection(text)).statements.map(({ text }) => text)).toEqual(['a', 'b']);
 });
 
-function outputOf(text: string, isExact = true): string {
+function outputOf(text: string): string {
   const output: SourceText[] = [];
-  new ScriptRun({ file: 'a', line: 1, text }, { base: '.', env: { x: '1 2' }, isExact }).run(output);
+  new ScriptRun({ file: 'a', line: 1, text }, { base: '.', env: { x: '1 2' } }).run(output);
   return output
     .map((piece) => piece.text)
     .join('')
@@ -113,7 +113,7 @@ function fuzz(pieces: string, parse: (text: string) => void): void {
 test('any shell script ends, or is an error with a line', () => {
   const base = folderWith({});
   fuzz('echo ,a,a=,$,${,$(,),},{ ,a() ,",\',`,\\,<<,>,|,&,;,#,if ,then ,fi,for a in ,do ,done,:-,*,[ , ],\r', (text) =>
-    new ScriptRun({ file: join(base, 'a'), line: 1, text }, { base, env: {}, isExact: true }).run([]),
+    new ScriptRun({ file: join(base, 'a'), line: 1, text }, { base, env: {} }).run([]),
   );
 });
 

@@ -76,11 +76,9 @@ describe.skipIf(lacksPostgres)('scripts', () => {
     ]);
   });
 
-  test('a stored repro keeps the results of the former shell', async () => {
+  test('a script expands braces', async () => {
     const files = { 'a.sh': `psql -c "create table t as select '$(echo {1..3})'"` };
-    const rows = async (runtimeVersion: 4 | 5) =>
-      printed(await runScript(query('table t'), { files, db: { init: 'a.sh' } }, { runtimeVersion }), 'app')[0];
-    expect([await rows(5), await rows(4)]).toEqual(['1 2 3', '{1..3}']);
+    expect(printed(await runScript(query('table t'), { files, db: { init: 'a.sh' } }), 'app')[0]).toBe('1 2 3');
   });
 
   test('a migration can set timeouts in blocks and functions', async () => {
@@ -170,7 +168,6 @@ describe.skipIf(lacksPostgres)('scripts', () => {
         declared: undefined,
         user: 'postgres',
         env: {},
-        isExact: true,
       }),
     ).toThrow(error);
     expect(existsSync(outside)).toBe(false);
@@ -178,16 +175,11 @@ describe.skipIf(lacksPostgres)('scripts', () => {
 });
 
 describe.skipIf(lacksPostgres)('databases', () => {
-  test('each name is a database of its own, except in stored repros', async () => {
+  test('each name is a database of its own', async () => {
     const script = ['orders', 'billing']
       .map((user) => query('select current_database(), pg_try_advisory_lock(1)', { user }))
       .join('');
     expect(await linesOf(script)).toEqual(['orders,t', 'billing,t']);
-    expect(printed(await runScript(script, {}, { runtimeVersion: 3 }), 'app')).toEqual([
-      'postgres,t',
-      'postgres,f',
-      'done',
-    ]);
   });
 
   test('undeclared names reach the schema of init', async () => {

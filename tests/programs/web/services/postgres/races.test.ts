@@ -49,20 +49,20 @@ const ROUNDS = 6;
 const FREE_ROUNDS_MAX = 500;
 
 /** Returns the anomalies of each pattern in the simulation. Round 0 is the serial one. */
-async function simulated(runtimeVersion: 2 | 3): Promise<string[][]> {
+async function simulated(): Promise<string[][]> {
   const script = `
     const [a, b] = [await connect(), await connect()];
     await a.query(${JSON.stringify(SCHEMA)});
     for (const [sql] of ${JSON.stringify(PATTERNS)}) {
       const seen = new Set(), send = (db) => db.query(sql).then(() => [], ({ code }) => code);
-      for (let round = 0; round <= ${runtimeVersion === 2 ? 1 : ROUNDS}; round++) {
+      for (let round = 0; round <= ${ROUNDS}; round++) {
         await a.query('${RESET}');
         const errors = await Promise.all([round === 0 ? await send(a) : send(a), send(b)]);
         seen.add([await outcome(a.query("${STATE}")), ...errors.flat()].join(' '));
       }
       console.log(JSON.stringify([...seen].slice(1)));
     }`;
-  return printed(await runScript(script, {}, { runtimeVersion }), 'app')
+  return printed(await runScript(script), 'app')
     .slice(0, -1)
     .map((line) => JSON.parse(line) as string[]);
 }

@@ -154,7 +154,7 @@ async function observeRealRestarts(): Promise<string[]> {
   return observeRestarts(STEPS, { connect, inject });
 }
 
-async function observeSimulatedRestarts(steps: readonly string[], runtimeVersion: 4 | 5): Promise<string[]> {
+async function observeSimulatedRestarts(steps: readonly string[]): Promise<string[]> {
   const faults = steps.flatMap((step, index) => {
     const when = (action: string) => ({ mark: `${index} ${action}` });
     const all = [
@@ -170,11 +170,7 @@ async function observeSimulatedRestarts(steps: readonly string[], runtimeVersion
     const hosts = { primary: 'db1', standby: 'db2' };
     const driver = { connect: (role) => connect({ host: hosts[role] }), inject };
     for (const line of await observeRestarts(${JSON.stringify(steps)}, driver)) console.log(line);`;
-  const run = await runScript(
-    script,
-    { ...simulatedPair(), until: 2_000_000 * steps.length, faults },
-    { runtimeVersion },
-  );
+  const run = await runScript(script, { ...simulatedPair(), until: 2_000_000 * steps.length, faults });
   expect(run.violations).toEqual([]);
   return printed(run, 'app').slice(0, -1);
 }

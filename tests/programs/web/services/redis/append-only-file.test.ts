@@ -51,11 +51,10 @@ describe('the append-only file', () => {
     expect(await times('everysec')).toEqual(['10', '10', '10']);
   });
 
-  it('replies at once in runtime version 1, so that the faults of stored repros keep their effect', async () => {
+  it('waits for the disk before it replies', async () => {
     const main = `${PRELUDE} send('SET a 1').then(() => console.log(performance.now() < 200));`;
     const programs = { db: redis({ persistence: 'always' }), app: 'main.js' };
     const setup = { nodes: ['db', 'app'], define: { programs }, disk: { syncLatency: '200ms' } } as const;
-    expect(printed(await runPrograms(main, setup, { runtimeVersion: 1 }), 'app')).toEqual(['+OK', 'true']);
     expect(printed(await runPrograms(main, setup), 'app')).toEqual(['+OK', 'false']);
   });
 

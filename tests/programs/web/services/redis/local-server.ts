@@ -5,7 +5,6 @@ import type { Settings } from '../../../../../programs/web/services/redis/config
 import type { Environment, Receiver } from '../../../../../programs/web/services/redis/environment.js';
 import { encode, fail } from '../../../../../programs/web/services/redis/reply.js';
 import { RedisServer, type Command } from '../../../../../programs/web/services/redis/server.js';
-import { redisRules } from '../../../../../programs/web/services/redis/redis-rules.js';
 
 /** A parsed reply: its type byte and its text, or its type byte and its elements. */
 export type Parsed = string | [type: string, ...elements: Parsed[]];
@@ -92,7 +91,6 @@ export class LocalServer {
         saveInBackground: (snapshot, done) => env.after(1, 'a sync', () => done(env.dump.save(snapshot))),
       },
       refusesNewerFeatures: options.refusesNewerFeatures ?? true,
-      rules: redisRules(undefined),
       wallMs: () => this.nowMs,
       uptimeMs: () => this.nowMs - startMs,
       random: () => (seed = (seed * 48_271) % 0x7fff_ffff) / 0x7fff_ffff,

@@ -45,17 +45,15 @@ describe('a feature that is newer than Redis 7.0', () => {
     expect([...local.notChecked]).toEqual(notChecked);
   });
 
-  it('gets an error reply in runtime version 4, and with the option', async () => {
+  it('gets an error reply with the option', async () => {
     const main = `require('net').connect(6379, 'db').end('DELEX a\\r\\n').on('data', (reply) => console.log(String(reply)));`;
-    const run = (runtimeVersion: 4 | 5, newerFeatures: 'refuse' | 'error') =>
-      runPrograms(
-        main,
-        { nodes: ['db', 'app'], define: { programs: { db: redis({ newerFeatures }), app: 'main.js' } } },
-        { runtimeVersion },
-      );
-    await expect(run(5, 'refuse')).rejects.toThrow('db uses the Redis command DELEX, which cannot be simulated');
-    for (const result of [await run(4, 'refuse'), await run(5, 'error')])
-      expect(printed(result, 'app')[0]).toMatch(/^-ERR unknown command 'DELEX'/);
+    const run = (newerFeatures: 'refuse' | 'error') =>
+      runPrograms(main, {
+        nodes: ['db', 'app'],
+        define: { programs: { db: redis({ newerFeatures }), app: 'main.js' } },
+      });
+    await expect(run('refuse')).rejects.toThrow('db uses the Redis command DELEX, which cannot be simulated');
+    expect(printed(await run('error'), 'app')[0]).toMatch(/^-ERR unknown command 'DELEX'/);
   });
 });
 

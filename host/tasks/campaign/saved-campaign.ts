@@ -1,0 +1,95 @@
+// Finds the campaign that `--resume` means, and puts one of earlier rules aside.
+
+import { existsSync, renameSync } from 'node:fs';
+import { UsageError } from '../../../base/errors.js';
+import { joinPath } from '../../../base/node/native-paths.js';
+import type { Repro } from '../../../analysis/diagnosis/index.js';
+import { counted } from '../../../analysis/report/text/layout.js';
+import { isEarlier } from '../../../harness/stored/runtime-version.js';
+import { namesIn } from '../../input/files/files.js';
+import type { Task } from '../task.js';
+import { EXTENSION, peek, START_AGAIN, type CampaignFile } from './campaign-file.js';
+import { differenceFrom, type CampaignKey } from './campaign-key.js';
+import type { StoredCampaign } from './stored-campaign.js';
+
+export interface SavedCampaign extends StoredCampaign {
+  readonly path: string;
+}
+
+export const EARLIER_FAILURES_PASS =
+  "splitbrain: warning: the saved failures pass with today's rules, which is no evidence of a fix; merge the kept file to get their repros";
+
+/**
+ * Reads the saved campaign that has the key of `file`, under today's rules or else under earlier ones.
+ *
+ * @throws UsageError if there is none
+ */
+export async function findSavedCampaign(file: CampaignFile): Promise<SavedCampaign> {
+  const folder = file.folder.path;
+  const { readCampaign } = await import('./read-campaign.js');
+  const read = (path: string): SavedCampaign => ({ ...readCampaign(path), path });
+  if (existsSync(file.path)) {
+    const found = read(file.path);
+    const difference = differenceBeyondRules(file.key, found.key);
+    if (difference === null) return found;
+    throw new UsageError('resume', `cannot resume: ${file.path} ${difference}`, START_AGAIN);
+  }
+  const others = namesIn(folder).flatMap((name) => {
+    const path = joinPath(folder, name);
+    const key = name.endsWith(EXTENSION) ? peek(path)?.key : undefined;
+    return key === undefined ? [] : [{ path, key, difference: differenceBeyondRules(file.key, key) }];
+  });
+  const matching = others.filter(({ difference }) => difference === null);
+  const same = matching.find(({ key }) => !isEarlier(key)) ?? matching[0];
+  if (same !== undefined) return read(same.path);
+
+  const none = `cannot resume: no matching campaign in ${folder}`;
+  const closest = others.toSorted((a, b) => closeness(file.key, b.key) - closeness(file.key, a.key))[0];
+  if (closest === undefined) throw new UsageError('resume', none, START_AGAIN);
+  const { scenario } = closest.key;
+  const hint = scenario === file.key.scenario ? START_AGAIN : `name ${scenario} to resume it, or ${START_AGAIN}`;
+  throw new UsageError('resume', `${none}; ${closest.path} ${closest.difference}`, hint);
+}
+
+/** A campaign of earlier rules is started again, so neither its release nor its code has to match. */
+function differenceBeyondRules(wanted: CampaignKey, found: CampaignKey): string | null {
+  if (!isEarlier(found)) return differenceFrom(wanted, found);
+  const { code: _, ...expected } = wanted;
+  const { code: __, ...saved } = found;
+  return differenceFrom(expected, { ...saved, version: wanted.version, runtimeVersion: wanted.runtimeVersion });
+}
+
+/** A protocol's short name may select another of its scenarios than it did when the campaign was saved. */
+function closeness(wanted: CampaignKey, { scenario }: CampaignKey): number {
+  if (scenario === wanted.scenario) return 2;
+  return Number(scenario.split('/')[0] === wanted.scenario.split('/')[0]);
+}
+
+/**
+ * Reports a campaign of earlier rules, and moves its file out of the way of the new one. Runs of different rules are never
+ * added up.
+ *
+ * @returns the repros of its failures
+ */
+export async function retireCampaign(saved: SavedCampaign, file: CampaignFile, { log }: Task): Promise<Repro[]> {
+  const { runs, failures } = saved.tally;
+  const kept = saved.path === file.path ? keepUnderFreeName(saved.path) : saved.path;
+  log(
+    `The saved campaign has ${counted(runs, 'run')} and ${counted(failures.length, 'failure')}, under the rules of ` +
+      `splitbrain ${saved.key.version}. It is kept in ${kept}, and this campaign starts again.`,
+  );
+  for (const { seed, property } of failures) log(`  seed ${seed}: ${property}`);
+  const { readRepro } = await import('../../../analysis/diagnosis/repro/repro.js');
+  const { reproText } = await import('../../../analysis/diagnosis/repro/repro-text.js');
+  // The reader of repros converts their spellings.
+  return failures.flatMap(({ repro }) => (repro === null ? [] : readRepro(reproText(repro), kept)));
+}
+
+function keepUnderFreeName(path: string): string {
+  for (let number = 1; ; number++) {
+    const name = `${path.slice(0, -EXTENSION.length)}.earlier${number === 1 ? '' : `-${number}`}${EXTENSION}`;
+    if (existsSync(name)) continue;
+    renameSync(path, name);
+    return name;
+  }
+}

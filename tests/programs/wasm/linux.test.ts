@@ -96,7 +96,7 @@ describe.skipIf(lacksGo)('the files of a Go package', { timeout: BUILD_MS }, () 
     expect(printed(await nodeOf(app, 'go run .')())).toEqual(['edited pure wasi']);
   });
 
-  it('keeps the files for WASI in a run of version 4, also for a vendored package', async () => {
+  it('selects the files for Linux in a vendored package', async () => {
     const app = folderWith({
       'go.mod': 'module app\ngo 1.21\nrequire example.com/lib v1.0.0\n',
       'main.go': 'package main\nimport "example.com/lib"\nfunc main() { println(lib.Name) }',
@@ -104,8 +104,7 @@ describe.skipIf(lacksGo)('the files of a Go package', { timeout: BUILD_MS }, () 
       'vendor/example.com/lib/a.go': constant('lib', 'unix', 'unix && go1.21'),
       'vendor/example.com/lib/b.go': constant('lib', 'other', '!unix'),
     });
-    const run = nodeOf(app, 'go run .');
-    expect([printed(await run()), printed(await run(1, 4))]).toEqual([['unix'], ['other']]);
+    expect(printed(await nodeOf(app, 'go run .')())).toEqual(['unix']);
   });
 
   it('selects the files for Linux outside any module', async () => {

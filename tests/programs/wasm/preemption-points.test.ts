@@ -12,8 +12,8 @@ const functions = (count: number, isOwnCode: boolean) =>
 const [OWN, LIBRARY] = [functions(50, true), functions(1_000, false)];
 
 /** Returns the functions that may preempt, once all of them have run. */
-function sampleOf(draw: number, isSampled = true) {
-  const points = new PreemptionPoints({ draw: () => draw } as unknown as Machine, isSampled);
+function sampleOf(draw: number) {
+  const points = new PreemptionPoints({ draw: () => draw } as unknown as Machine);
   for (const point of [...OWN, ...LIBRARY]) points.visit(point);
   return [...OWN, ...LIBRARY].filter((point) => points.visit(point));
 }
@@ -28,8 +28,4 @@ it('reaches every function with some seed, and no library with the default choic
   const draws = Array.from({ length: 120 }, (_, i) => Math.sin(i + 1) ** 2);
   expect(new Set(draws.flatMap((draw) => sampleOf(draw))).size).toBe(OWN.length + LIBRARY.length);
   expect(sampleOf(0)).toEqual(OWN);
-});
-
-it('preempts every function in a run that was stored before there were samples', () => {
-  expect(sampleOf(0.3, false)).toHaveLength(OWN.length + LIBRARY.length);
 });

@@ -84,7 +84,7 @@ describe.runIf(process.platform === 'linux')('an outcome of two concurrent opera
     expect(missing).toEqual([]);
   });
 
-  test('is missing in runtime version 5, whose results are never stale', async () => {
+  test('may have a stale result', async () => {
     const pair: Pair = {
       startsAfter: 'stat',
       fixture: 'file',
@@ -95,7 +95,6 @@ describe.runIf(process.platform === 'linux')('an outcome of two concurrent opera
     };
     const stale = 'A:stat(2) A:writeFileSync() B:stat(2) B:writeFileSync(); f=ssss g=none';
     expect(realOutcomes([pair], 200)[0]).toContain(stale);
-    expect(await neverSimulated(pair, [stale], 20, 5)).toEqual([stale]);
     expect(await neverSimulated(pair, [stale], 20)).toEqual([]);
   });
 });

@@ -59,17 +59,12 @@ function outputOf(text: string): string {
 }
 
 test.each([
-  ['for i in {1..2}; do echo $i; done', '1\n2', '{1..2}'],
-  ["printf '%s;' a b", 'a;b;', 'a;'],
-  ['echo "-x y" z', '-x y z', 'z'],
-  ['set -e; false; echo on', '', 'on'],
-  ['cd none && echo in', '', 'in'],
-  ['echo $(x=3); echo $x', '\n1 2', '\n3'],
-])('%j prints %j, but %j in a stored repro', (text, output, former) => {
-  expect([outputOf(text), outputOf(text, false)]).toEqual([output, former]);
-});
-
-test.each([
+  ['for i in {1..2}; do echo $i; done', '1\n2'],
+  ["printf '%s;' a b", 'a;b;'],
+  ['echo "-x y" z', '-x y z'],
+  ['set -e; false; echo on', ''],
+  ['cd none && echo in', ''],
+  ['echo $(x=3); echo $x', '\n1 2'],
   ['cat <<-E\n\t\\$a\n\tE', '$a'],
   ["cat <<-E\n\t'^a$' $x\t\\$\n\tb\n\tE", "'^a$' 1 2\t$\nb"],
   ["cat <<'E'\n$x \\$\nE", '$x \\$'],

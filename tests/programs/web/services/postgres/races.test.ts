@@ -102,10 +102,6 @@ describe.skipIf(lacksPostgres)('two sessions that send one statement together', 
 
   test('have the same anomalies as on a server that runs freely', async () => {
     expect(named(free())).toEqual(PATTERNS);
-    expect(named(await simulated(3))).toEqual(PATTERNS);
-  });
-
-  test('have none by the rules of runtime version 2', async () => {
-    expect(await simulated(2)).toEqual(PATTERNS.map(() => []));
+    expect(named(await simulated())).toEqual(PATTERNS);
   });
 });

@@ -187,13 +187,6 @@ test.skipIf(lacksPostgres)(
       'crash, detached: 6 rows, has received nothing',
     ]);
     expect(real.at(-2)).toMatch(/^crash, connected: .* the start of a segment$/);
-    expect(await observeSimulatedRestarts(STEPS, 5)).toEqual(real);
-  },
-);
-
-test.skipIf(lacksPostgres)(
-  'in runtime version 4, a standby that restarts keeps its rows and its position',
-  async () => {
-    expect(await observeSimulatedRestarts(STEPS.slice(0, 2), 4)).toContain('crash, held: 2 rows, has received all');
+    expect(await observeSimulatedRestarts(STEPS)).toEqual(real);
   },
 );

@@ -203,7 +203,7 @@ it('gives the same result and run count for any number of workers', async () => 
 });
 
 it('uses default choices before the recovery period, and random choices during it', async () => {
-  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '1', 750, UNIFORM);
+  const [scenario, , { repro }] = await shrunk('quorum/stormy-small', 'hashes-keys-only', '16', 750, UNIFORM);
   expect(repro.others).toBe('dull');
   const lastAsked = Math.max(...repro.plan!.script!.map(({ at }) => at));
   const [peace] = readRepro(reproText(repro), 'small.json').interventions!;

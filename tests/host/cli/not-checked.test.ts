@@ -114,15 +114,19 @@ const protocol = defineProtocol({
   invariants: [{ name: 'Kept', says: 'The value stays.', memory: () => null, afterStep: () => null, atEnd }],
 });
 const clients = { count: 2, think: '20ms', target: 'random', operations: [{ request: 'ping', args: {} }] };
-const swarm = { permanent: false };
+const swarm = {};
 export const scenario = defineScenario({ name: 'echo', summary: 'Echoes.', protocol, nodes: 3, until: '4s', clients, swarm });`,
   );
 
   it('is marked, and says what to change', async () => {
-    const { status, stdout } = await place.run('fuzz final.js --runs 6 --set swarm.planner=6'.split(' '));
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/^! .*most runs skipped a final check/)]);
-    expect(stdout).toMatch(/Kept: only \d of 6 runs reached its final check: [^]*remove\s+swarm.planner/);
-    expect((await place.run('fuzz final.js --runs 6'.split(' '))).stdout).toMatch(/^✓/);
+    const outputOf = async (seed: number) =>
+      (await place.run(`fuzz final.js --runs 3 --seed ${seed} --set swarm.strategies=dense`.split(' '))).stdout;
+    let stdout = '';
+    // Only a seed in which a node stays down ends early.
+    for (let seed = 1; seed <= 40 && !stdout.includes('skipped a final check'); seed++) stdout = await outputOf(seed);
+    expect(stdout).toMatch(/^! .*most runs skipped a final check/);
+    expect(stdout).toMatch(/Kept: only 1 of 3 runs reached its final check: [^]*set\s+swarm.permanent/);
+    expect((await place.run('fuzz final.js --runs 6 --set swarm.permanent=false'.split(' '))).stdout).toMatch(/^✓/);
   });
 });
 

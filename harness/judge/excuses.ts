@@ -1,7 +1,7 @@
 import { definedFields } from '../../base/maps.js';
 import { isServed } from '../../engine/operations/is-served.js';
 import { isEndless } from '../../engine/faults/fault.js';
-import type { Fault, Micros, NodeSelector, NotChecked, OpeningPhase, StorageFault } from '../../engine/index.js';
+import type { Fault, Micros, NodeSelector, NotChecked, OpeningPhase } from '../../engine/index.js';
 import { isLivenessViolation } from '../check/liveness.js';
 import { declaredPermanent } from '../description/outage-policy.js';
 import { descriptionOf } from '../description/system-description.js';
@@ -21,7 +21,7 @@ import { STUCK } from '../wording/warning.js';
 import { findDuties, minoritiesOf } from './duties.js';
 import type { JudgedSystem } from './profile.js';
 import { findSoleServer } from './sole-server.js';
-import { isOnTrial, withoutStorageFault, withStorageWarning } from './storage-trials.js';
+import { isOnTrial, withoutStorageFault, withStorageWarning, type TrialFault } from './storage-trials.js';
 import { lostNodesOf, withLoadWarning, withOutageWarning, withVotersWarning } from './trial-warnings.js';
 
 /** A run that has failed. Its plan has only the fuzzer's additions, so no excuse can remove a written fault. */
@@ -136,11 +136,10 @@ export const EXCUSES: readonly (Excuse & Notice)[] = [
   { name: 'unclaimed failed sync', ...storageTrial('failedSyncs'), coversSafety: true },
   { name: 'unclaimed reordering', ...storageTrial('reorderedWrites'), coversSafety: true },
   { name: 'unclaimed tearing', ...storageTrial('tornWrites'), coversSafety: true },
-  { name: 'unclaimed loss', ...storageTrial('lostWrites'), coversSafety: true },
   { name: 'unclaimed slow sync', ...storageTrial('slowSyncs') },
 ];
 
-function storageTrial(fault: StorageFault): Pick<Excuse, 'applies' | 'milder'> & Notice {
+function storageTrial(fault: TrialFault): Pick<Excuse, 'applies' | 'milder'> & Notice {
   return {
     applies: (facts) => isOnTrial(fault, facts.scenario, facts.plan) && isConfirmed(facts),
     milder: ({ plan }) => withoutStorageFault(fault, plan),

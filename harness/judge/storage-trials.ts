@@ -8,7 +8,10 @@ import type { SwarmPlan } from '../swarm/swarm-plan.js';
 import { shortestWorkTime } from '../swarm/time-scales.js';
 import { withClaimWarning } from './trial-warnings.js';
 
-export const CRASH_EFFECTS = ['lostWrites', 'tornWrites', 'reorderedWrites'] as const;
+/** A storage fault that a correct design may exclude. A crash always may lose unsynced writes, unless that is denied. */
+export type TrialFault = Exclude<StorageFault, 'lostWrites'>;
+
+export const CRASH_EFFECTS = ['tornWrites', 'reorderedWrites'] as const;
 
 /** The storage faults that can excuse a violation of safety. A slow sync is only timing. */
 const LOSSES_OF_DATA = [...CRASH_EFFECTS, 'failedSyncs'] as const;
@@ -21,17 +24,7 @@ interface StorageTrial {
   readonly without: (plan: SwarmPlan) => SwarmPlan;
 }
 
-const TRIALS: Readonly<Record<StorageFault, StorageTrial>> = {
-  lostWrites: {
-    condition: 'if a crash loses unsynced writes',
-    isIn: ({ disk }) => disk !== undefined && disk.loseUnsynced !== false,
-    without(plan) {
-      const faults = plan.added.faults?.map((fault): Fault =>
-        fault.do === 'crash' ? { ...fault, unsynced: 'kept' } : fault,
-      );
-      return withDisk({ ...plan, added: { ...plan.added, ...(faults && { faults }) } }, { loseUnsynced: false });
-    },
-  },
+const TRIALS: Readonly<Record<TrialFault, StorageTrial>> = {
   tornWrites: {
     condition: 'if a crash tears a write',
     isIn: ({ disk }) => (disk?.torn ?? 0) > 0,
@@ -61,7 +54,7 @@ export function briefHoldMax(scenario: Scenario): Micros {
 }
 
 /** True if a plan has the fault, although nobody has claimed that the system tolerates it. */
-export function isOnTrial(fault: StorageFault, scenario: Scenario, { added }: SwarmPlan): boolean {
+export function isOnTrial(fault: TrialFault, scenario: Scenario, { added }: SwarmPlan): boolean {
   return TRIALS[fault].isIn(added, scenario) && descriptionOf(scenario).stances[fault] === 'trial';
 }
 
@@ -70,7 +63,7 @@ export function hasSafetyTrial(scenario: Scenario, plan: SwarmPlan): boolean {
   return LOSSES_OF_DATA.some((fault) => isOnTrial(fault, scenario, plan));
 }
 
-export function withoutStorageFault(fault: StorageFault, plan: SwarmPlan): SwarmPlan {
+export function withoutStorageFault(fault: TrialFault, plan: SwarmPlan): SwarmPlan {
   return TRIALS[fault].without(plan);
 }
 
@@ -79,7 +72,7 @@ export function withoutStorageFault(fault: StorageFault, plan: SwarmPlan): Swarm
  *
  * @param passed the same plan's run without that fault
  */
-export function withStorageWarning(fault: StorageFault, failed: ScenarioRun, passed: ScenarioRun): ScenarioRun {
+export function withStorageWarning(fault: TrialFault, failed: ScenarioRun, passed: ScenarioRun): ScenarioRun {
   // A milder trial has already explained the same violation.
   const property = failed.violations[0]?.property;
   if (property !== undefined && passed.trial?.run.violations[0]?.property === property) return passed;

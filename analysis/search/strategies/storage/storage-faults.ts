@@ -74,8 +74,6 @@ function drawDisk({ scenario, random }: StorageFrame, syncTime: Micros, trial: S
   const reorder = probabilityOf('reorderedWrites');
   const effects = { ...(torn > 0 && { torn }), ...(reorder > 0 && { reorder }) };
   if (scenario.disk !== undefined) return effects;
-  const isLossOnTrial = stances.lostWrites === 'trial' && trial !== undefined && trial !== 'slowSyncs';
-  const mayLose = stances.lostWrites === 'required' || isLossOnTrial;
   const syncLatency = { uniform: [0, 2 * syncTime] } as const;
-  return { syncLatency, ...effects, ...(!mayLose && { loseUnsynced: false }) };
+  return { syncLatency, ...effects, ...(stances.lostWrites === 'none' && { loseUnsynced: false }) };
 }

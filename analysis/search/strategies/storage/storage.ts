@@ -1,5 +1,4 @@
 import { DEFAULT_TIMEOUT } from '../../../../engine/clients/client-phase.js';
-import type { StorageFault } from '../../../../engine/protocol/fault-model.js';
 import { targeted } from '../../../../engine/faults/target-key.js';
 import type { OpeningPhase } from '../../../../engine/index.js';
 import { FAILED_SYNC_MARK, RESTART_DELAY } from '../../../../engine/nodes/disk-syncs.js';
@@ -12,6 +11,7 @@ import {
   hasSafetyTrial,
   isOnTrial,
   withoutStorageFault,
+  type TrialFault,
 } from '../../../../harness/judge/storage-trials.js';
 import { nodesOf } from '../../../../harness/schema/scenario.js';
 import { syncsItself } from '../../../../harness/swarm/allowed-faults.js';
@@ -64,7 +64,7 @@ function failsSyncs(scenario: Scenario): boolean {
 }
 
 /** The unclaimed faults take turns with a run that has none of them. Failed syncs have their turns even if claimed. */
-function trialOf({ scenario, turn }: SearchContext): StorageFault | undefined {
+function trialOf({ scenario, turn }: SearchContext): TrialFault | undefined {
   const { stances } = descriptionOf(scenario);
   const hasOtherFaults = hasStorageFaults(scenario) || maintenanceOf(scenario).length > 0;
   if (failsSyncs(scenario) && (!hasOtherFaults || (turn + 1) % TURNS_PER_FAILED_SYNC === 0)) return 'failedSyncs';
@@ -77,7 +77,7 @@ function trialOf({ scenario, turn }: SearchContext): StorageFault | undefined {
  *
  * @param trial an unclaimed fault that the plan gets besides the required ones
  */
-export function storagePlan(context: SearchContext, trial: StorageFault | undefined): SwarmPlan | null {
+export function storagePlan(context: SearchContext, trial: TrialFault | undefined): SwarmPlan | null {
   const { scenario, seed } = context;
   const random = new PlanRandom(`storage ${seed}`);
   const environment = drawSmallEnvironment(context, seed, random);
@@ -131,7 +131,7 @@ function withFixedEnd(scenario: Scenario, plan: SwarmPlan): SwarmPlan {
  * Looks for the same failure without the fault on trial. A crash without it draws other survivors, so the milder plan may
  * have passed for that reason alone. Here the crashes lose all unsynced writes, or none.
  */
-function failureWithout(context: SearchContext, trial: StorageFault, plan: SwarmPlan): Attempt | undefined {
+function failureWithout(context: SearchContext, trial: TrialFault, plan: SwarmPlan): Attempt | undefined {
   for (const milder of milderPlans(context, trial, plan)) {
     const attempt = context.judge(milder);
     if (attempt.run.verdict === 'violation' || attempt.run.trial !== undefined) return attempt;
@@ -139,8 +139,8 @@ function failureWithout(context: SearchContext, trial: StorageFault, plan: Swarm
   return undefined;
 }
 
-function milderPlans(context: SearchContext, trial: StorageFault, plan: SwarmPlan): SwarmPlan[] {
-  if (trial === 'lostWrites' || !isOnTrial(trial, context.scenario, plan)) return [];
+function milderPlans(context: SearchContext, trial: TrialFault, plan: SwarmPlan): SwarmPlan[] {
+  if (!isOnTrial(trial, context.scenario, plan)) return [];
   if (trial === 'failedSyncs') return [withCrashesForFailures(context, plan)];
   const milder = withoutStorageFault(trial, plan);
   return (['lost', 'kept'] as const).map((unsynced) => {

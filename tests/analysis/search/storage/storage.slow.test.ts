@@ -42,7 +42,6 @@ describe.each([
   { bug: 'gives-up-on-damage', fault: 'tornWrites', swarm: {}, property: 'progress' },
   { bug: 'cuts-log-early', fault: 'reorderedWrites', swarm: {}, property: 'linearizable' },
   { bug: 'retries-failed-sync', fault: 'failedSyncs', swarm: {}, property: 'linearizable' },
-  { bug: 'replies-early', fault: 'lostWrites', swarm: { families: FAMILIES }, property: 'linearizable' },
   { bug: 'gives-up-on-slow-disk', fault: 'slowSyncs', swarm: { families: ['pause'] }, property: 'progress' },
 ])('the bug $bug', ({ bug, fault, swarm, property }) => {
   it('is a warning if nobody has claimed its fault, with a repro that fails until the bug is gone', () => {
@@ -81,6 +80,16 @@ it('a failure in a trial that does not need its fault is no warning', () => {
   // Without the tear, a run can take another course, which happens to miss this bug.
   expect(outcomes.filter(({ warnings }) => warnings !== undefined).length).toBeLessThanOrEqual(1);
 });
+
+it.each([{}, { families: FAMILIES }, { families: ['crash'] }])(
+  'a lost write needs no claim in the swarm %j',
+  (swarm) => {
+    expect(firstFailure(journalScenario(swarm), 'replies-early')).toBe('linearizable');
+    expect(
+      firstFailure(journalScenario({ ...swarm, tolerates: { lostWrites: false } }), 'replies-early'),
+    ).toBeUndefined();
+  },
+);
 
 it('a slow sync is only timing, so it needs no claim to violate safety', () => {
   expect(firstReport(journalScenario(), 'confirms-retry-early')).toMatchObject({ property: 'linearizable' });
@@ -126,7 +135,7 @@ describe('the stance on a crash', () => {
   };
   it.each([
     [{}, {}, 'required', 'trial', 'trial'],
-    [{ families: FAMILIES }, {}, 'trial', 'trial', 'trial'],
+    [{ families: FAMILIES }, {}, 'required', 'trial', 'trial'],
     [{ families: ['link'] }, {}, 'none', 'none', 'none'],
     [{ disk: true }, {}, 'required', 'required', 'trial'],
     [{ disk: false }, {}, 'none', 'none', 'none'],

@@ -12,10 +12,6 @@ export const fixSearchShape = z.object({
     .literal(true)
     .optional()
     .describe("With model: self, the result would be gone, but for test cases that fail without the repro's requests"),
-  failsStrict: z
-    .literal(true)
-    .optional()
-    .describe('The scenario is strict, and the search met a violation of another safety property'),
   interrupted: z.literal(true).optional().describe('Ctrl-C ended the search, so the result is never gone'),
   variations: count.describe('The variations of the repro that ran'),
   seeds: count.describe('The seeds of the campaign that ran'),

@@ -74,13 +74,13 @@ export function searchVerdict(search: Counts, property: string): ReplayVerdict {
       '✗',
       `the saved run passes, but another run violates ${failures[0]?.property ?? property}: the bug remains, or there is a second one`,
     ];
-  if (result === 'unchecked')
-    return ['?', 'undecided: the saved run passes, but the runs of the search could not have shown the failure'];
   const notFound = notFoundText(search, property);
   if (failures.length > 0) {
     const others = failures.map((failure) => failure.property).join(', ');
-    return [search.failsStrict ? '✗' : '!', `other runs violate ${others}, although there is ${notFound}`];
+    return ['✗', `other runs violate ${others}, although there is ${notFound}`];
   }
+  if (result === 'unchecked')
+    return ['?', 'undecided: the saved run passes, but the runs of the search could not have shown the failure'];
   if (result === 'earlier-rules') return ['?', `undecided: there is ${notFound}, but ${NO_EVIDENCE_OF_FIX}`];
   if (search.interrupted) return ['?', `undecided: so far, there is ${notFound}`];
   if (result === 'gone' && search.outsideState) return ['!', `${notFound}, but state is kept outside the nodes`];

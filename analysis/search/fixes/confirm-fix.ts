@@ -69,13 +69,11 @@ export interface FixResult extends Tried {
   readonly result: 'found' | 'unchecked' | 'too-short' | 'earlier-rules' | 'gone';
   /** Set if the result would be `gone`, but for test cases that fail without the repro's requests. */
   readonly onlyOtherRequests?: true;
-  /** Set if the scenario is `strict`, and the search met a violation of another safety property. */
-  readonly failsStrict?: true;
   readonly interrupted?: true;
   readonly seedsNeeded: number;
   /** A budget for a longer search. */
   readonly longerRuns: number;
-  /** The first failure of each property, starting with the repro's own and then those of safety. */
+  /** The first failure of each property, starting with the repro's own. */
   readonly failures: readonly MetFailure[];
   readonly notChecked: readonly NotChecked[];
   /** Set if a few seeds were undecided. As in a campaign, they do not change the result. More are in `notChecked`. */
@@ -104,7 +102,6 @@ export async function confirmFix(repro: Repro, host: FixHost, runsMax?: number):
   try {
     await search.tryVariations();
     await search.trySeeds();
-    await search.classifyOthers();
     await search.tryInvariant();
   } catch (error) {
     if (!search.isInterrupted) throw error;
@@ -182,16 +179,6 @@ class FixSearch {
     }
   }
 
-  /** The outcome of a seed does not say whether it violates safety, so each of the other failures runs once more. */
-  async classifyOthers(): Promise<void> {
-    if (this.isInterrupted || this.failures.has(this.repro.property)) return;
-    for (const [property, failure] of this.failures) {
-      if (property === HUNG || failure.isSafety !== undefined) continue;
-      const again = await this.host.tryVariation(failure.repro);
-      this.failures.set(property, { ...failure, isSafety: again?.failure?.isSafety === true });
-    }
-  }
-
   /** An edit may have disarmed the invariant that failed, for example by renaming the field that it reads. */
   async tryInvariant(): Promise<void> {
     const { property: only, bug } = this.repro;
@@ -204,9 +191,7 @@ class FixSearch {
     const { seedsNeeded, longerRuns } = this.budget;
     // A violation that does not recur may be the repro's own, and passing runs of such code prove nothing.
     const own = this.failures.get(this.repro.property) ?? this.failures.get(DETERMINISM);
-    const others = [...this.failures.values()]
-      .filter((failure) => failure !== own)
-      .sort((a, b) => Number(b.isSafety === true) - Number(a.isSafety === true));
+    const others = [...this.failures.values()].filter((failure) => failure !== own);
     const few = this.areFewUndecided ? this.undecided : undefined;
     const counts = { ...this.tried, seedsNeeded, longerRuns, ...(few && { undecided: few }) };
     if (own !== undefined) return { ...counts, result: 'found', failures: [own, ...others], notChecked: [] };
@@ -220,10 +205,8 @@ class FixSearch {
       ...notCheckedIn(totals.filter(({ runs }) => runs === 0)).filter(isAimOfSearch),
     ];
     const result = this.conclusion(idle);
-    const failsStrict = this.plan.isStrict && others.some(({ isSafety }) => isSafety === true);
     const assumed = result === 'gone' && this.reach && { assumes: untriedAssumptions(this.reach) };
-    if (this.unrelated === undefined)
-      return { ...counts, result, ...(failsStrict && { failsStrict }), failures: others, notChecked, ...assumed };
+    if (this.unrelated === undefined) return { ...counts, result, failures: others, notChecked, ...assumed };
     const isConfirmed = result === 'gone' && notChecked.every(isAimOfSearch);
     const failures = [this.unrelated, ...others];
     return { ...counts, result: 'found', ...(isConfirmed && { onlyOtherRequests: true }), failures, notChecked };

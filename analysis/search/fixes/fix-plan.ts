@@ -40,7 +40,7 @@ export interface FixPlan {
   readonly needsExploration: boolean;
   /** The property that the scenario expects to be violated. */
   readonly expected: string | undefined;
-  /** True if a violation of another safety property fails the search. */
+  /** True if every seed must have a verdict. */
   readonly isStrict: boolean;
 }
 

@@ -3,11 +3,9 @@ import type { Repro } from '../../diagnosis/repro/repro.js';
 import { runRepro } from '../../diagnosis/repro/run-repro.js';
 import { mayBeDueToShrinking } from '../../diagnosis/repro/waived-liveness.js';
 import { UsageError, type HostServices } from '../../../engine/index.js';
-import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import type { Scenario } from '../../../harness/index.js';
 import { optionsForCause } from '../../../harness/run/purpose.js';
 import { diagnosed } from '../../../harness/wording/warning-text.js';
-import { warningKindOf } from '../../../harness/wording/warning.js';
 import { totalsOfRun, type CheckTotal } from '../fuzz/check-tally.js';
 
 /** A failing run that the search for a repro's failure has met. */
@@ -15,8 +13,6 @@ export interface MetFailure {
   readonly property: string;
   readonly message: string;
   readonly repro: Repro;
-  /** False for liveness and for warnings. Absent if that has not been examined. */
-  readonly isSafety?: boolean;
 }
 
 export interface VariationOutcome {
@@ -26,7 +22,7 @@ export interface VariationOutcome {
   readonly failure?: MetFailure;
 }
 
-/** Runs a variation . Returns null if the scenario does not accept its plan. */
+/** Runs a variation. Returns null if the scenario does not accept its plan. */
 export function tryVariation(scenario: Scenario, variation: Repro, host: HostServices): VariationOutcome | null {
   const repro = withCurrentLabel(variation);
   try {
@@ -36,10 +32,9 @@ export function tryVariation(scenario: Scenario, variation: Repro, host: HostSer
     const violation = violations.find(({ property }) => property === repro.property) ?? violations[0];
     if (violation === undefined) return { events, checks: totalsOfRun(run.coverage) };
     const { property } = violation;
-    const isSafety = !isLivenessViolation(run, violation) && warningKindOf(property) === undefined;
     return {
       events,
-      failure: { property, isSafety, message: diagnosed(violation), repro: { ...repro, property, digest } },
+      failure: { property, message: diagnosed(violation), repro: { ...repro, property, digest } },
     };
   } catch (error) {
     if (error instanceof UsageError) return null;

@@ -1,5 +1,5 @@
 import { definedFields } from '../../../base/maps.js';
-import { originOf, originText } from '../../../analysis/diagnosis/repro/origin.js';
+import { originOf } from '../../../analysis/diagnosis/repro/origin.js';
 import type { Repro } from '../../../analysis/diagnosis/repro/repro.js';
 import type { NotChecked } from '../../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../../harness/index.js';
@@ -54,7 +54,7 @@ export async function testFix(written: Scenario, repro: Repro, runs: number, adv
   const verdict = `${sign} ${shared.name}: ${sentence}`;
   const outside = search.outsideState ? [search.outsideState.message] : [];
   const [first] = search.failures;
-  if (search.result === 'found' && first !== undefined) {
+  if (first !== undefined) {
     const scenario = await applySettings(written, first.repro.settings ?? {});
     const small = (await shrunk(scenario, first.repro)) ?? first;
     const report = await simulateFailure(scenario, () =>
@@ -65,7 +65,6 @@ export async function testFix(written: Scenario, repro: Repro, runs: number, adv
   const text = [
     verdict,
     ...outside,
-    ...search.failures.map((failure) => `${originText(originOf(failure.repro))}: ${failure.message}`),
     ...search.notChecked.map(gapText),
     ...(search.undecided ? [`undecided: ${undecidedText(search.undecided)}`] : []),
     ...(search.result === 'too-short' ? [`to search longer, pass { runs: ${search.longerRuns} }`] : []),

@@ -198,7 +198,7 @@ function exitOf({ of, same, failure, search, earlierRules }: ReplayReport): Exit
   if (of === 'trace' && same) return EXIT.ok;
   if (of === 'trace') return earlierRules ? EXIT.undecided : EXIT.violation;
   if (search?.interrupted) return EXIT.interrupted;
-  if (search?.failsStrict) return EXIT.violation;
+  if (search !== undefined && search.failures.length > 0) return EXIT.violation;
   if (failure === null) return EXIT.undecided;
   return failure === 'gone' ? EXIT.ok : EXIT.violation;
 }

@@ -164,19 +164,11 @@ describe('after a fix', () => {
     expect(await reportOf(longer)).toMatchObject({ search: { result: 'gone' } });
   });
 
-  it('a violation of another property gives a warning and its repro', async () => {
+  it('a violation of another property fails, and has its repro', async () => {
     writeRepro();
     const { status, text } = await textOf(`replay repro.json ${FIX} --set options.throwsAfter=2 --runs 10`);
-    expect([status, text]).toEqual([0, expect.stringMatching(/^! other runs violate no-exceptions[^✓]*$/)]);
+    expect([status, text]).toEqual([1, expect.stringMatching(/^✗ other runs violate no-exceptions[^✓]*$/)]);
     expect(await reportOf(/reproduce npx splitbrain (\S+ \S+)/.exec(text)![1]!)).toMatchObject({ status: 1 });
-  });
-
-  it('a violation of another safety property fails a strict scenario', async () => {
-    writeRepro();
-    const { status, text } = await textOf(
-      `replay repro.json ${FIX} --set options.throwsAfter=2 --set strict=true --runs 10`,
-    );
-    expect([status, text]).toEqual([1, expect.stringMatching(/^✗ other runs violate no-exceptions/)]);
   });
 
   it('the default search covers a default campaign, with the same result on one worker and on two', async () => {

@@ -100,7 +100,7 @@ export const exploreShape = search.extend({
       otherViolations: z
         .array(z.object({ property: z.string(), message: z.string(), repro: z.string() }))
         .optional()
-        .describe('Violations that do not decide the verdict, such as those of `progress`'),
+        .describe('Violations under faults that the scenario has not asked for, which do not decide the verdict'),
     })
     .optional()
     .describe("The random runs at the scenario's real size that followed the exhaustive searches"),

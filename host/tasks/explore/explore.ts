@@ -4,6 +4,8 @@ import type { ExplorationBounds } from '../../../engine/index.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../../analysis/report/explore-summary.js';
 import type { ExploreReport, SearchReport } from '../../../analysis/report/json/explore-report.js';
 import { exploreProgress } from '../../../analysis/report/text/explore-screen.js';
+import type { SeedOutcome } from '../../../analysis/search/index.js';
+import { isAboutService } from '../../../harness/check/liveness.js';
 import { isAboutTiming } from '../../../analysis/search/explore/model/limits/timing-checks.js';
 import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../campaign/repro-files.js';
 import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from '../campaign/shrink.js';
@@ -212,20 +214,30 @@ async function sampleFacts(
 ) {
   if (task.signal.aborted || end.msLeft <= 0) return {};
   const runs = unfinished.stopped === 'time' ? Infinity : FEW_SAMPLES;
+  let seen: SeedOutcome | undefined;
+  const onFailure = (failure: SeedOutcome): void => void (seen ??= failure);
   const sampled = await end.race(
-    sampleRuns(source, main.diagnostics, { timeMs: end.msLeft, runs, addsFaults }, task).catch(ignoreInterrupted),
+    sampleRuns(source, main.diagnostics, { timeMs: end.msLeft, runs, addsFaults, onFailure }, task).catch(
+      ignoreInterrupted,
+    ),
   );
-  if (!sampled) return {};
-  const { totals, failure, others } = sampled;
+  const { totals, failure = seen, others = [] } = sampled ?? {};
   const otherViolations = (failure === undefined ? others : []).map((one) => ({
     property: one.property!,
     message: one.message!,
     repro: writeUnderFreeName(file, one.repro!),
   }));
-  const facts = { samples: { ...totals, ...(otherViolations.length > 0 && { otherViolations }) } };
+  const facts = totals ? { samples: { ...totals, ...(otherViolations.length > 0 && { otherViolations }) } } : {};
   if (failure === undefined) return facts;
   const { seed, strategy, property, message, repro } = failure;
-  const described = { kind: 'safety' as const, property: property!, message: message!, steps: [], cycle: [] };
+  const kind = isAboutService(property!) ? 'liveness' : 'safety';
+  const described = {
+    kind,
+    property: property!,
+    message: message!,
+    steps: [],
+    cycle: [],
+  } satisfies ExploreReport['counterexample'];
   const files = await withSmall(writeUnderFreeName(file, repro!), task);
   return { ...facts, counterexample: { ...described, sample: { seed, strategy: strategy! }, ...files } };
 }

@@ -10,7 +10,6 @@ import type { Task } from '../task.js';
 import { withTimeLimit } from '../deadline.js';
 import { DETERMINISM } from '../../../harness/run/unrepeated.js';
 import type { ModelDiagnostics, ModelSource } from './load-model.js';
-import { isAboutTiming } from '../../../analysis/search/explore/model/limits/timing-checks.js';
 
 /** The limits on the samples of one exploration. */
 interface SampleLimits {
@@ -18,13 +17,15 @@ interface SampleLimits {
   readonly runs: number;
   /** False if the samples may have only the scenario's own faults. */
   readonly addsFaults: boolean;
+  /** Receives each violation that decides the verdict at once, because other seeds may run beyond the deadline. */
+  readonly onFailure: (failure: SeedOutcome) => void;
 }
 
 interface Samples {
   readonly totals: NonNullable<ExploreReport['samples']>;
   /** The first violation that decides the verdict. */
   readonly failure: SeedOutcome | undefined;
-  /** One violation of each other property, such as `progress`. */
+  /** One violation of each property that has failed only under faults which the scenario has not asked for. */
   readonly others: readonly SeedOutcome[];
 }
 
@@ -40,13 +41,13 @@ const AS_WRITTEN_RUNS = 20;
 export async function sampleRuns(
   source: ModelSource,
   search: ModelDiagnostics,
-  { timeMs, runs, addsFaults }: SampleLimits,
+  { timeMs, runs, addsFaults, onFailure }: SampleLimits,
   task: Task,
 ): Promise<Samples | null> {
   const { target, settings } = source;
   const hasSwarm = await task.executor.submit({ kind: 'has-swarm', target, settings });
   const sample = (sampling: Sampling): Promise<Samples | null> =>
-    runSamples(source, search, { timeMs, ...sampling }, task);
+    runSamples(source, search, { timeMs, onFailure, ...sampling }, task);
   if (hasSwarm && addsFaults) return sample({ added: {}, runs });
   const added = hasSwarm ? { 'swarm.strategies': 'as-written' } : { swarm: '{"strategies":"as-written"}' };
   const asWritten = await sample({ added, runs: AS_WRITTEN_RUNS });
@@ -55,7 +56,7 @@ export async function sampleRuns(
   const timeLeftMs = timeMs - 1_000 * (asWritten?.totals.seconds ?? 0);
   return together(
     asWritten,
-    await runSamples(source, search, { added: phases, arePhases: true, timeMs: timeLeftMs, runs }, task),
+    await runSamples(source, search, { added: phases, arePhases: true, timeMs: timeLeftMs, runs, onFailure }, task),
   );
 }
 
@@ -82,15 +83,15 @@ interface Sampling {
 async function runSamples(
   { target, settings, bug }: ModelSource,
   { coverage }: ModelDiagnostics,
-  { added, arePhases, ...limits }: Sampling & Pick<SampleLimits, 'timeMs'>,
+  { added, arePhases, onFailure, ...limits }: Sampling & Pick<SampleLimits, 'timeMs' | 'onFailure'>,
   task: Task,
 ): Promise<Samples | null> {
   const key = campaignKey(target, { seed: '1', set: { ...added, ...settings }, ...(bug !== undefined && { bug }) });
-  const { checked, vacuous, timedProperties } = coverage;
+  const { checked, vacuous } = coverage;
   const counts = ({ property, stack, repro }: SeedOutcome): boolean => {
     if (stack !== undefined || [DETERMINISM, ...checked, ...vacuous].includes(property!)) return true;
     // A scenario's other checks may describe only its own faults, as "the leader stays" does.
-    return !arePhases && repro !== null && !isAboutTiming(property!, timedProperties);
+    return !arePhases && repro !== null;
   };
   const others: SeedOutcome[] = [];
   const { runs, events, seconds, failures } = await withTimeLimit(task.signal, limits.timeMs, (signal, stop) => {
@@ -102,6 +103,8 @@ async function runSamples(
         stop();
         return [];
       }
+      const failure = outcomes.find((one) => one.repro !== null && counts(one));
+      if (failure !== undefined) onFailure(failure);
       for (const one of outcomes)
         if (one.repro !== null && !counts(one) && others.every(({ property }) => property !== one.property))
           others.push(one);

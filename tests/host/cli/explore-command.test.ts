@@ -68,13 +68,13 @@ describe('deep samples', () => {
     expect(counterexample).toMatchObject({ property: 'no-exceptions', sample: { strategy: 'as-written' } });
   });
 
-  it('report a violation of a property that the search does not check', async () => {
+  it('fail on a violation of a property that the search does not check', async () => {
     const properties = '[{"name":"ends","property":"eventually","holds":{"mark":"end"},"within":"100ms"}]';
     const onMessage = `${branch} node.setTimer('again', 5e6);`;
     const file = scenarioFile('late', 2, { onMessage, onTimer: `node.mark('end');` });
-    const { samples } = await explored(`${file} ${flags} --set properties=${properties}`, 0);
-    expect(samples.otherViolations).toMatchObject([{ property: 'ends' }]);
-    expect((await place.run(['replay', samples.otherViolations[0].repro])).status).toBe(1);
+    const { counterexample } = await explored(`${file} ${flags} --set properties=${properties}`, 1);
+    expect(counterexample).toMatchObject({ property: 'ends', sample: { strategy: 'as-written' } });
+    expect((await place.run(['replay', counterexample.repro])).status).toBe(1);
   });
 });
 

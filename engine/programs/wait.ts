@@ -34,7 +34,11 @@ export interface FailedAssertion {
 }
 
 /** The failure of a child process or of a Go handler, which the program may survive without a word. */
-export type ChildCrash = Omit<FailedAssertion, 'calledAt'> & { readonly subject: string };
+export interface ChildCrash extends Omit<FailedAssertion, 'calledAt'> {
+  readonly subject: string;
+  /** False for a failing exit status, which a child may choose. */
+  readonly isThrown: boolean;
+}
 
 /** An error with which a program has answered a request. */
 export type ServedError = Omit<FailedAssertion, 'calledAt'> & { readonly request: string };

@@ -82,7 +82,7 @@ export interface RunOptions extends Added {
    * @internal
    */
   readonly usualRefusals?: readonly string[];
-  /** If false, the run has no warnings, ignores `strict`, and is continued only for `failsIfStuck`. Default: true. */
+  /** If false, the run looks for no warnings, ignores `strict`, and is continued only for `failsIfStuck`. Default: true. */
   readonly warnings?: boolean;
   /** A kind of warning that is a violation in this run, whatever `warnings` and `strict` say. */
   readonly sought?: WarningKind | undefined;

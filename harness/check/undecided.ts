@@ -1,5 +1,5 @@
 import type { Judgement } from '../../checkers/index.js';
-import type { History } from '../../engine/index.js';
+import type { History, RunResult } from '../../engine/index.js';
 import type { CheckCoverage } from './coverage.js';
 
 /*
@@ -39,4 +39,9 @@ export function whyHistoryUnchecked(judgement: Judgement | null, history: Histor
 export function whyUnchecked(coverage: readonly CheckCoverage[]): string | null {
   const idle = coverage.find(({ isRequired, reason }) => isRequired && reason !== null);
   return idle === undefined ? null : `${idle.check} was not checked: ${idle.reason}`;
+}
+
+/** True if a run has ended because of the limits on its events. */
+export function hasExhaustedEvents({ ending }: RunResult): boolean {
+  return ending === 'events-exhausted' || ending === 'queue-full';
 }

@@ -1,6 +1,7 @@
 import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
 import type { Violation } from '../../engine/index.js';
 import { isElectionRule } from '../../engine/programs/election-rules.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { BackOff } from '../../engine/programs/wait.js';
 import { formatDuration, US_PER_SECOND } from '../../engine/time.js';
 import type { CheckCoverage } from '../check/coverage.js';
@@ -25,8 +26,9 @@ import { findChatter, mayChatter, withExhaustingLoop } from './chatter.js';
 import { findWarnings, isMerelyLong, lateViolation, type Findings } from './find-warnings.js';
 import { followUp, type EndedRun } from './follow-up.js';
 import { lostCommits } from './lost-commits.js';
+import { programFailures } from './program-failures.js';
 import { roughly } from '../wording/warning-text.js';
-import { forbids, strictProperty, WARNING_KINDS, type Warning } from '../wording/warning.js';
+import { DEFECTS, forbids, strictProperty, WARNING_KINDS, type Warning } from '../wording/warning.js';
 
 const WARNINGS_MAX = 50;
 
@@ -42,8 +44,17 @@ export function account(ended: EndedRun): ScenarioRun {
   const isLate = run.violations[0] !== undefined && isLivenessViolation(run, run.violations[0]);
   // The continuation heals the lasting faults, and so must come second.
   const backOffs = isLate ? aftermath.trouble().backOffs : undefined;
-  const accounted = accountForWork(ended);
+  const defects = defectsOfPrograms(ended);
+  const ofWork = accountForWork(ended);
+  const accounted = defects.length === 0 ? ofWork : { ...ofWork, warnings: merged(ofWork.warnings, defects) };
   return backOffs === undefined ? accounted : withBackOff(accounted, backOffs);
+}
+
+/** These need no continuation, so even a run that looks for no warnings has them. */
+function defectsOfPrograms({ run, options, aftermath }: EndedRun): Warning[] {
+  if (run.verdict === 'violation' || nodeKindOf(run.scenario.protocol).boot === undefined) return [];
+  const failures = programFailures(aftermath.trouble(), Infinity, options.host?.locate);
+  return failures.filter(({ kind }) => DEFECTS.includes(kind));
 }
 
 function accountForWork(ended: EndedRun): ScenarioRun {
@@ -207,7 +218,7 @@ export function applyStrict(run: ScenarioRun, { sought, warnings: areWanted }: R
   const { warnings: all } = run;
   if (all.length === 0) return run;
   const { strict = false } = run.scenario;
-  const examined = areWanted === false ? WARNING_KINDS.filter(isElectionRule) : WARNING_KINDS;
+  const examined = areWanted === false ? DEFECTS : WARNING_KINDS;
   // Correct code often shows a minor difference, such as a temporary file after a crash, so `true` does not forbid it.
   const minorKind = run.finding?.kind === 'minor difference' ? 'side-effect' : undefined;
   const kinds = examined.filter(

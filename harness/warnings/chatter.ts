@@ -1,3 +1,4 @@
+import { hasExhaustedEvents } from '../check/undecided.js';
 import type { Aftermath } from '../../engine/control/aftermath.js';
 import type { Hop } from '../../engine/control/message-chains.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -97,8 +98,7 @@ function followInFull(aftermath: Aftermath, designed: ReadonlySet<string>, messa
 /** Names the messages that were answering each other when a run exhausted its budget, whether by design or not. */
 export function withExhaustingLoop(ended: EndedRun): JudgedRun {
   const { run, aftermath } = ended;
-  const isExhausted = run.result.ending === 'events-exhausted' || run.result.ending === 'queue-full';
-  if (!isExhausted || run.undecided === null || !canFollowMessages(run)) return run;
+  if (!hasExhaustedEvents(run.result) || run.undecided === null || !canFollowMessages(run)) return run;
   const loop = atEnd(ended, followBriefly);
   const continued = { ...run, result: aftermath.result };
   if (!loop.isRunning) return continued;

@@ -5,7 +5,6 @@ import type { Continuation } from '../../engine/control/aftermath.js';
 import { kindOf } from '../../engine/faults/fault.js';
 import type { Micros, StackFrame } from '../../engine/index.js';
 import type { ProgramTrouble, Wait } from '../../engine/programs/wait.js';
-import { FRAMES_MAX } from '../../base/stack-frames.js';
 import { withoutNames } from '../without-names.js';
 import { growingQueues } from '../load/growing-queues.js';
 import { isExempt } from '../liveness/exemptions.js';
@@ -19,6 +18,8 @@ import type { JudgedRun } from '../check/scenario-run.js';
 import { Excuses } from '../liveness/excuses.js';
 import { FollowerRefusals } from './follower-refusals.js';
 import { lostCommits } from './lost-commits.js';
+import { located } from './located.js';
+import { programFailures } from './program-failures.js';
 import type { AwaitedCondition } from './awaited-condition.js';
 import type { Outstanding } from './outstanding.js';
 import type { SteadyContinuation } from './steady-continuation.js';
@@ -47,11 +48,10 @@ export function findWarnings(findings: Findings, reported: readonly SubjectResul
   const stopped = findings.isConclusive ? [...waits(findings), ...silences(findings, reported)] : [];
   return [
     ...lostCommits(findings.atEnd),
-    ...assertions(findings),
+    ...programFailures(findings.trouble, findings.outstanding.end, findings.locate),
     ...stalls(findings, reported),
     ...stopped,
     ...queues(findings),
-    ...childCrashes(findings),
     ...guesses(findings.atEnd),
     ...unknownOutcomes(findings),
     // A node that the scenario had left down for good need not be able to restart, so its failure does not count.
@@ -75,34 +75,12 @@ function queues(findings: Findings): Warning[] {
     .map(({ part, request, message }) => ({ kind: 'queue', message, cause: part ?? request!, ...(part && { part }) }));
 }
 
-function assertions(findings: Findings): Warning[] {
-  const { trouble, outstanding } = findings;
-  const ofRun = trouble.assertions
-    .filter(({ calledAt }) => calledAt <= outstanding.end)
-    .sort((a, b) => a.time - b.time);
-  const groups = groupBy(ofRun, ({ stack, message }) => atLine(stack) || errorKey(message));
-  return Array.from(groups, ([cause, all]): Warning => {
-    const { node, message, time, stack: frames } = all[0]!;
-    const { at, ...stack } = located(frames, findings);
-    const text = `an assertion failed in ${node}${all.length > 1 ? ` (${all.length} times in all)` : ''}${at}: ${oneLine(message)}`;
-    return { kind: 'assertion', message: text, cause, node, time, ...stack };
-  });
-}
-
 function guesses({ guessedRole }: ProgramTrouble): Warning[] {
   if (guessedRole?.readBy === undefined) return [];
   const { node, readBy, reason } = guessedRole;
   return [
     { kind: 'guess', message: `${readBy} relies on a guess about the role of ${node}: ${reason}`, cause: readBy, node },
   ];
-}
-
-function childCrashes(findings: Findings): Warning[] {
-  return (findings.trouble.childCrashes ?? []).map(({ node, subject, message, time, stack: frames }) => {
-    const { at, ...stack } = located(frames, findings);
-    const text = `${subject} crashed on ${node}${at}: ${oneLine(message)}`;
-    return { kind: 'error', message: text, cause: atLine(frames) || errorKey(message), node, time, ...stack };
-  });
 }
 
 function waits(findings: Findings): Warning[] {
@@ -115,7 +93,7 @@ function waits(findings: Findings): Warning[] {
   const causeOf = ({ stack, subject }: Wait): string => atLine(stack?.slice(0, 1)) || withoutNames(subject);
   const found = Array.from(groupBy(shown, causeOf), ([cause, alike]): Warning => {
     const { kind, node, subject, since, reason, stack: frames } = alike[0]!;
-    const { at, ...stack } = located(frames, findings);
+    const { at, ...stack } = located(frames, findings.locate);
     const state = kind === 'hang' ? `is still waiting after ${roughly(trouble.now - since)}` : 'have built up';
     const others = alike.length > 1 ? ` (and ${alike.length - 1} more like it)` : '';
     const message = `${node}: ${subject} ${state}${at}${reason === undefined ? '' : `: ${reason}`}${others}${shortcutNote(findings.steady)}`;
@@ -187,7 +165,7 @@ function unknownOutcomes(findings: Findings): Warning[] {
   const groups = groupBy(unexplained, ({ error, stack }) => errorKey(error) + atLine(stack?.slice(0, 1)));
   return Array.from(groups, ([cause, all]): Warning => {
     const { error, node, endedAt: time, startedAt, event, stack: frames } = all[0]!;
-    const { at, ...stack } = located(frames ?? servedStack(all[0]!, findings), findings);
+    const { at, ...stack } = located(frames ?? servedStack(all[0]!, findings), findings.locate);
     const requests = names(all.map(({ request }) => request));
     const often = `${all.length === 1 ? 'once' : `${all.length} times`} ${circumstancesAt(time, run)}`;
     if (error !== TIMED_OUT || frames !== undefined)
@@ -227,15 +205,7 @@ export function lateViolation({ violation, trouble }: Continuation, end: Micros)
   if (violation === undefined) return [];
   const { property, message, stack } = violation;
   const text = `${property} is violated ${roughly(trouble.now - end)} after the run${atLine(stack)}: ${oneLine(message)}`;
-  return [{ kind: 'error', message: text, cause: errorKey(message), ...(stack && { stack }) }];
-}
-
-function located(
-  frames: Warning['stack'] = [],
-  { locate }: Findings,
-): Pick<Warning, 'stack'> & { readonly at: string } {
-  const stack = frames.map(locate);
-  return { at: atLine(stack), ...(stack.length > 0 && { stack: stack.slice(0, FRAMES_MAX) }) };
+  return [{ kind: 'late-violation', message: text, cause: errorKey(message), ...(stack && { stack }) }];
 }
 
 function names(all: readonly string[]): string {

@@ -6,6 +6,8 @@ export const WARNING_KINDS = [
   'vote',
   'lost-commit',
   'assertion',
+  'crash',
+  'late-violation',
   'hang',
   'stall',
   'chatter',
@@ -20,6 +22,9 @@ export const WARNING_KINDS = [
 
 /** A kind of warning. The page "Warnings" of the reference defines each. */
 export type WarningKind = (typeof WARNING_KINDS)[number];
+
+/** The kinds that no correct system has. They are violations in every scenario. */
+export const DEFECTS: readonly WarningKind[] = ['term', 'vote', 'assertion', 'crash', 'late-violation'];
 
 /** Something that went wrong in a run, which no check forbids and no fault excuses. */
 export interface Warning {
@@ -41,7 +46,7 @@ export interface Warning {
 /** The property that a stuck kind of request, key or replica violates in a campaign. */
 export const STUCK = 'progress/stuck';
 
-/** Returns the property that a warning violates in a strict scenario. */
+/** Returns the property that a forbidden kind of warning violates. */
 export function strictProperty(kind: WarningKind): string {
   return `strict/${kind}`;
 }
@@ -61,10 +66,11 @@ export function isStallProperty(property: string | undefined): boolean {
   return property === 'progress' || warningKindOf(property) === 'stall';
 }
 
-/** True if a scenario's `strict` turns this kind of warning into a violation. A guess is not the program's fault. */
+/** True if this kind of warning is a violation in a scenario. A guess is not the program's fault. */
 export function forbids(
   { strict = false }: { readonly strict?: boolean | readonly WarningKind[] | undefined },
   kind: WarningKind,
 ): boolean {
+  if (DEFECTS.includes(kind)) return true;
   return typeof strict === 'boolean' ? strict && kind !== 'guess' : strict.includes(kind);
 }

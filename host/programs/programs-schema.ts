@@ -53,7 +53,9 @@ export const programsSchema = z.strictObject({
   consensus: z
     .union([z.boolean(), z.literal('strict'), z.array(z.enum(CONSENSUS_CHECKS))])
     .optional()
-    .describe('The ready-made checks of exposed roles, votes and applied commands. With true, term and vote only warn'),
+    .describe(
+      'The ready-made checks of exposed roles, votes and applied commands. With true, a run continues after a broken term or vote',
+    ),
   agreedLeader: z
     .union([
       z.boolean(),

@@ -26,7 +26,7 @@ interface TroubledHost {
 export class TroubleLog {
   readonly assertions: FailedAssertion[] = [];
   readonly servedErrors: ServedError[] = [];
-  /** The first one. */
+  /** The first uncaught error or, if there is none, the first failing status. */
   childCrash: ChildCrash | undefined;
   guessedRole: GuessedRole | undefined;
   /** The latest long waits of the host's connections. */
@@ -64,8 +64,14 @@ export class TroubleLog {
   }
 
   noteChildCrash(message: string, stack: ChildCrash['stack'] = [], subject = 'a child process'): void {
+    if (this.hasFailedSync || this.childCrash?.isThrown === true) return;
+    this.childCrash = { node: this.host.name, subject, message, stack, time: this.host.cluster.now(), isThrown: true };
+  }
+
+  noteFailingStatus(message: string): void {
     if (this.hasFailedSync) return;
-    this.childCrash ??= { node: this.host.name, subject, message, stack, time: this.host.cluster.now() };
+    const { name: node, cluster } = this.host;
+    this.childCrash ??= { node, subject: 'a child process', message, stack: [], time: cluster.now(), isThrown: false };
   }
 
   /** Records a wait before a retransmission, unless it is short. The caller shortens the record if the wait ends early. */

@@ -2,6 +2,7 @@ import { makeRepro, type Repro } from '../../diagnosis/repro/repro.js';
 import type { StackFrame } from '../../../engine/index.js';
 import { KILLED_MARK } from '../../../engine/nodes/signals.js';
 import { firstRows } from '../../../harness/check/outcome-comparison.js';
+import { hasExhaustedEvents } from '../../../harness/check/undecided.js';
 import type { Scenario, ScenarioRun, Settings } from '../../../harness/index.js';
 import type { Attempt } from '../../../harness/judge/judge-plan.js';
 import type { Reach } from '../../../harness/reach/reach.js';
@@ -109,15 +110,22 @@ export function outcomeOfAttempt({ plan, run }: Attempt, settings: Settings, not
     faults: faultOutcome(run.scenario, plan, run.result),
     marks: Object.fromEntries(run.result.marks),
     missed: notes.missed(run.scenario, run.result.marks),
-    checks: totalsOfRun([...run.coverage, ...(run.result.marks.has(KILLED_MARK) ? [KILLED] : []), ...strictGaps(run)]),
+    checks: totalsOfRun([
+      ...run.coverage,
+      ...(run.result.marks.has(KILLED_MARK) ? [KILLED] : []),
+      ...undecidedGaps(run),
+    ]),
     repro: run.verdict === 'violation' ? makeRepro(run, settings) : null,
   };
 }
 
-/** No other run has this check, so one undecided run leaves the campaign of a strict scenario undecided. */
-function strictGaps({ scenario, undecided }: Attempt['run']): CheckCoverage[] {
-  if (undecided === null || scenario.strict !== true) return [];
-  return [{ check: 'the undecided runs, which strict does not allow', reason: undecided, isRequired: true }];
+/** No other run has this check, so it leaves the whole campaign undecided. Only a checker's budget can be excused. */
+function undecidedGaps({ scenario, result, undecided: reason }: Attempt['run']): CheckCoverage[] {
+  if (reason === null) return [];
+  if (hasExhaustedEvents(result))
+    return [{ check: 'the end of the runs with too many events', reason, isRequired: true }];
+  if (scenario.strict !== true) return [];
+  return [{ check: 'the undecided runs, which strict does not allow', reason, isRequired: true }];
 }
 
 /** Adds the first violation that counts as a warning to the outcome of a seed that has passed. */

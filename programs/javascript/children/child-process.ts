@@ -78,7 +78,7 @@ export class ChildProcess extends EventEmitter {
         !this.killed &&
         !isRead
       )
-        parent.host.trouble.noteChildCrash(`${child.title} exited with status ${code}`);
+        parent.host.trouble.noteFailingStatus(`${child.title} exited with status ${code}`);
       this.#exited(signal === null ? code : null, signal);
     });
     connectStdio(child, stdio);

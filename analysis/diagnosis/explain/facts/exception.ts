@@ -27,7 +27,10 @@ function failedRequests({ failed: { violations, warnings } }: FailingRepro): Sus
   const { property } = violations[0]!;
   if (!isStallProperty(property)) return [];
   return warnings.flatMap(({ kind, stack = [] }) => {
-    const own = kind === 'error' ? stack.find((frame) => !isInPackage(frame)) : undefined;
+    const own =
+      kind === 'error' || kind === 'crash' || kind === 'late-violation'
+        ? stack.find((frame) => !isInPackage(frame))
+        : undefined;
     return own === undefined ? [] : { ...positionOf(own), says: 'is in the stack of an error that no fault explains' };
   });
 }

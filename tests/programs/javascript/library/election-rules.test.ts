@@ -72,15 +72,15 @@ test.each([
     'n1 voted twice in term 1: for a at 0.100 s (node.js:4), and after a restart for b at 1.000 s (node.js:5)',
   ],
 ] as const)(
-  'the rule %s only warns, and keeps the digest, unless it is named',
+  'the rule %s fails a whole run, and keeps the digest, unless it is named',
   async (kind, [first, second], setup, message) => {
     const runWith = (consensus: Consensus) => run(twoSteps(first, second, consensus, setup));
     const unchecked = await runWith(['order']);
     expect(unchecked.warnings).toEqual([]);
     for (const consensus of [true, ['election']] as const) {
-      const { verdict, warnings, result } = await runWith(consensus);
-      expect([verdict, result.digest]).toEqual(['ok', unchecked.result.digest]);
-      expect(warnings).toMatchObject([{ kind, message }]);
+      const { violations, result } = await runWith(consensus);
+      expect(result.digest).toBe(unchecked.result.digest);
+      expect(violations).toMatchObject([{ property: `strict/${kind}`, message }]);
     }
     expect((await runWith([kind])).violations).toMatchObject([{ message }]);
   },
@@ -96,21 +96,20 @@ test('a run continues to the harm, but the repro of the warning keeps its proper
   expect((await run(scenario, { sought: 'term' })).violations[0]?.property).toBe('strict/term');
 });
 
-test("the fuzzer's short runs, which look for no other warnings, report and forbid these", async () => {
-  const short = (setup: Setup) => run(twoSteps(...FALL, true, setup), { warnings: false });
-  expect((await short({})).warnings).toMatchObject([{ kind: 'term' }]);
-  expect((await short({ strict: true })).violations).toMatchObject([{ property: 'strict/term' }]);
+test("the fuzzer's short runs, which look for no warnings, fail too", async () => {
+  const { violations } = await run(twoSteps(...FALL, true), { warnings: false });
+  expect(violations).toMatchObject([{ property: 'strict/term' }]);
 });
 
-test('a schedule of phases reports the warning, with a repro', async () => {
+test('a schedule of phases reports a second vote, with a repro', async () => {
   const main = `setInterval(() => splitbrain.peers.forEach((peer) => splitbrain.send(peer, { type: 'Ask' })), 100);
 splitbrain.onMessage((_, from) => splitbrain.voted(1, from));`;
   const swarm: Setup['swarm'] = { strategies: ['phases'], families: ['link'] };
   const scenario = scenarioOf({ 'node.js': main }, { nodes: 3, define: { library: true, consensus: true }, swarm });
   expect(await inMacrotask(() => fuzzSeed(scenario, '1', { settings: {} }))).toMatchObject({
     strategy: 'phases',
-    verdict: 'ok',
-    warnings: [{ kind: 'vote', repro: { property: 'strict/vote' } }],
+    verdict: 'violation',
+    repro: { property: 'strict/vote' },
   });
 });
 

@@ -6,6 +6,7 @@ import { withSettings, type Scenario, type Settings } from '../../../harness/ind
 import { fieldSettings, hasModulesPerNode } from '../../../harness/instances/modules-setting.js';
 import { isCodeFile } from '../files/files.js';
 import { loadCheckFiles } from './check-code.js';
+import { checkPermittedSetting } from './permitted-code.js';
 import { rememberSourceMap } from './user-sources.js';
 
 /**
@@ -14,6 +15,7 @@ import { rememberSourceMap } from './user-sources.js';
  * @throws UsageError if a setting is invalid, or the files cannot be loaded once for each node
  */
 export async function applySettings(written: Scenario, settings: Settings): Promise<Scenario> {
+  for (const path of Object.keys(settings)) checkPermittedSetting(path);
   const scenario = withSettings(await withFilesOf(settings, written), fieldSettings(settings));
   if (!hasModulesPerNode(settings)) return scenario;
   const { reloaded, notChecked } = await (await import('./reload-modules.js')).reloadModules(scenario);

@@ -55,7 +55,9 @@ export function sourceFiles(
       add(resolve(dirname(found), imported!));
     // The key of a decoder is a port number.
     if (isYaml(found) || isScript(found))
-      for (const [, named] of text.matchAll(/\b(?:protocol|\d+)['"]?\s*:\s*['"]?([^'",}\n#]+\.[cm]?[jt]s)\b/g))
+      for (const [, named] of text.matchAll(
+        /\b(?:protocol|model|history|\d+)['"]?\s*:\s*['"]?([^'",}\n#]+\.(?:[cm]?[jt]s|ya?ml))\b/g,
+      ))
         add(resolve(dirname(found), named!));
     for (const series of seriesFiles(found, text)) add(series);
     for (const more of moreImports(found, text)) add(more);

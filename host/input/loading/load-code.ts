@@ -13,6 +13,7 @@ import { compileCached } from './compile-cache.js';
 import { isFolder, shown, textIfReadable } from '../files/files.js';
 import { prepareModules, type OwnModules } from './own-modules.js';
 import { packageModules } from './package-modules.js';
+import { checkPermitted } from './permitted-code.js';
 import { rememberSourceMap } from './user-sources.js';
 import { utf16In } from '../files/text-decoding.js';
 import { PACKAGE_URL } from '../../../base/node/package-root.js';
@@ -56,6 +57,7 @@ export async function exportedScenario(
   file: string,
   load: LoadExports = (path) => importer({ isCached: true }).import(path),
 ): Promise<readonly [name: string, Scenario | Experiment, exported: Readonly<Record<string, unknown>>]> {
+  checkPermitted(file);
   refuseProgram(file);
   const exported = await loadExports(file, load);
   const runnable = Object.entries(exported).filter((entry): entry is [string, Scenario | Experiment] =>
@@ -105,6 +107,7 @@ export async function loadExports(
   file: string,
   load: LoadExports = (path) => importer({ isCached: false }).import(path),
 ): Promise<Readonly<Record<string, unknown>>> {
+  checkPermitted(file);
   if (!existsSync(file)) throw new UsageError('file', `cannot read ${file}: no such file`);
   if (isFolder(file)) throw new UsageError('file', `cannot read ${file}: it is a folder`);
   try {

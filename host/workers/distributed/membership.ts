@@ -104,8 +104,9 @@ export class QueueMembership {
       const dispute = disputeOver(prints, await redis.hgetall(keysOf(this.queue).disputes));
       if (dispute !== null) throw new Error(dispute);
       if (this.hasLeft) return;
-      const { slots, id } = this.worker;
-      this.consumer = new QueueConsumer(this.connection, { name: this.queue, offer, sources }, slots, id);
+      const { slots, id, allowed } = this.worker;
+      const permitted = [...allowed, ...sources.files];
+      this.consumer = new QueueConsumer(this.connection, { name: this.queue, offer, sources, permitted }, slots, id);
       this.refusal = undefined;
       log(`queue ${this.queue}: running ${[...offer.files, ...offer.protocols].join(' ') || 'built-in scenarios'}`);
     } catch (error) {

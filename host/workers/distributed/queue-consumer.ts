@@ -44,7 +44,12 @@ export class QueueConsumer {
 
   constructor(
     private readonly connection: RedisConnection,
-    private readonly queue: { readonly name: string; readonly offer: Offer; readonly sources: Sources },
+    private readonly queue: {
+      readonly name: string;
+      readonly offer: Offer;
+      readonly sources: Sources;
+      readonly permitted: readonly string[];
+    },
     private readonly slots: ThreadSlots,
     private readonly workerId: string,
   ) {
@@ -154,7 +159,10 @@ export class QueueConsumer {
 
   private async run({ id }: QueuedJob<unknown>, { job, isolated }: JobRequest): Promise<unknown> {
     if (this.isStopped) throw new Error('the worker has stopped');
-    this.threads ??= new WorkerPool({ onLog: (text) => this.connection.log(text.replace(/\n$/, '')) });
+    this.threads ??= new WorkerPool({
+      permitted: this.queue.permitted,
+      onLog: (text) => this.connection.log(text.replace(/\n$/, '')),
+    });
     const onProgress = (done: number | null): void => void (done !== null && this.progress.set(id!, done));
     const onReads = (reads: FileReads): void => {
       this.jobReads.set(id!, Object.assign(this.jobReads.get(id!) ?? {}, reads));

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { FRONT_PARTS } from '../../../scenarios/shared/front-parts.js';
 import { count } from '../../../analysis/report/json/fields.js';
 import { eventPattern } from '../../../harness/schema/property-schema.js';
-import { isYaml, shown } from '../../input/files/files.js';
+import { isScript, isYaml, shown } from '../../input/files/files.js';
 import { isCode } from '../../input/loading/load.js';
 import type { Job } from '../pool/jobs.js';
 
@@ -103,14 +103,14 @@ export function isRemote(job: Job): job is RemoteJob {
 
 /** The source code that a job loads in addition to splitbrain's build. */
 export interface JobSources {
-  /** Scenario files, relative to the working directory. */
+  /** Scenario files and scripts, relative to the working directory. */
   readonly files: readonly string[];
   /** Built-in protocols whose source files are mutated. */
   readonly protocols: readonly string[];
 }
 
 export function isScenarioFile(target: string): boolean {
-  return isYaml(target) || isCode(target);
+  return isYaml(target) || isCode(target) || isScript(target);
 }
 
 /** The name of a catalogue scenario has a slash. */

@@ -36,6 +36,11 @@ export class Sources {
       this.addFile(join('splitbrain', relative(PACKAGE_ROOT, file)), file, text);
   }
 
+  /** The real paths of the files. */
+  get files(): string[] {
+    return [...this.stamps.keys()].filter((file) => existsSync(file)).map((file) => realpathSync(file));
+  }
+
   /** True if a file has been written since it was hashed. It is cheap enough to call after every job. */
   hasChanged(): boolean {
     return [...this.stamps].some(([file, stamp]) => stampOf(file) !== stamp);

@@ -1,5 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { hashActivity, loadActivity, testActivity } from '../../../base/node/tool-activity.js';
+import { permitOnly } from '../../input/loading/permitted-code.js';
 import { ReadRecorder } from '../../input/loading/read-recorder.js';
 import { scenarioWarnings } from '../../input/loading/scenario-warnings.js';
 import { activeLoader } from '../code-cache/active-loader.js';
@@ -12,7 +13,8 @@ import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
 
 // The worker thread runs one job at a time. The main thread monitors it through this shared memory.
-const { progress } = workerData as { readonly progress: Int32Array };
+const { progress, permitted } = workerData as { readonly progress: Int32Array; readonly permitted?: readonly string[] };
+if (permitted !== undefined) permitOnly(permitted);
 const port = parentPort!;
 const post = (message: WorkerMessage): void => port.postMessage(message);
 

@@ -45,6 +45,7 @@ interface PoolState {
   readonly log: (text: string) => void;
   readonly warn: (text: string) => void;
   readonly observer: JobObserver | undefined;
+  readonly permitted: readonly string[] | undefined;
 }
 
 /**
@@ -79,7 +80,8 @@ class WatchedWorker {
    * work is lost then, but an `error` event without a listener would end the whole process.
    */
   private start(): Worker {
-    const worker = startThread(new URL(this.file, import.meta.url), { progress: this.shared });
+    const { permitted } = this.pool;
+    const worker = startThread(new URL(this.file, import.meta.url), { progress: this.shared, permitted });
     const forget = (): void => {
       if (this.worker === worker) this.worker = null;
     };
@@ -203,6 +205,8 @@ export interface WorkerPoolOptions {
   readonly onLog?: (text: string) => void;
   /** @internal */
   readonly observer?: JobObserver;
+  /** @internal The real paths of the only files that jobs may load as code. */
+  readonly permitted?: readonly string[];
 }
 
 /**
@@ -236,13 +240,21 @@ export class WorkerPool implements Executor {
   private readonly limit = new ConcurrencyLimit((text) => this.state.warn(text));
   private inThread: Promise<InThreadRunner> | undefined;
 
-  constructor({ onLog = () => {}, observer }: WorkerPoolOptions = {}) {
+  constructor({ onLog = () => {}, observer, permitted }: WorkerPoolOptions = {}) {
     const warnings = new Set<string>();
     const warn = (text: string): void => {
       if (!warnings.has(text)) onLog(`splitbrain: warning: ${text}\n`);
       warnings.add(text);
     };
-    this.state = { busy: 0, terminating: new Set(), closed: this.closing.signal, log: onLog, warn, observer };
+    this.state = {
+      busy: 0,
+      terminating: new Set(),
+      closed: this.closing.signal,
+      log: onLog,
+      warn,
+      observer,
+      permitted,
+    };
     setMaxListeners(0, this.closing.signal);
   }
 
@@ -283,7 +295,8 @@ export class WorkerPool implements Executor {
       closed.throwIfAborted();
       return findings as ResultOf<J>;
     }
-    if (job.kind !== 'check' && (isDebugged() || 'breakAt' in job))
+    // Only a thread of its own can be limited to some files.
+    if (job.kind !== 'check' && this.state.permitted === undefined && (isDebugged() || 'breakAt' in job))
       return (await this.runInThread(job as RunningJob, options)) as ResultOf<J>;
     return this.limit.run(() => this.runInWorker(job, options));
   }

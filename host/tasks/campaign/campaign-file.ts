@@ -81,14 +81,13 @@ export class CampaignFile {
 
   /**
    * Saves the campaign's state. Nothing is written if the file holds an earlier attempt at the same campaign that ran
-   * more seeds, unless both attempts have finished.
+   * more seeds.
    */
   save({ tally, seconds }: CampaignState, isOver: boolean): void {
     const existing = peek(this.path);
     const isFurther =
       existing !== null &&
       existing.tally.runs > tally.runs &&
-      !(existing.isOver && isOver) &&
       differenceFrom(this.key, existing.key) === null &&
       changedFiles(existing.reads ?? {}).length === 0;
     const about = { format: CAMPAIGN_FORMAT, version: CAMPAIGN_VERSION, key: this.key } as const;

@@ -141,6 +141,16 @@ export function readHeader(file: string): CheckpointHeader {
   });
 }
 
+/** True if a file has the same search with more states, which a shorter attempt must not replace. */
+export function holdsMoreOf(file: string, key: CheckpointKey, states: number): boolean {
+  try {
+    return readCheckpoint(file, key, ({ snapshot }) => snapshot.totals.states > states);
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
+}
+
 /** True if the file is a checkpoint that another build wrote. This does not verify the file's checksum. */
 export function isFromAnotherBuild(file: string, build: string): boolean {
   if (!existsSync(file)) return false;

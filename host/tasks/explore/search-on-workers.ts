@@ -20,7 +20,14 @@ import { buildId } from '../../input/loading/build-id.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import { ReadLog } from '../../input/loading/file-reads.js';
 import { variableReads } from '../../input/loading/variable-reads.js';
-import { BUILD_KEY, readCheckpoint, writeCheckpoint, type Checkpoint, type CheckpointKey } from './checkpoint.js';
+import {
+  BUILD_KEY,
+  holdsMoreOf,
+  readCheckpoint,
+  writeCheckpoint,
+  type Checkpoint,
+  type CheckpointKey,
+} from './checkpoint.js';
 import { Deadline } from '../deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
@@ -179,11 +186,12 @@ export class SearchWorkers {
     file: string,
     coordinator: Coordinator,
     stopped: Stopped,
-    { series, violations }: SingleSearchOptions,
+    { series, violations, resumeFile }: SingleSearchOptions,
   ) {
     const { threads, set } = this.running!;
     const snapshot = await this.inTime(drive(coordinator.snapshot(), threads));
     if (snapshot === undefined) return false;
+    if (resumeFile === undefined && holdsMoreOf(file, stopped.key, snapshot.totals.states)) return true;
     set.setCapacity(snapshot.totals.capacity);
     const { bounds, transport, coverage } = stopped.diagnostics;
     const checkpoint = { key: stopped.key, bounds, transport, coverage, series, violations, snapshot };

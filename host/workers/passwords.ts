@@ -1,5 +1,6 @@
 import { legible } from '../../checkers/report/legible.js';
 import { UsageError } from '../../base/errors.js';
+import { withEntities } from '../../analysis/report/entities.js';
 import { shellWord } from '../../analysis/report/shell-words.js';
 
 /** The environment variable that holds the password of a pool's Redis. */
@@ -27,9 +28,15 @@ const URL_CREDENTIALS = [
 ];
 /** Matches in URLs that come from a file, such as a repro, and in those that the output has truncated. */
 const ANY_REDIS_CREDENTIALS = String.raw`(?<=rediss?://)[^\s"'\\:/@]*:[^\s"'\\]{1,200}(?=[@…])`;
-const MASK = '***';
+export const MASK = '***';
+/** A variable such as `JWT_SECRET`, `DB_PASS` or `STRIPE_KEY`. */
+const SECRET_NAME = /(^|_)(\w*SECRETS?|\w*PASSWORD|PASS|PASSPHRASE|PWD|SALT|PEPPER|TOKEN|(API)?KEYS?|KEY_BASE)$/i;
 
 let removed: string | undefined;
+
+export function isSecretName(variable: string): boolean {
+  return SECRET_NAME.test(variable);
+}
 
 /** Returns the password of the pool's Redis, or undefined if there is none. */
 export function redisPassword(): string | undefined {
@@ -80,14 +87,15 @@ export function withoutPasswords(message: string, words: readonly string[] = [])
   return spellings.reduce((text, one) => text.replace(asWord(one), MASK), message);
 }
 
-/** Output may show a value as a normalized path or in a shell command, and either of these as JSON. */
-function spellingsOf(value: string | undefined): string[] {
+/** Output may show a value as a normalized path or in a shell command, and either of these as JSON or in markup. */
+export function spellingsOf(value: string | undefined): string[] {
   if (value === undefined) return [];
   const plain = [value, legible(value), value.replace(/\/+/g, '/'), shellWord(value).replace(/^\$?['"]|['"]$/g, '')];
-  return [...new Set(plain.flatMap((one) => [JSON.stringify(one).slice(1, -1), one]))];
+  const written = plain.flatMap((one) => [JSON.stringify(one).slice(1, -1), one]);
+  return [...new Set([...written.map(withEntities), ...written])];
 }
 
 /** Matches a string literally, even if a line was wrapped inside it. */
-function patternOf(text: string): string {
+export function patternOf(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/\s+/g, '\\s+');
 }

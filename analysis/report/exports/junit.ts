@@ -1,5 +1,6 @@
 import { legible } from '../../../checkers/report/legible.js';
 import { formatFrame } from '../../../base/stack-frames.js';
+import { withEntities } from '../entities.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import { fileLines } from '../reproduce.js';
 import { counted } from '../text/layout.js';
@@ -94,9 +95,7 @@ function text(lines: readonly string[]): string {
   return lines.map(escaped).join('\n');
 }
 
-const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
-
 /** XML 1.0 cannot represent control characters, lone surrogates, U+FFFE or U+FFFF, even as character references. */
 function escaped(value: string): string {
-  return legible(value).replace(/[&<>"\ufffe\uffff]/g, (character) => ENTITIES[character] ?? '\ufffd');
+  return withEntities(legible(value)).replace(/[\ufffe\uffff]/g, '\ufffd');
 }

@@ -5,6 +5,7 @@ import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { UsageError } from '../../../base/errors.js';
 import { fileLines } from '../../../analysis/report/reproduce.js';
 import { checkOutputs, isScript, writeAtomically } from '../../input/files/files.js';
+import { secretMask } from '../../workers/secret-settings.js';
 import type { KeyStory } from '../../../analysis/report/text/explain-screen.js';
 import { copyLines, label } from '../../../analysis/report/text/layout.js';
 import type { Terminal } from '../../../analysis/report/text/terminal.js';
@@ -99,7 +100,8 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   });
   if (html !== undefined) {
     const { explainPage } = await import('../../../analysis/report/html/pages/explain-page.js');
-    writeAtomically(html, [explainPage(explanation, repro, (source) => hrefFrom(html, source))]);
+    const page = explainPage(explanation, repro, (source) => hrefFrom(html, source));
+    writeAtomically(html, [secretMask(repro.settings)(page)]);
   }
   const leftOut = leftOutLines(unfinished, context.signal.aborted, terminal);
   if (isText) {

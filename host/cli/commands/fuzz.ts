@@ -5,6 +5,7 @@ import { ReportBudget } from '../../tasks/campaign/report-budget.js';
 import type { FuzzFailure, FuzzOptions } from '../../tasks/campaign/fuzz.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../tasks/defaults.js';
 import { checkOutputs, writeAtomically } from '../../input/files/files.js';
+import { secretMask } from '../../workers/secret-settings.js';
 import type { FuzzReport } from '../../../analysis/report/json/campaign-reports.js';
 import { addedLines } from '../../../analysis/report/text/added-lines.js';
 import {
@@ -192,7 +193,7 @@ async function writeJunit(
     ...(shard === undefined ? [] : [`--shard ${shard.index}/${shard.count}`]),
   ].join(' ');
   try {
-    writeAtomically(file, [junitReport(report, name)]);
+    writeAtomically(file, [secretMask(set)(junitReport(report, name))]);
     return true;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

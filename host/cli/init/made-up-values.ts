@@ -1,7 +1,6 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
+import { isSecretName } from '../../workers/passwords.js';
 
-/** A variable such as `JWT_SECRET`, `DB_PASS` or `STRIPE_KEY`. */
-const SECRET_NAME = /(^|_)(\w*SECRETS?|\w*PASSWORD|PASS|PASSPHRASE|PWD|SALT|PEPPER|TOKEN|(API)?KEYS?|KEY_BASE)$/i;
 /** A variable such as `TLS_KEY` holds a key in PEM format, for which an arbitrary string is worse than none. */
 const PEM_NAME = /(SSL|TLS|PRIVATE|PUBLIC|DATABASE|DB)_KEY$/i;
 /** A variable such as `JWT_PRIVATE_KEY` or `PUBLIC_KEY_BASE64` holds one half of a key pair for signing. */
@@ -30,7 +29,7 @@ export function isPlaceholder(value: string): boolean {
 }
 
 export function isSecret(name: string): boolean {
-  return SECRET_NAME.test(name) && !PEM_NAME.test(name);
+  return isSecretName(name) && !PEM_NAME.test(name);
 }
 
 /**

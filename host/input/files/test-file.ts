@@ -7,6 +7,7 @@ import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { fromCatalogue, testCode, type ScenarioCode } from '../../../analysis/diagnosis/repro/test-code.js';
 import { quoted } from '../../../analysis/diagnosis/repro/typescript-text.js';
 import { ANSWER_EXPORT } from '../../../teaching/exercises/own-instances.js';
+import { secretSettings } from '../../workers/secret-settings.js';
 import { loadScenario } from '../loading/load.js';
 import { loadScenarioOf } from '../loading/loaded-scenarios.js';
 import { extensionOf, isCodeFile, isScript, readText, writeAtomically, storedPath } from './files.js';
@@ -42,6 +43,7 @@ export async function testFileOf(repro: Repro, file: string): Promise<string> {
     repro.file === undefined
       ? fromCatalogue(repro.scenario, isTyped)
       : await fromFile(repro, storedPath(repro.file), file, isTyped),
+    secretSettings(repro.settings),
   );
 }
 

@@ -4,6 +4,7 @@ import { VERSION } from '../../../harness/version.js';
 import { codeVersion } from '../../input/loading/code-version.js';
 import type { Settings } from '../../../harness/index.js';
 import type { SignedFailure } from '../../../analysis/diagnosis/causes/signature.js';
+import { secretMask } from '../../workers/secret-settings.js';
 import { namePart } from './repro-files.js';
 
 /** All the inputs that determine the results of a campaign. A campaign can be resumed only if its key is unchanged. */
@@ -52,7 +53,7 @@ export function campaignKey(
 
 /** Returns the prefix of a campaign's file names. */
 export function campaignName({ scenario, bug, settings }: CampaignKey): string {
-  const changed = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
+  const changed = Object.entries(settings).map(([key, value]) => secretMask(settings)(`${key}=${value}`));
   return namePart([scenario, ...(bug === undefined ? [] : [bug]), ...changed].join('-')).replace(/^-+|-+$/g, '');
 }
 

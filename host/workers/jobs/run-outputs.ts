@@ -32,6 +32,7 @@ import { modelOf } from '../../../harness/schema/scenario.js';
 import type { PageParts } from '../../../analysis/search/fuzz/page-parts.js';
 import type { Repro } from '../../../analysis/diagnosis/index.js';
 import { withLineEnds, writeAtomically } from '../../input/files/files.js';
+import { secretMask } from '../secret-settings.js';
 import { writeHistoryFile } from '../../input/files/history-file.js';
 import { pageHtml, verdictProgram } from '../../input/files/page-html.js';
 import type { RunOutputs } from '../pool/jobs.js';
@@ -156,6 +157,7 @@ export function writeOutputs(
 ): Pick<RunReport, 'files' | 'notWritten'> {
   const header = traceHeader(run, settings, level);
   const footer = traceFooter(run);
+  const mask = secretMask(settings);
   const files: string[] = [];
   const notWritten = [...(outputs.notWritten ?? [])];
   // A write error must not lose the result, which may have taken a long time to compute.
@@ -177,11 +179,11 @@ export function writeOutputs(
   });
   attempt(outputs.historyFile, (file) => writeHistoryFile(file, historyOfRun(run)));
   attempt(outputs.evidenceFile, (file) =>
-    writeAtomically(file, [outputs.verdictPage!(evidenceOfRun(run), verdictProgram())]),
+    writeAtomically(file, [mask(outputs.verdictPage!(evidenceOfRun(run), verdictProgram()))]),
   );
   attempt(outputs.htmlFile, (file) => {
     if (outputs.latencyPage !== undefined) {
-      writeAtomically(file, [outputs.latencyPage(latenciesOfRun(run, reproduce))]);
+      writeAtomically(file, [mask(outputs.latencyPage(latenciesOfRun(run, reproduce)))]);
       return;
     }
     // The visualizer reconstructs the history from the events.
@@ -190,14 +192,16 @@ export function writeOutputs(
     const { opensAt = Infinity } = outputs;
     const opening = opensAt <= run.result.virtualTime && { opensWith: { view: 'stage', at: opensAt } };
     const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts, ...readOnly, ...opening };
-    writeAtomically(
-      file,
-      embedLongRun(pageHtml(), record, (text) => deflateRawSync(text).toString('base64')),
-    );
+    const pack = (text: string): string => deflateRawSync(mask(text)).toString('base64');
+    writeAtomically(file, mapped(embedLongRun(pageHtml(), record, pack), mask));
   });
   if (files.length > 0 && nodeKindOf(run.scenario.protocol).recordedStates !== undefined)
     warn(`do not share or commit ${files.join(', ')}: the run has the credentials and data of your recorded tests`);
   return notWritten.length === 0 ? { files } : { files, notWritten };
+}
+
+function* mapped(pieces: Iterable<string>, change: (piece: string) => string): Generator<string> {
+  for (const piece of pieces) yield change(piece);
 }
 
 function historyOfRun({ scenario, result }: ScenarioRun): History {

@@ -1,4 +1,5 @@
 import { unescape } from 'node:querystring';
+import { withEntities } from '../../../../analysis/report/entities.js';
 import { getOrInsert } from '../../../../base/maps.js';
 import { PASSWORD, uuid, variable, type Text } from './code.js';
 import { cookiesIn, cookiesSetBy, fieldsOf, leavesOf, type Exchange } from './har.js';
@@ -289,7 +290,7 @@ function spellingsOf(value: string): Set<string> {
     new URLSearchParams({ v: value }).toString().slice(2),
     inJson,
     inJson.replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`),
-    value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
+    withEntities(value),
     ...(value.length >= EMBEDDED_CHARS_MIN ? [bytes.toString('base64'), bytes.toString('base64url')] : []),
   ]);
 }

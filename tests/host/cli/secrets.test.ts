@@ -1,0 +1,70 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { inflateRawSync } from 'node:zlib';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { secretMask, secretSettings } from '../../../host/workers/secret-settings.js';
+import { Workplace } from './workplace.js';
+
+const place = new Workplace();
+afterAll(() => place.remove());
+
+const SETTINGS = { 'env.DATABASE_URL': 'postgres://ann:CANARY@db/shop', 'env.API_KEY': 'key <CANARY> & "1"' };
+const SET = Object.entries(SETTINGS).flatMap(([path, value]) => ['--set', `${path}=${value}`]);
+
+/** Returns the text of a file, with that of the compressed parts of a page. */
+function contentOf(file: string): string {
+  const text = readFileSync(place.path(file), 'utf8');
+  const unpacked = Array.from(text.matchAll(/"([\w+/]{40,}={0,2})"/g), ([, packed]) => {
+    try {
+      return inflateRawSync(Buffer.from(packed, 'base64')).toString();
+    } catch {
+      return '';
+    }
+  });
+  return [text, ...unpacked].join('\n');
+}
+
+describe('a secret in --set', () => {
+  beforeAll(async () => {
+    const program =
+      'console.log("logged", process.env.DATABASE_URL, process.env.API_KEY); throw new Error(process.env.API_KEY);';
+    place.write('server.cjs', program);
+    place.write('a.yaml', '{ name: a, summary: a, programs: ./server.cjs, nodes: 1, until: 10ms }');
+    const outputs = ['--junit', 'report.xml', '--html', 'fuzz.html'];
+    const { stdout } = await place.run(['fuzz', 'a.yaml', '--runs', '1', '--json', ...outputs, ...SET]);
+    const [{ repro }] = JSON.parse(stdout).failures;
+    await place.run(['run', 'a.yaml', '--html', 'run.html', ...SET]);
+    await place.run(['explain', repro, '--html', 'explain.html']);
+    await place.run(['export', repro, '--to', 'html', '--out', 'export.html']);
+    await place.run(['export', repro, '--to', 'test', '--out', 'a.test.js']);
+  });
+
+  it.each(['report.xml', 'fuzz.html', 'run.html', 'explain.html', 'export.html', 'a.test.js'])(
+    'is not in %s',
+    (file) => {
+      expect(contentOf(file).match(/.{0,60}CANARY.{0,20}/g)).toBeNull();
+    },
+  );
+
+  it('is masked in the output of its program, which a page has', () => {
+    expect(contentOf('run.html')).toContain('logged postgres://***@db/shop ***');
+  });
+
+  it('is in no file name', () => {
+    expect(readdirSync(place.folder, { recursive: true }).join()).not.toContain('CANARY');
+  });
+
+  it('is read from the environment by an exported test', () => {
+    const test = contentOf('a.test.js');
+    expect(test).toContain("const API_KEY = process.env['API_KEY'];");
+    expect(test).toContain("'env.DATABASE_URL': DATABASE_URL");
+  });
+});
+
+it('an ordinary setting is no secret', () => {
+  expect(secretSettings({ 'env.MODE': 'fast', 'env.URL': 'http://db:80/a', 'clients.keys': '3' })).toEqual([]);
+});
+
+it('a short secret is masked only beside its name', () => {
+  const mask = secretMask({ 'env.TOKEN': '1' });
+  expect(mask('{"env.TOKEN":"1","seed":"1","runs":1}')).toBe('{"env.TOKEN":"***","seed":"1","runs":1}');
+});

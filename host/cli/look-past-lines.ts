@@ -2,7 +2,7 @@ import type { Repro } from '../../analysis/diagnosis/index.js';
 import { campaignLine } from '../../analysis/report/reproduce.js';
 import { legible } from '../../checkers/report/legible.js';
 import { label, prose } from '../../analysis/report/text/layout.js';
-import { ignoreRunaway } from '../tasks/campaign/shrink.js';
+import { ignoreRunaway } from '../tasks/campaign/shrink-on-workers.js';
 import { ignoreInterrupted } from '../workers/pool/interruption.js';
 import type { CommandContext } from './context.js';
 

@@ -13,7 +13,7 @@ import { counted } from '../../../analysis/report/text/layout.js';
 import { withTimeLimit } from '../deadline.js';
 import { mapInParallel, type Task } from '../task.js';
 import { readReproFile } from './repro-files.js';
-import { ignoreRunaway, noFailure } from './shrink.js';
+import { ignoreRunaway, noFailure } from './shrink-on-workers.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 /** The number of failures that are sought in one run, and that are passed over in one run if their causes are known. */

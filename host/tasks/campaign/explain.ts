@@ -14,7 +14,7 @@ import { runTask, type Task, type TaskOptions } from '../task.js';
 import { FurtherSearches, reportStep } from './further-searches.js';
 import { ReportBudget } from './report-budget.js';
 import { readReproFile, readReproOrScript } from './repro-files.js';
-import { ignoreRunaway, QUICK_SHRINK, reproHost, shrinkOnWorkers, unusableRepro } from './shrink.js';
+import { ignoreRunaway, QUICK_SHRINK, reproHost, shrinkOnWorkers, unusableRepro } from './shrink-on-workers.js';
 
 /** A grading report has a turning point only if the run has at most this many events, so that it takes seconds. */
 export const QUICK_EVENTS = 300;

@@ -6,7 +6,7 @@ import { counted } from '../../../analysis/report/text/layout.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 import type { Task } from '../task.js';
 import type { ReportBudget } from './report-budget.js';
-import { reproHost } from './shrink.js';
+import { reproHost } from './shrink-on-workers.js';
 
 const STEPS = {
   keySteps: 'finding the key steps',

@@ -3,7 +3,7 @@ import type { ShrinkState } from '../../../analysis/diagnosis/index.js';
 import type { Task } from '../task.js';
 import type { ReportBudget } from './report-budget.js';
 import { shrunkName, type ReproFiles, type SavedFailure } from './repro-files.js';
-import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from './shrink.js';
+import { ignoreRunaway, QUICK_SHRINK, shrinkOnWorkers } from './shrink-on-workers.js';
 import { ignoreInterrupted } from '../../workers/pool/interruption.js';
 
 export interface SmallFailure extends Omit<ShrinkState, 'repro'> {

@@ -151,7 +151,7 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
 /** The most informative failure comes first, because the CPU time may run out. The others get half of its budget. */
 async function diagnose(results: readonly GoalResult[], task: Task, send: (finding: Finding) => void): Promise<void> {
   // Every submission starts a process, and only those that fail a goal need this code.
-  const { shrinkOnWorkers } = await import('../campaign/shrink.js');
+  const { shrinkOnWorkers } = await import('../campaign/shrink-on-workers.js');
   const { explainRepro, QUICK_EVENTS } = await import('../campaign/explain.js');
   const shrink = async ({ goal, first }: GoalResult, runsMax: number): Promise<Repro | undefined> => {
     const small = first?.repro && (await shrinkOnWorkers(first.repro, { runsMax }, task).catch(ignoreLostWorker));
